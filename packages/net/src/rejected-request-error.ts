@@ -6,6 +6,7 @@ export type RejectionReason =
   | 'size'
   | 'elements'
   | 'acksZeroFailure'
+  | 'notJoined'
   | 'staleLeader'
   | 'outdated';
 

@@ -2,7 +2,9 @@
  * Tests a node that cannot become ready because its quorum is down. It must report the reason over HTTP and in its log,
  * and still shut down cleanly on SIGTERM.
  */
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { NodeProcess, ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -42,6 +44,14 @@ test('/metrics is served while the node is not ready', async () => {
 
 test('the node logs its progress while it is not ready', async () => {
   await expect.poll(() => node.output(), pollOptions).toContain('registering with the controller');
+});
+
+test('the node disconnects a client instead of holding its request', async () => {
+  const metadataRequest = Buffer.from('0000000e0003000100000001ffff00000000', 'hex');
+  const socket = connect(node.port, node.host, () => socket.write(metadataRequest));
+  await once(socket.resume(), 'close');
+  expect(socket.bytesRead).toBe(0);
+  await expect.poll(() => node.output(), pollOptions).toContain('this broker has not joined the cluster yet');
 });
 
 test('SIGTERM makes the node exit with code 0 and mark its logs clean', async () => {

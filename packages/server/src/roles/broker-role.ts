@@ -1,8 +1,14 @@
 /** Starts the broker role: replicas, coordinators, request handlers, and the client and inter-broker listeners. */
 import { Broker } from '@tidelog/broker';
-import { PeriodicTask, registerLimit, type Uuid } from '@tidelog/core';
-import type { MetadataLoader } from '@tidelog/metadata';
-import { Dispatcher, KafkaListener, type BoundHandler, type Endpoint, type PeerConnections } from '@tidelog/net';
+import { PeriodicTask, registerLimit, type Millis } from '@tidelog/core';
+import {
+  Dispatcher,
+  KafkaListener,
+  RejectedRequestError,
+  type BoundHandler,
+  type Endpoint,
+  type PeerConnections,
+} from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { networkLimits } from '../config/settings.ts';
@@ -18,6 +24,8 @@ import { checkClock, checkClockSetback } from './clock-check.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
 
 const setbackCheckIntervalMs = 10_000;
+/** How long a starting broker delays requests. It covers an election, so that a normal start disconnects no client. */
+const firstImageWaitMs: Millis = 5000;
 
 export interface RunningBroker {
   readonly broker: Broker;
@@ -60,8 +68,9 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     forwardingController: controllerLink('forwarding'),
     peers,
   });
-  const firstImage = firstImageOf({ loader, nodeId, incarnationId: parts.incarnationId });
-  startSetbackChecks(parts, { broker, peers }, firstImage);
+  const setbackChecks = createSetbackChecks(parts, { broker, peers });
+  // The first image lists all brokers and arrives before the broker is unfenced.
+  const firstImage = firstImageOf(parts, () => setbackChecks.wake());
   health.addBroker(broker);
   const served = [...broker.handlers(), health.handler()];
   const handlers = withCertificateChecks(served, {
@@ -83,16 +92,11 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
   return { broker, ready, listeners, notReady: () => broker.notReady() };
 }
 
-/** Starts with the first image, which lists all brokers and arrives before the broker is unfenced. */
-function startSetbackChecks(
-  parts: NodeParts,
-  links: { broker: Broker; peers: PeerConnections },
-  first: FirstImage,
-): void {
+function createSetbackChecks(parts: NodeParts, links: { broker: Broker; peers: PeerConnections }): PeriodicTask {
   const run = (): Promise<void> => checkClockSetback({ ...parts, ...links, nodeId: parts.config.nodeId });
   const task = new PeriodicTask(parts.world, { intervalMs: setbackCheckIntervalMs, run });
-  void first.promise.then(() => task.wake());
   parts.onStop(() => task.stop());
+  return task;
 }
 
 function identityOf(parts: NodeParts, listeners: RunningBroker['listeners']): Parameters<Broker['start']>[0] {
@@ -172,26 +176,28 @@ async function startListeners(
   return bound;
 }
 
-interface FirstImageOptions {
-  readonly loader: MetadataLoader;
-  readonly nodeId: number;
-  readonly incarnationId: Uuid;
-}
-
 /**
  * Delays requests until the broker's metadata image contains its own registration, and therefore everything committed
  * before it. Otherwise the broker would report existing topics as unknown, and clients would conclude that they do not
  * exist. Kafka also serves requests only after it has caught up with the metadata log.
+ *
+ * A broker that cannot join the cluster disconnects its clients instead, so that they try another broker.
  */
-function firstImageOf({ loader, nodeId, incarnationId }: FirstImageOptions): FirstImage {
-  const { promise, resolve } = Promise.withResolvers<void>();
+function firstImageOf({ world, config, loader, incarnationId, onStop }: NodeParts, onLoaded: () => void): FirstImage {
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  promise.catch(() => undefined);
+  const reason = 'this broker has not joined the cluster yet. Check that it can reach an active controller';
+  const timer = world.timers.after(firstImageWaitMs, () => reject(new RejectedRequestError('notJoined', reason)));
+  onStop(() => timer.cancel());
   const first = { isLoaded: false, promise };
   loader.addPublisher({
     name: 'first-image',
     onMetadata: (image) => {
-      if (first.isLoaded || image.cluster.broker(nodeId)?.incarnationId !== incarnationId) return;
+      if (first.isLoaded || image.cluster.broker(config.nodeId)?.incarnationId !== incarnationId) return;
       first.isLoaded = true;
+      timer.cancel();
       resolve();
+      onLoaded();
     },
   });
   return first;
