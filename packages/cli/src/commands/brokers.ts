@@ -4,6 +4,7 @@ import { counted } from '@tidelog/core';
 import { drainGoal, readClusterSnapshot, rebalanceGoal, unplaceableReason } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { cordonBrokers, cordonedKey } from '../drain/cordon.ts';
+import { addSafetyChecks } from '../drain/safety-checks.ts';
 import { previewGoal, printOutcome, runGoal, withGoalOptions, type GoalFlags } from '../reassign/run-goal.ts';
 import { withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { describeCluster, showBrokers } from './cluster.ts';
@@ -27,6 +28,7 @@ export function addBrokers(program: Command): void {
   withGoalOptions(withCommonOptions(brokers.command('drain <id...>')), drainExamples)
     .description('move all leadership and replicas to other brokers')
     .action((ids: string[], flags: GoalFlags) => withClient(flags, (kafka) => drain(kafka, ids, flags)));
+  addSafetyChecks(brokers);
 }
 
 async function rebalance(kafka: Kafka, flags: GoalFlags): Promise<void> {

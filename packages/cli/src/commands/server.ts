@@ -6,12 +6,14 @@ import { totalmem } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { collectProperties, memoryLimitKey, SettingsError } from '@tidelog/config';
-import { createNodeWorld, isolateAllLookups } from '@tidelog/core';
+import { createNodeWorld, isolateAllLookups, silentLogger } from '@tidelog/core';
+import { NodeSecurity } from '@tidelog/security';
 import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ProcessLogger } from '@tidelog/server';
 import type { Command } from 'commander';
 import { saveCodeCache, saveCodeCacheGradually } from '../loader/script-loader.ts';
 import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
 import { stopsOnHangup } from '../support/hangup.ts';
+import { readConfig } from '../support/node-config.ts';
 import { holderText, portHolder } from '../support/port-holder.ts';
 import { setV8Flag } from '../support/v8-flags.ts';
 
@@ -20,6 +22,7 @@ interface ServerFlags {
   readonly format: boolean;
   readonly clusterId?: string;
   readonly daemon?: boolean;
+  readonly dryRun?: boolean;
 }
 
 /** Returns the phrases from Kafka's log that container tools wait for to detect that a broker is ready. */
@@ -56,10 +59,20 @@ export function addServer(program: Command): void {
     .option('--no-format', 'fail instead of formatting unformatted storage')
     .option('--cluster-id <id>', 'cluster ID for formatting new storage (default: $CLUSTER_ID)')
     .option('--daemon', 'run in the background and log to kafkaServer.out in $LOG_DIR (default: ./logs)')
+    .option('--dry-run', 'check the settings, certificates and users without starting the node')
     .addHelpText('after', '\nExample:\n  tidelog server config/server.properties --override node.id=2')
-    .action((file: string | undefined, flags: ServerFlags) =>
-      flags.daemon === true ? startDaemon() : runServer(file, flags),
-    );
+    .action((file: string | undefined, flags: ServerFlags) => {
+      if (flags.dryRun === true) return checkConfig(file, flags);
+      return flags.daemon === true ? startDaemon() : runServer(file, flags);
+    });
+}
+
+async function checkConfig(file: string | undefined, flags: ServerFlags): Promise<void> {
+  const config = readConfig(file, flags.override);
+  const options = { config, world: createNodeWorld(), logger: silentLogger, metrics: new MetricsRegistry() };
+  (await NodeSecurity.open(options)).close();
+  for (const warning of config.warnings) console.error(`Warning: ${warning}`);
+  console.log('The configuration is valid.');
 }
 
 /** Repeats this command in a new session, without waiting for the node to start, like `kafka-server-start -daemon`. */

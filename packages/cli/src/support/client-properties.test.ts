@@ -48,3 +48,11 @@ test('an ignored property causes a warning', () => {
     warnings: ['client.properties: ignoring unsupported property linger.ms'],
   });
 });
+
+test('sasl.username and sasl.password are an alternative to sasl.jaas.config', () => {
+  const properties = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'PLAIN', 'sasl.username': 'alice' };
+  expect(read({ ...properties, 'sasl.password': 'a";b' })).toMatchObject({
+    sasl: { username: 'alice', password: 'a";b' },
+  });
+  expect(() => read(properties)).toThrow('set sasl.username and sasl.password');
+});

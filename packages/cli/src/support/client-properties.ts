@@ -60,7 +60,7 @@ const keys = {
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
-/** Reads the SASL mechanism from `sasl.mechanism` and the credentials from `sasl.jaas.config`. */
+/** Reads the credentials from `sasl.jaas.config`, or from librdkafka's keys, whose values need no quoting. */
 function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
   const named = properties.get('sasl.mechanism') ?? 'GSSAPI';
   if (named.toUpperCase() === 'OAUTHBEARER') return oauthOptionsOf(properties, file);
@@ -68,14 +68,16 @@ function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOpti
   if (mechanism === undefined) {
     throw new Error(`${file}: unsupported sasl.mechanism ${named}: expected ${mechanisms.join(', ')} or OAUTHBEARER`);
   }
-  const options = jaasOptionsOf(properties.get('sasl.jaas.config') ?? '', file);
-  const username = options.get('username');
-  const password = options.get('password');
+  const options = jaasOptionsOf(properties.get('sasl.jaas.config') ?? 'PlainLoginModule required;', file);
+  const username = options.get('username') ?? properties.get('sasl.username');
+  const password = options.get('password') ?? properties.get('sasl.password');
   if (username !== undefined && password !== undefined) {
     const isToken = options.get('tokenauth')?.toLowerCase() === 'true';
     return { mechanism, username, password, ...(isToken && { isToken }) };
   }
-  throw new Error(`${file}: sasl.jaas.config must have a username and a password`);
+  throw new Error(
+    `${file}: sasl.jaas.config must have a username and a password, or set sasl.username and sasl.password`,
+  );
 }
 
 /** Reads the OAuth client credentials from the `sasl.oauthbearer.*` properties or the older JAAS options. */

@@ -1,5 +1,5 @@
 /** Examines a cluster as a client does: the bootstrap servers first, and then every broker's advertised address. */
-import { KafkaError, routeTo, type Cluster } from '@tidelog/client';
+import { KafkaError, routeTo, type Cluster, type RequestTarget } from '@tidelog/client';
 import { addressText } from '@tidelog/core';
 import { DescribeCluster, DescribeNode, ErrorCode, errorName } from '@tidelog/protocol';
 import type { Examination, ExaminedBroker } from './core/examination.ts';
@@ -70,10 +70,13 @@ export async function queryBroker(cluster: Cluster): Promise<AddressReport> {
   }
 }
 
-/** Reads the health report of any broker. Rejects with KafkaError if the request fails. */
-export async function readReport(cluster: Cluster): Promise<Pick<AddressReport, 'report' | 'noReport'>> {
+/** Reads the health report of a broker, by default any. Rejects with KafkaError if the request fails. */
+export async function readReport(
+  cluster: Cluster,
+  to: RequestTarget = routeTo.anyBroker,
+): Promise<Pick<AddressReport, 'report' | 'noReport'>> {
   try {
-    const { healthReport } = await cluster.requestOnce(routeTo.anyBroker, DescribeNode, { includeHealthReport: true });
+    const { healthReport } = await cluster.requestOnce(to, DescribeNode, { includeHealthReport: true });
     // The broker omits the report only if it denies the request.
     return healthReport === null
       ? { noReport: 'denied' }

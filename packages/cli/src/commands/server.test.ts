@@ -1,0 +1,18 @@
+import { expect, test, vi } from 'vitest';
+import { runCommand } from '../testing/formatted-nodes.ts';
+import { addServer } from './server.ts';
+
+const dryRun = (setting: string) => runCommand(addServer, 'server', '--dry-run', '--override', setting);
+
+test('--dry-run accepts a valid configuration', async () => {
+  using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  await dryRun('log.retention.ms=1000');
+  expect(log).toHaveBeenCalledWith('The configuration is valid.');
+});
+
+test.each([
+  ['log.retention.ms', 'soon'],
+  ['sasl.users.file', '/nowhere/users'],
+])('--dry-run rejects %s=%s', async (key, value) => {
+  await expect(dryRun(`${key}=${value}`)).rejects.toThrow(key);
+});

@@ -1,0 +1,49 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { addBrokers } from '../commands/brokers.ts';
+import { BreakableCluster } from '../testing/breakable-cluster.ts';
+import { runCommand } from '../testing/formatted-nodes.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+afterEach(() => (process.exitCode = undefined));
+
+const poll = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 90_000, interval: 100 });
+
+async function brokers(cluster: BreakableCluster, ...args: readonly string[]): Promise<string> {
+  using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  process.exitCode = 0;
+  await runCommand(addBrokers, 'brokers', ...args, '--bootstrap-server', `127.0.0.1:${cluster.node(1).port}`);
+  return `${process.exitCode} ${log.mock.calls.join('\n')}`;
+}
+
+test('a node cannot stop until another node has returned to the quorum and the ISR', async () => {
+  await using cluster = await BreakableCluster.start({ nodes: 3 });
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[1, 2, 3]], config: { 'min.insync.replicas': 2 } } });
+  await poll(() => brokers(cluster, 'can-remove', '3')).toMatch(/^1 .*node 3 is a voter.*broker 3 holds 1 replica/s);
+  expect(await brokers(cluster, 'can-remove', '4', '5')).toBe('0 You can remove nodes 4, 5.');
+
+  await cluster.node(3).process.stop();
+  await poll(() => brokers(cluster, 'can-stop', '2')).toBe(`1 Do not stop node 2:
+  the metadata quorum needs 2 replicas in sync: wait for node 3
+  orders-0 needs 2 replicas in sync: wait for node 3`);
+  const waiting = brokers(cluster, 'can-stop', '2', '--wait', '90s');
+  await cluster.node(3).process.start();
+  expect(await waiting).toBe('0 You can stop node 2.');
+});
+
+test('a ready broker becomes unready when it leaves an ISR, and the other brokers stay ready', async () => {
+  await using cluster = await BreakableCluster.start({
+    nodes: 3,
+    settings: () => ({ 'replica.lag.time.max.ms': 1000, 'self.healing.enable': false }),
+  });
+  const readiness = async (id: number) => (await fetch(`http://127.0.0.1:${cluster.node(id).httpPort}/readyz`)).json();
+  const config = { 'min.insync.replicas': 2, 'flush.before.ack': true };
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[1, 2, 3]], config } });
+  const producer = cluster.kafka.producer();
+  await producer.send('orders', { value: 'before' });
+  await poll(() => readiness(3)).toMatchObject({ status: 'ready' });
+
+  cluster.node(3).faults.disk = 'hung';
+  await producer.send('orders', { value: 'during' });
+  await poll(() => readiness(3)).toMatchObject({ reason: expect.stringContaining('out of sync for orders-0') });
+  for (const id of [1, 2]) await poll(() => readiness(id)).toMatchObject({ status: 'ready' });
+});

@@ -1,0 +1,73 @@
+/** `tidelog brokers can-stop` and `can-remove`: checks for scripts that restart or remove nodes. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { KafkaError, type Kafka } from '@tidelog/client';
+import { checkRemoval, checkStop, readRedundancy, type SafetyCheck } from '@tidelog/operations';
+import type { Command } from 'commander';
+import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { printJson } from '../support/output.ts';
+import { StatusLine } from '../support/status-line.ts';
+import { milliseconds } from '../support/units.ts';
+
+interface StopFlags extends CommonFlags {
+  readonly wait: string;
+}
+
+const pollIntervalMs = 1000;
+const maxListed = 10;
+
+const helpWith = (example: string): string => `
+Exits with status 1 if the operation is unsafe. Checks only the topics that you may describe.
+
+Example:
+  ${example}`;
+
+export function addSafetyChecks(brokers: Command): void {
+  withCommonOptions(brokers.command('can-stop'))
+    .description('check that the partitions and the quorum stay available while a node is stopped')
+    .argument('<id>', 'node ID', wholeNumber)
+    .option('--wait <duration>', 'repeat the check until it passes, for at most this long', milliseconds, '0')
+    .addHelpText('after', helpWith('tidelog brokers can-stop 3 --wait 10m && systemctl restart tidelog'))
+    .action((id: string, flags: StopFlags) => withClient(flags, (kafka) => canStop(kafka, Number(id), flags)));
+  withCommonOptions(brokers.command('can-remove'))
+    .description('check that nodes hold no replicas and are not voters')
+    .argument('<id...>', 'node IDs', (id: string, ids: number[] = []) => [...ids, Number(wholeNumber(id))])
+    .addHelpText('after', helpWith('tidelog brokers can-remove 3 4'))
+    .action(async (ids: number[], flags: CommonFlags) => {
+      const check = checkRemoval(await withClient(flags, readRedundancy), ids);
+      print(`remove ${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`, check, flags);
+    });
+}
+
+async function canStop(kafka: Kafka, nodeId: number, flags: StopFlags): Promise<void> {
+  const deadline = performance.now() + Number(flags.wait);
+  const status = new StatusLine();
+  const attempt = async (): Promise<SafetyCheck> => {
+    try {
+      return checkStop(await readRedundancy(kafka), nodeId);
+    } catch (error) {
+      if (!(error instanceof KafkaError) || performance.now() >= deadline) throw error;
+      // Requests to a degraded cluster can fail. Keep waiting for as long as there is a quorum to protect.
+      await kafka.admin.describeMetadataQuorum();
+      return { obstacles: [`the cluster's state is unknown: ${error.message}`], warnings: [] };
+    }
+  };
+  let check = await attempt();
+  while (check.obstacles.length > 0 && performance.now() < deadline) {
+    status.show(`Waiting, because ${check.obstacles[0]}`);
+    await sleep(pollIntervalMs);
+    check = await attempt();
+  }
+  status.clear();
+  print(`stop node ${nodeId}`, check, flags);
+}
+
+function print(operation: string, { obstacles, warnings }: SafetyCheck, flags: CommonFlags): void {
+  const isSafe = obstacles.length === 0;
+  if (!isSafe) process.exitCode = 1;
+  if (flags.json === true) return printJson({ isSafe, obstacles, warnings });
+  const lines = isSafe ? warnings : obstacles;
+  if (isSafe) console.log(`You can ${operation}${lines.length === 0 ? '.' : ', but:'}`);
+  else console.log(`Do not ${operation}:`);
+  for (const line of lines.slice(0, maxListed)) console.log(`  ${line}`);
+  if (lines.length > maxListed) console.log(`  and ${lines.length - maxListed} more`);
+}
