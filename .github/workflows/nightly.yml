@@ -19,6 +19,8 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24, package-manager-cache: false }
       - uses: mamba-org/setup-micromamba@v2
+      - uses: ./.github/actions/kind
+        if: startsWith(matrix.command, 'conformance')
       # The long tests need the runner's Docker engine, and root to mount and freeze file systems.
       - run: sudo --preserve-env env "PATH=$PATH" npm run setup -- --all
       - run: sudo --preserve-env env "PATH=$PATH" npm run ${{ matrix.command }}

@@ -1,14 +1,36 @@
+# For `condition: tidelog.enabled` in a parent chart. This chart does not read it.
+enabled: true
+
+# Values that a parent chart sets for all of its dependencies.
+global:
+  imageRegistry: ''
+  imagePullSecrets: []
+  defaultStorageClass: ''
+
+# Replace the chart's name, or the whole name of the resources. Do not change them after the installation.
+nameOverride: ''
+fullnameOverride: ''
+# Added to every resource.
+commonLabels: {}
+commonAnnotations: {}
+# Additional manifests, which can contain templates.
+extraDeploy: []
+
 image:
   # No image is published. Build deploy/Dockerfile and push the image to your registry.
+  registry: ''
   repository: tidelog
   tag: local
+  # For example sha256:4f53... It takes precedence over the tag.
+  digest: ''
   pullPolicy: IfNotPresent
+  # The names of secrets.
   pullSecrets: []
 
 # The number of nodes. Each one is a broker.
 replicas: 3
 # How many of the nodes are also controllers: 3, 5 or 7. The default is 3, or 1 for a single node.
-# Cannot be changed after the installation.
+# Only a single node can change this number; see "Growing from one node to three" in README.md.
 controllers: null
 # By default, the ID is derived from the namespace and the release name. Cannot be changed after the installation.
 clusterId: ''
@@ -17,9 +39,20 @@ clusterDomain: cluster.local
 # Additional settings for every node, such as `log.retention.hours: 72`.
 config: {}
 # Additional environment variables, in the format of a container's `env`. Use them for settings from secrets.
-env: []
+extraEnvVars: []
+# The names of a ConfigMap and of a secret whose keys become environment variables.
+extraEnvVarsCM: ''
+extraEnvVarsSecret: ''
 
-# The volume of each node. Cannot be changed after the installation.
+rackAwareness:
+  # Sets broker.rack to a label of the pod's Kubernetes node, and spreads the pods evenly over the values of that label.
+  enabled: false
+  nodeLabel: topology.kubernetes.io/zone
+rbac:
+  # With rackAwareness, lets the service account read Kubernetes nodes.
+  create: true
+
+# The volume of each node. To change the size, see "Enlarging volumes" in README.md.
 storage:
   size: 20Gi
   # By default, the cluster's default storage class is used.
@@ -43,7 +76,7 @@ remoteStorage:
 
 serviceAccount:
   # Creates a service account for the pods, for example for IRSA or EKS Pod Identity.
-  create: false
+  create: true
   # By default, the name of the release if `create` is true, and otherwise the namespace's default account.
   name: ''
   annotations: {}
@@ -67,6 +100,8 @@ sasl:
   secretName: ''
   # The user in that secret as which the nodes authenticate to each other.
   nodeUser: tidelog
+  # A second user with the nodes' permissions; see "Rotating the nodes' password" in README.md.
+  standbyNodeUser: ''
   # The nodes use the first mechanism.
   mechanisms: [SCRAM-SHA-512]
 
@@ -75,6 +110,10 @@ authorization:
   enabled: false
   # Principals such as User:admin. The nodes' user is always a super user.
   superUsers: []
+
+# The bootstrap Service.
+service:
+  annotations: {}
 
 # Access from outside Kubernetes, through one Service per broker.
 external:
@@ -105,8 +144,61 @@ networkPolicy:
 serviceMonitor:
   # Requires the Prometheus Operator.
   enabled: false
+  # By default, the namespace of the release. The same applies to prometheusRule and dashboards.
+  namespace: ''
   interval: 30s
   labels: {}
+  relabelings: []
+  metricRelabelings: []
+
+prometheusRule:
+  # Installs Tidelog's alerts for this release. Requires the Prometheus Operator.
+  enabled: false
+  namespace: ''
+  labels: {}
+  # The URL of the repository's docs directory, for the runbook links.
+  docsUrl: ''
+
+dashboards:
+  # Installs Tidelog's dashboards as a ConfigMap for Grafana's sidecar. They show all clusters, so enable them only once.
+  enabled: false
+  namespace: ''
+  labels:
+    grafana_dashboard: '1'
+  annotations: {}
+
+# The Job that checks an upgrade or a rollback before Helm applies it.
+upgradeCheck:
+  enabled: true
+  podAnnotations: {}
+  resources:
+    requests:
+      cpu: 50m
+      memory: 128Mi
+    limits:
+      memory: 512Mi
+
+pdb:
+  # Allows one eviction at a time, and none for a single node.
+  create: true
+updateStrategy:
+  type: RollingUpdate
+# A pod waits until it is safe to stop, but reserves the last 90 seconds for its controlled shutdown.
+terminationGracePeriodSeconds: 600
+
+# /healthz also responds during log recovery.
+startupProbe:
+  periodSeconds: 1
+  failureThreshold: 60
+livenessProbe:
+  periodSeconds: 10
+  timeoutSeconds: 5
+  failureThreshold: 6
+readinessProbe:
+  # Connection attempts that were routed to the previous pod must time out before the next pod stops.
+  initialDelaySeconds: 10
+  periodSeconds: 2
+  timeoutSeconds: 2
 
 # On OpenShift, set the three IDs to null.
 podSecurityContext:
@@ -123,7 +215,25 @@ securityContext:
   capabilities:
     drop: [ALL]
 
+podLabels: {}
 podAnnotations: {}
+
+# Whether the pods should (soft) or must (hard) run on different Kubernetes nodes. affinity.podAntiAffinity replaces it.
+podAntiAffinityPreset: soft
+# By default, the pods are spread over rackAwareness.nodeLabel. The default labelSelector matches this cluster's pods.
+topologySpreadConstraints: []
+
+# These values have the format of the corresponding fields of a pod.
+affinity: {}
 nodeSelector: {}
 tolerations: []
-affinity: {}
+priorityClassName: ''
+schedulerName: ''
+runtimeClassName: ''
+hostAliases: []
+dnsPolicy: ''
+dnsConfig: {}
+initContainers: []
+sidecars: []
+extraVolumes: []
+extraVolumeMounts: []

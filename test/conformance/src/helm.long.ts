@@ -1,19 +1,21 @@
 /** Lints and renders the Helm chart, validates it against the schemas, and runs nodes with the rendered settings. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@tidelog/core';
 import { repositoryRoot, tidelogCommand, toolPath } from '@tidelog/harness';
 import { createCertificateAuthority, issueCertificate } from '@tidelog/security';
 import { afterAll, expect, test } from 'vitest';
-import { parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
+import { codeBlocks } from './support/documented-commands.ts';
 import { requireTools } from './support/requirements.ts';
 import { runProgram } from './support/run-program.ts';
 import { clusterDns, podAddress, StatefulSetPods, type Manifest } from './support/statefulset-pods.ts';
 import { pollOptions } from './support/timeouts.ts';
 
 const chart = join(repositoryRoot, 'deploy/helm/tidelog');
-const domain = 'tidelog-nodes.streaming.svc.cluster.local';
+const page = 'deploy/helm/tidelog/README.md';
+const domain = 'streaming.svc.cluster.local';
 const work = mkdtempSync(join(tmpdir(), 'tidelog-chart-'));
 afterAll(() => rmSync(work, { recursive: true }));
 const requireHelm = requireTools('helm', 'kubernetes-schemas', 'monitoring-schemas');
@@ -23,8 +25,8 @@ function write(name: string, text: string): string {
   return join(work, name);
 }
 
-function helm(command: readonly string[], values: object): Promise<string> {
-  const args = [...command, chart, '--namespace', 'streaming', '-f', write('values.json', JSON.stringify(values))];
+function helm(command: readonly string[], values: object, path = chart): Promise<string> {
+  const args = [...command, path, '--namespace', 'streaming', '-f', write('values.json', JSON.stringify(values))];
   return runProgram({ program: toolPath('helm'), args });
 }
 
@@ -59,8 +61,45 @@ const restoring = {
   serviceAccount: { create: true, annotations: { 'eks.amazonaws.com/role-arn': 'arn' } },
 };
 
+const documented = (heading: string): object => parse(codeBlocks(page, heading, 'yaml')[0]) as object;
+const podFields = {
+  priorityClassName: 'high',
+  schedulerName: 'custom',
+  runtimeClassName: 'gvisor',
+  nodeSelector: { disk: 'ssd' },
+  tolerations: [{ operator: 'Exists' }],
+  hostAliases: [{ ip: '10.0.0.1', hostnames: ['store'] }],
+  dnsConfig: { options: [{ name: 'ndots', value: '2' }] },
+  initContainers: [{ name: 'first', image: 'first' }],
+  topologySpreadConstraints: [{ maxSkew: 2, topologyKey: 'row', whenUnsatisfiable: 'DoNotSchedule' }],
+  terminationGracePeriodSeconds: 3600,
+};
+const customized = {
+  ...podFields,
+  fullnameOverride: 'events',
+  commonLabels: { team: 'data' },
+  commonAnnotations: { owner: 'data' },
+  podLabels: { tier: 'storage' },
+  podAntiAffinityPreset: 'hard',
+  image: { registry: 'example.com', digest: 'sha256:abc', pullSecrets: ['one', { name: 'two' }] },
+  sasl: { secretName: 'users', mechanisms: ['OAUTHBEARER'] },
+  sidecars: [{ name: 'agent', image: 'agent' }],
+  extraEnvVars: [{ name: 'TZ', value: 'UTC' }],
+  extraEnvVarsCM: 'variables',
+  extraVolumes: [{ name: 'extra', emptyDir: {} }],
+  extraVolumeMounts: [{ name: 'extra', mountPath: '/extra' }],
+};
+
 test.each([
   ['the defaults', {}],
+  ['the conventional values', customized],
+  [
+    'an additional manifest',
+    { extraDeploy: [{ apiVersion: 'v1', kind: 'Secret', metadata: { name: '{{ .Release.Name }}' } }] },
+  ],
+  ['rack awareness', documented('Rack awareness')],
+  ['alerts and dashboards', documented('Monitoring')],
+  ['tiered storage', documented('Tiered storage and backup')],
   ['a restore from a bucket', restoring],
   ['all features', secured],
   ['a single node with mutual TLS', mutualTls],
@@ -71,9 +110,9 @@ test.each([
 ])('the chart passes helm lint and schema validation with %s', requireHelm, async (_, values) => {
   await helm(['lint', '--strict'], values);
   const manifests = await render(values);
-  const builtIn = manifests.filter(({ kind }) => kind !== 'ServiceMonitor');
-  await validateBuiltIn(builtIn);
-  for (const monitor of manifests.filter(({ kind }) => kind === 'ServiceMonitor')) await validateMonitor(monitor);
+  const custom = manifests.filter(({ kind }) => kind === 'ServiceMonitor' || kind === 'PrometheusRule');
+  await validateBuiltIn(manifests.filter((manifest) => !custom.includes(manifest)));
+  for (const manifest of custom) await validateMonitor(manifest);
 });
 
 test('the schema validation rejects an unknown field and a wrong type', requireHelm, async () => {
@@ -95,8 +134,8 @@ for manifest in json.load(open(sys.argv[1])): kubernetes_validate.validate(manif
 
 async function validateMonitor(manifest: Manifest): Promise<void> {
   const models = '@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1';
-  const script = `const { ServiceMonitor } = await import(process.argv[2]);
-new ServiceMonitor(JSON.parse(process.argv[1])).validate();`;
+  const script = `const { ${manifest.kind}: Model } = await import(process.argv[2]);
+new Model(JSON.parse(process.argv[1])).validate();`;
   await runProgram({
     program: process.execPath,
     args: ['--input-type=module', '-e', script, JSON.stringify(manifest), models],
@@ -124,6 +163,57 @@ test('adding brokers does not restart the existing pods or change their settings
   const find = (manifests: Manifest[], kind: string): Manifest => must(manifests.find((one) => one.kind === kind));
   expect(find(five, 'StatefulSet').spec).toEqual({ ...find(three, 'StatefulSet').spec, replicas: 5 });
   expect(find(five, 'ConfigMap').data).toMatchObject(must(find(three, 'ConfigMap').data));
+});
+
+test('the conventional values reach the pods and all resources', requireHelm, async () => {
+  const manifests = await render(customized);
+  const common = { name: expect.stringMatching(/^events/), labels: { team: 'data' }, annotations: { owner: 'data' } };
+  for (const { metadata } of manifests) expect(metadata).toMatchObject(common);
+  const { extraEnvVars, extraVolumes, extraVolumeMounts, sidecars } = customized;
+  const node = {
+    image: 'example.com/tidelog@sha256:abc',
+    env: expect.arrayContaining(extraEnvVars),
+    volumeMounts: expect.arrayContaining(extraVolumeMounts),
+  };
+  expect(manifests.find(({ kind }) => kind === 'StatefulSet')?.spec?.template).toMatchObject({
+    metadata: { labels: { team: 'data', tier: 'storage' } },
+    spec: {
+      ...podFields,
+      imagePullSecrets: [{ name: 'one' }, { name: 'two' }],
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{}] } },
+      containers: [node, ...sidecars],
+      volumes: expect.arrayContaining(extraVolumes),
+    },
+  });
+});
+
+test('a parent chart can disable the chart, alias it and set global values', requireHelm, async () => {
+  cpSync(chart, join(work, 'tidelog'), { recursive: true });
+  const parent = join(work, 'shop');
+  mkdirSync(parent);
+  const alias = '  - { name: tidelog, alias: audit, version: "*", repository: "file://../tidelog" }';
+  const [dependencies] = codeBlocks(page, 'Use as a dependency', 'yaml');
+  write('shop/Chart.yaml', `apiVersion: v2\nname: shop\nversion: 1.0.0\n${dependencies}${alias}`);
+  const global = { imageRegistry: 'example.com', imagePullSecrets: ['shared'], defaultStorageClass: 'fast', other: 1 };
+  const template = (enabled: boolean) =>
+    helm(['template', '--dependency-update', 'shop'], { global, tidelog: { enabled } }, parent);
+  const both = await template(true);
+  for (const text of ['shop-tidelog-0', 'shop-audit-0', 'example.com/tidelog:local', '"shared"', '"fast"']) {
+    expect(both).toContain(text);
+  }
+  expect(new Set(both.match(/storage\.cluster\.id=\S+/g)).size).toBe(2);
+  expect(await template(false)).not.toContain('shop-tidelog');
+});
+
+test('every alert selects the cluster that the ServiceMonitor labels', requireHelm, async () => {
+  const manifests = await render(documented('Monitoring'));
+  const specOf = (kind: string): unknown => manifests.find((one) => one.kind === kind)?.spec;
+  expect(specOf('ServiceMonitor')).toMatchObject({
+    endpoints: [{ relabelings: [{ replacement: 'tidelog' }, { replacement: 'streaming/tidelog' }] }],
+  });
+  const { groups } = specOf('PrometheusRule') as { groups: { rules: { expr: string }[] }[] };
+  for (const { expr } of groups.flatMap(({ rules }) => rules))
+    expect(expr).toContain('kafka_cluster="streaming/tidelog"');
 });
 
 test('the restore and the node get the settings and credentials of the bucket', requireHelm, async () => {

@@ -1,28 +1,64 @@
-{{/* The length limit leaves space for the suffixes of pods and Services. */}}
+{{/* In a dependency with an alias, the chart's name is that alias. */}}
+{{- define "tidelog.appName" -}}
+{{ .Values.nameOverride | default .Chart.Name | lower | trunc 48 | trimSuffix "-" }}
+{{- end }}
+
+{{/* The length limit leaves space for the suffixes of pods, Services and Jobs. */}}
 {{- define "tidelog.name" -}}
-{{- ternary .Release.Name (printf "%s-tidelog" .Release.Name) (contains "tidelog" .Release.Name) | trunc 48 | trimSuffix "-" -}}
+{{- $app := include "tidelog.appName" . }}
+{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name $app) (contains $app .Release.Name) }}
+{{- .Values.fullnameOverride | default $name | trunc 48 | trimSuffix "-" -}}
 {{- end }}
 
 {{- define "tidelog.selector" -}}
-app.kubernetes.io/name: tidelog
+app.kubernetes.io/name: {{ include "tidelog.appName" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{- define "tidelog.labels" -}}
-{{ include "tidelog.selector" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{/* The pod of the upgrade check must not match the selectors of the Services and the disruption budget. */}}
+{{- define "tidelog.checkSelector" -}}
+app.kubernetes.io/name: {{ include "tidelog.appName" . }}-check
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{/* The DNS domain of the pods. It is fully qualified, so that the advertised names resolve in every namespace. */}}
-{{- define "tidelog.podDomain" -}}
-{{ include "tidelog.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{/* The metadata of a resource. Takes .root, and optionally .name, .namespace, .labels and .annotations. */}}
+{{- define "tidelog.metadata" -}}
+{{- $root := .root }}
+{{- $standard := dict
+  "app.kubernetes.io/version" $root.Chart.AppVersion
+  "app.kubernetes.io/managed-by" $root.Release.Service
+  "helm.sh/chart" (printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_") }}
+{{- $labels := merge (include "tidelog.selector" $root | fromYaml) $standard (.labels | default dict) $root.Values.commonLabels -}}
+name: {{ .name | default (include "tidelog.name" $root) | quote }}
+namespace: {{ .namespace | default $root.Release.Namespace | quote }}
+labels: {{- toYaml $labels | nindent 2 }}
+{{- with merge dict (.annotations | default dict) $root.Values.commonAnnotations }}
+annotations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* The DNS domain of the Services. It is fully qualified, so that the advertised names resolve in every namespace. */}}
+{{- define "tidelog.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/*
+The name depends on the settings, so that new settings take effect only through the pod template: they cause a rolling
+restart, and no pod reads them if Kubernetes rejects the StatefulSet. Scaling does not change the name.
+*/}}
+{{- define "tidelog.configMap" -}}
+{{- $node := include "tidelog.nodeSettings" (dict "root" . "id" 0) }}
+{{- $inputs := list $node (include "tidelog.clientSettings" .) .Values.external.hosts .Values.sasl.standbyNodeUser }}
+{{- include "tidelog.name" . }}-{{ toJson $inputs | sha256sum | trunc 10 }}
+{{- end }}
+
+{{- define "tidelog.storageClass" -}}
+{{ coalesce .Values.storage.className .Values.global.defaultStorageClass .Values.global.storageClass | default "" }}
 {{- end }}
 
 {{/* The ID is deterministic, so that it survives upgrades and a reinstallation on the same volumes. */}}
 {{- define "tidelog.clusterId" -}}
-{{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 16 | b64enc | trimSuffix "==") }}
+{{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace (include "tidelog.name" .) | sha256sum | trunc 16 | b64enc | trimSuffix "==") }}
 {{- end }}
 
 {{- define "tidelog.controllers" -}}

@@ -8,7 +8,7 @@ cluster forms only if all voters are empty (see "First start" in docs/deployment
 {{- $protocol := include "tidelog.protocol" . }}
 {{- $voters := list }}
 {{- range until (int (include "tidelog.controllers" .)) }}
-{{- $voters = append $voters (printf "%d@%s-%d.%s:9093" . (include "tidelog.name" $) . (include "tidelog.podDomain" $)) }}
+{{- $voters = append $voters (printf "%d@%s-%d.%s:9093" . (include "tidelog.name" $) . (include "tidelog.domain" $)) }}
 {{- end }}
 {{- $managed := dict
   "storage.cluster.id" (include "tidelog.clusterId" .)
@@ -47,7 +47,13 @@ cluster forms only if all voters are empty (see "First start" in docs/deployment
 {{- if .Values.authorization.enabled }}
 {{- if not $sasl.secretName }}{{ fail "authorization.enabled requires sasl.secretName" }}{{ end }}
 {{- $_ := set $managed "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer" }}
-{{- $_ := set $managed "super.users" (prepend .Values.authorization.superUsers (printf "User:%s" $sasl.nodeUser) | join ";") }}
+{{- $superUsers := .Values.authorization.superUsers }}
+{{- range compact (list $sasl.standbyNodeUser $sasl.nodeUser) }}{{ $superUsers = prepend $superUsers (print "User:" .) }}{{ end }}
+{{- $_ := set $managed "super.users" (join ";" $superUsers) }}
+{{- end }}
+
+{{- if .Values.rackAwareness.enabled }}
+{{- $_ := set $managed "broker.rack" "${directory:/etc/tidelog/rack:name}" }}
 {{- end }}
 
 {{- range $name, $value := pick .Values.remoteStorage "url" "endpoint" "region" }}
@@ -102,7 +108,7 @@ cluster forms only if all voters are empty (see "First start" in docs/deployment
 {{- define "tidelog.nodeSettings" -}}
 {{- $isController := lt .id (int (include "tidelog.controllers" .root)) }}
 {{- $isExternal := .root.Values.external.enabled }}
-{{- $host := printf "%s-%d.%s" (include "tidelog.name" .root) .id (include "tidelog.podDomain" .root) -}}
+{{- $host := printf "%s-%d.%s" (include "tidelog.name" .root) .id (include "tidelog.domain" .root) -}}
 node.id={{ .id }}
 process.roles=broker{{ if $isController }},controller{{ end }}
 listeners=CLIENT://0.0.0.0:9092,INTERNAL://0.0.0.0:9091
@@ -112,4 +118,27 @@ advertised.listeners=CLIENT://{{ $host }}:9092,INTERNAL://{{ $host }}:9091
   {{- if $isController }},CONTROLLER://{{ $host }}:9093{{ end }}
   {{- if $isExternal }},EXTERNAL://{{ include "tidelog.externalAddress" . }}{{ end }}
 {{- include "tidelog.commonSettings" .root }}
+{{- end }}
+
+{{/* The settings with which the CLI in a pod connects. It has the identity of the nodes. */}}
+{{- define "tidelog.clientSettings" -}}
+security.protocol={{ include "tidelog.protocol" . }}
+{{- if .Values.tls.secretName }}
+ssl.truststore.type=PEM
+ssl.truststore.location=/etc/tidelog/tls/ca.crt
+ssl.keystore.type=PEM
+ssl.keystore.location=/etc/tidelog/tls/tls.crt
+ssl.keystore.key.location=/etc/tidelog/tls/tls.key
+{{- end }}
+{{- if .Values.sasl.secretName }}
+sasl.mechanism={{ first .Values.sasl.mechanisms }}
+{{- if eq (first .Values.sasl.mechanisms) "OAUTHBEARER" }}
+{{- range regexFindAll `(?m)^sasl\.oauthbearer\..*$` (include "tidelog.commonSettings" .) -1 }}
+{{ . }}
+{{- end }}
+{{- else }}
+sasl.username={{ .Values.sasl.nodeUser }}
+sasl.password=${file:/etc/tidelog/sasl/users:{{ .Values.sasl.nodeUser }}}
+{{- end }}
+{{- end }}
 {{- end }}

@@ -1,12 +1,10 @@
-# Evict at most one pod at a time, so that topics with three replicas and min.insync.replicas=2 stay writable.
-# A restarted pod becomes ready when its replicas are in sync again.
+{{- if .Values.pdb.create }}
+# A pod is unready while a partition or the quorum cannot rely on it, so one pod can stop when all are ready.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata:
-  name: {{ include "tidelog.name" . }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels: {{- include "tidelog.labels" . | nindent 4 }}
+metadata: {{- include "tidelog.metadata" (dict "root" .) | nindent 2 }}
 spec:
-  maxUnavailable: 1
+  maxUnavailable: {{ ternary 0 1 (eq (int .Values.replicas) 1) }}
   selector:
     matchLabels: {{- include "tidelog.selector" . | nindent 6 }}
+{{- end }}

@@ -12,11 +12,7 @@
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ $pod }}-external
-  namespace: {{ $.Release.Namespace | quote }}
-  labels: {{- include "tidelog.labels" $ | nindent 4 }}
-  annotations: {{- toYaml $annotations | nindent 4 }}
+metadata: {{- include "tidelog.metadata" (dict "root" $ "name" (print $pod "-external") "annotations" $annotations) | nindent 2 }}
 spec:
   type: {{ $external.type }}
   publishNotReadyAddresses: true

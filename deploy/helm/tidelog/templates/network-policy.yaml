@@ -1,10 +1,7 @@
 {{- if .Values.networkPolicy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata:
-  name: {{ include "tidelog.name" . }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels: {{- include "tidelog.labels" . | nindent 4 }}
+metadata: {{- include "tidelog.metadata" (dict "root" .) | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- include "tidelog.selector" . | nindent 6 }}
@@ -17,6 +14,8 @@ spec:
             matchLabels: {{- include "tidelog.selector" . | nindent 14 }}
     - ports: [{ port: 9092 }]
       from: {{- toYaml .Values.networkPolicy.clients | nindent 8 }}
+        - podSelector:
+            matchLabels: {{- include "tidelog.checkSelector" . | nindent 14 }}
     - ports: [{ port: 8080 }]
       from: {{- toYaml .Values.networkPolicy.metrics | nindent 8 }}
     {{- if .Values.external.enabled }}

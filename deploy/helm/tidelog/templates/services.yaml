@@ -1,31 +1,38 @@
-# The bootstrap address for clients inside Kubernetes.
+{{- $name := include "tidelog.name" . -}}
+# The bootstrap address for clients inside Kubernetes. It skips unready pods.
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ include "tidelog.name" . }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels: {{- include "tidelog.labels" . | nindent 4 }}
+metadata: {{- include "tidelog.metadata" (dict "root" . "annotations" .Values.service.annotations) | nindent 2 }}
 spec:
-  # A restarted broker serves clients while it catches up, before it reports that it is ready.
-  publishNotReadyAddresses: true
   selector: {{- include "tidelog.selector" . | nindent 4 }}
   ports:
     - { name: client, port: 9092 }
 ---
-# Gives each pod a stable DNS name. The nodes must resolve each other before they are ready.
+# The governing Service of the StatefulSet, through which Prometheus discovers the pods.
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ include "tidelog.name" . }}-nodes
-  namespace: {{ .Release.Namespace | quote }}
-  labels: {{- include "tidelog.labels" . | nindent 4 }}
-    app.kubernetes.io/component: nodes
+{{- $labels := dict "app.kubernetes.io/component" "nodes" }}
+metadata: {{- include "tidelog.metadata" (dict "root" . "name" (print $name "-nodes") "labels" $labels) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {{- include "tidelog.selector" . | nindent 4 }}
   ports:
+    - { name: http, port: 8080 }
+{{- range $id := until (int .Values.replicas) }}
+{{- $pod := printf "%s-%d" $name $id }}
+---
+# The advertised address of one node. Unlike the pod's IP address, it survives a restart, so DNS caches stay valid.
+apiVersion: v1
+kind: Service
+metadata: {{- include "tidelog.metadata" (dict "root" $ "name" $pod) | nindent 2 }}
+spec:
+  # The node must be reachable while it catches up and during its controlled shutdown.
+  publishNotReadyAddresses: true
+  selector: {{- include "tidelog.selector" $ | nindent 4 }}
+    statefulset.kubernetes.io/pod-name: {{ $pod }}
+  ports:
     - { name: internal, port: 9091 }
     - { name: client, port: 9092 }
     - { name: controller, port: 9093 }
-    - { name: http, port: 8080 }
+{{- end }}

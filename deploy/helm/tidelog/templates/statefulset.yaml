@@ -1,51 +1,69 @@
+{{- include "tidelog.checkInstalled" . }}
+{{- $container := include "tidelog.container" (dict "root" . "pod" "$(POD_NAME)") }}
+{{- $ownPods := dict "matchLabels" (include "tidelog.selector" . | fromYaml) }}
+{{- $racks := .Values.rackAwareness }}
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  name: {{ include "tidelog.name" . }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels: {{- include "tidelog.labels" . | nindent 4 }}
+metadata: {{- include "tidelog.metadata" (dict "root" .) | nindent 2 }}
 spec:
   serviceName: {{ include "tidelog.name" . }}-nodes
   replicas: {{ .Values.replicas }}
   # Start all pods at once, because none becomes ready without a quorum, and the first start needs all controllers.
   podManagementPolicy: Parallel
-  selector:
-    matchLabels: {{- include "tidelog.selector" . | nindent 6 }}
+  updateStrategy: {{- toYaml .Values.updateStrategy | nindent 4 }}
+  selector: {{- toYaml $ownPods | nindent 4 }}
   template:
     metadata:
-      labels: {{- include "tidelog.selector" . | nindent 8 }}
-      annotations:
-        # Causes a rolling restart when the settings change.
-        checksum/settings: {{ print (include "tidelog.nodeSettings" (dict "root" . "id" 0)) .Values.external.hosts | sha256sum | quote }}
-        {{- with .Values.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      labels: {{- merge dict $ownPods.matchLabels .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
+      annotations: {{- merge (dict "kubectl.kubernetes.io/default-container" "tidelog") .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
+      {{- include "tidelog.pod" . | nindent 6 }}
       {{- with include "tidelog.serviceAccount" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
-      # The nodes do not use the Kubernetes API. IRSA and EKS Pod Identity mount a token of their own.
-      automountServiceAccountToken: false
       # A Service whose name starts with "kafka" would otherwise define KAFKA_* variables.
       enableServiceLinks: false
-      # A controlled shutdown takes up to 30 seconds, and the node then flushes its logs.
-      terminationGracePeriodSeconds: 90
-      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      imagePullSecrets: {{- toYaml .Values.image.pullSecrets | nindent 8 }}
-      nodeSelector: {{- toYaml .Values.nodeSelector | nindent 8 }}
-      tolerations: {{- toYaml .Values.tolerations | nindent 8 }}
-      affinity: {{- toYaml .Values.affinity | nindent 8 }}
+      terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
+      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $ownPods }}
+      {{- $presets := dict
+        "hard" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term))
+        "soft" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term))) }}
+      {{- $antiAffinity := .Values.affinity.podAntiAffinity | default (get $presets .Values.podAntiAffinityPreset) | default dict }}
+      affinity: {{- set (deepCopy .Values.affinity) "podAntiAffinity" $antiAffinity | toYaml | nindent 8 }}
       topologySpreadConstraints:
+        {{- range .Values.topologySpreadConstraints }}
+        - {{ set (deepCopy .) "labelSelector" (.labelSelector | default $ownPods) | toJson }}
+        {{- else }}
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: {{- include "tidelog.selector" . | nindent 14 }}
-      {{- if .Values.remoteStorage.restore.generation }}
-      {{- if not .Values.remoteStorage.url }}{{ fail "remoteStorage.restore.generation requires remoteStorage.url" }}{{ end }}
-      # The command restores on the first controller only, and only once.
+          topologyKey: {{ $racks.nodeLabel }}
+          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" $racks.enabled }}
+          labelSelector: {{- toYaml $ownPods | nindent 12 }}
+        {{- end }}
+      {{- if or .Values.initContainers $racks.enabled .Values.remoteStorage.restore.generation }}
       initContainers:
+        {{- with .Values.initContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if $racks.enabled }}
+        - name: rack
+          {{- include "tidelog.image" . | nindent 10 }}
+          command: [node, --input-type=module, --eval, {{ .Files.Get "files/read-rack.mjs" | quote }}]
+          env:
+            - name: NODE_NAME
+              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+            - { name: LABEL, value: {{ quote $racks.nodeLabel }} }
+            - { name: NODE_EXTRA_CA_CERTS, value: /var/run/kubernetes/ca.crt }
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
+          volumeMounts:
+            - { name: rack, mountPath: /etc/tidelog/rack }
+            - { name: kubernetes-api, mountPath: /var/run/kubernetes, readOnly: true }
+        {{- end }}
+        {{- if .Values.remoteStorage.restore.generation }}
+        {{- if not .Values.remoteStorage.url }}{{ fail "remoteStorage.restore.generation requires remoteStorage.url" }}{{ end }}
+        # The command restores on the first controller only, and only once.
         - name: restore
+          command: [tidelog]
           args:
             - restore
             - --config=/etc/tidelog/config/$(POD_NAME).properties
@@ -54,12 +72,16 @@ spec:
             {{- if .Values.remoteStorage.restore.readOnly }}
             - --read-only
             {{- end }}
-          {{- include "tidelog.container" . | nindent 10 }}
+          {{- $container | nindent 10 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+        {{- end }}
       {{- end }}
       containers:
         - name: tidelog
+          command: [tidelog]
           args: [server, '/etc/tidelog/config/$(POD_NAME).properties']
-          {{- include "tidelog.container" . | nindent 10 }}
+          {{- $container | nindent 10 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
           ports:
             - { name: internal, containerPort: 9091 }
             - { name: client, containerPort: 9092 }
@@ -68,33 +90,37 @@ spec:
             - { name: external, containerPort: 9094 }
             {{- end }}
             - { name: http, containerPort: 8080 }
-          # Log recovery after a crash can take a while. /healthz responds during recovery.
-          startupProbe:
-            httpGet: { path: /healthz, port: http }
-            periodSeconds: 1
-            failureThreshold: 60
-          livenessProbe:
-            httpGet: { path: /healthz, port: http }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          readinessProbe:
-            httpGet: { path: /readyz, port: http }
-            periodSeconds: 2
-            timeoutSeconds: 2
-      volumes:
-        # Holds the compile cache, which shortens restarts.
-        - name: tmp
-          emptyDir: {}
-        - name: config
-          configMap: { name: {{ include "tidelog.name" . }} }
-        {{- with .Values.tls.secretName }}
-        - name: tls
-          secret: { secretName: {{ quote . }} }
+          {{- range $probe, $path := dict "startupProbe" "/healthz" "livenessProbe" "/healthz" "readinessProbe" "/readyz" }}
+          {{ $probe }}: {{- merge (dict "httpGet" (dict "path" $path "port" "http")) (get $.Values $probe | default dict) | toYaml | nindent 12 }}
+          {{- end }}
+          {{- if gt (int .Values.replicas) 1 }}
+          # Rolling updates and "kubectl delete" ignore the disruption budget, so the pod checks for itself. The sleep
+          # lets pods that are deleted together finish their checks before the first one stops.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - bash
+                  - -c
+                  - tidelog brokers can-stop "${POD_NAME##*-}" --timeout 10s --wait {{ sub .Values.terminationGracePeriodSeconds 90 | max 0 }}s && sleep 3
+          {{- end }}
+        {{- with .Values.sidecars }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
-        {{- with .Values.sasl.secretName }}
-        - name: sasl
-          secret: { secretName: {{ quote . }} }
+      volumes:
+        {{- include "tidelog.sharedVolumes" (dict "root" . "optional" false) | nindent 8 }}
+        - name: config
+          configMap: { name: {{ include "tidelog.configMap" . }} }
+        - name: profiles
+          configMap:
+            name: {{ include "tidelog.configMap" . }}
+            items: [{ key: client.properties, path: node.properties }]
+        {{- if $racks.enabled }}
+        - name: kubernetes-api
+          projected:
+            sources:
+              - serviceAccountToken: { path: token }
+              - configMap: { name: kube-root-ca.crt }
         {{- end }}
   volumeClaimTemplates:
     - metadata:
@@ -103,9 +129,10 @@ spec:
         annotations:
           tidelog/cluster-id: {{ include "tidelog.clusterId" . | quote }}
           tidelog/controllers: {{ include "tidelog.controllers" . | quote }}
+          tidelog/initial-size: {{ .Values.storage.size | quote }}
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
+        {{- with include "tidelog.storageClass" . }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:

@@ -7,6 +7,6 @@ import dns from 'node:dns';
 const { lookup } = dns;
 
 dns.lookup = ((host: string, ...rest: unknown[]): unknown => {
-  const ordinal = /^tidelog-(\d+)\.tidelog-nodes\.streaming\.svc\.cluster\.local$/.exec(host)?.[1];
+  const ordinal = /^tidelog-(\d+)\.streaming\.svc\.cluster\.local$/.exec(host)?.[1];
   return Reflect.apply(lookup, dns, [ordinal === undefined ? host : `127.0.77.${Number(ordinal) + 1}`, ...rest]);
 }) as typeof lookup;

@@ -20,6 +20,8 @@ export class SteadyWriter {
   readonly #done: Promise<void>;
   #producer: Producer;
   #isStopped = false;
+  #sentAt: number | undefined;
+  #longestStallMs = 0;
 
   constructor(options: SteadyWriterOptions) {
     this.#producer = producerOf(options.kafka);
@@ -29,6 +31,13 @@ export class SteadyWriter {
   /** Switches to another client, like an application that is restarted with new settings. */
   moveTo(kafka: Kafka): void {
     this.#producer = producerOf(kafka);
+  }
+
+  /** Returns the longest wait for an acknowledgment since the previous call, including a wait that has not ended. */
+  takeLongestStallMs(): number {
+    const longest = Math.max(this.#longestStallMs, performance.now() - (this.#sentAt ?? Infinity));
+    this.#longestStallMs = 0;
+    return Math.round(longest);
   }
 
   /** Stops producing and returns the number of records written. Rejects if any send failed. */
@@ -41,10 +50,13 @@ export class SteadyWriter {
   async #run({ topic, partitions, textOf = String, pauseMs = 50 }: SteadyWriterOptions): Promise<void> {
     while (!this.#isStopped) {
       const numbers = Array.from({ length: atOnce }, (_, i) => this.count + i);
+      this.#sentAt = performance.now();
       await this.#producer.send(
         topic,
         numbers.map((number) => ({ value: textOf(number), partition: number % partitions })),
       );
+      this.#longestStallMs = Math.max(this.#longestStallMs, performance.now() - this.#sentAt);
+      this.#sentAt = undefined;
       this.count += atOnce;
       await sleep(pauseMs);
     }

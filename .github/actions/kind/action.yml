@@ -1,0 +1,18 @@
+name: kind
+description: Starts a Kubernetes cluster with the Tidelog image, for the Kubernetes tests.
+runs:
+  using: composite
+  steps:
+    - uses: helm/kind-action@v1
+      with: { cluster_name: kind }
+    - shell: bash
+      run: |
+        docker build -f deploy/Dockerfile -t tidelog:local .
+        kind load docker-image tidelog:local
+        kubectl patch storageclass standard -p '{"allowVolumeExpansion":true}'
+        # Cache the names of the cluster for 30 seconds too. kubeadm exempts them.
+        kubectl -n kube-system get configmap coredns -o yaml | sed -E '/disable (success|denial)/d' | kubectl replace -f -
+        kubectl -n kube-system rollout restart deployment/coredns
+        kubectl -n kube-system rollout status deployment/coredns
+        echo "KUBECONFIG=$HOME/.kube/config" >>"$GITHUB_ENV"
+        echo TIDELOG_KUBERNETES_IMAGE=tidelog:local >>"$GITHUB_ENV"

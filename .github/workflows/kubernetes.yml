@@ -1,0 +1,19 @@
+name: Kubernetes
+on:
+  pull_request:
+    paths: ['deploy/**', 'test/conformance/src/**kubernetes*', '.github/actions/kind/**']
+  workflow_dispatch:
+permissions: { contents: read }
+
+jobs:
+  kind:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v5
+        with: { node-version: 24, package-manager-cache: false }
+      - uses: mamba-org/setup-micromamba@v2
+      - uses: ./.github/actions/kind
+      - run: npm run long -- helm kubernetes

@@ -1,0 +1,36 @@
+{{/*
+Rejects values that conflict with the installed release. Helm applies resources one at a time, so an upgrade that
+Kubernetes rejects is partly applied. An upgrade that fails here changes nothing.
+*/}}
+{{- define "tidelog.checkInstalled" -}}
+{{- $name := include "tidelog.name" . }}
+{{- $controllers := include "tidelog.controllers" . }}
+{{- $clusterId := include "tidelog.clusterId" . }}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $template := dig "spec" "volumeClaimTemplates" (list dict) $installed | first }}
+
+{{- /* Claims outlive the StatefulSet. Only the first claim can predate the growth from one node to three. */}}
+{{- $first := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name) }}
+{{- $second := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-1" $name) }}
+{{- $oldId := dig "metadata" "annotations" "tidelog/cluster-id" $clusterId ($template | default $first) }}
+{{- if ne $oldId $clusterId }}
+{{- fail (printf "clusterId is %s, but the volumes belong to cluster %s" $clusterId $oldId) }}
+{{- end }}
+{{- $oldControllers := dig "metadata" "annotations" "tidelog/controllers" $controllers ($template | default $second) }}
+{{- if ne $oldControllers $controllers }}
+{{- $fix := ternary "follow \"Growing from one node to three\" in the chart's README" "the quorum is static" (eq $oldControllers "1") }}
+{{- fail (printf "cannot change the number of controllers from %s to %s: %s" $oldControllers $controllers $fix) }}
+{{- end }}
+
+{{- with $template }}
+{{- /* Kubernetes normalizes the size in the spec, for example from 1024Mi to 1Gi. */}}
+{{- $oldSize := dig "metadata" "annotations" "tidelog/initial-size" "" . }}
+{{- if ne $oldSize $.Values.storage.size }}
+{{- fail (printf "cannot change storage.size from %s to %s: follow \"Enlarging volumes\" in the chart's README" $oldSize $.Values.storage.size) }}
+{{- end }}
+{{- $oldClass := .spec.storageClassName | default "" }}
+{{- if ne $oldClass (include "tidelog.storageClass" $) }}
+{{- fail (printf "cannot change storage.className from %q to %q: a volume keeps its class" $oldClass (include "tidelog.storageClass" $)) }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,4 @@
+{{- range .Values.extraDeploy }}
+---
+{{ tpl (ternary . (toYaml .) (kindIs "string" .)) $ }}
+{{- end }}

@@ -1,0 +1,67 @@
+{{- if .Values.upgradeCheck.enabled }}
+{{- $name := include "tidelog.name" . }}
+{{- $isServing := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "status" "readyReplicas" 0 }}
+{{- range $operation := list "upgrade" "rollback" }}
+{{- $hook := dict
+  "helm.sh/hook" (print "pre-" $operation)
+  "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+  "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- with $ }}
+---
+# Runs with the new image, settings and secrets before Helm changes anything.
+apiVersion: batch/v1
+kind: Job
+metadata: {{- include "tidelog.metadata" (dict "root" . "name" (printf "%s-%s-check" $name $operation) "annotations" $hook) | nindent 2 }}
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 240
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels: {{- merge (include "tidelog.checkSelector" . | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
+      {{- $files := dict
+        "tidelog/node" (include "tidelog.nodeSettings" (dict "root" . "id" 0))
+        "tidelog/client" (include "tidelog.clientSettings" .) }}
+      annotations: {{- merge $files .Values.upgradeCheck.podAnnotations | toYaml | nindent 8 }}
+    spec:
+      {{- include "tidelog.pod" . | nindent 6 }}
+      {{- if and .Values.serviceAccount.name (not .Values.serviceAccount.create) }}
+      serviceAccountName: {{ quote .Values.serviceAccount.name }}
+      {{- end }}
+      affinity: {{- pick .Values.affinity "nodeAffinity" | toYaml | nindent 8 }}
+      restartPolicy: Never
+      # Kubernetes defines a variable for each Service, and each installed node has a Service. Unlike Helm's lookup
+      # function, this is also current in a rollback, which runs the Job of an earlier revision.
+      enableServiceLinks: true
+      containers:
+        - name: check
+          {{- include "tidelog.container" (dict "root" . "pod" (print $name "-0")) | nindent 10 }}
+          resources: {{- toYaml .Values.upgradeCheck.resources | nindent 12 }}
+          command: [bash, -ec]
+          args:
+            - |
+              is_installed() { [[ -v {{ upper $name | replace "-" "_" }}_$1_SERVICE_HOST ]]; }
+              is_installed 0 || exit 0
+              trap 'echo "The {{ $operation }} was rejected, and nothing was changed. --no-hooks skips this check."' ERR
+              echo 'Checking the settings and secrets'
+              tidelog server --dry-run /etc/tidelog/config/server.properties --override broker.rack=unknown
+              {{- /* A cluster that is down must accept the upgrade or rollback that repairs it. */}}
+              {{- if and $isServing (eq $operation "upgrade") }}
+              echo 'Checking that the running nodes accept the new TLS and SASL settings'
+              tidelog features describe --timeout 15s >/dev/null
+              {{- end }}
+              removed=()
+              for ((id = {{ .Values.replicas }}; ; id++)); do is_installed $id || break; removed+=($id); done
+              if ((${#removed[@]} > 0)); then tidelog brokers can-remove "${removed[@]}"; fi
+      volumes:
+        {{- include "tidelog.sharedVolumes" (dict "root" . "optional" true) | nindent 8 }}
+        - { name: data, emptyDir: {} }
+        - name: config
+          downwardAPI:
+            items: [{ path: server.properties, fieldRef: { fieldPath: "metadata.annotations['tidelog/node']" } }]
+        - name: profiles
+          downwardAPI:
+            items: [{ path: node.properties, fieldRef: { fieldPath: "metadata.annotations['tidelog/client']" } }]
+{{- end }}
+{{- end }}
+{{- end }}
