@@ -33,7 +33,7 @@ interface HttpOptions {
   readonly failedDelayMs: number;
   readonly unreadResponses: UnreadResponses;
   /** Returns the reason why the node is not ready, or undefined if it is ready. */
-  readonly notReady: () => string | undefined;
+  readonly notReady: () => Promise<string | undefined>;
   /** Returns the findings of the health model. They never affect the status code of `/readyz`. */
   readonly findings: () => readonly Finding[];
 }
@@ -96,8 +96,8 @@ function addRoutes(app: FastifyInstance, options: HttpOptions, exporter: Metrics
       .send(Readable.from(chunks));
   });
   app.get('/healthz', () => ({ status: 'ok' }));
-  app.get('/readyz', (request, reply) => {
-    const reason = notReady();
+  app.get('/readyz', async (request, reply) => {
+    const reason = await notReady();
     const all = abridged(findings(), maxWarningsPerCause).filter(({ severity }) => severity !== 'info');
     // Findings can name topics and groups, which the metrics token protects.
     const found = hasMetricsToken(request, options) ? all : all.map(redacted);

@@ -88,7 +88,7 @@ export class TidelogNode {
       const config = nodeConfigOf(options.texts);
       const security = await NodeSecurity.open({ ...options, config });
       hooks.add(() => security.close());
-      let notReady = (): string | undefined => 'the node is loading its logs';
+      let notReady = (): Promise<string | undefined> => Promise.resolve('the node is loading its logs');
       const listener = config.httpListener && { ...security.http(config.httpListener, 'http'), killSignal };
       let findings = (): readonly Finding[] => [];
       const maxBytes = config.settings.current['http.max.unread.response.bytes'];
@@ -118,7 +118,7 @@ export class TidelogNode {
       await parts.raft.start();
       hooks.add(() => health.close());
       if (listener !== undefined || config.adminListener !== undefined) health.start();
-      notReady = () => broker?.notReady() ?? controller?.notReady();
+      notReady = async () => broker?.notReady() ?? (await controller?.notReady());
       await Promise.race([aborted, broker?.ready]);
       signal?.throwIfAborted();
       health.onReady();

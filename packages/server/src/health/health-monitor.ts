@@ -3,7 +3,7 @@
  * periodically after `start`, because detecting a stall takes at least two observations.
  */
 import type { Broker } from '@tidelog/broker';
-import { PeriodicTask, Scheduler, type Millis, type StepsTo } from '@tidelog/core';
+import { addressText, PeriodicTask, Scheduler, type Millis, type StepsTo } from '@tidelog/core';
 import { Demotion, demotionReasons, type MetadataImage } from '@tidelog/metadata';
 import { bind, type BoundHandler } from '@tidelog/net';
 import {
@@ -62,6 +62,7 @@ export class HealthMonitor {
   #summarized: (Summarized & { readonly image: MetadataImage }) | undefined;
   #inFlight: Promise<NodeReport> | undefined;
   #latest: { readonly report: NodeReport; readonly findings: readonly Finding[]; readonly at: Millis } | undefined;
+  #ownProbe: Promise<string | undefined> | undefined;
   #readyAt: Millis = Infinity;
   readonly #intervalMs: Millis;
   readonly #task: PeriodicTask;
@@ -242,12 +243,32 @@ export class HealthMonitor {
     };
   }
 
-  #probeVoters(): Promise<Peer[]> {
+  /**
+   * Returns an explanation if this voter does not respond at its address in the quorum, for example because a DNS record
+   * is stale. Such a voter stays in sync, but receives no vote requests.
+   */
+  checkOwnAddress(): Promise<string | undefined> {
+    const voters = this.#voters();
+    const address = voters.find(({ id }) => id === this.#parts.config.nodeId)?.address;
+    if (address === undefined || voters.length === 1) return Promise.resolve(undefined);
+    return (this.#ownProbe ??= this.#voterProbes.probe(address).then(({ probe }) => {
+      this.#ownProbe = undefined;
+      if (probe?.kind === 'ok') return undefined;
+      return `do not stop another controller yet: this controller cannot reach itself at ${addressText(address)}`;
+    }));
+  }
+
+  #voters(): Peer[] {
     const { config, raft } = this.#parts;
-    const voters = raft.state().voters.flatMap(({ id, endpoints }) => {
+    return raft.state().voters.flatMap(({ id, endpoints }) => {
       const endpoint = endpoints.find(({ name }) => name === config.controllerListenerNames[0]) ?? endpoints[0];
       return endpoint === undefined ? [] : [{ id, address: { host: endpoint.host, port: endpoint.port } }];
     });
+  }
+
+  #probeVoters(): Promise<Peer[]> {
+    const { config } = this.#parts;
+    const voters = this.#voters();
     this.#voterProbes.retain(voters.map(({ address }) => address));
     return Promise.all(
       voters.map(async (one) =>

@@ -16,7 +16,7 @@ import { keepControllerRegistered } from './controller-registration.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
 
 export interface RunningController {
-  notReady(): string | undefined;
+  notReady(): Promise<string | undefined>;
 }
 
 export async function startController(parts: NodeParts, health: HealthMonitor): Promise<RunningController> {
@@ -77,7 +77,7 @@ export async function startController(parts: NodeParts, health: HealthMonitor): 
   parts.onStop(() => controller.stop());
   backUpController(parts, controller);
   keepControllerRegistered(parts);
-  return { notReady: () => whyNotReady(raft.state()) };
+  return { notReady: async () => whyNotReady(raft.state()) ?? (await health.checkOwnAddress()) };
 }
 
 /** A voter is ready only if the quorum can rely on it while another voter is stopped. */
