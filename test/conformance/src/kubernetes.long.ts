@@ -40,6 +40,8 @@ test('a secured cluster keeps accepting writes during routine operations', requi
   await measure('the rejected changes', async () => {
     await expect(release.upgrade('replicas=3')).rejects.toThrow(/broker 3 holds.*broker 4 holds/s);
     await expect(release.shell('helm rollback tidelog 1 -n streaming')).rejects.toThrow('broker 3 holds');
+    // Helm leaves a rejected rollback pending.
+    await release.shell('helm rollback tidelog 2 -n streaming');
     await expect(release.upgrade('sasl.mechanisms={PLAIN}')).rejects.toThrow('The upgrade was rejected');
   });
   await measure('draining to three', () => release.follow('Removing brokers'));

@@ -42,7 +42,8 @@ spec:
             - |
               is_installed() { [[ -v {{ upper $name | replace "-" "_" }}_$1_SERVICE_HOST ]]; }
               is_installed 0 || exit 0
-              trap 'echo "The {{ $operation }} was rejected, and nothing was changed. --no-hooks skips this check."' ERR
+              trap 'echo "The {{ $operation }} was rejected, and nothing was changed. --no-hooks skips this check."
+                {{- if eq $operation "rollback" }}; echo "If the release stays pending, roll back to its deployed revision."{{ end }}' ERR
               echo 'Checking the settings and secrets'
               tidelog server --dry-run /etc/tidelog/config/server.properties --override broker.rack=unknown
               {{- /* A cluster that is down must accept the upgrade or rollback that repairs it. */}}
