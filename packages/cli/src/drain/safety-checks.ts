@@ -30,7 +30,7 @@ export function addSafetyChecks(brokers: Command): void {
     .action((id: string, flags: StopFlags) => withClient(flags, (kafka) => canStop(kafka, Number(id), flags)));
   withCommonOptions(brokers.command('can-remove'))
     .description('check that nodes hold no replicas and are not voters')
-    .argument('<id...>', 'node IDs', (id: string, ids: number[] = []) => [...ids, Number(wholeNumber(id))])
+    .argument('<id...>', 'node IDs', (id: string, ids?: number[]) => [...(ids ?? []), Number(wholeNumber(id))])
     .addHelpText('after', helpWith('tidelog brokers can-remove 3 4'))
     .action(async (ids: number[], flags: CommonFlags) => {
       const check = checkRemoval(await withClient(flags, readRedundancy), ids);
