@@ -49,7 +49,8 @@ test('a secured cluster keeps accepting writes during routine operations', requi
   await measure('the password rotation', async () => {
     const old = await release.shell(`sed -n 's/^tidelog=//p' users`);
     await release.follow("Rotating the nodes' password");
-    const properties = `<(cat /etc/tidelog/config/client.properties; echo sasl.username=tidelog; echo sasl.password=${old})`;
+    const credentials = `echo sasl.username=tidelog; echo sasl.password=${old}`;
+    const properties = `<(cat /etc/tidelog/config/client.properties; ${credentials})`;
     const asOldUser = `exec tidelog-0 -- bash -c 'tidelog brokers list --command-config ${properties}'`;
     await expect(release.kubectl(asOldUser)).rejects.toThrow(/SASL authentication .* failed/);
   });

@@ -244,8 +244,8 @@ export class HealthMonitor {
   }
 
   /**
-   * Returns an explanation if this voter does not respond at its address in the quorum, for example because a DNS record
-   * is stale. Such a voter stays in sync, but receives no vote requests.
+   * Returns an explanation if this voter does not respond at its address in the quorum, for example because a DNS
+   * record is stale. Such a voter stays in sync, but receives no vote requests.
    */
   checkOwnAddress(): Promise<string | undefined> {
     const voters = this.#voters();

@@ -1,4 +1,4 @@
-/** Decides whether a node can be stopped or permanently removed without making a partition or the quorum unavailable. */
+/** Decides whether a node can be stopped or removed without making a partition or the quorum unavailable. */
 import { counted } from '@tidelog/core';
 
 /** The replicas of a partition, or the voters of the metadata quorum. */
