@@ -247,13 +247,37 @@ groups:
           summary: Partitions are under-replicated
           description: Replicas catch up automatically. If they do not, check the disk, network and throttle of their broker.
           runbook_url: docs/troubleshooting.md#offline-or-under-replicated-partitions
+      - alert: TidelogBucketLostObjects
+        expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="bucket-lost-objects"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Objects are missing from the bucket and have not been uploaded again
+          description: Run "tidelog remote verify" and check the lifecycle rules (docs/backup.md#an-object-is-missing-or-corrupt).
+          runbook_url: docs/troubleshooting.md#missing-or-corrupt-object
+      - alert: TidelogClusterNotPromoted
+        expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="bucket-read-only"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The restored cluster is not backed up until it is promoted
+          description: Unless this cluster is a drill, run "tidelog remote promote".
+          runbook_url: docs/troubleshooting.md#prefix-not-owned
+      - alert: TidelogSkippingLostRecords
+        expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="bucket-skips-corrupt"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: remote.skip.corrupt is set, so consumers skip lost records without an error
+          description: Remove the setting when the lost offsets have expired or have been deleted.
+          runbook_url: docs/troubleshooting.md#missing-or-corrupt-object
       - alert: TidelogBackupLag
         expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="backup-lag"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: The recovery point is older than remote.tail.interval.ms allows
-          description: Check the latency of the object store, the bandwidth to it, and the log of the node.
+          description: Check for offline partitions, then the copy quota, the object store and the log of the active controller.
           runbook_url: docs/troubleshooting.md#bucket-unavailable-or-access-denied
       - alert: TidelogLongTransaction
         expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="open-transaction"}) > 0

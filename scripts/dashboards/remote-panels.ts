@@ -74,9 +74,23 @@ export const remoteDashboard: Dashboard = {
       },
     },
     {
+      title: 'Bucket requests',
+      unit: 'cps',
+      description: 'Requests per second, including retries.',
+      queries: { '{{operation}}': 'sum by (operation) (rate(tidelog_remote_requests_total[$__rate_interval]))' },
+    },
+    {
+      title: 'Failed bucket requests',
+      unit: 'cps',
+      description: 'Occasional failures are normal, and the node retries them.',
+      queries: {
+        '{{error}}': 'sum by (error) (rate(tidelog_remote_request_errors_total[$__rate_interval])) or 0 * max(up == 1)',
+      },
+    },
+    {
       title: 'Bucket errors',
       unit: 'cps',
-      description: 'Failed requests per second. The log of the node has the cause.',
+      description: 'Operations per second that failed despite retries. The log of the node has the cause.',
       queries: {
         uploads: total('copyerrors'),
         fetches: total('fetcherrors'),

@@ -138,7 +138,9 @@ async function consume(
 /** Deletes the broker's disk. Measures `tidelog restore`, and the time from the start to the first records. */
 async function restore({ process: broker, connection }: LiveBroker, topic: string): Promise<Measurement[]> {
   // The backup must have caught up with the last segments, or the restore would download them as tails.
-  while ((await scrape(broker.httpPort, 'tidelog_remote_recovery_point_age_seconds')) > 0) await sleep(250);
+  const idleSince = performance.now();
+  const ageSeconds = (): Promise<number> => scrape(broker.httpPort, 'tidelog_remote_recovery_point_age_seconds');
+  while (1000 * (await ageSeconds()) > performance.now() - idleSince) await sleep(250);
   await broker.signal('SIGTERM');
   rmSync(broker.dataDirectory, { recursive: true });
   const [program = '', ...args] = broker.runtime.storage.slice(0, -1);

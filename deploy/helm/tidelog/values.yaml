@@ -73,6 +73,8 @@ remoteStorage:
     generation: null
     # For a drill: the restored cluster reads the bucket and never writes to it.
     readOnly: false
+    # More options for "tidelog restore", such as --at=2026-03-01T14:05:00Z or --newest.
+    extraArgs: []
 
 serviceAccount:
   # Creates a service account for the pods, for example for IRSA or EKS Pod Identity.

@@ -21,10 +21,11 @@ export type { ReplicasDeps, TopicSettings } from './replication/replication-deps
 export { Replicas } from './replication/replicas.ts';
 export { Peers } from './peers.ts';
 export type { TieredOutcome } from './fetch/remote-reads.ts';
-export { restartAtRemoteEnd, type RemoteRestart } from './tiering/remote-restart.ts';
 export type { RemoteStorage } from './tiering/tiering-deps.ts';
 export { DeliveryPolicy } from './share/core/delivery-policy.ts';
 export { SharePartitionCore } from './share/core/share-partition-core.ts';
 export { StateChanges } from './share/core/state-changes.ts';
 export type { SharePartitionStats } from './share/share-metrics.ts';
 export { topicSettingsOf } from './topic-settings.ts';
+export { isInternalTopic } from './internal-topics.ts';
+export { LeaderDownloads } from './tiering/leader-downloads.ts';

@@ -10,9 +10,10 @@ import {
 import type { Logger, Metrics, World } from '@tidelog/core';
 import type { MetadataDelta } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
+import { isBackedUp } from '@tidelog/remote';
 import { ShareGroupOffsets } from './lag/share-group-offsets.ts';
 import type { Replicas } from './replication/replicas.ts';
-import type { RemoteStorage } from './tiering/tiering-deps.ts';
+import { expectsCheckpoints, type RemoteStorage } from './tiering/tiering-deps.ts';
 import { shareStateTopicSpec } from './topics/coordinator-topics.ts';
 import type { TopicCreation } from './topics/topic-creation.ts';
 
@@ -42,8 +43,10 @@ export class ShareStateService {
     this.coordinator = new ShareCoordinator({
       ...deps,
       backedUpOffset: (partition) => {
-        const replica = replicas.get(shareStateTopic, partition);
-        return (replica && remote?.backup?.endOffsetOf(replica)) ?? Infinity;
+        const { image } = replicas;
+        const topic = image.topics.get(shareStateTopic);
+        if (!remote || !topic || !expectsCheckpoints(remote) || !isBackedUp(image, topic)) return Infinity;
+        return image.remoteTopics.get(topic.id)?.endOffsets[partition] ?? 0;
       },
     });
     this.persister = new ShareStateClient({

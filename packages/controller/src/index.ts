@@ -4,3 +4,5 @@ export { quorumHandlers } from './api/quorum.ts';
 export { planRecovery, type Recovery, type RecoveryPlan } from './core/recovery-plan.ts';
 export { planRestore, type RestorePlan } from './core/restore-plan.ts';
 export { baseFeatures, managedFeatures } from './core/supported-features.ts';
+export { decideRestoreTopic } from './core/decisions/restore-topic.ts';
+export { authorizationFailure } from './api/controller-deps.ts';

@@ -27,7 +27,6 @@ export { GroupCoordinator } from './group/group-coordinator.ts';
 export { Re2TopicPatterns } from './group/topic-patterns.ts';
 export { compilePattern, type Pattern } from './pattern.ts';
 export { OffsetRewind, ShareStateRewind, type RestoredEnds, type Rewind } from './restore/core/rewind.ts';
-export { TransactionScan } from './restore/core/transaction-scan.ts';
 export type { EncodedRecord } from './runtime/core/shard-core.ts';
 export { Timeline } from './runtime/core/timeline.ts';
 export { StepContext, type Requester, type TransactionalProducer } from './runtime/core/step-context.ts';

@@ -5,21 +5,23 @@
 import type { Chunks } from './chunks.ts';
 
 /**
- * An object store. Keys are relative to the prefix in `remote.storage.url`. A call rejects with a `BucketError` and is
- * not retried.
+ * An object store. Keys are relative to the prefix in `remote.storage.url`. A call rejects with a `BucketError`. The
+ * bucket that `openBucket` returns has already retried by then.
  */
 export interface Bucket {
   /**
    * Stores an object atomically and durably. After a failure, the complete object may exist or may appear later. An
    * error that the body's source throws is passed on unchanged.
    */
-  put(key: string, body: ObjectBody, options?: BucketCallOptions): Promise<void>;
+  put(key: string, body: ObjectBody, options?: PutOptions): Promise<void>;
   /** Returns an object or a range of it. The result is shorter than the range only if the object ends first. */
   get(key: string, options?: GetOptions): Promise<Buffer>;
   /** Returns one page of the objects whose keys start with `prefix`, in ascending order of their keys. */
   list(prefix: string, options?: ListOptions): Promise<ObjectPage>;
   /** Deletes an object. A missing object is not an error. */
   delete(key: string, options?: BucketCallOptions): Promise<void>;
+  /** Makes later requests read the credentials from their source again. */
+  reloadCredentials?(): void;
   /** Closes the connections to the store. */
   close?(): void;
 }
@@ -40,6 +42,16 @@ export interface ObjectSource {
 export interface BucketCallOptions {
   /** Aborted when the caller no longer waits for the result. An implementation may ignore it. */
   readonly signal?: AbortSignal | undefined;
+  /** Called when a part of a long response has arrived. */
+  readonly onProgress?: (() => void) | undefined;
+}
+
+export interface PutOptions extends BucketCallOptions {
+  /**
+   * Applies remote.log.manager.copy.max.bytes.per.second. Set it for records, but not for the small objects that refer
+   * to them, which must not wait for a backlog.
+   */
+  readonly isThrottled?: boolean | undefined;
 }
 
 export interface ByteRange {

@@ -11,6 +11,7 @@ export {
   type ObjectBody,
   type ObjectPage,
   type ObjectSource,
+  type PutOptions,
 } from './bucket.ts';
 export { Chunks } from './chunks.ts';
 export type { Core } from './core.ts';

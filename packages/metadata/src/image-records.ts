@@ -26,7 +26,8 @@ export function* imageToRecords(image: MetadataImage): Generator<MetadataRecord>
   for (const acl of image.acls.values()) yield { type: 'accessControlEntry', ...acl };
   for (const token of image.delegationTokens.values()) yield { type: 'delegationToken', ...token };
   if (image.remoteOwner !== undefined) yield { type: 'remoteOwner', ...image.remoteOwner };
-  if (image.remoteRestore !== undefined) yield { type: 'remoteRestore', ...image.remoteRestore };
+  for (const topic of image.remoteTopics.values()) yield { type: 'remoteTopic', ...topic };
+  if (image.remoteCheckpoint !== undefined) yield { type: 'remoteCheckpoint', ...image.remoteCheckpoint };
 }
 
 /** Lazily yields the encoded records of a snapshot of the image. */

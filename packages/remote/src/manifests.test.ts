@@ -47,10 +47,12 @@ test('overlapping segments are rejected (KAFKA-16890)', async () => {
   await expect(writer.write({ ...common, base: manifest, append })).rejects.toThrow('overlaps');
 });
 
-test('a manifest under the wrong key is corrupt, and the failure is not cached', async () => {
+test('a manifest under the wrong key is corrupt unless its copy is intact, and the failure is not cached', async () => {
   const { bucket, writer, reader, manifest } = await writeHistory();
   const original = must(bucket.objects.get(manifest.key));
   bucket.objects.set(manifest.key, must(bucket.objects.get((await writer.write(common)).key)));
+  expect(await new Manifests(bucket).load(manifest.key)).toEqual(manifest);
+  bucket.objects.delete(`${manifest.key}.copy`);
   await expect(reader.load(manifest.key)).rejects.toMatchObject({ kind: 'corrupt' });
   bucket.objects.set(manifest.key, original);
   expect(await reader.load(manifest.key)).toEqual(manifest);

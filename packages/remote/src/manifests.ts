@@ -2,7 +2,8 @@
 import { assert, BucketError, must, type Bucket } from '@tidelog/core';
 import type { EpochStart } from '@tidelog/log';
 import { LRUCache } from 'lru-cache';
-import { manifestKey, pageKey, type RemotePartition } from './format/keys.ts';
+import { putWithCopy, readEitherCopy } from './format/copies.ts';
+import { copySuffix, manifestKey, pageKey, type RemotePartition } from './format/keys.ts';
 import {
   manifestFormat,
   pageFormat,
@@ -92,15 +93,26 @@ export class Manifests {
       const full = segments.splice(0, this.#pageEntries);
       const range = must(summarize(full));
       const page = { key: pageKey(partition, range.baseOffset, change.nextStamp()), segments: full };
-      await this.#bucket.put(page.key, pageFormat.encode(page));
+      await putWithCopy(this.#bucket, page.key, pageFormat.encode(page));
       pages.push({ key: page.key, ...range });
     }
     const key = manifestKey(partition, change.nextStamp());
     const { topicId, partition: index } = partition;
     const manifest = { key, topicId, partition: index, pages, segments, epochs: [...epochs] };
-    await this.#bucket.put(key, manifestFormat.encode(manifest));
+    await putWithCopy(this.#bucket, key, manifestFormat.encode(manifest));
     this.#manifests.set(key, manifest);
     return manifest;
+  }
+
+  /** Stores a manifest or page again unless both of its copies are listed with the same size. */
+  async repair(manifest: Manifest, sizeOf: (key: string) => Promise<number | undefined>): Promise<void> {
+    for (const { key } of [manifest, ...manifest.pages]) {
+      const size = await sizeOf(key);
+      if (size !== undefined && size === (await sizeOf(key + copySuffix))) continue;
+      const body =
+        key === manifest.key ? manifestFormat.encode(manifest) : pageFormat.encode(await this.#pages.forceFetch(key));
+      await putWithCopy(this.#bucket, key, body);
+    }
   }
 
   async #pagesFrom(pages: readonly ManifestPage[], startOffset: number): Promise<ManifestPage[]> {
@@ -137,10 +149,12 @@ export class Manifests {
    * Downloads and decodes an object. Each object contains its own key, so one that was copied to another key is
    * detected.
    */
-  async #download<T extends { readonly key: string }>(format: ObjectFormat<T, T>, key: string): Promise<T> {
-    const value = format.decode(key, await this.#bucket.get(key));
-    if (value.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${value.key}`);
-    return value;
+  #download<T extends { readonly key: string }>(format: ObjectFormat<T, T>, key: string): Promise<T> {
+    return readEitherCopy(this.#bucket, key, (bytes) => {
+      const value = format.decode(key, bytes);
+      if (value.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${value.key}`);
+      return value;
+    });
   }
 }
 

@@ -27,7 +27,6 @@ export {
   type RestoreOptions,
   type RestoreReport,
 } from './restore/restore-cluster.ts';
-export type { RestoreProgress } from './restore/restore-progress.ts';
 export { formatStorage, openStorage, readIdentity, StorageError, type DirectoryIdentity } from './storage.ts';
 export { TidelogNode } from './tidelog-node.ts';
 export type { NodeOptions } from './node-parts.ts';

@@ -6,7 +6,7 @@ import type { LogStore } from '@tidelog/log';
 import type { MetadataLoader, MetadataRecord } from '@tidelog/metadata';
 import type { BoundHandler, Connections, NetworkBudgets, RequestUsage } from '@tidelog/net';
 import type { RaftNode } from '@tidelog/raft';
-import type { DeadlineBucket, Manifests, NodeBackup, PrefixOwnership } from '@tidelog/remote';
+import type { ReliableBucket, Manifests, NodeBackup, PrefixOwnership } from '@tidelog/remote';
 import type { ClientQuotas, NodeSecurity, Authorizer } from '@tidelog/security';
 import type { NodeConfig } from './config/node-config.ts';
 import type { Traffic } from './links/counted-network.ts';
@@ -57,7 +57,7 @@ export interface NodeParts extends NodeOptions {
   readonly directoryIdOf: (path: string) => Uuid;
   readonly store: LogStore;
   /** `bucket`, `manifests`, `backup` and `ownership` are undefined unless remote.storage.url is set. */
-  readonly bucket: DeadlineBucket | undefined;
+  readonly bucket: ReliableBucket | undefined;
   readonly manifests: Manifests | undefined;
   readonly backup: NodeBackup | undefined;
   readonly ownership: PrefixOwnership | undefined;

@@ -1,6 +1,6 @@
 /** Opens a node's bucket for tiered storage and backup. */
-import { BucketError, type Logger, type World } from '@tidelog/core';
-import { checkBucket, Manifests, openBucket, type DeadlineBucket } from '@tidelog/remote';
+import { BucketError, type Logger, type Metrics, type World } from '@tidelog/core';
+import { bucketSettingsOf, checkBucket, Manifests, openBucket, type ReliableBucket } from '@tidelog/remote';
 import type { NodeConfig } from './config/node-config.ts';
 import type { NodeOptions, NodeParts } from './node-parts.ts';
 import { StorageError } from './storage.ts';
@@ -10,16 +10,15 @@ import { StorageError } from './storage.ts';
  * settings or credentials are wrong or the bucket is missing, but not if the store is unreachable.
  */
 export async function openConfiguredBucket(
-  { world, logger }: { readonly world: World; readonly logger: Logger },
+  { world, logger, metrics }: { readonly world: World; readonly logger: Logger; readonly metrics?: Metrics },
   { settings }: NodeConfig,
-): Promise<DeadlineBucket | undefined> {
-  const url = settings.current['remote.storage.url'];
-  if (url === null) return undefined;
-  const endpoint = settings.current['remote.storage.endpoint'] ?? undefined;
-  const region = settings.current['remote.storage.region'] ?? undefined;
-  let bucket: DeadlineBucket | undefined;
+): Promise<ReliableBucket | undefined> {
+  const bucketSettings = bucketSettingsOf(settings);
+  if (bucketSettings === undefined) return undefined;
+  const { url } = bucketSettings;
+  let bucket: ReliableBucket | undefined;
   try {
-    bucket = await openBucket(world, { url, endpoint, region });
+    bucket = await openBucket(world, { ...bucketSettings, metrics });
     await checkBucket(bucket, world, logger);
     return bucket;
   } catch (error) {

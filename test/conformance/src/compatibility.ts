@@ -85,7 +85,7 @@ librdkafka clients, but accepts only version 3 and later.`;
 
 const privateApis = `## Private APIs
 
-Tidelog also advertises four APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface
+Tidelog also advertises APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface
 for applications.
 
 | Key | API | Listener | Purpose | Permission (on the cluster, unless stated) |
@@ -94,7 +94,10 @@ for applications.
 | 1001 | DescribeNode | Both | Returns the node's wall clock and disk state. | \`ClusterAction\` |
 | | | | Returns the node's [health report](monitoring.md#health-model) too. | \`Describe\` and \`DescribeConfigs\` |
 | 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |
-| 1003 | ProbeBroker | Brokers | Tests a [demoted broker](design/replication.md#self-healing). | \`ClusterAction\` |`;
+| 1003 | ProbeBroker | Brokers | Tests a [demoted broker](design/replication.md#self-healing). | \`ClusterAction\` |
+| 1010 | BackupRound | Controllers | Coordinates a checkpoint of the backup. | \`ClusterAction\` |
+| 1011 | PromoteCluster | Brokers | Makes a restored cluster the owner of its bucket. | \`Alter\` |
+| 1012 | RestoreTopic | Brokers | Restores a topic from the backup. | \`Alter\` |`;
 
 const differences = `## Deliberate differences
 

@@ -222,7 +222,7 @@ test('the restore and the node get the settings and credentials of the bucket', 
   expect(manifests.find(({ kind }) => kind === 'StatefulSet')?.spec?.template?.spec).toMatchObject({
     serviceAccountName: 'tidelog',
     initContainers: [
-      { envFrom, args: expect.arrayContaining(['restore', '--brokers=0,1,2', '--from-generation=1', '--read-only']) },
+      { envFrom, args: expect.arrayContaining(['restore', '--brokers=0,1,2', '--from-generation=1', '--force']) },
     ],
     containers: [{ envFrom }],
   });

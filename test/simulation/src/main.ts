@@ -14,6 +14,7 @@ import type { Mutation } from './mutating.ts';
 import { updateMutationSeeds } from './mutation-search.ts';
 import { mutations as otherMutations, testedMutations } from './mutations.ts';
 import { runSeed, type RunResult } from './run-seed.ts';
+import { runIncidents } from './tiering/incidents/run-incidents.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';
 
 const mutations = [...otherMutations, ...tieringMutations];
@@ -26,6 +27,7 @@ const flags = readFlags(help(), {
   verbose: { type: 'boolean', default: false },
   debug: { type: 'boolean', default: false },
   all: { type: 'boolean', default: false },
+  incidents: { type: 'boolean', default: false },
   ordinary: { type: 'boolean', default: false },
   keep: { type: 'boolean', default: false },
   mutation: { type: 'string' },
@@ -88,10 +90,11 @@ async function run(seed: number, liveness: LivenessScenario | undefined): Promis
     liveness === undefined || flags.ordinary
       ? { seed, mutation, liveness, faults: faultsOf(flags.faults), faultMs: faultMs(), settings: settings() }
       : { seed, mutation, ...directedRun(liveness, settings()) };
-  const result = await runSeed({ ...options, onLine: flags.verbose || flags.debug ? print : undefined });
+  const simulate = flags.incidents ? runIncidents : runSeed;
+  const result = await simulate({ ...options, onLine: flags.verbose || flags.debug ? print : undefined });
   const runsTwice = flags.twice || seed % determinismInterval === 0;
   if (!runsTwice || result.violation !== undefined) return result;
-  const again = await runSeed(options);
+  const again = await simulate(options);
   if (again.traceHash === result.traceHash) return result;
   const [one, other] = [result, again].map(({ traceHash, events }) => `${traceHash} after ${events} events`);
   const message = `two runs of the seed produced different traces: ${one}, ${other}`;
@@ -148,7 +151,7 @@ function report(result: RunResult, liveness: LivenessScenario | undefined): void
   }
   const invariant = 'invariant' in violation ? String(violation.invariant) : 'determinism';
   const twice = invariant === 'determinism' ? ' --twice' : '';
-  const switches = (['all', 'ordinary'] as const).map((name) => (flags[name] ? ` --${name}` : ''));
+  const switches = (['all', 'ordinary', 'incidents'] as const).map((name) => (flags[name] ? ` --${name}` : ''));
   const given = (['mutation', 'faults', 'fault-seconds', 'settings'] as const).map((name) => {
     return flags[name] === undefined ? '' : ` --${name} '${flags[name]}'`;
   });
@@ -179,6 +182,7 @@ function help(): string {
     'npm run simulate -- --minutes 8 --keep     run seeds for 8 minutes and continue after failures',
     'npm run simulate -- --twice                check every seed for determinism, not only one in 20',
     'npm run simulate -- --all                  enable all optional workloads and fault categories',
+    'npm run simulate -- --incidents            lose disks, objects and topics, and recover them from the backup',
     "npm run simulate -- --mutation 'name'      inject a known bug, which the simulator should detect",
     '  --ordinary                               with the settings and faults of the seed, not those of the mutation',
     "npm run simulate -- --liveness 'name'      require progress during each permanent fault that matches, or 'all'",

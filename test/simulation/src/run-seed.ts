@@ -225,7 +225,7 @@ async function phases(parts: Parts): Promise<void> {
   await verify(parts);
   await tiering?.check();
   if (garbage) await tiering?.checkCollected(garbage);
-  await disaster?.restore();
+  await disaster?.restore(tiering?.checkpoints ?? []);
 }
 
 async function verify({ cluster, workload, groups, transactions, shares }: Parts): Promise<void> {

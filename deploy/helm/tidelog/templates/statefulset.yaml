@@ -70,7 +70,12 @@ spec:
             - --brokers={{ until (int .Values.replicas) | join "," }}
             - --from-generation={{ .Values.remoteStorage.restore.generation }}
             {{- if .Values.remoteStorage.restore.readOnly }}
-            - --read-only
+            - --force
+            {{- else }}
+            - --promote
+            {{- end }}
+            {{- range .Values.remoteStorage.restore.extraArgs }}
+            - {{ . | quote }}
             {{- end }}
           {{- $container | nindent 10 }}
           resources: {{- toYaml .Values.resources | nindent 12 }}

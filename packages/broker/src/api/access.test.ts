@@ -179,6 +179,8 @@ const forwarded = new Set([
   'RenewDelegationToken',
   'UnregisterBroker',
   'UnregisterController',
+  'PromoteCluster',
+  'RestoreTopic',
   'UpdateFeatures',
 ]);
 

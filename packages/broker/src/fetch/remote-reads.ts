@@ -152,7 +152,9 @@ export class RemoteReads {
     const manifest = replica.log?.tier.remote?.manifest ?? '';
     if (manifest === '') return undefined;
     const onFailure = (error: BucketError): void => this.#onFailure(replica, error);
-    if (this.#reader !== undefined) return attempt(this.#reader, { log: { manifest, onFailure }, waiter });
+    const skipsCorrupt = this.#deps.settings.current['remote.skip.corrupt'];
+    if (this.#reader !== undefined)
+      return attempt(this.#reader, { log: { manifest, skipsCorrupt, onFailure }, waiter });
     const fault = new BucketError('noBucket', manifest, 'remote.storage.url is not set on this broker');
     onFailure(fault);
     return new Miss(fault);
@@ -169,9 +171,11 @@ export class RemoteReads {
         'cannot read from the object store; consumers of remote records wait',
       );
     }
-    const message =
-      'an object in the bucket is missing or corrupt; reads of its offsets fail with KAFKA_STORAGE_ERROR. Check the ' +
-      'bucket with "tidelog remote verify", then restore the object or move the consumers past it';
+    const effect = this.#deps.settings.current['remote.skip.corrupt']
+      ? 'consumers skip its offsets, because remote.skip.corrupt is set'
+      : 'reads of its offsets fail with KAFKA_STORAGE_ERROR. Check the bucket with "tidelog remote verify", then ' +
+        'put the object back or set remote.skip.corrupt';
+    const message = `an object in the bucket is missing or corrupt; ${effect}`;
     this.#log.write('error', 'fault', fields, message);
   }
 }

@@ -93,6 +93,8 @@ export function applyFetched(
   // even after retention has deleted its records, so a follower with an empty log may still need its marker.
   const isFromStart = followed.sentOffset <= followed.sentLogStartOffset || hasOnlyRemoteRecords(log);
   followed.isFullCopy ||= isFromStart && log.oldestOpenTransaction === undefined;
+  // At the remote end, the open transactions come from the bucket, so copying again would not end them either.
+  followed.isFullCopy ||= hasOnlyRemoteRecords(log) && log.nextOffset === pointer?.endOffset;
   if (hasGap && !data.hasAllTombstones && !followed.isFullCopy) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
     return { kind: 'refetching', done };

@@ -1,12 +1,12 @@
 /** A test cluster with one tiered partition and a bucket in memory. By default, every batch gets its own segment. */
 import { ConfigResourceType } from '@tidelog/config';
 import { type TestSettings } from '@tidelog/config/testing';
-import { BucketError, Chunks, must, NodeClock, type Timers } from '@tidelog/core';
+import { BucketError, Chunks, must, createNodeWorld, type Timers } from '@tidelog/core';
 import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import { initialRemotePointer, remoteStorageFeature, type PartitionImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, buildBatch, ErrorCode, recordsOf, type BatchInput } from '@tidelog/protocol';
 import {
-  DeadlineBucket,
+  ReliableBucket,
   Manifests,
   MemoryBucket,
   readSegment,
@@ -44,7 +44,10 @@ export class TieredCluster {
 
   static async start({ replicas, topic, broker }: TieredClusterOptions): Promise<TieredCluster> {
     const parts = { bucket: new MemoryBucket(), ownership: { generation: 1 }, deadlines: new Set<() => void>() };
-    const after: Timers['after'] = (_, expire) => {
+    const world = createNodeWorld();
+    const after: Timers['after'] = (delayMs, expire) => {
+      const isBackoff = delayMs < 5000;
+      if (isBackoff) return world.timers.after(0, expire);
       parts.deadlines.add(expire);
       return { cancel: () => void parts.deadlines.delete(expire) };
     };
@@ -57,8 +60,8 @@ export class TieredCluster {
         'remote.upload.check.interval.ms': 5,
         ...broker,
       },
-      bucket: new DeadlineBucket(parts.bucket, {
-        clock: new NodeClock(),
+      bucket: new ReliableBucket(parts.bucket, {
+        ...world,
         timers: { after, endOfTurn: (run) => run() },
       }),
       tiering: { ownership: parts.ownership },

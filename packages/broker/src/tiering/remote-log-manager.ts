@@ -9,7 +9,6 @@ import {
   PeriodicTask,
   RateLimitedLog,
   Scheduler,
-  type Deadlines,
   type Labels,
   type Logger,
   type Metrics,
@@ -22,7 +21,8 @@ import type { ControllerChannel } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import { maxTopicSeries, type TopicMetrics } from '../topic-metrics.ts';
-import { LeaderRestarts } from './leader-restarts.ts';
+import { LeaderDownloads } from './leader-downloads.ts';
+import { ObjectAudit } from './object-audit.ts';
 import { PointerSender } from './pointer-sender.ts';
 import { applyTotalRetention, hasRetentionLimit, neededManifest } from './remote-retention.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
@@ -30,7 +30,7 @@ import { Uploader } from './uploader.ts';
 
 /** The replicas of the broker. */
 interface TieredReplicas {
-  readonly deadlines: Deadlines;
+  readonly isSettled: boolean;
   readonly image: MetadataImage;
   readonly topicMetrics: TopicMetrics;
   all(): Iterable<Replica>;
@@ -56,7 +56,8 @@ export class RemoteLogManager {
   readonly #deps: RemoteLogManagerDeps;
   readonly #sender: PointerSender;
   readonly #uploader: Uploader;
-  readonly #restarts: LeaderRestarts;
+  readonly #downloads: LeaderDownloads;
+  readonly #audit: ObjectAudit;
   readonly #checks: PeriodicTask;
   readonly #log: RateLimitedLog;
   /** The logs whose remote pointer has changed. They may have uploaded segments to delete from disk. */
@@ -74,20 +75,44 @@ export class RemoteLogManager {
       topicMetrics: replicas.topicMetrics,
       image: () => replicas.image,
     });
-    this.#restarts = new LeaderRestarts(deps);
+    this.#downloads = new LeaderDownloads(deps);
+    this.#audit = new ObjectAudit({ ...deps, replaceRemoteLog: (replica) => this.#uploader.replace(replica) });
+    deps.metrics.gaugeOf(
+      {
+        name: 'tidelog_remote_lost_objects',
+        help: 'Objects that are missing from the bucket and have not been uploaded again.',
+      },
+      () => this.lostObjects,
+    );
     this.#checks = new PeriodicTask(deps.world, { intervalMs: this.#checkIntervalMs, run: () => this.#checkAll() });
     this.#log = new RateLimitedLog(deps.world, deps.logger);
     exposeTiering(deps.metrics, () => replicas.all());
   }
 
+  /** See `ObjectAudit.lostObjects`. */
+  get lostObjects(): number {
+    return this.#audit.lostObjects;
+  }
+
+  /** See `LeaderDownloads.pending`. */
+  get pendingLeaders(): Replica[] {
+    return this.#downloads.pending;
+  }
+
+  /** See `LeaderDownloads.awaitsUpload`. */
+  awaitsUpload(replica: Replica): boolean {
+    return this.#downloads.awaitsUpload(replica);
+  }
+
   /** Starts the periodic checks. */
   start(): void {
+    this.#audit.start();
     this.#checks.start(this.#checkIntervalMs);
   }
 
   /**
    * Applies a partition's remote pointer before the replica becomes a leader or follower. Returns false if the replica
-   * was elected leader but must first restart its log at the remote end.
+   * was elected leader but must first download records.
    */
   onAssigned(replica: Replica, image: PartitionImage): boolean {
     const { log } = replica;
@@ -95,7 +120,7 @@ export class RemoteLogManager {
       log.tier.setRemote(image.remote);
       if (image.remote !== undefined) this.#onMoved(replica, log);
     }
-    return image.leader !== this.#deps.nodeId || this.#restarts.mayLead(replica, image);
+    return image.leader !== this.#deps.nodeId || this.#downloads.mayLead(replica, image);
   }
 
   /**
@@ -108,6 +133,8 @@ export class RemoteLogManager {
   /** Applies the total retention to the tiered partitions that this broker leads. */
   async runRetention(holdOf: (log: PartitionLog) => RetentionHold | undefined): Promise<void> {
     const { world, logger, storage, replicas } = this.#deps;
+    // A restored cluster keeps its records until it is promoted, so that an operator can correct the retention first.
+    if (storage.ownership.status?.state === 'readOnly') return;
     const leaders = [...replicas.all()].values();
     // These flags keep a run from waiting for a timeout once per partition while the bucket or the controller is down.
     let isBucketDown = false;
@@ -145,6 +172,8 @@ export class RemoteLogManager {
   /** Stops the checks. Uploads in flight end when their replicas are closed. */
   close(): void {
     this.#checks.stop();
+    this.#downloads.close();
+    this.#audit.close();
   }
 
   get #checkIntervalMs(): Millis {
@@ -169,7 +198,7 @@ export class RemoteLogManager {
   #check(replica: Replica): void {
     const { log } = replica;
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
-    const maxAgeMs = this.#deps.settings.current['remote.segment.max.age.ms'];
+    const maxAgeMs = this.#audit.mustSeal(log) ? -1 : this.#deps.settings.current['remote.segment.max.age.ms'];
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);
     // Run local retention now, because the periodic check is too infrequent for a busy partition or a nearly full disk.
     const hasMoved = canDeleteUploaded(log) && this.#moved.delete(log);

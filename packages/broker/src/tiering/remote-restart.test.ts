@@ -1,5 +1,5 @@
-import { ErrorCode } from '@tidelog/protocol';
-import { afterEach, expect, test } from 'vitest';
+import { buildEndTxnMarker, ErrorCode } from '@tidelog/protocol';
+import { afterEach, expect, test, vi } from 'vitest';
 import { fetch, until } from '../testing/client.ts';
 import { producer, TieredCluster, topicId } from '../testing/tiered-cluster.ts';
 
@@ -112,4 +112,21 @@ test('a new replica that starts at the remote end accepts an offset gap that is 
   await cluster.change({ replicas: [1, 2] });
   await inSync(2);
   expect(await cluster.localRecords(2)).toBe('b=2 c=1');
+});
+
+test('a new replica also accepts an offset gap if a transaction is open at the remote end', async () => {
+  const topic = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': 0 };
+  cluster = await TieredCluster.start({ replicas: [1], topic });
+  await cluster.put('a=1', { ...producer, baseSequence: 0, isTransactional: true });
+  await cluster.append(buildEndTxnMarker({ ...producer, coordinatorEpoch: 0, committed: true, timestamp: 1 }));
+  await cluster.uploadedTo(1);
+  cluster.configure({ 'remote.log.copy.disable': true });
+  await cluster.put('b=1 b=2 c=1');
+  // Like a leader that has downloaded its log, this one cannot rule out that the gap has held a marker.
+  vi.spyOn(cluster.log(1), 'resumableFrom', 'get').mockReturnValue(Infinity);
+  await cluster.nodes.broker(1).store.cleaner.cleanFilthiest();
+  cluster.configure({ 'cleanup.policy': 'delete' });
+  await cluster.change({ replicas: [1, 2] });
+  await inSync(2);
+  expect(await cluster.localRecords(2)).toMatch(/b=2 c=1$/);
 });

@@ -1,19 +1,16 @@
 /** Restarts a log at the end of its remote log, for a new replica, after an unclean election and in a restore. */
-import { BucketError, type Chunks } from '@tidelog/core';
+import { BucketError } from '@tidelog/core';
 import { decodeProducerSnapshot, type PartitionLog, type RemoteLog } from '@tidelog/log';
-import { batchesOf, errorName } from '@tidelog/protocol';
-import { readProducerSnapshot, readSegment } from '@tidelog/remote';
+import { batchesFrom, objectFault, readProducerSnapshot, readSegment } from '@tidelog/remote';
+import { RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
 
-export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests'> {
+export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests' | 'skipsCorrupt'> {
   /** The committed remote log. */
   readonly pointer: RemoteLog;
   /** Called before each change to the log. Returning true cancels the restart. */
   readonly unless?: () => boolean;
 }
-
-/** A download waits for the disk after this many bytes, which bounds its memory. */
-const flushBytes = 8 * 1024 * 1024;
 
 /**
  * Discards the local records, and makes the log end at the remote end with the leader epochs and the producer state of
@@ -23,9 +20,9 @@ const flushBytes = 8 * 1024 * 1024;
  * restart can be repeated after any failure or crash.
  */
 export async function restartAtRemoteEnd(log: PartitionLog, restart: RemoteRestart): Promise<boolean> {
-  const { pointer, unless = () => false } = restart;
+  const { pointer, unless = () => false, skipsCorrupt = () => false } = restart;
   const downloads = log.config.keepsWholeLog || pointer.startOffset === pointer.endOffset;
-  const isDone = await (downloads ? download : resume)(log, { ...restart, unless });
+  const isDone = await (downloads ? download : resume)(log, { ...restart, unless, skipsCorrupt });
   if (!isDone) return false;
   log.updateHighWatermark(pointer.endOffset);
   log.tier.setRemote(log.tier.remote ?? pointer);
@@ -34,52 +31,51 @@ export async function restartAtRemoteEnd(log: PartitionLog, restart: RemoteResta
 
 async function resume(log: PartitionLog, restart: Required<RemoteRestart>): Promise<boolean> {
   const { bucket, manifests, pointer, unless } = restart;
-  const manifest = await manifests.load(pointer.manifest);
-  const last = await manifests.segments(manifest, pointer.endOffset - 1).next();
-  if (last.done === true || last.value.nextOffset !== pointer.endOffset) {
-    throw new BucketError('corrupt', manifest.key, `the manifest does not end at offset ${pointer.endOffset}`);
-  }
-  const producers = decodeProducerSnapshot(await readProducerSnapshot(bucket, last.value));
-  if (producers === undefined) throw new BucketError('corrupt', last.value.key, 'the producer snapshot is invalid');
-  return !unless() && log.tier.restartAtRemoteEnd({ remote: pointer, epochs: manifest.epochs, producers }, { unless });
+  const manifest = await orSkip(restart, () => manifests.load(pointer.manifest));
+  const producers =
+    manifest &&
+    (await orSkip(restart, async () => {
+      const last = await manifests.segments(manifest, pointer.endOffset - 1).next();
+      if (last.done === true || last.value.nextOffset !== pointer.endOffset) {
+        throw new BucketError('corrupt', manifest.key, `the manifest does not end at offset ${pointer.endOffset}`);
+      }
+      const decoded = decodeProducerSnapshot(await readProducerSnapshot(bucket, last.value));
+      if (decoded === undefined) throw new BucketError('corrupt', last.value.key, 'the producer snapshot is invalid');
+      return decoded;
+    }));
+  const epochs = manifest?.epochs ?? [{ epoch: pointer.lastEpoch, startOffset: pointer.startOffset }];
+  return !unless() && log.tier.restartAtRemoteEnd({ remote: pointer, epochs, producers: producers ?? [] }, { unless });
 }
 
 async function download(log: PartitionLog, restart: Required<RemoteRestart>): Promise<boolean> {
   const { bucket, manifests, pointer, unless } = restart;
-  const { startOffset, endOffset } = pointer;
+  const { startOffset, endOffset, lastEpoch } = pointer;
+  const restored = new RestoredLog(log, unless);
   // Load the manifest first, so that the local records stay while the bucket is down.
-  const manifest = startOffset < endOffset ? await manifests.load(pointer.manifest) : undefined;
-  const isCanceled = (): boolean => unless() || log.offline !== undefined;
-  if (isCanceled()) return false;
+  const manifest = startOffset < endOffset ? await orSkip(restart, () => manifests.load(pointer.manifest)) : undefined;
+  const segments =
+    manifest && (await orSkip(restart, () => Array.fromAsync(manifests.segments(manifest, startOffset))));
+  if (restored.isCanceled()) return false;
   await log.truncateFullyAndStartAt(startOffset, { unless });
-  let unflushed = 0;
-  for await (const segment of manifest === undefined ? [] : manifests.segments(manifest, startOffset)) {
-    for await (const chunk of readSegment(bucket, segment, { from: startOffset })) {
-      if (isCanceled()) return false;
-      append(log, batchesFrom(chunk, startOffset));
-      unflushed += chunk.byteLength;
-      if (unflushed < flushBytes) continue;
-      await log.flush();
-      unflushed = 0;
-    }
+  for (const segment of segments ?? []) {
+    const isRead = await orSkip(restart, async () => {
+      for await (const chunk of readSegment(bucket, segment, { from: startOffset }))
+        await restored.append(batchesFrom(chunk, startOffset));
+      return true;
+    });
+    if (restored.isCanceled()) return false;
+    const epoch = manifest?.epochs.findLast((one) => one.startOffset < segment.nextOffset)?.epoch ?? 0;
+    if (isRead !== true) await restored.skipTo(segment.nextOffset, epoch);
   }
-  await log.flush();
-  if (isCanceled()) return false;
-  if (log.logEndOffset === endOffset) return true;
-  throw new Error(`the downloaded log ends at offset ${log.logEndOffset}, but the remote end is ${endOffset}`);
+  await restored.padTo(endOffset, lastEpoch);
+  if (startOffset < endOffset) await log.flush();
+  return !restored.isCanceled();
 }
 
-/** Drops the batches that end before the offset. */
-function batchesFrom(chunk: Chunks, offset: number): Chunks {
-  for (const { header, position } of batchesOf(chunk)) {
-    if (header.nextOffset > offset) return chunk.slice(position, chunk.byteLength);
-  }
-  return chunk.slice(0, 0);
-}
-
-function append(log: PartitionLog, batches: Chunks): void {
-  // Append as a follower does: the batches keep their leader epochs, and their timestamps determine when segments roll.
-  const outcome = log.append(batches, { origin: 'replication', leaderEpoch: Infinity, wallNow: 0 });
-  if (outcome.kind !== 'rejected') return;
-  throw new Error(`cannot append downloaded records to ${log.path}: ${errorName(outcome.error)}: ${outcome.detail}`);
+/** Returns undefined if an object is missing or corrupt and remote.skip.corrupt is set. */
+async function orSkip<T>({ skipsCorrupt }: Required<RemoteRestart>, read: () => Promise<T>): Promise<T | undefined> {
+  const result = await read().catch(objectFault);
+  if (!(result instanceof BucketError)) return result;
+  if (skipsCorrupt()) return undefined;
+  throw result;
 }

@@ -33,6 +33,8 @@ export interface UploadStep {
   readonly pointer: RemotePointer;
   /** True if the step must fail with CleanedRangeError if compaction has removed records from a segment. */
   readonly rejectsGaps: boolean;
+  /** A retry has the log verify each batch. A corrupt leader then resigns, so that an intact replica can upload. */
+  readonly isRetry: boolean;
   readonly bucket: Bucket;
   readonly manifests: Manifests;
   readonly timers: Timers;
@@ -91,7 +93,7 @@ async function uploadSegment(step: UploadStep, segment: SealedSegment): Promise<
 }
 
 async function* readBatches(step: UploadStep, segment: SealedSegment, purpose?: 'checksum'): AsyncGenerator<Chunks> {
-  const parts = segment.batches({ reusesBuffer: purpose === 'checksum' });
+  const parts = segment.batches({ reusesBuffer: purpose === 'checksum', rechecks: step.isRetry });
   const cleaned = (): Error => new CleanedRangeError(`segment ${segment.baseOffset} was compacted before its upload`);
   let expected = segment.baseOffset;
   for (;;) {

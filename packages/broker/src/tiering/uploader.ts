@@ -3,22 +3,13 @@
  * flight. Partitions with work wait for a free slot in FIFO order, and a step is planned only when it gets its slot.
  */
 import type { Settings } from '@tidelog/config';
-import {
-  backoffMs,
-  BucketError,
-  RateLimitedLog,
-  type Bucket,
-  type Logger,
-  type Millis,
-  type World,
-} from '@tidelog/core';
+import { backoffMs, BucketError, RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/core';
 import { SegmentChangedError, type PartitionLog, type SealedSegment } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { generationsPrefix, Stamps } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
-import { CopyQuota } from './copy-quota.ts';
 import { tieringBackoff } from './core/backoff.ts';
 import { planUpload, type UploadPlan } from './core/upload-plan.ts';
 import type { PointerSender } from './pointer-sender.ts';
@@ -64,19 +55,12 @@ export class Uploader {
   readonly #states = new WeakMap<Replica, UploadState>();
   readonly #waiting = new Set<Replica>();
   readonly #stamps: Stamps;
-  readonly #quota: CopyQuota;
-  readonly #bucket: Bucket;
   readonly #log: RateLimitedLog;
   #running = 0;
 
   constructor(deps: UploaderDeps) {
     this.#deps = deps;
     this.#stamps = new Stamps(deps.world.random);
-    this.#quota = new CopyQuota(
-      deps.world,
-      () => deps.settings.current['remote.log.manager.copy.max.bytes.per.second'],
-    );
-    this.#bucket = this.#quota.throttle(deps.storage.bucket);
     this.#log = new RateLimitedLog(deps.world, deps.logger);
   }
 
@@ -85,6 +69,11 @@ export class Uploader {
     if (this.#waiting.has(replica) || this.#plan(replica) === undefined) return;
     this.#waiting.add(replica);
     this.#fillSlots();
+  }
+
+  /** Makes the next step of a compacted partition upload the whole log. It has no effect on other partitions. */
+  replace(replica: Replica): void {
+    this.#stateOf(replica).cannotAppend = true;
   }
 
   #fillSlots(): void {
@@ -157,11 +146,12 @@ export class Uploader {
       if (!isLeader || !isEnabled || storage.ownership.generation !== generation) throw new AbandonedError();
     };
     // An upload first reads the whole segment for its checksum. A retry skips that work while the bucket is down.
-    if (this.#stateOf(replica).failures > 0) await this.#bucket.list(generationsPrefix);
+    if (this.#stateOf(replica).failures > 0) await storage.bucket.list(generationsPrefix);
     const commit = await writeObjects({
       ...attempt,
+      isRetry: this.#stateOf(replica).failures > 0,
       rejectsGaps: plan.kind === 'append' && isWhole(log),
-      bucket: this.#bucket,
+      bucket: storage.bucket,
       manifests: storage.manifests,
       timers: world.timers,
       nextStamp: () => this.#stamps.next({ generation, offset: stampOffset }),

@@ -1,6 +1,8 @@
-/** `tidelog remote`: inspects tiered storage and the backup. */
+/** `tidelog remote`: inspects tiered storage and the backup, and promotes a restored cluster. */
 import type { Command } from 'commander';
-import type { VerifyFlags } from '../recovery/verify-backup.ts';
+import type { BucketFlags, VerifyFlags } from '../recovery/inspect-backup.ts';
+import type { PromoteFlags } from '../recovery/backup-requests.ts';
+import { withCheckpointOptions } from '../support/checkpoint-options.ts';
 import { withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 
 const statusHelp = `
@@ -18,20 +20,45 @@ Examples:
   tidelog remote verify -c server.properties
   tidelog remote verify --url s3://backups/production --checksums --json`;
 
+const historyHelp = `
+The command only reads the bucket, so the cluster may be running or lost. Pass a time from its output to the --at
+option of "tidelog restore" or "tidelog topics restore". See docs/backup.md.
+
+Example:
+  tidelog remote history -c server.properties`;
+
+const promoteHelp = `
+A restored cluster only reads the bucket. After its promotion, it backs itself up and deletes expired objects, and the
+previous owner stops doing so. Never promote the cluster of a drill. See docs/backup.md.
+
+Example:
+  tidelog remote promote --bootstrap-server kafka:9092`;
+
 export function addRemote(program: Command): void {
-  const remote = program.command('remote').description('inspect tiered storage and the backup');
+  const remote = program.command('remote').description('manage tiered storage and the backup');
   withCommonOptions(remote.command('status').description('show the recovery point, upload lag and size per tier'))
     .addHelpText('after', statusHelp)
     .action(async (flags: CommonFlags) => await (await import('../doctor/remote-status.ts')).showRemoteStatus(flags));
-  remote
-    .command('verify')
-    .description('check that the bucket has every object that its manifests and its newest metadata refer to')
+  withCheckpointOptions(withBucketOptions(remote.command('verify')))
+    .description('check that the backup can be restored')
+    .option('--checksums', 'also download all records and check their checksums')
+    .addHelpText('after', verifyHelp)
+    .action(async (flags: VerifyFlags) => await (await import('../recovery/inspect-backup.ts')).verify(flags));
+  withBucketOptions(remote.command('history'))
+    .description('list the times and the deleted topics that can be restored')
+    .addHelpText('after', historyHelp)
+    .action(async (flags: BucketFlags) => await (await import('../recovery/inspect-backup.ts')).showHistory(flags));
+  withCommonOptions(remote.command('promote').description('make a restored cluster the owner of its bucket'))
+    .option('--force', 'promote even if another cluster is using the bucket, which ends its backup')
+    .addHelpText('after', promoteHelp)
+    .action(async (flags: PromoteFlags) => await (await import('../recovery/backup-requests.ts')).promote(flags));
+}
+
+function withBucketOptions(command: Command): Command {
+  return command
     .option('-c, --config <file>', "a node's server.properties file; KAFKA_* variables take precedence")
     .option('--url <url>', 'the bucket and prefix (default: remote.storage.url)')
     .option('--endpoint <url>', 'an S3-compatible service (default: remote.storage.endpoint)')
     .option('--region <name>', "the bucket's region (default: remote.storage.region)")
-    .option('--checksums', 'also download all records and check their checksums')
-    .option('--json', 'print the output as JSON')
-    .addHelpText('after', verifyHelp)
-    .action(async (flags: VerifyFlags) => await (await import('../recovery/verify-backup.ts')).verify(flags));
+    .option('--json', 'print the output as JSON');
 }

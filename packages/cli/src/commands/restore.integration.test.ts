@@ -12,12 +12,12 @@ async function printed(cluster: RecoveryCluster, ...args: readonly string[]): Pr
   const lines: string[] = [];
   using _log = vi.spyOn(console, 'log').mockImplementation((line: string) => void lines.push(line));
   using _progress = vi.spyOn(process.stderr, 'write').mockImplementation((line) => lines.push(String(line)) > 0);
+  using _notices = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   await cluster.run(...args);
   return lines.join('\n');
 }
 
-test('a dynamic quorum is restored from a file: bucket, and verify fails once an object is missing', async () => {
-  await using cluster = await RecoveryCluster.create('dynamic');
+function useBucket(cluster: RecoveryCluster) {
   const bucket = join(cluster.directory, 'bucket');
   const url = pathToFileURL(bucket).href;
   cluster.voters = [1];
@@ -26,7 +26,17 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
     'remote.tail.interval.ms': 20,
     'remote.upload.check.interval.ms': 20,
   };
-  const config = cluster.configFile(1);
+  return { bucket, url, config: cluster.configFile(1) };
+}
+
+async function valuesOf(cluster: RecoveryCluster, topic: string): Promise<string[]> {
+  await using kafka = cluster.client(1);
+  return await Array.fromAsync(kafka.consumer({ topics: [topic], stopAtEnd: true }), ({ value }) => String(value));
+}
+
+test('a dynamic quorum is restored from a file: bucket, and verify fails once an object is missing', async () => {
+  await using cluster = await RecoveryCluster.create('dynamic');
+  const { bucket, url, config } = useBucket(cluster);
   await expect(printed(cluster, 'remote', 'verify', '--url', url)).rejects.toThrow(`${bucket} does not exist`);
   await expect(printed(cluster, 'restore', '-c', config)).rejects.toThrow(`${url} has no backup`);
   await printed(cluster, 'storage', 'format', '-c', config, '-t', clusterId, '--standalone');
@@ -39,16 +49,18 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
   cluster.loseDisks(1);
 
   const output = await printed(cluster, 'restore', '-c', config);
-  expect(output).toContain("Loading this node's partitions: 1 of 1");
+  expect(output).toContain('run "tidelog remote promote"');
   expect(output).toContain(`Restored cluster ${clusterId}`);
   const repeated = await printed(cluster, 'restore', '-c', config, '--json');
-  expect(JSON.parse(repeated)).toEqual({ kind: 'alreadyRestored', generation: 2 });
-  expect(await printed(cluster, 'restore', '-c', config, '--from-generation', '1')).toContain('--from-generation 2');
+  expect(JSON.parse(repeated)).toMatchObject({ kind: 'alreadyRestored' });
   await cluster.start(1);
-  await using after = cluster.client(1);
-  const values: string[] = [];
-  for await (const { value } of after.consumer({ topics: ['orders'], stopAtEnd: true })) values.push(String(value));
-  expect(values).toEqual(['a', 'b']);
+  expect(await valuesOf(cluster, 'orders')).toEqual(['a', 'b']);
+  expect(await printed(cluster, 'remote', 'promote', '--bootstrap-server', cluster.brokerAddress(1))).toContain(
+    'as generation 2',
+  );
+  await expect.poll(verified).toContain('generation 2');
+  cluster.loseDisks(1);
+  expect(await printed(cluster, 'restore', '-c', config, '--from-generation', '1')).toContain('--from-generation 2');
 
   const segments = readdirSync(bucket, { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.segment'),
@@ -56,4 +68,30 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
   for (const name of segments) rmSync(join(bucket, name));
   expect(await verified()).toContain('the object is missing (offsets 0 to 0 of orders-0)');
   expect(process.exitCode).toBe(1);
+});
+
+test('a deleted topic is listed, and is restored as of its deletion or of an earlier time', async () => {
+  await using cluster = await RecoveryCluster.create('dynamic');
+  const { config } = useBucket(cluster);
+  await printed(cluster, 'storage', 'format', '-c', config, '-t', clusterId, '--standalone');
+  await cluster.start(1);
+  await using kafka = cluster.client(1);
+  await kafka.admin.createTopics({ orders: {} });
+  const verified = (): Promise<string> => printed(cluster, 'remote', 'verify', '-c', config);
+  await kafka.producer().send('orders', { value: 'a' });
+  await expect.poll(verified).toMatch(/orders +1 +1 /);
+  const [, earlier = ''] = /Recovery point: (\S+),/.exec(await verified()) ?? [];
+  await kafka.producer().send('orders', { value: 'b' });
+  await expect.poll(verified).toMatch(/orders +1 +2 /);
+  const restore = (...args: string[]) =>
+    printed(cluster, 'topics', 'restore', 'orders', '--bootstrap-server', cluster.brokerAddress(1), ...args);
+  await expect(restore()).rejects.toMatchObject({ code: 'TOPIC_ALREADY_EXISTS' });
+  await kafka.admin.deleteTopics(['orders']);
+  await expect.poll(() => printed(cluster, 'remote', 'history', '-c', config)).toMatch(/DELETED TOPIC.*orders/s);
+
+  await expect(restore('--at', '1h')).rejects.toThrow('tidelog remote history');
+  expect(await restore()).toContain('Restored topic orders');
+  const result: unknown = JSON.parse(await restore('--at', earlier, '--as', 'orders-old', '--json'));
+  expect(result).toMatchObject({ name: 'orders-old', partitions: [{ partition: 0, startOffset: 0, endOffset: 1 }] });
+  expect([await valuesOf(cluster, 'orders'), await valuesOf(cluster, 'orders-old')]).toEqual([['a', 'b'], ['a']]);
 });

@@ -1,10 +1,12 @@
-/** `tidelog topics`: creates, lists, describes, alters and deletes topics, like kafka-topics. */
+/** `tidelog topics`: creates, lists, describes, alters and deletes topics, like kafka-topics, and restores them. */
 import { KafkaError, settle, type Admin, type Kafka, type TopicDescription } from '@tidelog/client';
 import { counted } from '@tidelog/core';
 import { isOffline, isUnderReplicated, readClusterSnapshot, replicationFactorGoal } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
+import type { RestoreTopicFlags } from '../recovery/backup-requests.ts';
 import { previewGoal, printOutcome, runGoal, withGoalOptions, type GoalFlags } from '../reassign/run-goal.ts';
 import { noRetry } from '../support/admin.ts';
+import { withCheckpointOptions } from '../support/checkpoint-options.ts';
 import {
   collect,
   keyValues,
@@ -51,7 +53,7 @@ interface DescribeFlags extends ListFlags {
 type Partition = TopicDescription['partitions'][number];
 
 export function addTopics(program: Command): void {
-  const topics = program.command('topics').description('create, list, describe, alter and delete topics');
+  const topics = program.command('topics').description('create, list, describe, alter, delete and restore topics');
   withTopic(topics.command('create').description('create a topic'))
     .addOption(countOption('-p, --partitions <n>', 'number of partitions', 'num.partitions'))
     .addOption(
@@ -99,6 +101,26 @@ export function addTopics(program: Command): void {
       return withClient(flags, (kafka) => remove(kafka, topic, flags));
     },
   );
+  addRestore(topics);
+}
+
+const restoreHelp = `
+The records keep their offsets. Without --at, a deleted topic is restored as it was before its deletion. The restored
+topic has unlimited retention unless --config sets one. "tidelog remote history" lists the available times.
+
+Examples:
+  tidelog topics restore orders
+  tidelog topics restore orders --at 2026-03-01T14:05:00Z --as orders-old`;
+
+function addRestore(topics: Command): void {
+  withCheckpointOptions(withTopic(topics.command('restore').description('restore a topic from the backup')))
+    .option('--as <name>', 'name of the restored topic, which must not exist (default: the original name)')
+    .option('-c, --config <key=value,...>', 'override the former topic configuration (repeatable)', collect, [])
+    .addHelpText('after', restoreHelp)
+    .action(async (name: string | undefined, flags: TopicFlags & RestoreTopicFlags) => {
+      const { restoreTopic } = await import('../recovery/backup-requests.ts');
+      await restoreTopic(oneName('--topic', name, flags.topic), flags);
+    });
 }
 
 const alterExamples = `
@@ -127,7 +149,9 @@ function addAlter(topics: Command): void {
 }
 
 function withTopic(command: Command): Command {
-  const description = command.name() === 'create' ? 'topic name' : 'topic name or regular expression';
+  const description = ['create', 'restore'].includes(command.name())
+    ? 'topic name'
+    : 'topic name or regular expression';
   return withCommonOptions(command)
     .argument('[topic]', description)
     .option('--topic <name>', `${description} (alternative to the argument)`);

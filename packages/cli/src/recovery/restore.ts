@@ -1,31 +1,25 @@
 /** Runs `tidelog restore` and explains the result and the next steps. */
 import { splitList } from '@tidelog/config';
 import { counted, createNodeWorld } from '@tidelog/core';
-import { restoreCluster, type NodeConfig, type RestoredCluster, type RestoreProgress } from '@tidelog/server';
-import { bytesText } from '../support/bytes-text.ts';
+import { restoreCluster, type NodeConfig, type RestoredCluster } from '@tidelog/server';
+import type { CheckpointFlags } from '../support/checkpoint-options.ts';
 import { wholeNumber } from '../support/common-options.ts';
 import { readConfig } from '../support/node-config.ts';
 import { printJson } from '../support/output.ts';
 import { PhaseProgress } from '../support/phase-progress.ts';
+import { printCheckpoint } from './inspect-backup.ts';
 
-export interface RestoreFlags {
+export interface RestoreFlags extends CheckpointFlags {
   readonly config?: string;
   readonly override: readonly string[];
   readonly brokers?: string;
   readonly clusterId?: string;
-  readonly readOnly?: boolean;
+  readonly promote?: boolean;
   readonly fromGeneration?: string;
   readonly skipCorrupt?: boolean;
   readonly force?: boolean;
   readonly json?: boolean;
 }
-
-const phaseTitles: Readonly<Record<RestoreProgress['phase'], string>> = {
-  headers: 'Reading the list of tails',
-  segments: "Loading this node's partitions",
-  tails: 'Downloading their latest records',
-  finishing: 'Ending transactions and syncing',
-};
 
 export async function restore(flags: RestoreFlags): Promise<void> {
   const config = readConfig(flags.config, flags.override);
@@ -36,12 +30,13 @@ export async function restore(flags: RestoreFlags): Promise<void> {
     config,
     brokers: flags.brokers === undefined ? undefined : splitList(flags.brokers).map((id) => Number(wholeNumber(id))),
     clusterId: flags.clusterId ?? process.env['CLUSTER_ID'],
-    isReadOnly: flags.readOnly,
+    at: flags.at,
+    acceptsPartial: flags.newest,
+    promotes: flags.promote,
     isForced: flags.force,
     skipsCorrupt: flags.skipCorrupt,
     fromGeneration: flags.fromGeneration === undefined ? undefined : Number(flags.fromGeneration),
-    onProgress: ({ phase, done, total }) =>
-      progress.report(phaseTitles[phase], done, total, phase === 'tails' ? bytesText : String),
+    onProgress: (done, total) => progress.report('Checking the backup', done, total),
   });
   if (flags.json === true) return printJson(report);
   switch (report.kind) {
@@ -57,11 +52,15 @@ export async function restore(flags: RestoreFlags): Promise<void> {
           (flags.fromGeneration === undefined ? '.' : ` and use --from-generation ${report.generation}.`),
       );
     case 'restored':
-      return printRestored(report, config);
+      return printRestored(report, config, flags);
   }
 }
 
-function printRestored(report: RestoredCluster, { nodeId, metadataLogDir, quorum }: NodeConfig): void {
+function printRestored(
+  report: RestoredCluster,
+  { nodeId, metadataLogDir, quorum }: NodeConfig,
+  flags: RestoreFlags,
+): void {
   const { clusterId, generation, isReadOnly, brokers, partitions, aclCount, credentialCount } = report;
   const content = [
     counted(new Set(partitions.map(({ topic }) => topic)).size, 'topic'),
@@ -70,20 +69,23 @@ function printRestored(report: RestoredCluster, { nodeId, metadataLogDir, quorum
     counted(credentialCount, 'SCRAM credential'),
   ];
   console.log(`Restored cluster ${clusterId} into ${metadataLogDir}: ${content.join(', ')}`);
-  console.log(`Last upload of the backed-up cluster: ${new Date(report.recoveryPoint).toISOString()}`);
-  console.log(isReadOnly ? 'Read-only: this cluster never changes the bucket' : `Generation: ${generation}`);
+  printCheckpoint(report, flags);
+  if (!isReadOnly) console.log(`Promoted as generation ${generation}`);
+  const keptSettings = Object.entries(report.keptSettings).map(([name, value]) => `${name}=${value}`);
+  printList("Settings that keep the old cluster's values, as dynamic defaults", keptSettings);
   printList('Topics that were not tiered and are empty', report.emptyTopics);
   printList(`Topics whose replication factor was lowered to ${brokers.length}`, report.reducedTopics);
-  printList('Transactional IDs whose last transactions may be visible in part', report.uncertainTransactions);
   for (const { key, problem } of report.damage) console.log(`Skipped ${key}: ${problem}`);
   const others = brokers.filter((id) => id !== nodeId);
   const steps = [
     'Start this node.',
     others.length > 0 && `Start the brokers ${others.join(', ')} with empty log directories and this cluster ID.`,
     quorum.kind !== 'static' && 'Add further controllers with "tidelog quorum add-controller".',
-    'Then restart the clients.',
+    isReadOnly && 'Check the data. Unless this is a drill, run "tidelog remote promote" to resume the backup.',
+    'Restart the clients.',
   ];
-  console.log(`\n${steps.filter((step) => step !== false).join(' ')}`);
+  console.log('\nNext steps:');
+  steps.filter((step) => step !== false).forEach((step, index) => console.log(`${index + 1}. ${step}`));
 }
 
 function printList(title: string, names: readonly string[]): void {

@@ -1,11 +1,12 @@
 /** Ways to break a cluster, each with the diagnosis that an operator must get. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, KafkaError, routeTo } from '@tidelog/client';
 import { BucketError, Chunks, metadataTopicId, testCa, testNode } from '@tidelog/core';
 import type { Cause } from '@tidelog/operations';
-import { buildBatch, JoinGroup, Produce, SyncGroup } from '@tidelog/protocol';
-import { generationKey } from '@tidelog/remote';
+import { buildBatch, JoinGroup, Produce, RestoreTopic, SyncGroup } from '@tidelog/protocol';
+import { generationKey, verifyBackup } from '@tidelog/remote';
 import type { BreakableCluster, BreakableOptions } from './breakable-cluster.ts';
 
 export interface Expected {
@@ -375,6 +376,23 @@ const bucketSituations: readonly Situation[] = [
       bucket.intercept = ({ key }) => Promise.reject(new BucketError('denied', key, 'the token has expired'));
     },
     expected: [is('bucket-denied', /rejects the requests of node 1: the token has expired/, /bucket policy/)],
+  },
+  {
+    name: 'a restored topic whose leader cannot download it',
+    settings: withBucket,
+    inflict: async (cluster) => {
+      const { bucket, kafka } = cluster;
+      await createOrders(cluster);
+      await produce(cluster, 1);
+      while ((await verifyBackup(bucket))?.partitions.some(({ tailBytes }) => tailBytes > 0) !== true) await sleep(50);
+      const node = cluster.node(1).process.running;
+      bucket.intercept = ({ operation, key }) => {
+        const isCreated = node?.broker?.broker.replicas.get('copy', 0) !== undefined;
+        if (isCreated && operation === 'get') throw new BucketError('notFound', key, 'the object does not exist');
+      };
+      await kafka.cluster.request(routeTo.controller, RestoreTopic, { name: 'orders', newName: 'copy', configs: [] });
+    },
+    expected: [is('offline-partitions', /downloaded from the bucket: copy-0/, /Wait for the download/)],
   },
   {
     name: 'a prefix that a restored cluster has taken over',

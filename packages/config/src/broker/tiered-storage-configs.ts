@@ -16,15 +16,35 @@ export const tieredStorageConfigs = {
     nonEmpty: true,
     doc: 'URL of an S3-compatible service. If unset, Amazon S3 is used.',
   }),
+  'remote.storage.addressing.style': string('auto', {
+    oneOf: ['auto', 'path', 'virtual'],
+    doc: 'Whether requests name the bucket in the path or in the host name.',
+  }),
+  'remote.storage.sse': string(null, {
+    oneOf: ['AES256', 'aws:kms', 'aws:kms:dsse'],
+    doc: "Server-side encryption that each upload requests. If unset, the bucket's default encryption applies.",
+  }),
+  'remote.storage.sse.kms.key.id': string(null, {
+    nonEmpty: true,
+    doc: "ID or ARN of the KMS key for remote.storage.sse. If unset, the store's default key is used.",
+  }),
+  'remote.storage.request.timeout.ms': int(5000, {
+    min: 1,
+    max: 3_600_000,
+    doc: 'Time without progress after which a request to the bucket is retried.',
+  }),
   'remote.storage.region': string(null, {
     nonEmpty: true,
     doc: "Region of the bucket. If unset, it comes from the AWS SDK's environment variables and files.",
   }),
-  'remote.storage.claim.generation': int(0, {
+  'remote.history.ms': long(86_400_000, {
     min: 0,
-    max: 999_999,
-    importance: 'low',
-    doc: 'Generation that a cluster claims to resume its backup after it has lost ownership of the prefix.',
+    update: 'cluster-wide',
+    doc: 'How far back a restore can go. Deleted records stay in the bucket for this long.',
+  }),
+  'remote.skip.corrupt': boolean(false, {
+    update: 'cluster-wide',
+    doc: 'Whether brokers skip the records of missing or corrupt objects in the bucket, instead of failing.',
   }),
   'remote.tail.interval.ms': int(5000, {
     min: 10,
@@ -33,7 +53,8 @@ export const tieredStorageConfigs = {
   'remote.gc.delay.ms': int(3_600_000, {
     min: 10,
     importance: 'low',
-    doc: 'Minimum time for which an object stays in the bucket after it has become unreferenced.',
+    update: 'cluster-wide',
+    doc: 'Time between garbage collections in the bucket. Objects also outlast remote.history.ms by this time.',
   }),
   'remote.segment.max.age.ms': long(3_600_000, {
     min: 1,
@@ -88,7 +109,7 @@ export const tieredStorageConfigs = {
   'remote.log.manager.copy.max.bytes.per.second': long(longMax, {
     min: 1,
     update: 'cluster-wide',
-    doc: 'Maximum rate at which one broker uploads segments.',
+    doc: 'Maximum rate at which one broker uploads records, in segments and in tails.',
   }),
   'remote.log.manager.copy.quota.window.num': int(11, { min: 1, doc }),
   'remote.log.manager.copy.quota.window.size.seconds': int(1, { min: 1, doc }),

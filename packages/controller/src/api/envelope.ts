@@ -46,6 +46,8 @@ const forwardable: ReadonlySet<string> = new Set([
   'DescribeQuorum',
   'AddRaftVoter',
   'RemoveRaftVoter',
+  'PromoteCluster',
+  'RestoreTopic',
 ]);
 /**
  * APIs whose response is passed on even if this node has lost leadership in the meantime, as it does when it removes

@@ -85,7 +85,9 @@ test('after a restore, the recovered node takes over only the partitions for whi
 
 test('a cluster that is restored from volume snapshots stops writing to its bucket', () => {
   const image = { ...imageWith({}), remoteOwner: { generation: 1, ownerId: topicId, state: RemoteOwnerState.OWNER } };
-  const outdated = expect.objectContaining({ type: 'remoteOwner', state: RemoteOwnerState.OUTDATED });
-  expect(planRecovery(image, { nodeId: 1, lostBrokers: [], isRestored: true }).records).toContainEqual(outdated);
-  expect(planRecovery(image, lostMajority).records).not.toContainEqual(outdated);
+  const readOnly = expect.objectContaining({ type: 'remoteOwner', state: RemoteOwnerState.READ_ONLY });
+  expect(planRecovery(image, { nodeId: 1, lostBrokers: [], isRestored: true }).records).toContainEqual(readOnly);
+  expect(planRecovery(image, lostMajority).records).toContainEqual(
+    expect.objectContaining({ generation: 2, state: RemoteOwnerState.CLAIMING }),
+  );
 });

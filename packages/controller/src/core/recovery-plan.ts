@@ -37,10 +37,14 @@ type ReplicaSets = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>;
 export function planRecovery(image: MetadataImage, recovery: Recovery): RecoveryPlan {
   const nextProducerId = image.nextProducerId + skippedProducerIds;
   const records: MetadataRecord[] = [{ type: 'producerIds', brokerId: -1, brokerEpoch: -1, nextProducerId }];
-  // A cluster that was restored from volume snapshots must not write to the bucket. The bucket is newer than the
-  // snapshots, and the original cluster may still be running.
-  if (recovery.isRestored && image.remoteOwner?.state === RemoteOwnerState.OWNER) {
-    records.push({ type: 'remoteOwner', ...image.remoteOwner, state: RemoteOwnerState.OUTDATED });
+  const { remoteOwner: owner } = image;
+  if (owner?.state === RemoteOwnerState.OWNER) {
+    // The bucket may have later checkpoints of this generation, so the backup continues in the next one. A cluster from
+    // volume snapshots must be promoted first, because the original cluster may still be running.
+    const next = recovery.isRestored
+      ? { state: RemoteOwnerState.READ_ONLY }
+      : { state: RemoteOwnerState.CLAIMING, generation: owner.generation + 1 };
+    records.push({ type: 'remoteOwner', ...owner, ...next });
   }
   const outOfSync: TopicPartition[] = [];
   const lost: TopicPartition[] = [];

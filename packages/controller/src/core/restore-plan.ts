@@ -51,9 +51,10 @@ export interface RestorePlan {
   readonly reducedTopics: readonly string[];
 }
 
-/** The configs that a restore drops, because they refer to the lost cluster's disks or reassignments. */
-const obsoleteConfigs = new Set([
+/** The configs that a restore drops, because they refer to the lost cluster's disks, objects or reassignments. */
+export const obsoleteConfigs: ReadonlySet<string> = new Set([
   'cordoned.log.dirs',
+  'remote.skip.corrupt',
   'leader.replication.throttled.replicas',
   'follower.replication.throttled.replicas',
 ]);
@@ -96,11 +97,12 @@ const replacedTypes: ReadonlySet<MetadataRecord['type']> = new Set([
   'remotePointer',
   'producerIds',
   'remoteOwner',
-  'remoteRestore',
+  'remoteCheckpoint',
+  'remoteTopic',
 ] as const);
 
 /** Returns the replicas that the partition has once a reassignment in progress is complete. */
-function targetOf({ replicas, removingReplicas }: PartitionImage): readonly number[] {
+export function targetOf({ replicas, removingReplicas }: PartitionImage): readonly number[] {
   return without(replicas, removingReplicas);
 }
 
@@ -149,8 +151,7 @@ function topicRecords(
     );
     const pointer = isRecreated ? initialRemotePointer : restore.pointerOf(id, partitionId);
     if (sameRemotePointer(pointer, initialRemotePointer)) continue;
-    // Reset `manifestOffset`, because the new metadata log starts at offset 0.
-    records.push({ type: 'remotePointer', topicId, partitionId, ...pointer, manifestOffset: 0 });
+    records.push({ type: 'remotePointer', topicId, partitionId, ...pointer });
   }
   return records;
 }

@@ -20,6 +20,7 @@ import { transactionTopic } from '../coordinator-topics.ts';
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
 import type { Requester } from '../runtime/core/step-context.ts';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
+import { CommitHold } from './commit-hold.ts';
 import type {
   AddPartitionsInput,
   EndInput,
@@ -60,6 +61,7 @@ export class TransactionCoordinator {
   readonly #limit: StateLimit;
   readonly #partitionsLimit: StateLimit;
   readonly #evicted: Counter;
+  #hold: CommitHold | undefined;
 
   constructor(deps: TransactionCoordinatorDeps) {
     const { world, logger, metrics, replicas, peers, settings, here } = deps;
@@ -107,9 +109,34 @@ export class TransactionCoordinator {
   }
 
   end(request: RequestFields<EndInput>): Promise<ProducerResult> {
-    return this.#withProducerId(request.transactionalId, (to, freshProducerId) => {
+    const input = (to: Requester, freshProducerId: number | undefined): TransactionInput => {
       return { ...request, type: 'end', to, freshProducerId };
+    };
+    return this.#withProducerId(request.transactionalId, input, request);
+  }
+
+  /**
+   * Keeps transactions from entering or leaving PrepareCommit, for at most `maxMs`. Call the result to end the hold.
+   * It resolves with the producers in that state, or with undefined if they are unknown or may have changed.
+   */
+  holdCommits(maxMs: Millis): () => Promise<number[] | undefined> {
+    const hold = new CommitHold(this.#deps.world.timers, maxMs);
+    this.#hold = hold;
+    // A shard responds only when the state that it has listed is committed.
+    const listing = this.#runtime.callAll<readonly ListedTransaction[] | undefined>({
+      input: (to) => ({ type: 'list', to }),
+      failed: () => undefined,
     });
+    return async () => {
+      if (this.#hold === hold) this.#hold = undefined;
+      if (!hold.release()) return undefined;
+      const lists = await listing;
+      if (!lists.every((list) => list !== undefined)) return undefined;
+      return lists
+        .flat()
+        .filter(({ transaction }) => transaction.status === 'PrepareCommit')
+        .map(({ transaction }) => transaction.producerId);
+    };
   }
 
   addPartitions(request: RequestFields<AddPartitionsInput>): Promise<ErrorCode> {
@@ -212,23 +239,34 @@ export class TransactionCoordinator {
           coordinatorEpoch,
           isCancelled: () => !this.#runtime.isServedBy(partition, core),
           onWritten: () =>
-            this.#runtime.submit(partition, { type: 'markersWritten', transactionalId, ending: transaction }),
+            this.#afterHold(() => {
+              if (!this.#runtime.isServedBy(partition, core)) return;
+              this.#runtime.submit(partition, { type: 'markersWritten', transactionalId, ending: transaction });
+            }),
         });
       },
     });
     return core;
   }
 
+  #afterHold(action: () => void): void {
+    if (this.#hold === undefined) action();
+    else this.#hold.defer(action);
+  }
+
   /** Submits a request, and resubmits it with a new producer ID in the rare case that the state machine needs one. */
   async #withProducerId(
     transactionalId: string,
     input: (to: Requester, freshProducerId: number | undefined) => TransactionInput,
+    { isCommit } = { isCommit: false },
   ): Promise<ProducerResult> {
-    const submit = (freshProducerId: number | undefined): Promise<ProducerResult> =>
+    const call = (freshProducerId: number | undefined): Promise<ProducerResult> =>
       this.#runtime.call<ProducerResult>(transactionalId, {
         input: (to) => input(to, freshProducerId),
         failed: (errorCode) => ({ errorCode, producerId: -1, producerEpoch: -1 }),
       });
+    const submit: typeof call = (id) =>
+      isCommit ? new Promise((resolve) => this.#afterHold(() => resolve(call(id)))) : call(id);
     const result = await submit(undefined);
     if (result.needsProducerId !== true) return result;
     const freshProducerId = await this.#deps.producerIds.generate(producerIdWaitMs);

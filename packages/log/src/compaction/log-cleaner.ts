@@ -198,7 +198,7 @@ async function loadFirstTimestamps(state: LogState): Promise<boolean> {
 function planOf(state: LogState): CleaningPlan {
   const { offsets, config } = state;
   const { cleanPoint } = state.maintenance;
-  const lastStableOffset = Math.min(state.lastStableOffset, cleaningBound(state));
+  const lastStableOffset = Math.min(state.lastStableOffset, cleaningBound(state), state.tier.pinnedFrom);
   const clock = state.context.aging.read();
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,

@@ -89,6 +89,8 @@ export interface ReadOptions {
    * this, because it would not yield to the event loop between reads.
    */
   readonly allowCachedRead?: boolean | undefined;
+  /** Verifies the CRCs of all batches that are read from a file, even of those that this process has written. */
+  readonly rechecks?: boolean;
   /** If true, the records may wrap a `SegmentRegion`, which can only be sent to a socket and must be released. */
   readonly allowRegion?: boolean | undefined;
   /** The priority of the file reads. Consumers use `low`, so that they cannot starve replication. */

@@ -109,3 +109,6 @@ function suffixed(log: TopicPartition, suffix: string): string {
 export function isDeletedDirectory(name: string): boolean {
   return /\.[0-9a-zA-Z_-]+-delete$/.test(name);
 }
+
+/** The empty file that marks a log from which a segment file has disappeared. */
+export const lostSegmentMarkerName = 'lost-segment';

@@ -3,7 +3,13 @@
  * derived-files.ts. An unclean shutdown requires recovery; see log-recovery.ts.
  */
 import { DiskError, must } from '@tidelog/core';
-import { offsetName, parseFileName, parseRemoteMarker, suffixes } from '../core/segment-names.ts';
+import {
+  lostSegmentMarkerName,
+  offsetName,
+  parseFileName,
+  parseRemoteMarker,
+  suffixes,
+} from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { restoreCheckpointedPrefix, restoreEpochs, restoreIndexes } from './derived-files.ts';
@@ -144,6 +150,7 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
     segment.modifiedAt = stat.modifiedMs;
     segments.push(segment);
   }
+  state.tier.setLostSegment({ isLost: names.includes(lostSegmentMarkerName) });
   removeOrphans(state, others, bases);
   if (segments.length === 0) {
     // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.
@@ -228,6 +235,9 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
   for (const name of names) {
     const parsed = parseFileName(name);
     if (parsed === undefined || !indexes.has(parsed.suffix) || known.has(parsed.offset)) continue;
+    // Retention and truncation remove segments only at the ends, and an interrupted compaction is complete by now.
+    if (parsed.offset > (bases[0] ?? 0) && parsed.offset < (bases.at(-1) ?? 0))
+      state.tier.setLostSegment({ isLost: true });
     removeIfExists(state, `${state.path}/${name}`);
   }
 }

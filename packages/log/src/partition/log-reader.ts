@@ -278,7 +278,7 @@ class SegmentRead {
       return { kind: 'data', records: Chunks.empty, firstOffset: offset, logStartOffset, fromMemory: false };
     }
     const { checked } = this.#segment;
-    const isChecked = checked.has(position + start, position + scan.bytes.length);
+    const isChecked = this.#options.rechecks !== true && checked.has(position + start, position + scan.bytes.length);
     let next = offset;
     while (scan.readHeader()) {
       if (scan.baseOffset >= upTo || !scan.isComplete || scan.at + scan.sizeInBytes - start > limit) break;

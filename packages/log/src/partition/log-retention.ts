@@ -17,7 +17,8 @@ export async function applyRetention(
   { hold: requestedHold, isWriting }: { readonly hold: RetentionHold | undefined; readonly isWriting: boolean },
 ): Promise<number> {
   const { config, context, tier } = state;
-  const { remote, uploadedUpTo } = tier;
+  const { remote } = tier;
+  const uploadedUpTo = Math.min(tier.uploadedUpTo, tier.pinnedFrom);
   const isTiered = config.remoteStorageEnable || tier.marker !== undefined;
   const hold = isTiered ? undefined : requestedHold;
   const segments = state.segments.all.map((segment) => ({

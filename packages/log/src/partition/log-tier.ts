@@ -53,6 +53,21 @@ export class LogTier {
     return this.#state.maintenance.isCleaning;
   }
 
+  /** True if a segment file between two others has disappeared, and the log has not been restarted since. */
+  get hasLostSegment(): boolean {
+    return this.#state.tier.hasLostSegment;
+  }
+
+  /** The base offset of the active segment. */
+  get activeSegmentOffset(): number {
+    return this.#state.segments.active.baseOffset;
+  }
+
+  /** Keeps local retention and new runs of the cleaner below the offset. Infinity removes the limit. */
+  pin(offset: number): void {
+    this.#state.tier.pin(offset);
+  }
+
   /** Compares the log with the remote log. It needs no access to remote storage. */
   compareWithRemote(): RemoteComparison {
     const { offsets, epochs, config, status } = this.#state;
@@ -152,6 +167,21 @@ export class LogTier {
       const baseOffset = Math.max(from > state.offsets.localStart ? from : 0, segment.baseOffset);
       yield new SealedSegment(state, segment, { baseOffset, nextOffset: next.baseOffset, snapshotsSaved });
     }
+  }
+
+  /** Returns the parts of the segments that have the offsets [from, to), or nothing unless all are stable and local. */
+  segmentsBetween(from: number, to: number): SealedSegment[] {
+    const state = this.#state;
+    const { all, first } = state.segments;
+    if (from < first.baseOffset || to > state.lastStableOffset) return [];
+    const { snapshotsSaved } = this.#host.syncer;
+    return all.flatMap((segment, index) => {
+      const baseOffset = Math.max(from, segment.baseOffset);
+      const nextOffset = Math.min(to, all[index + 1]?.baseOffset ?? to);
+      return baseOffset < nextOffset
+        ? new SealedSegment(state, segment, { baseOffset, nextOffset, snapshotsSaved })
+        : [];
+    });
   }
 
   /** Returns the inactive segments that are not completely uploaded. It does not depend on remote storage. */

@@ -361,6 +361,7 @@ function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: 
   if (!isBeyond) fresh.create();
   state.segments.resetTo(fresh);
   state.status.onRestarted();
+  state.tier.setLostSegment({ isLost: false });
   state.tailCache.clear();
   state.producers.clear();
   removeSnapshots(state, (snapshot) => snapshot !== keptSnapshot);

@@ -339,6 +339,11 @@ export class PartitionLog {
     return true;
   }
 
+  /** Resolves when the pending appends are written or have failed. */
+  written(): Promise<void> {
+    return this.#writer.drain();
+  }
+
   /** Resolves when all records appended before the call are synced to disk. Rejects with LogOfflineError. */
   async flush(): Promise<void> {
     await this.#writer.drain();

@@ -36,6 +36,7 @@ export class SealedSegment {
   readonly #state: LogState;
   readonly #segment: Segment;
   readonly #view: LogView;
+  readonly #endsInside: boolean;
   readonly #snapshotsSaved: Promise<void>;
 
   constructor(state: LogState, segment: Segment, range: SealedRange) {
@@ -43,6 +44,7 @@ export class SealedSegment {
     this.nextOffset = range.nextOffset;
     this.sizeInBytes = segment.writtenBytes;
     this.modifiedAt = segment.modifiedAt;
+    this.#endsInside = state.segments.floor(range.nextOffset) === segment;
     this.#state = state;
     this.#segment = segment;
     this.#view = state.view(segment);
@@ -51,11 +53,14 @@ export class SealedSegment {
 
   /**
    * Yields the batches that end at or after `baseOffset`, in chunks of whole batches of about 1 MiB. With
-   * `reusesBuffer`, each chunk overwrites the previous one, which saves garbage collections.
+   * `reusesBuffer`, each chunk overwrites the previous one, which saves garbage collections. With `rechecks`, CRCs
+   * that were valid before are verified again.
    */
-  async *batches({ reusesBuffer = false }: { readonly reusesBuffer?: boolean } = {}): AsyncGenerator<Chunks> {
+  async *batches({
+    reusesBuffer = false,
+    rechecks = false,
+  }: { readonly reusesBuffer?: boolean; readonly rechecks?: boolean } = {}): AsyncGenerator<Chunks> {
     const segment = this.#segment;
-    const { checked } = segment;
     let position = await this.#whileUnchanged(() => verifiedPositionBefore(segment, this.baseOffset));
     const reused = reusesBuffer ? Buffer.allocUnsafe(Math.min(chunkBytes, this.sizeInBytes)) : undefined;
     let length = chunkBytes;
@@ -64,11 +69,15 @@ export class SealedSegment {
       const wanted = Math.min(length, this.sizeInBytes - from);
       const into = wanted <= chunkBytes ? reused : undefined;
       const bytes = await this.#whileUnchanged(() => segment.use('read', (file) => file.readAsync(from, wanted, into)));
-      const isChecked = checked.has(from, from + bytes.length);
+      const isChecked = !rechecks && segment.checked.has(from, from + bytes.length);
       const scan = new BatchScan(bytes);
       let start = 0;
       for (; scan.readHeader() && scan.isComplete; scan.skip()) {
         if (!isChecked && !scan.hasValidCrc) throw this.#corruption(from + scan.at, 'a batch has an invalid CRC');
+        if (scan.baseOffset >= this.nextOffset && this.#endsInside) {
+          if (scan.at > start) yield Chunks.of(bytes.subarray(start, scan.at));
+          return;
+        }
         if (scan.lastOffset < this.baseOffset) start = scan.at + scan.sizeInBytes;
       }
       const needsLongerRead = scan.readHeader() && scan.sizeInBytes > length;

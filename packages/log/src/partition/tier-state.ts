@@ -6,7 +6,7 @@
 import { assert } from '@tidelog/core';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
-import { remoteMarkerName } from '../core/segment-names.ts';
+import { lostSegmentMarkerName, remoteMarkerName } from '../core/segment-names.ts';
 import { removeFiles, type LogFiles } from './segment-files.ts';
 
 /** The parts of the log's state that TierState needs. */
@@ -19,6 +19,8 @@ export class TierState {
   #remote: RemoteLog | undefined;
   #marker: number | undefined;
   #hasUnverifiedEpochs = false;
+  #pinnedFrom = Infinity;
+  #hasLostSegment = false;
 
   constructor(log: TierStateHost) {
     this.#log = log;
@@ -45,6 +47,30 @@ export class TierState {
   /** The offset below which local segments may be deleted, because remote storage has their records. */
   get uploadedUpTo(): number {
     return this.#marker === undefined ? 0 : (this.#remote?.endOffset ?? 0);
+  }
+
+  /** Local retention and the cleaner leave the records from this offset on, because the backup is reading them. */
+  get pinnedFrom(): number {
+    return this.#pinnedFrom;
+  }
+
+  pin(offset: number): void {
+    this.#pinnedFrom = offset;
+  }
+
+  /** True if a segment file between two others has disappeared. The gap would otherwise look like compaction. */
+  get hasLostSegment(): boolean {
+    return this.#hasLostSegment;
+  }
+
+  /** Creates or removes the file that preserves `hasLostSegment` across restarts. */
+  setLostSegment({ isLost }: { readonly isLost: boolean }): void {
+    const log = this.#log;
+    if (this.#hasLostSegment === isLost) return;
+    this.#hasLostSegment = isLost;
+    const path = `${log.path}/${lostSegmentMarkerName}`;
+    if (isLost) log.files.commit(log.files.creationOf(path));
+    else removeFiles(log, [path]);
   }
 
   /** Records the marker file that startup found. */

@@ -7,7 +7,12 @@ import { ConfigResourceType, type ConfigTexts } from '@tidelog/config';
 import type { Uuid } from '@tidelog/core';
 import { ClusterImage, type BrokerImage, type ControllerImage } from '../image/cluster-image.ts';
 import { ConfigsImage, resourceKey } from '../image/configs-image.ts';
-import { emptyMetadataImage, type MetadataImage, type MetadataProvenance } from '../image/metadata-image.ts';
+import {
+  emptyMetadataImage,
+  type MetadataImage,
+  type MetadataProvenance,
+  type RemoteTopicImage,
+} from '../image/metadata-image.ts';
 import { ClientQuotasImage, quotaEntityKey, sortedEntity, type ClientQuotaImage } from '../image/quotas-image.ts';
 import {
   ScramImage,
@@ -59,10 +64,11 @@ export class MetadataDelta {
   readonly #quotas: MapDelta<string, ClientQuotaImage>;
   readonly #scram: MapDelta<string, ScramCredentialImage>;
   readonly #acls: MapDelta<Uuid, AclImage>;
+  readonly #remoteTopics: MapDelta<string, RemoteTopicImage>;
   readonly #tokens: MapDelta<string, DelegationTokenImage>;
   #nextProducerId: number;
   #remoteOwner: MetadataImage['remoteOwner'];
-  #remoteRestore: MetadataImage['remoteRestore'];
+  #remoteCheckpoint: MetadataImage['remoteCheckpoint'];
 
   constructor(image: MetadataImage = emptyMetadataImage, options: MetadataDeltaOptions = {}) {
     const mode = { isSnapshot: options.isSnapshot ?? false };
@@ -76,10 +82,11 @@ export class MetadataDelta {
     this.#quotas = new MapDelta(image.clientQuotas.entities, mode);
     this.#scram = new MapDelta(image.scram.credentials, mode);
     this.#acls = new MapDelta(image.acls, mode);
+    this.#remoteTopics = new MapDelta(image.remoteTopics, mode);
     this.#tokens = new MapDelta(image.delegationTokens, mode);
     this.#nextProducerId = mode.isSnapshot ? 0 : image.nextProducerId;
     this.#remoteOwner = mode.isSnapshot ? undefined : image.remoteOwner;
-    this.#remoteRestore = mode.isSnapshot ? undefined : image.remoteRestore;
+    this.#remoteCheckpoint = mode.isSnapshot ? undefined : image.remoteCheckpoint;
     this.changes = {
       topics: this.#topics,
       features: this.#features.changes,
@@ -110,7 +117,8 @@ export class MetadataDelta {
       case 'remotePointer':
         return this.#topics.replayRemotePointer(record);
       case 'removeTopic':
-        return this.#configs.delete(topicResource(this.#topics.replayRemoveTopic(record.topicId)));
+        this.#configs.delete(topicResource(this.#topics.replayRemoveTopic(record.topicId)));
+        return this.#remoteTopics.delete(record.topicId);
       case 'clearElr':
         return this.#topics.replayClearElr(record.topicName);
       case 'registerBroker':
@@ -139,9 +147,11 @@ export class MetadataDelta {
       case 'remoteOwner':
         this.#remoteOwner = withoutExtras(record);
         return;
-      case 'remoteRestore':
-        this.#remoteRestore = record.topics.length === 0 ? undefined : withoutExtras(record);
+      case 'remoteCheckpoint':
+        this.#remoteCheckpoint = withoutExtras(record);
         return;
+      case 'remoteTopic':
+        return this.#remoteTopics.set(record.topicId, withoutExtras(record));
       default:
         return this.#replaySecurity(record);
     }
@@ -153,6 +163,7 @@ export class MetadataDelta {
     for (const delta of [this.#features, this.#configs, this.#quotas, this.#scram, this.#acls, this.#tokens]) {
       delta.finishSnapshot();
     }
+    this.#remoteTopics.finishSnapshot();
     this.#brokers.finishSnapshot();
     this.#controllers.finishSnapshot();
   }
@@ -180,8 +191,9 @@ export class MetadataDelta {
       scram: replaced(scram, scram.credentials, this.#scram.applyTo(scram.credentials), ScramImage),
       acls: this.#acls.applyTo(this.image.acls),
       delegationTokens: this.#tokens.applyTo(this.image.delegationTokens),
+      remoteTopics: this.#remoteTopics.applyTo(this.image.remoteTopics),
       remoteOwner: this.#remoteOwner,
-      remoteRestore: this.#remoteRestore,
+      remoteCheckpoint: this.#remoteCheckpoint,
     };
   }
 

@@ -70,14 +70,19 @@ export const converters: wire.RecordConverters = {
   },
   remotePointer: { fieldNumber: 1000, toWire: toWireRemotePointerRecord, fromWire: fromWireRemotePointerRecord },
   remoteOwner: { fieldNumber: 1001, toWire: toWireRemoteOwnerRecord, fromWire: fromWireRemoteOwnerRecord },
-  remoteRestore: { fieldNumber: 1002, toWire: toWireRemoteRestoreRecord, fromWire: fromWireRemoteRestoreRecord },
+  remoteCheckpoint: {
+    fieldNumber: 1003,
+    toWire: toWireRemoteCheckpointRecord,
+    fromWire: fromWireRemoteCheckpointRecord,
+  },
+  remoteTopic: { fieldNumber: 1004, toWire: toWireRemoteTopicRecord, fromWire: fromWireRemoteTopicRecord },
 };
 
 const checkLeaderRecoveryState = wire.enumCheck('LeaderRecoveryState', [0, 1]);
 
 const checkDemotion = wire.enumCheck('Demotion', [0, 1, 2, 3, 4, 5, 6, 7]);
 
-const checkRemoteOwnerState = wire.enumCheck('RemoteOwnerState', [0, 1, 2, 3]);
+const checkRemoteOwnerState = wire.enumCheck('RemoteOwnerState', [0, 1, 2]);
 
 function toWireRegisterBrokerRecord(record) {
   return {
@@ -673,45 +678,49 @@ function fromWireRemoteOwnerRecord(message) {
   return record;
 }
 
-function toWireRemoteRestoreRecord(record) {
+function toWireRemoteCheckpointRecord(record) {
   return {
-    leaderEpoch: wire.checkInt32(record.leaderEpoch),
-    topics: record.topics.map(toWireRestoredTopic),
-    tails: record.tails,
-    committedProducerIds: record.committedProducerIds.map(wire.checkInt64),
-    skipsCorrupt: record.skipsCorrupt,
+    sequence: wire.checkInt64(record.sequence),
+    key: record.key,
+    recoveryPoint: wire.checkInt64(record.recoveryPoint),
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
 
-function fromWireRemoteRestoreRecord(message) {
+function fromWireRemoteCheckpointRecord(message) {
   const record = {
-    type: 'remoteRestore',
-    leaderEpoch: message.leaderEpoch ?? 0,
-    topics: message.topics === undefined ? wire.emptyList : message.topics.map(fromWireRestoredTopic),
-    tails: message.tails ?? wire.emptyList,
-    committedProducerIds:
-      message.committedProducerIds === undefined ? wire.emptyList : message.committedProducerIds.map(wire.checkInt64),
-    skipsCorrupt: message.skipsCorrupt ?? false,
+    type: 'remoteCheckpoint',
+    sequence: message.sequence === undefined ? 0 : wire.checkInt64(message.sequence),
+    key: message.key ?? '',
+    recoveryPoint: message.recoveryPoint === undefined ? 0 : wire.checkInt64(message.recoveryPoint),
   };
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
 }
 
-function toWireRestoredTopic(record) {
+function toWireRemoteTopicRecord(record) {
   return {
     topicId: record.topicId === zeroUuid ? undefined : wire.uuidToWire(record.topicId),
     startOffsets: record.startOffsets.map(wire.checkInt64),
     endOffsets: record.endOffsets.map(wire.checkInt64),
+    lastEpochs: record.lastEpochs.map(wire.checkInt32),
+    originKey: record.originKey,
+    originTopicId: record.originTopicId === zeroUuid ? undefined : wire.uuidToWire(record.originTopicId),
+    originEpoch: wire.checkInt32(record.originEpoch),
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
 
-function fromWireRestoredTopic(message) {
+function fromWireRemoteTopicRecord(message) {
   const record = {
+    type: 'remoteTopic',
     topicId: message.topicId === undefined ? zeroUuid : wire.uuidFromWire(message.topicId),
     startOffsets: message.startOffsets === undefined ? wire.emptyList : message.startOffsets.map(wire.checkInt64),
     endOffsets: message.endOffsets === undefined ? wire.emptyList : message.endOffsets.map(wire.checkInt64),
+    lastEpochs: message.lastEpochs ?? wire.emptyList,
+    originKey: message.originKey ?? '',
+    originTopicId: message.originTopicId === undefined ? zeroUuid : wire.uuidFromWire(message.originTopicId),
+    originEpoch: message.originEpoch ?? 0,
   };
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
@@ -831,8 +840,10 @@ function encodeMetadataRecord(m, w, q) {
     encodeRemotePointerRecord(m.remotePointer, w.uint32(8002).fork(), q + 1).ldelim();
   if (m.remoteOwner != null && Object.hasOwnProperty.call(m, 'remoteOwner'))
     encodeRemoteOwnerRecord(m.remoteOwner, w.uint32(8010).fork(), q + 1).ldelim();
-  if (m.remoteRestore != null && Object.hasOwnProperty.call(m, 'remoteRestore'))
-    encodeRemoteRestoreRecord(m.remoteRestore, w.uint32(8018).fork(), q + 1).ldelim();
+  if (m.remoteCheckpoint != null && Object.hasOwnProperty.call(m, 'remoteCheckpoint'))
+    encodeRemoteCheckpointRecord(m.remoteCheckpoint, w.uint32(8026).fork(), q + 1).ldelim();
+  if (m.remoteTopic != null && Object.hasOwnProperty.call(m, 'remoteTopic'))
+    encodeRemoteTopicRecord(m.remoteTopic, w.uint32(8034).fork(), q + 1).ldelim();
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -1052,10 +1063,16 @@ function decodeMetadataRecord(r, l, z, q, g) {
         m.record = 'remoteOwner';
         continue;
       }
-      case 1002: {
+      case 1003: {
         if (u !== 2) break;
-        m.remoteRestore = decodeRemoteRestoreRecord(r, r.size(), undefined, q + 1, m.remoteRestore);
-        m.record = 'remoteRestore';
+        m.remoteCheckpoint = decodeRemoteCheckpointRecord(r, r.size(), undefined, q + 1, m.remoteCheckpoint);
+        m.record = 'remoteCheckpoint';
+        continue;
+      }
+      case 1004: {
+        if (u !== 2) break;
+        m.remoteTopic = decodeRemoteTopicRecord(r, r.size(), undefined, q + 1, m.remoteTopic);
+        m.record = 'remoteTopic';
         continue;
       }
     }
@@ -3177,29 +3194,29 @@ function decodeRemoteOwnerRecord(r, l, z, q, g) {
   return m;
 }
 
-function encodeRemoteRestoreRecord(m, w, q) {
+function encodeRemoteCheckpointRecord(m, w, q) {
   if (!w) w = Writer.create();
   if (q === undefined) q = 0;
   if (q > util.recursionLimit) throw Error('max depth exceeded');
-  if (m.leaderEpoch != null && Object.hasOwnProperty.call(m, 'leaderEpoch') && m.leaderEpoch !== 0)
-    w.uint32(8).sint32(m.leaderEpoch);
-  if (m.topics != null && m.topics.length) {
-    for (var i = 0; i < m.topics.length; ++i) encodeRestoredTopic(m.topics[i], w.uint32(18).fork(), q + 1).ldelim();
-  }
-  if (m.tails != null && m.tails.length) {
-    for (var i = 0; i < m.tails.length; ++i) w.uint32(26).string(m.tails[i]);
-  }
-  if (m.committedProducerIds != null && m.committedProducerIds.length) {
-    w.uint32(34).sint64s(m.committedProducerIds);
-  }
-  if (m.skipsCorrupt != null && Object.hasOwnProperty.call(m, 'skipsCorrupt') && m.skipsCorrupt !== false)
-    w.uint32(40).bool(m.skipsCorrupt);
+  if (
+    m.sequence != null &&
+    Object.hasOwnProperty.call(m, 'sequence') &&
+    (typeof m.sequence === 'object' ? m.sequence.low || m.sequence.high : m.sequence !== 0)
+  )
+    w.uint32(8).sint64(m.sequence);
+  if (m.key != null && Object.hasOwnProperty.call(m, 'key') && m.key !== '') w.uint32(18).string(m.key);
+  if (
+    m.recoveryPoint != null &&
+    Object.hasOwnProperty.call(m, 'recoveryPoint') &&
+    (typeof m.recoveryPoint === 'object' ? m.recoveryPoint.low || m.recoveryPoint.high : m.recoveryPoint !== 0)
+  )
+    w.uint32(24).sint64(m.recoveryPoint);
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
 }
 
-function decodeRemoteRestoreRecord(r, l, z, q, g) {
+function decodeRemoteCheckpointRecord(r, l, z, q, g) {
   if (!(r instanceof Reader)) r = Reader.create(r);
   if (q === undefined) q = 0;
   if (q > Reader.recursionLimit) throw Error('max depth exceeded');
@@ -3223,37 +3240,20 @@ function decodeRemoteRestoreRecord(r, l, z, q, g) {
     switch ((t >>>= 3)) {
       case 1: {
         if (u !== 0) break;
-        if ((v = r.sint32())) m.leaderEpoch = v;
-        else delete m.leaderEpoch;
+        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.sequence = v;
+        else delete m.sequence;
         continue;
       }
       case 2: {
         if (u !== 2) break;
-        if (!(m.topics && m.topics.length)) m.topics = [];
-        m.topics.push(decodeRestoredTopic(r, r.size(), undefined, q + 1));
+        if ((v = r.string()).length) m.key = v;
+        else delete m.key;
         continue;
       }
       case 3: {
-        if (u !== 2) break;
-        if (!(m.tails && m.tails.length)) m.tails = [];
-        m.tails.push(r.string());
-        continue;
-      }
-      case 4: {
-        if (u === 2) {
-          if (!(m.committedProducerIds && m.committedProducerIds.length)) m.committedProducerIds = [];
-          r.sint64s(m.committedProducerIds);
-          continue;
-        }
         if (u !== 0) break;
-        if (!(m.committedProducerIds && m.committedProducerIds.length)) m.committedProducerIds = [];
-        m.committedProducerIds.push(r.sint64());
-        continue;
-      }
-      case 5: {
-        if (u !== 0) break;
-        if ((v = r.bool())) m.skipsCorrupt = v;
-        else delete m.skipsCorrupt;
+        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.recoveryPoint = v;
+        else delete m.recoveryPoint;
         continue;
       }
     }
@@ -3271,7 +3271,7 @@ function decodeRemoteRestoreRecord(r, l, z, q, g) {
   return m;
 }
 
-function encodeRestoredTopic(m, w, q) {
+function encodeRemoteTopicRecord(m, w, q) {
   if (!w) w = Writer.create();
   if (q === undefined) q = 0;
   if (q > util.recursionLimit) throw Error('max depth exceeded');
@@ -3282,12 +3282,21 @@ function encodeRestoredTopic(m, w, q) {
   if (m.endOffsets != null && m.endOffsets.length) {
     w.uint32(26).sint64s(m.endOffsets);
   }
+  if (m.lastEpochs != null && m.lastEpochs.length) {
+    w.uint32(34).sint32s(m.lastEpochs);
+  }
+  if (m.originKey != null && Object.hasOwnProperty.call(m, 'originKey') && m.originKey !== '')
+    w.uint32(42).string(m.originKey);
+  if (m.originTopicId != null && Object.hasOwnProperty.call(m, 'originTopicId') && m.originTopicId.length)
+    w.uint32(50).bytes(m.originTopicId);
+  if (m.originEpoch != null && Object.hasOwnProperty.call(m, 'originEpoch') && m.originEpoch !== 0)
+    w.uint32(56).sint32(m.originEpoch);
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
 }
 
-function decodeRestoredTopic(r, l, z, q, g) {
+function decodeRemoteTopicRecord(r, l, z, q, g) {
   if (!(r instanceof Reader)) r = Reader.create(r);
   if (q === undefined) q = 0;
   if (q > Reader.recursionLimit) throw Error('max depth exceeded');
@@ -3335,6 +3344,35 @@ function decodeRestoredTopic(r, l, z, q, g) {
         if (u !== 0) break;
         if (!(m.endOffsets && m.endOffsets.length)) m.endOffsets = [];
         m.endOffsets.push(r.sint64());
+        continue;
+      }
+      case 4: {
+        if (u === 2) {
+          if (!(m.lastEpochs && m.lastEpochs.length)) m.lastEpochs = [];
+          r.sint32s(m.lastEpochs);
+          continue;
+        }
+        if (u !== 0) break;
+        if (!(m.lastEpochs && m.lastEpochs.length)) m.lastEpochs = [];
+        m.lastEpochs.push(r.sint32());
+        continue;
+      }
+      case 5: {
+        if (u !== 2) break;
+        if ((v = r.string()).length) m.originKey = v;
+        else delete m.originKey;
+        continue;
+      }
+      case 6: {
+        if (u !== 2) break;
+        if ((v = r.bytes()).length) m.originTopicId = v;
+        else delete m.originTopicId;
+        continue;
+      }
+      case 7: {
+        if (u !== 0) break;
+        if ((v = r.sint32())) m.originEpoch = v;
+        else delete m.originEpoch;
         continue;
       }
     }

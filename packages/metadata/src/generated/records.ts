@@ -264,28 +264,31 @@ export interface RemoteOwnerRecord extends RecordExtras {
   readonly state: RemoteOwnerState;
 }
 
-/**
- * Describes the logs that brokers must download before they lead partitions for the first time after a restore. A
- * record without topics ends the restore.
- */
-export interface RemoteRestoreRecord extends RecordExtras {
-  readonly type: 'remoteRestore';
-  /** The leader epoch of every partition that has not had a leader since the restore. */
-  readonly leaderEpoch: number;
-  readonly topics: readonly RestoredTopic[];
-  /** The keys of the tail objects to read. Tails that arrive in the bucket later are not part of the restore. */
-  readonly tails: readonly string[];
-  /** The producers whose open transactions are committed. All other open transactions are aborted. */
-  readonly committedProducerIds: readonly number[];
-  /** If true, brokers leave out missing and corrupt objects instead of stopping. */
-  readonly skipsCorrupt: boolean;
+/** The progress of the backup. See docs/design/backup.md. */
+export interface RemoteCheckpointRecord extends RecordExtras {
+  readonly type: 'remoteCheckpoint';
+  /** The highest sequence number that a checkpoint of this cluster can have. It is committed before the upload. */
+  readonly sequence: number;
+  /** The key of the newest checkpoint that is known to be stored, or empty. */
+  readonly key: string;
+  /** The wall-clock time of the newest consistent checkpoint, or 0. */
+  readonly recoveryPoint: number;
 }
 
-/** The restored offset range of each partition of a topic, by partition index. */
-export interface RestoredTopic extends MessageExtras {
+/** The offsets that the backup has of one topic, by partition index. A replica must have them before it leads. */
+export interface RemoteTopicRecord extends RecordExtras {
+  readonly type: 'remoteTopic';
   readonly topicId: Uuid;
   readonly startOffsets: readonly number[];
   readonly endOffsets: readonly number[];
+  /** The leader epoch of the record before each end offset. */
+  readonly lastEpochs: readonly number[];
+  /** The checkpoint that the topic is being restored from. If it is empty, the next two fields are unused. */
+  readonly originKey: string;
+  /** The topic's ID in that checkpoint. */
+  readonly originTopicId: Uuid;
+  /** The leader epoch of the records that the restore adds. Every leader since the restore has a higher epoch. */
+  readonly originEpoch: number;
 }
 
 /** A listener of a broker or controller. */
@@ -328,11 +331,9 @@ export const Demotion = {
   MISSED_HEARTBEATS: 7,
 } as const;
 
-/**
- * A cluster writes to the bucket only as OWNER. OUTDATED means that the bucket has newer metadata than the cluster.
- */
-export type RemoteOwnerState = 0 | 1 | 2 | 3;
-export const RemoteOwnerState = { CLAIMING: 0, OWNER: 1, READ_ONLY: 2, OUTDATED: 3 } as const;
+/** A cluster writes to the bucket only as OWNER. A restored cluster is READ_ONLY until it is promoted. */
+export type RemoteOwnerState = 0 | 1 | 2;
+export const RemoteOwnerState = { CLAIMING: 0, OWNER: 1, READ_ONLY: 2 } as const;
 
 export type MetadataRecord =
   | RegisterBrokerRecord
@@ -361,4 +362,5 @@ export type MetadataRecord =
   | UnregisterControllerRecord
   | RemotePointerRecord
   | RemoteOwnerRecord
-  | RemoteRestoreRecord;
+  | RemoteCheckpointRecord
+  | RemoteTopicRecord;

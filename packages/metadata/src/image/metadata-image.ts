@@ -3,7 +3,7 @@
  * unchanged parts with it, so keeping or comparing images is cheap.
  */
 import type { Uuid } from '@tidelog/core';
-import type { ContentOf, RemoteOwnerRecord, RemoteRestoreRecord } from '../metadata-record.ts';
+import type { ContentOf, RemoteOwnerRecord, RemoteCheckpointRecord, RemoteTopicRecord } from '../metadata-record.ts';
 import { PersistentMap } from '../persistent-map.ts';
 import { ClusterImage } from './cluster-image.ts';
 import { ConfigsImage } from './configs-image.ts';
@@ -21,7 +21,8 @@ export interface MetadataProvenance {
 export type FeaturesImage = PersistentMap<string, number>;
 
 export type RemoteOwnerImage = ContentOf<RemoteOwnerRecord>;
-export type RemoteRestoreImage = ContentOf<RemoteRestoreRecord>;
+export type RemoteTopicImage = ContentOf<RemoteTopicRecord>;
+type RemoteCheckpointImage = ContentOf<RemoteCheckpointRecord>;
 
 export interface MetadataImage extends MetadataProvenance {
   readonly features: FeaturesImage;
@@ -37,8 +38,10 @@ export interface MetadataImage extends MetadataProvenance {
   readonly delegationTokens: PersistentMap<string, DelegationTokenImage>;
   /** Undefined until the cluster claims the prefix in `remote.storage.url`. */
   readonly remoteOwner: RemoteOwnerImage | undefined;
-  /** Defined from a restore until every partition has had a leader. */
-  readonly remoteRestore: RemoteRestoreImage | undefined;
+  /** The offsets in the backup, by topic ID. */
+  readonly remoteTopics: PersistentMap<Uuid, RemoteTopicImage>;
+  /** Undefined until the first round of the backup. */
+  readonly remoteCheckpoint: RemoteCheckpointImage | undefined;
 }
 
 export const emptyMetadataImage: MetadataImage = {
@@ -54,7 +57,8 @@ export const emptyMetadataImage: MetadataImage = {
   acls: PersistentMap.empty(),
   delegationTokens: PersistentMap.empty(),
   remoteOwner: undefined,
-  remoteRestore: undefined,
+  remoteTopics: PersistentMap.empty(),
+  remoteCheckpoint: undefined,
 };
 
 export const metadataVersionFeature = 'metadata.version';

@@ -134,13 +134,16 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     incarnation: 1,
   },
   remoteOwner: { type: 'remoteOwner', generation: 2, ownerId: sampleUuid, state: 1 },
-  remoteRestore: {
-    type: 'remoteRestore',
-    leaderEpoch: 1009,
-    topics: [{ topicId: sampleUuid, startOffsets: [0, 4], endOffsets: [7, 2 ** 40] }],
-    tails: ['t'],
-    committedProducerIds: [5],
-    skipsCorrupt: true,
+  remoteCheckpoint: { type: 'remoteCheckpoint', sequence: 8, key: 'c', recoveryPoint: 2 ** 40 },
+  remoteTopic: {
+    type: 'remoteTopic',
+    topicId: sampleUuid,
+    startOffsets: [0, 4],
+    endOffsets: [7, 2 ** 40],
+    lastEpochs: [-1, 3],
+    originKey: 'c',
+    originTopicId: sampleUuid,
+    originEpoch: 1009,
   },
 };
 
@@ -218,7 +221,9 @@ export function randomHistory(random: Random, length: number): MetadataRecord[] 
       return [{ ...fullRecords.remotePointer, topicId: topic.id, partitionId, manifestOffset: out.length }];
     },
     () => [{ ...fullRecords.remoteOwner, generation: out.length }],
-    () => [random.below(2) === 0 ? fullRecords.remoteRestore : { ...fullRecords.remoteRestore, topics: [] }],
+    () => [
+      random.below(2) === 0 ? fullRecords.remoteCheckpoint : { ...fullRecords.remoteTopic, originEpoch: out.length },
+    ],
     () => {
       if (topics.length < 3) return [];
       const [topic] = topics.splice(random.below(topics.length), 1);

@@ -6,7 +6,7 @@ const summary = {
   bucket: oneOf(
     ['ok', 'unavailable', 'denied', 'not-owned', 'read-only', 'unknown'],
     'denied: the credentials are rejected or the bucket does not exist. not-owned: the cluster may not write to ' +
-      'its prefix, usually because another cluster owns it. read-only: the cluster was restored with --read-only',
+      'its prefix, usually because another cluster owns it. read-only: the cluster was restored but not promoted',
   ),
   recoveryPointAgeMs: Type.Optional(
     count('Everything that was acknowledged at least this long ago is in the bucket. Absent if unknown'),

@@ -4,6 +4,7 @@ import * as messages from '../messages.ts';
 import type { Api } from '../schema/api.ts';
 import type { Message } from '../schema/message.ts';
 import { AlterRemotePointers } from './alter-remote-pointers.ts';
+import { BackupRound, PromoteCluster, RestoreTopic } from './backup.ts';
 import { DescribeNode } from './describe-node.ts';
 import { DescribeRecordAges } from './describe-record-ages.ts';
 import { ProbeBroker } from './probe-broker.ts';
@@ -14,7 +15,15 @@ export const apis: readonly Api[] = Object.values<Api | Message>(messages)
   .sort((one, other) => one.key - other.key);
 
 /** The APIs that Kafka does not have. */
-const privateApis: readonly Api[] = [AlterRemotePointers, DescribeNode, DescribeRecordAges, ProbeBroker];
+const privateApis: readonly Api[] = [
+  AlterRemotePointers,
+  DescribeNode,
+  DescribeRecordAges,
+  ProbeBroker,
+  BackupRound,
+  PromoteCluster,
+  RestoreTopic,
+];
 
 const byKey = new Map<number, Api>();
 for (const api of [...apis, ...privateApis]) {

@@ -12,7 +12,7 @@ import {
 } from '@tidelog/core';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 
-export type BackupOperation = 'ownership' | 'tail' | 'metadata' | 'collect';
+export type BackupOperation = 'ownership' | 'tail' | 'checkpoint' | 'collect';
 
 export interface BackupContext {
   readonly world: Pick<World, 'clock' | 'timers' | 'random'>;
@@ -26,11 +26,17 @@ export interface BackupContext {
 
 /** The part of a controller that the backup uses. */
 export interface BackupController {
-  readonly isActive: boolean;
+  /** The quorum epoch in which this node is the active controller, or undefined on a standby. */
+  readonly activeEpoch: number | undefined;
   /** The committed metadata. */
   readonly image: MetadataImage;
-  /** Commits the records that `decide` returns for the latest metadata. Does nothing on a standby. */
-  commit(decide: (image: MetadataImage) => readonly MetadataRecord[]): Promise<void>;
+  /** Commits the records that `decide` returns for the latest metadata. Returns false once `epoch` has ended. */
+  commit(epoch: number, decide: (image: MetadataImage) => readonly MetadataRecord[]): Promise<boolean>;
+}
+
+/** The bucket has data that this cluster's disks lack. The node stops, and the message names the command to run. */
+export class BackupConflictError extends Error {
+  override readonly name = 'BackupConflictError';
 }
 
 export interface BackupTaskOptions {

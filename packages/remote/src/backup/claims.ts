@@ -5,7 +5,7 @@
 import { Chunks, tidelogVersion, type Bucket, type Random } from '@tidelog/core';
 import { listAll } from '../bucket/list-all.ts';
 import { generationKey, generationsPrefix, parseKey, type Claim } from '../format/keys.ts';
-import { rivalsOf } from './core/ownership.ts';
+import { latestGeneration, rivalsOf } from './core/ownership.ts';
 
 export async function listClaims(bucket: Bucket): Promise<Claim[]> {
   const claims: Claim[] = [];
@@ -24,4 +24,9 @@ export async function tryClaim(bucket: Bucket, claim: Claim, random: Random): Pr
   if (rivalsOf(claim, await listClaims(bucket)).length === 0) return true;
   await bucket.delete(key);
   return false;
+}
+
+/** Returns the generation that a cluster must claim to take the prefix over. It exceeds `known`. */
+export async function nextGeneration(bucket: Bucket, known: number): Promise<number> {
+  return Math.max(known, latestGeneration(await listClaims(bucket))) + 1;
 }

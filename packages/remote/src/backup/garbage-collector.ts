@@ -1,61 +1,43 @@
 /**
- * Deletes unreferenced objects from the bucket. It runs only on the active controller, and no other node deletes them.
- * Each pass compares the objects with a metadata image that has been in the bucket for remote.gc.delay.ms, which gives
- * readers and restores time to finish.
+ * Deletes the checkpoints that have left the history, and the objects that only they refer to. It runs on the active
+ * controller, and no other node deletes objects.
  *
- * A pass lists the whole prefix, so it also finds objects that no manifest lists: those of deleted topics, of stale
- * leaders and of requests that arrived after their timeout.
+ * A pass lists the whole prefix, so it also finds objects that nothing ever referred to: those of stale leaders and of
+ * requests that arrived after their timeout.
  */
-import { BucketError, type Counter, type Millis, type PeriodicTask } from '@tidelog/core';
+import { BucketError, Scheduler, type Counter, type Millis, type PeriodicTask } from '@tidelog/core';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
-import { metadataKey, metadataPrefix, parseKey, topicsPrefix } from '../format/keys.ts';
-import { compareStamps } from '../format/stamp.ts';
+import { readCheckpoint, type Checkpoint } from '../format/checkpoint.ts';
+import { objectFault } from '../format/copies.ts';
+import { checkpointsPrefix, metadataPrefix, tailsPrefix, topicsPrefix, type CheckpointName } from '../format/keys.ts';
 import { Manifests } from '../manifests.ts';
-import { createBackupTask, type BackupContext, type BackupController } from './backup-context.ts';
-import { isUncommittable, type StoredImage } from './core/garbage.ts';
-import { partitionId, pointerOf } from './core/partitions.ts';
-import type { PrefixOwnership } from './prefix-ownership.ts';
-import { listStamped, objectFault } from './stamped-objects.ts';
-import { findUnneededTails } from './unneeded-tails.ts';
+import { createBackupTask } from './backup-context.ts';
+import { checkpointsUpToHorizon, Garbage } from './core/garbage.ts';
+import type { ControllerContext } from './prefix-ownership.ts';
+import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 
-export interface GarbageCollectorOptions extends BackupContext {
-  readonly controller: BackupController;
-  readonly ownership: PrefixOwnership;
-  readonly uploaded: () => StoredImage | undefined;
-}
-
-/** The uncommittable objects of one partition, and the manifest that may reference some of them. */
-interface Candidates {
-  readonly id: string;
-  readonly manifest: string;
-  readonly keys: Set<string>;
-}
-
-const concurrentDeletes = 8;
+const concurrentRequests = 16;
+const keysPerBatch = 1000;
 
 export class GarbageCollector {
-  readonly #options: GarbageCollectorOptions;
+  readonly #context: ControllerContext;
   readonly #task: PeriodicTask;
   readonly #deleted: Counter;
-  /** The image for the next pass. */
-  #next: StoredImage | undefined;
-  /** The number of candidates that each manifest referenced in the previous pass, to avoid loading it again. */
-  #referencedCounts = new Map<string, number>();
+  #collectedAt: Millis = -Infinity;
 
-  constructor(options: GarbageCollectorOptions) {
-    const { metrics, settings } = options;
-    this.#options = options;
+  constructor(context: ControllerContext) {
+    const { metrics, settings } = context;
+    this.#context = context;
     this.#deleted = metrics.counter({
       name: 'tidelog_remote_deleted_objects_total',
       help: 'Unreferenced objects that this controller has deleted from the bucket.',
     });
-    this.#task = createBackupTask(options, {
+    this.#task = createBackupTask(context, {
       step: () => this.#step(),
       retryMs: Math.min(settings.current['remote.gc.delay.ms'], 60_000),
-      onBucketError: (error) => options.onBucketError('collect', error),
+      onBucketError: (error) => context.onBucketError('collect', error),
     });
-    // The first step deletes nothing. It only selects the image for the pass that follows after remote.gc.delay.ms.
     this.#task.start(0);
   }
 
@@ -64,88 +46,120 @@ export class GarbageCollector {
   }
 
   async #step(): Promise<Millis> {
-    const { settings, controller, uploaded } = this.#options;
-    if (this.#next !== undefined && controller.isActive) await this.#collect(this.#next);
-    this.#next = controller.isActive ? uploaded() : undefined;
-    const delayMs = settings.current['remote.gc.delay.ms'];
-    return this.#next === undefined ? Math.min(settings.current['remote.tail.interval.ms'], delayMs) : delayMs;
-  }
-
-  async #collect(stored: StoredImage): Promise<void> {
-    const { bucket, ownership } = this.#options;
-    await ownership.check();
-    if (!this.#mayDelete(stored)) return;
-    const images = await listStamped(bucket, metadataPrefix);
-    if (!images.some(({ stamp }) => compareStamps(stamp, stored.stamp) >= 0)) {
-      throw new BucketError('notFound', metadataKey(stored.stamp), 'another program has deleted the metadata image');
+    const { world, settings, ownership } = this.#context;
+    const isDue = world.clock.monotonic() - this.#collectedAt >= settings.current['remote.gc.delay.ms'];
+    if (isDue && this.#generation !== undefined) {
+      await ownership.check();
+      await this.#collect();
+      this.#collectedAt = world.clock.monotonic();
     }
-    const older = images.filter(({ stamp }) => compareStamps(stamp, stored.stamp) < 0);
-    await this.#delete(
-      stored,
-      older.map(({ key }) => key),
-    );
-    await this.#collectTails(stored);
-    const counts = new Map<string, number>();
-    for await (const candidates of this.#candidates(stored)) await this.#collectPartition(stored, candidates, counts);
-    this.#referencedCounts = counts;
+    return settings.current['remote.tail.interval.ms'];
   }
 
-  async #collectTails(stored: StoredImage): Promise<void> {
-    const { bucket, controller, onBucketError } = this.#options;
-    const onFault = (error: BucketError): void => onBucketError('collect', error);
-    await this.#delete(stored, await findUnneededTails(bucket, { stored, latest: controller.image, onFault }));
+  /** Undefined while this node must not delete. */
+  get #generation(): number | undefined {
+    const { controller, ownership } = this.#context;
+    return this.#task.isStopped || controller.activeEpoch === undefined ? undefined : ownership.generation;
   }
 
-  async *#candidates(stored: StoredImage): AsyncGenerator<Candidates> {
-    let current: Candidates | undefined;
-    for await (const { key } of listAll(this.#options.bucket, topicsPrefix)) {
-      const object = parseKey(key);
-      if (object === undefined || !('topicId' in object) || !isUncommittable(object, stored)) continue;
-      if (current?.id !== partitionId(object)) {
-        if (current !== undefined) yield current;
-        const manifest = pointerOf(stored.image, object)?.manifest ?? '';
-        current = { id: partitionId(object), manifest, keys: new Set() };
+  async #collect(): Promise<void> {
+    const { bucket, controller } = this.#context;
+    const all = await listCheckpoints(bucket);
+    const newest = all.at(-1);
+    // Otherwise another cluster, or another copy of this one, has written the newest checkpoint.
+    if (newest === undefined || newest.generation !== this.#generation) return;
+    if (newest.sequence > (controller.image.remoteCheckpoint?.sequence ?? 0)) return;
+    const garbage = await this.#findGarbage(all);
+    if (garbage === undefined) return;
+    // The checkpoints go first, so that an interrupted pass leaves none without its objects.
+    for (const prefix of [checkpointsPrefix, topicsPrefix, tailsPrefix(), metadataPrefix]) {
+      const keys: string[] = [];
+      for await (const { key } of listAll(bucket, prefix)) {
+        if (garbage.has(key) && keys.push(key) === keysPerBatch) await this.#delete(keys.splice(0), newest.generation);
       }
-      current.keys.add(key);
+      await this.#delete(keys, newest.generation);
     }
-    if (current !== undefined) yield current;
   }
 
-  /** Deletes nothing of a partition whose manifest is corrupt, because any of its objects may be referenced. */
-  async #collectPartition(
-    stored: StoredImage,
-    { manifest, keys }: Candidates,
-    counts: Map<string, number>,
-  ): Promise<void> {
-    const { bucket, onBucketError } = this.#options;
-    const listed = keys.size;
-    if (this.#referencedCounts.get(manifest) === listed) keys.clear();
-    else if (manifest !== '') {
-      try {
-        const manifests = new Manifests(bucket);
-        for await (const key of manifests.referencedKeys(await manifests.load(manifest))) keys.delete(key);
-      } catch (error) {
-        return onBucketError('collect', objectFault(error));
-      }
-    }
-    if (manifest !== '') counts.set(manifest, listed - keys.size);
-    await this.#delete(stored, keys);
-  }
-
-  async #delete(stored: StoredImage, keys: Iterable<string>): Promise<void> {
-    const deletions = loadAhead(keys, concurrentDeletes, async (key) => {
-      if (!this.#mayDelete(stored)) return false;
-      await this.#options.bucket.delete(key);
-      return true;
+  async #findGarbage(all: readonly CheckpointName[]): Promise<Garbage | undefined> {
+    const {
+      world,
+      bucket,
+      controller,
+      settings: { current },
+    } = this.#context;
+    const scheduler = Scheduler.of(world);
+    const historyMs = current['remote.history.ms'] + current['remote.gc.delay.ms'];
+    const expired = checkpointsUpToHorizon(all, historyMs, current['remote.tail.interval.ms']).reverse();
+    const horizon = await readFirstCheckpoint(bucket, expired, scheduler);
+    if (horizon === undefined) return undefined;
+    const garbage = new Garbage(horizon);
+    await this.#keep(garbage, horizon, { mayGrow: true });
+    // Each list has a checkpoint to keep, followed by those that stand in for it if it is unreadable.
+    const roots = all.entries().filter(([index, { key, isRoot, sequence }]) => {
+      // The checkpoint before a gap in the sequence numbers may have been a root that is now lost.
+      return key > horizon.key && (isRoot || sequence !== (all[index - 1]?.sequence ?? 0) + 1);
     });
-    for await (const isDeleted of deletions) {
-      if (!isDeleted) return;
-      this.#deleted.add();
+    const lists = [
+      expired.filter(({ isConsistent }) => isConsistent),
+      all.toReversed(),
+      ...roots.map(([index]) => all.values().drop(index)),
+    ];
+    for (const names of lists) {
+      const checkpoint = await readFirstCheckpoint(bucket, names, scheduler);
+      if (checkpoint !== undefined) await this.#keep(garbage, checkpoint, { mayGrow: false });
     }
+    const { remoteTopics, topics } = controller.image;
+    for (const key of new Set(Array.from(remoteTopics.values(), ({ originKey }) => originKey).filter(Boolean))) {
+      const origin = await readCheckpoint(bucket, key, scheduler).catch(objectFault);
+      if (!(origin instanceof BucketError)) await this.#keep(garbage, origin, { mayGrow: false });
+    }
+    const pointers = [...topics].flatMap(({ partitions }) =>
+      Array.from(partitions, ([partition, { remote }]) => ({ partition, pointer: remote })),
+    );
+    await this.#keepManifests(garbage, pointers);
+    return garbage;
   }
 
-  #mayDelete({ stamp }: StoredImage): boolean {
-    const { controller, ownership } = this.#options;
-    return !this.#task.isStopped && controller.isActive && ownership.generation === stamp.generation;
+  async #keep(garbage: Garbage, checkpoint: Checkpoint, growth: { readonly mayGrow: boolean }): Promise<void> {
+    garbage.keep(checkpoint.key);
+    garbage.keep(checkpoint.imageKey);
+    for (const entry of checkpoint.partitions.values()) garbage.keepTails(entry, growth);
+    await this.#keepManifests(garbage, checkpoint.partitions.values());
+  }
+
+  async #keepManifests(
+    garbage: Garbage,
+    partitions: Iterable<{ readonly partition: number; readonly pointer: { readonly manifest: string } | undefined }>,
+  ): Promise<void> {
+    const { bucket, onBucketError } = this.#context;
+    const manifests = new Manifests(bucket);
+    const loads = loadAhead(partitions, concurrentRequests, async ({ partition, pointer }) => {
+      if (!pointer?.manifest || !garbage.keep(pointer.manifest)) return;
+      try {
+        for await (const key of manifests.referencedKeys(await manifests.load(pointer.manifest))) garbage.keep(key);
+      } catch (error) {
+        onBucketError('collect', objectFault(error));
+        garbage.keepPartitionIndex(partition);
+      }
+    });
+    await Array.fromAsync(loads);
+  }
+
+  /** An object that cannot be deleted stays until the next pass. The pass fails if the whole batch does. */
+  async #delete(keys: readonly string[], generation: number): Promise<void> {
+    const { bucket, onBucketError } = this.#context;
+    let failures = 0;
+    const deletions = loadAhead(keys, concurrentRequests, async (key) => {
+      if (this.#generation !== generation) return;
+      try {
+        await bucket.delete(key);
+        this.#deleted.add();
+      } catch (error) {
+        if (!(error instanceof BucketError) || ++failures === keysPerBatch) throw error;
+        onBucketError('collect', error);
+      }
+    });
+    await Array.fromAsync(deletions);
   }
 }

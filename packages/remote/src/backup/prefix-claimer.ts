@@ -1,84 +1,127 @@
 /**
  * Maintains the cluster's claim to its prefix on the active controller.
  *
- *    no claim ──prefix empty──▶ CLAIMING ──no rival──▶ OWNER ──bucket has newer metadata──▶ OUTDATED
- *                                  ▲                                                           │
- *                                  └────────────── remote.storage.claim.generation ────────────┘
+ *    no claim ──prefix empty──▶ CLAIMING ──no rival──▶ OWNER ◀──promotion── READ_ONLY
  *
- * The setting also starts a new claim if the prefix has lost the cluster's claim, or a restore has superseded it.
- * The owner ID is committed before the claim is written, so that the next controller recognizes the claim.
+ * The owner ID is committed before the first claim is written, so that the next controller recognizes the claim.
  */
-import { randomUuid, sleep, type Millis, type PeriodicTask } from '@tidelog/core';
+import { BucketError, randomUuid, sleep, type Millis, type PeriodicTask } from '@tidelog/core';
 import { isRemoteStorageEnabled, RemoteOwnerState, type MetadataImage, type RemoteOwnerImage } from '@tidelog/metadata';
-import { createBackupTask, type BackupContext, type BackupController } from './backup-context.ts';
-import { tryClaim } from './claims.ts';
-import { isSameOwner, nextGeneration, ownershipOf, type PrefixListing } from './core/ownership.ts';
-import type { PrefixOwnership } from './prefix-ownership.ts';
-
-export interface PrefixClaimerOptions extends BackupContext {
-  readonly controller: BackupController;
-  readonly ownership: PrefixOwnership;
-}
+import { objectFault } from '../format/copies.ts';
+import { readMetadataObject } from '../format/metadata-object.ts';
+import { BackupConflictError, createBackupTask } from './backup-context.ts';
+import { nextGeneration, tryClaim } from './claims.ts';
+import { isSameOwner, ownershipOf, rivalsOf, type PrefixListing } from './core/ownership.ts';
+import type { ControllerContext } from './prefix-ownership.ts';
+import { isBackupLive, listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 
 export class PrefixClaimer {
-  readonly #options: PrefixClaimerOptions;
+  readonly #context: ControllerContext;
   readonly #task: PeriodicTask;
+  /** The last listing with a conflict that this controller has examined. */
+  #examined: PrefixListing | undefined;
 
-  constructor(options: PrefixClaimerOptions) {
-    this.#options = options;
-    this.#task = createBackupTask(options, {
+  constructor(context: ControllerContext) {
+    this.#context = context;
+    this.#task = createBackupTask(context, {
       step: () => this.#step(),
-      retryMs: options.settings.current['remote.tail.interval.ms'],
-      onBucketError: (error) => options.onBucketError('ownership', error),
+      retryMs: context.settings.current['remote.tail.interval.ms'],
+      onBucketError: (error) => context.onBucketError('ownership', error),
     });
-    options.ownership.onCheck(() => this.#task.wake());
+    context.ownership.onCheck(() => this.#task.wake());
   }
 
   stop(): void {
     this.#task.stop();
   }
 
+  /** Claims the next generation, unless the cluster is the owner. Returns its generation, or an error message. */
+  async promote({ isForced }: { readonly isForced: boolean }): Promise<number | string> {
+    const { world, bucket, controller, ownership } = this.#context;
+    const {
+      activeEpoch = -1,
+      image: { remoteOwner: owner, remoteCheckpoint },
+    } = controller;
+    await ownership.check();
+    if (ownership.generation !== undefined) return ownership.generation;
+    if (owner === undefined || ownership.status.state === 'checking') return ownership.status.message;
+    const all = await listCheckpoints(bucket);
+    const generation = await nextGeneration(bucket, Math.max(owner.generation, all.at(-1)?.generation ?? 0));
+    if (!isForced && !all.some(({ key }) => key === remoteCheckpoint?.key)) {
+      return (
+        "remote.storage.url does not have this cluster's last checkpoint, so it may lack tiered records too. Check " +
+        'the URL, restore again from a newer checkpoint, or use --force'
+      );
+    }
+    if (!isForced && (await isBackupLive(world, bucket))) {
+      return 'another cluster is still writing to remote.storage.url. Stop it, or use --force to end its backup';
+    }
+    const next = { generation, ownerId: randomUuid(world.random), state: RemoteOwnerState.OWNER };
+    const isClaimed = (await tryClaim(bucket, next, world.random)) && (await this.#commit(activeEpoch, owner, next));
+    return isClaimed
+      ? generation
+      : `another cluster or controller has interrupted the claim to generation ${generation}`;
+  }
+
   async #step(): Promise<Millis> {
-    const { controller, ownership, settings } = this.#options;
+    const { controller, ownership, settings } = this.#context;
     const { listing } = ownership;
-    const { image } = controller;
+    const { image, activeEpoch } = controller;
     if (
-      controller.isActive &&
+      activeEpoch !== undefined &&
       isRemoteStorageEnabled(image) &&
       listing &&
       isSameOwner(listing.owner, image.remoteOwner)
     ) {
-      const next = await this.#nextClaim(image, listing);
-      if (next !== undefined) {
-        await controller.commit(({ remoteOwner }) =>
-          isSameOwner(remoteOwner, listing.owner) ? [{ type: 'remoteOwner', ...next }] : [],
-        );
+      const { state } = ownershipOf(listing.owner, listing);
+      if (state === 'checking') await this.#claim(activeEpoch, listing);
+      if (state === 'foreign' && this.#examined !== listing) {
+        await this.#examineConflict(image, listing);
+        this.#examined = listing;
       }
     }
-    return settings.current['remote.tail.interval.ms'];
+    return Math.min(settings.current['remote.tail.interval.ms'], 500);
   }
 
-  async #nextClaim(image: MetadataImage, listing: PrefixListing): Promise<RemoteOwnerImage | undefined> {
-    const { world, bucket, settings } = this.#options;
-    const { owner, claims, aheadOffset } = listing;
-    const { state } = ownershipOf(image, listing);
-    const begin = (generation: number): RemoteOwnerImage => {
-      return { generation, ownerId: randomUuid(world.random), state: RemoteOwnerState.CLAIMING };
-    };
-    if (owner === undefined) return state === 'checking' ? begin(1) : undefined;
-    if (state === 'outdated' || state === 'missing' || state === 'superseded') {
-      // Only the exact value counts, so that a setting that was left behind cannot undo a later restore.
-      const requested = settings.current['remote.storage.claim.generation'];
-      return requested === nextGeneration(owner.generation, claims) ? begin(requested) : undefined;
+  async #claim(epoch: number, { owner }: PrefixListing): Promise<void> {
+    const { world, bucket, settings, ownership } = this.#context;
+    if (owner === undefined) {
+      await this.#commit(epoch, owner, {
+        generation: 1,
+        ownerId: randomUuid(world.random),
+        state: RemoteOwnerState.CLAIMING,
+      });
+    } else if (await tryClaim(bucket, owner, world.random)) {
+      await this.#commit(epoch, owner, { ...owner, state: RemoteOwnerState.OWNER });
+    } else {
+      // Both competing clusters may have withdrawn their claims. A random delay keeps them from colliding again.
+      await sleep(world, world.random.below(settings.current['remote.tail.interval.ms']));
+      await ownership.check();
     }
-    if (state !== 'checking') return undefined;
-    if (owner.state === RemoteOwnerState.OWNER) {
-      return image.offset < aheadOffset ? { ...owner, state: RemoteOwnerState.OUTDATED } : undefined;
+  }
+
+  /** Writes a lost claim again, and stops a cluster that has started empty instead of being restored. */
+  async #examineConflict(image: MetadataImage, { owner, claims, hasLaterCheckpoint }: PrefixListing): Promise<void> {
+    const { world, bucket, clusterId, ownership } = this.#context;
+    if (owner !== undefined && (hasLaterCheckpoint || rivalsOf(owner, claims).length > 0)) return;
+    const newest = await readFirstCheckpoint(bucket, (await listCheckpoints(bucket)).reverse());
+    const stored = newest && (await readMetadataObject(bucket, newest.imageKey).catch(objectFault));
+    if (stored === undefined || stored instanceof BucketError) return;
+    if (owner !== undefined) {
+      if (isSameOwner(owner, stored.image.remoteOwner) && (await tryClaim(bucket, owner, world.random)))
+        await ownership.check();
+    } else if (image.topics.size === 0 || stored.clusterId === clusterId) {
+      throw new BackupConflictError(
+        `remote.storage.url has a backup of cluster ${stored.clusterId}, but this cluster was not restored from it. ` +
+          'To recover the data, empty the log directories of all nodes and run "tidelog restore". To run a separate ' +
+          'cluster instead, give it its own prefix in remote.storage.url',
+      );
     }
-    if (await tryClaim(bucket, owner, world.random)) return { ...owner, state: RemoteOwnerState.OWNER };
-    // Both competing clusters may have withdrawn their claims. A random delay keeps them from colliding again.
-    await sleep(world, world.random.below(settings.current['remote.tail.interval.ms']));
-    await this.#options.ownership.check();
-    return undefined;
+  }
+
+  #commit(epoch: number, expected: RemoteOwnerImage | undefined, next: RemoteOwnerImage): Promise<boolean> {
+    return this.#context.controller.commit(epoch, ({ remoteOwner }) =>
+      isSameOwner(remoteOwner, expected) ? [{ type: 'remoteOwner', ...next }] : [],
+    );
   }
 }

@@ -2,10 +2,11 @@
  * Tracks whether this node may write to the prefix. Every node lists the claims itself, so that a single node with a
  * wrong URL cannot damage another cluster's prefix either.
  */
-import type { LogLevel, Millis, PeriodicTask } from '@tidelog/core';
+import type { LogLevel, PeriodicTask } from '@tidelog/core';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
-import { metadataKey, metadataPrefix, parseKey } from '../format/keys.ts';
-import { createBackupTask, type BackupContext } from './backup-context.ts';
+import { checkpointsPrefix, parseCheckpointKey } from '../format/keys.ts';
+import { padded } from '../format/stamp.ts';
+import { createBackupTask, type BackupContext, type BackupController } from './backup-context.ts';
 import { listClaims } from './claims.ts';
 import {
   isSameOwner,
@@ -19,6 +20,13 @@ import {
 const intervalsPerCheck = 6;
 const logLevels: Partial<Record<OwnershipState, LogLevel>> = { checking: 'debug', owner: 'info', readOnly: 'warn' };
 
+/** The dependencies of the tasks that run on a controller. */
+export interface ControllerContext extends BackupContext {
+  readonly clusterId: string;
+  readonly controller: BackupController;
+  readonly ownership: PrefixOwnership;
+}
+
 export class PrefixOwnership {
   readonly name = 'prefix-ownership';
   readonly #context: BackupContext;
@@ -27,23 +35,17 @@ export class PrefixOwnership {
   readonly #checkListeners: (() => void)[] = [];
   #image = emptyMetadataImage;
   #listing: PrefixListing | undefined;
-  #status = ownershipOf(emptyMetadataImage, undefined);
+  #status = ownershipOf(undefined, undefined);
   #checksStarted = 0;
   #latestCheck = 0;
-  #confirmedAt: Millis;
-  #hasFailed = false;
 
-  constructor(context: BackupContext & { readonly blockedSince: Millis }) {
+  constructor(context: BackupContext) {
     this.#context = context;
     const intervalMs = context.settings.current['remote.tail.interval.ms'];
-    this.#confirmedAt = context.blockedSince;
     this.#task = createBackupTask(context, {
       step: () => this.check().then(() => intervalsPerCheck * intervalMs),
       retryMs: intervalMs,
-      onBucketError: (error) => {
-        this.#hasFailed = true;
-        context.onBucketError('ownership', error);
-      },
+      onBucketError: (error) => context.onBucketError('ownership', error),
     });
   }
 
@@ -54,14 +56,6 @@ export class PrefixOwnership {
 
   get status(): OwnershipStatus {
     return this.#status;
-  }
-
-  /**
-   * The monotonic time at which this node could last write to the bucket. Undefined unless the bucket is unreachable or
-   * the node may not write to it.
-   */
-  get blockedSince(): Millis | undefined {
-    return this.#hasFailed || this.generation === undefined ? this.#confirmedAt : undefined;
   }
 
   get listing(): PrefixListing | undefined {
@@ -89,24 +83,18 @@ export class PrefixOwnership {
 
   /** Lists the prefix now and updates the status. */
   async check(): Promise<void> {
-    const { bucket, world } = this.#context;
-    const { remoteOwner: owner, offset } = this.#image;
+    const { bucket } = this.#context;
+    const { remoteOwner: owner } = this.#image;
     const number = ++this.#checksStarted;
-    const startedAt = world.clock.monotonic();
     const claims = await listClaims(bucket);
-    const after = owner && metadataKey({ generation: owner.generation, offset: offset + 1, counter: 0, writer: '' });
-    let aheadOffset = -1;
-    for (const { key } of (await bucket.list(metadataPrefix, { after })).objects) {
-      const parsed = parseKey(key);
-      const isComparable = parsed?.kind === 'metadata' && (!owner || parsed.stamp.generation === owner.generation);
-      if (isComparable) aheadOffset = parsed.stamp.offset;
-    }
+    const later = await bucket.list(checkpointsPrefix, {
+      after: checkpointsPrefix + padded((owner?.generation ?? 0) + 1, 6),
+    });
+    const hasLaterCheckpoint = later.objects.some(({ key }) => parseCheckpointKey(key) !== undefined);
     if (number < this.#latestCheck) return;
     this.#latestCheck = number;
-    this.#listing = { owner, claims, aheadOffset };
-    this.#hasFailed = false;
+    this.#listing = { owner, claims, hasLaterCheckpoint };
     this.#update();
-    if (this.generation !== undefined) this.#confirmedAt = startedAt;
     for (const listener of this.#checkListeners) listener();
   }
 
@@ -115,7 +103,7 @@ export class PrefixOwnership {
   }
 
   #update(): void {
-    const status = ownershipOf(this.#image, this.#listing);
+    const status = ownershipOf(this.#image.remoteOwner, this.#listing);
     if (status.message === this.#status.message) return;
     this.#status = status;
     const { state, generation, message } = status;

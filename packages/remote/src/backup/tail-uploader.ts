@@ -1,38 +1,43 @@
 /**
- * Uploads the committed records of the partitions that a broker leads, once per remote.tail.interval.ms. The records
- * are read from the logs for each attempt, so an outage of any length holds at most one object in memory.
+ * Takes part in the rounds of the backup for one broker, and uploads the committed records of the partitions that it
+ * leads. Each round starts from the controller's entries and reads the logs again, so an outage of any length holds at
+ * most one tail in memory.
  */
-import { BucketError, Chunks, type Bucket, type Counter, type Millis, type PeriodicTask } from '@tidelog/core';
+import { BucketError, Chunks, crc32c, Scheduler, type Counter, type Millis, type PeriodicTask } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
-import { initialRemotePointer, type MetadataImage } from '@tidelog/metadata';
-import { batchesOf } from '@tidelog/protocol';
-import { tailKey, tailsPrefix, type RemotePartition } from '../format/keys.ts';
+import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
+import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import { decodeEntries, encodeEntries, type CheckpointEntry } from '../format/checkpoint.ts';
+import { tailKey, type RemotePartition } from '../format/keys.ts';
 import { Stamps } from '../format/stamp.ts';
-import { encodeTail, tailPartOf, type TailPart } from '../format/tail.ts';
+import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
 import { createBackupTask, type BackupContext } from './backup-context.ts';
-import { isBackedUp, partitionId } from './core/partitions.ts';
-import { leaderOf, type LocatedEntry } from './core/tail-index.ts';
-import { TailProgress, type LeaderView, type PendingRange } from './core/tail-progress.ts';
+import { deletionSettingsOf } from './core/deletion-settings.ts';
+import { entryAt, withTail } from './core/entries.ts';
+import { maxHoldMs, reportTimeoutMs, RoundStep } from './core/round.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
-import { listStamped, readTailHeaders } from './stamped-objects.ts';
 
 interface TailLeader {
   readonly log: PartitionLog;
   readonly leaderEpoch: number;
-  readonly epochStartOffset: number;
-  /**
-   * True while the broker serves no requests for the partition, because it may have been replaced as the leader. The
-   * partition is not uploaded then, but its records still count toward the recovery point.
-   */
-  readonly isSuspended: boolean;
+  /** The offset up to which the records may be uploaded, which is normally the high watermark. */
+  readonly upTo: number;
+  /** False if an earlier leader may have committed records beyond `upTo` (KIP-207). */
+  readonly hasAllCommitted: boolean;
 }
 
-/** The part of a broker that the uploader reads. */
+type Response = ResponseOf<typeof BackupRound>;
+
+/** The part of a broker that the uploader uses. */
 export interface TailSource {
-  readonly brokerId: number;
   readonly image: () => MetadataImage;
-  /** Returns the partition's replica if it is the leader. */
+  /** Returns undefined unless this broker leads the partition and knows of no successor. */
   readonly leaderOf: (partition: RemotePartition) => TailLeader | undefined;
+  readonly isInternal: (topic: string) => boolean;
+  /** See `TransactionCoordinator.holdCommits`. */
+  readonly holdCommits: (maxMs: Millis) => () => Promise<readonly number[] | undefined>;
+  /** Sends a request to the active controller. Resolves with undefined if there is none or it does not respond. */
+  readonly send: (request: RequestInputOf<typeof BackupRound>, timeoutMs: Millis) => Promise<Response | undefined>;
 }
 
 export interface TailUploaderOptions extends BackupContext {
@@ -40,152 +45,217 @@ export interface TailUploaderOptions extends BackupContext {
   readonly source: TailSource;
 }
 
-type View = LeaderView & TailLeader;
+/** A leader's log at one instant, and how far this round has uploaded it. */
+interface Upload extends TailLeader {
+  readonly localStart: number;
+  readonly segmentOffset: number;
+  entry: CheckpointEntry;
+  mayExtendRun: boolean;
+}
 
-/** A tail exceeds this size by at most one read. */
+/** A tail exceeds its size limit by at most one read. */
 const maxTailBytes = 16 * 1024 * 1024;
-const probeBytes = 64 * 1024;
+const minTailBytes = 64 * 1024;
+const maxSealedBytes = 512 * 1024 * 1024;
 const readBytes = 1024 * 1024;
-/** Bounds the time for encoding a header. */
-const maxTailEntries = 4096;
 
 export class TailUploader {
   readonly #options: TailUploaderOptions;
-  readonly #progress = new TailProgress();
-  readonly #stamps: Stamps;
   readonly #task: PeriodicTask;
   readonly #uploadedBytes: Counter;
-  #observedAt: Millis;
-  /** The generation in which `#progress` was made. */
-  #generation: number | undefined;
-  /** After a failure, the next tail is small, so that an outage does not cause a large read for each attempt. */
-  #hasFailed = false;
+  #stamps: Stamps;
+  /** It grows with each upload and shrinks after a failure, so that even a slow bucket gets a tail in each round. */
+  #tailBytes = maxTailBytes;
+  #onFinished: (() => void) | undefined;
 
   constructor(options: TailUploaderOptions) {
     const { world, metrics, settings, ownership } = options;
     this.#options = options;
     this.#stamps = new Stamps(world.random);
-    this.#observedAt = world.clock.monotonic();
     this.#uploadedBytes = metrics.counter({
       name: 'tidelog_remote_tail_bytes_total',
       help: 'Bytes of log tails that this broker has uploaded.',
     });
+    const retryMs = Math.min(settings.current['remote.tail.interval.ms'], 500);
     this.#task = createBackupTask(options, {
-      step: () => this.#step(),
-      retryMs: Math.min(settings.current['remote.tail.interval.ms'], 1000),
-      onBucketError: (error) => {
-        this.#hasFailed = true;
-        options.onBucketError('tail', error);
-      },
+      step: async () => ((await this.#step()) ? 0 : retryMs),
+      retryMs,
+      onBucketError: (error) => options.onBucketError('tail', error),
     });
     ownership.onChange(() => this.#task.wake());
     this.#task.start(0);
   }
 
-  /** The monotonic time before which all committed records are in the bucket, or undefined if it has all of them. */
-  get recoveryPoint(): Millis | undefined {
-    return this.#progress.recoveryPoint(this.#capture().views, this.#unknownAt());
+  /** Requests one more round, waits for it for at most `timeoutMs`, and stops. */
+  async finish(timeoutMs: Millis): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#onFinished = resolve;
+    if (timeoutMs > 0) void this.#send({ step: RoundStep.WAKE }).then((response) => response ?? resolve());
+    this.#task.wake();
+    await this.#within(timeoutMs, promise);
+    this.#task.stop();
   }
 
-  /** Returns the offset up to which the bucket is known to have the partition, or Infinity if it is not backed up. */
-  endOffsetOf(partition: RemotePartition): number {
-    const { source } = this.#options;
-    const image = source.image();
-    const topic = image.topics.getById(partition.topicId);
-    if (topic === undefined || !isBackedUp(image, topic)) return Infinity;
-    return this.#progress.endOffsetOf(partition, source.leaderOf(partition)?.leaderEpoch);
+  /** Returns true if a checkpoint has this broker's report. */
+  async #step(): Promise<boolean> {
+    const { ownership } = this.#options;
+    const start = ownership.generation === undefined ? undefined : await this.#send({ step: RoundStep.JOIN });
+    const onFinished = this.#onFinished;
+    const uploads: Upload[] = [];
+    try {
+      if (start === undefined || start.generation !== ownership.generation) return false;
+      const isStored = await this.#runRound(start, uploads);
+      if (!isStored) this.#onTailsUnused();
+      return isStored;
+    } finally {
+      unpin(uploads);
+      onFinished?.();
+    }
   }
 
-  /** Uploads one more tail, waiting at most `timeoutMs`, and stops. */
-  finish(timeoutMs: Millis): Promise<void> {
-    return this.#task.finish(timeoutMs);
+  async #runRound(start: Response, uploads: Upload[]): Promise<boolean> {
+    const { world, settings, source } = this.#options;
+    const { round } = start;
+    const scheduler = Scheduler.of(world);
+    const previous = [...(await decodeEntries(start.entries, scheduler)).values()];
+    // A coordinator that is elected after the hold has begun is not part of the hold's result.
+    const led = previous.filter((entry) => this.#leaderOf(entry) !== undefined);
+    const { topics } = source.image();
+    const byKind = Map.groupBy(led, ({ topicId }) => source.isInternal(topics.getById(topicId)?.name ?? ''));
+    const finishStep = (step: number, entries: readonly CheckpointEntry[] = []): Promise<Response | undefined> => {
+      for (const entry of entries) uploads.push(...this.#sample(entry));
+      return this.#send({ step, round });
+    };
+    const release = start.holdsCommits ? source.holdCommits(maxHoldMs) : undefined;
+    const sampled =
+      (await finishStep(RoundStep.HOLD)) &&
+      (await finishStep(RoundStep.OFFSETS, byKind.get(true))) &&
+      (await finishStep(RoundStep.RECORDS, byKind.get(false)));
+    const held = release && this.#within(maxHoldMs, release());
+    if (sampled === undefined) return false;
+    await this.#upload(start, uploads);
+    const entries = uploads.map(({ entry, upTo, hasAllCommitted }) => ({
+      ...entry,
+      isComplete: hasAllCommitted && entry.endOffset === upTo,
+    }));
+    unpin(uploads);
+    const committing = await held;
+    const report = {
+      entries: await encodeEntries(entries, scheduler),
+      wasHeld: committing !== undefined,
+      committingProducerIds: committing ?? [],
+      settings: deletionSettingsOf(settings, source.image()),
+    };
+    return (await this.#send({ step: RoundStep.REPORT, round, reports: [report] })) !== undefined;
   }
 
-  async #step(): Promise<Millis> {
-    const { world, bucket, settings, ownership, source } = this.#options;
-    const intervalMs = settings.current['remote.tail.interval.ms'];
-    const { image, views, isWholeCluster } = this.#capture();
-    const [now, capturedAt] = [world.clock.monotonic(), world.clock.wall()];
-    this.#progress.observe(views, now, this.#unknownAt());
-    this.#observedAt = now;
-    const { generation } = ownership;
-    if (generation === undefined) return intervalMs;
-    if (generation !== this.#generation) this.#progress.reset();
-    this.#generation = generation;
-    const serving = views.filter(({ isSuspended }) => !isSuspended);
-    await this.#resume(serving, generation);
-    const pending = this.#progress.pending(serving);
-    const { parts, isFull } = await this.#readAll(pending);
-    if (parts.size === 0) return intervalMs;
-    const isComplete = pending.every(({ view }) => (parts.get(view)?.range.nextOffset ?? -1) >= view.highWatermark);
-    const body = encodeTail({ capturedAt, isConsistent: isWholeCluster && isComplete }, [...parts.values()]);
-    await bucket.put(tailKey(source.brokerId, this.#stamps.next({ generation, offset: image.offset })), body);
-    this.#hasFailed = false;
-    this.#uploadedBytes.add(body.byteLength);
-    for (const [view, { range }] of parts) this.#progress.onWritten(view, range.nextOffset, now);
-    return isFull ? 0 : now + intervalMs - world.clock.monotonic();
+  #leaderOf(entry: CheckpointEntry): TailLeader | undefined {
+    const leader = this.#options.source.leaderOf(entry);
+    return leader?.leaderEpoch === entry.leaderEpoch ? leader : undefined;
   }
 
-  /** Reads the state of all leaders at one instant. */
-  #capture(): { readonly image: MetadataImage; readonly views: View[]; readonly isWholeCluster: boolean } {
-    const { source } = this.#options;
-    const image = source.image();
-    const views: View[] = [];
-    let total = 0;
-    for (const topic of image.topics) {
-      if (!isBackedUp(image, topic)) continue;
-      total += topic.partitions.size;
-      for (const [partition, { leader: leaderId, remote: pointer = initialRemotePointer }] of topic.partitions) {
-        const leader = leaderId === source.brokerId ? source.leaderOf({ topicId: topic.id, partition }) : undefined;
-        if (leader === undefined) continue;
-        const { logStartOffset, highWatermark } = leader.log;
-        views.push({ ...leader, topicId: topic.id, partition, pointer, logStartOffset, highWatermark });
+  /** Reads a leader's offsets, and pins the records that the round may have to upload. */
+  #sample(previous: CheckpointEntry): Upload[] {
+    const leader = this.#leaderOf(previous);
+    const partition = this.#options.source.image().topics.partition(previous.topicId, previous.partition);
+    if (leader === undefined || partition === undefined) return [];
+    const { log, leaderEpoch } = leader;
+    const pointer = newerOf(partition.remote ?? initialRemotePointer, previous.pointer);
+    const hasOpenTransaction = log.lastStableOffset < leader.upTo;
+    let entry = {
+      ...entryAt(previous, pointer, continues(log, previous) ? previous : undefined),
+      leaderEpoch,
+      hasOpenTransaction,
+    };
+    const { logStartOffset, localLogStartOffset: localStart, tier } = log;
+    // Retention may have deleted records before tiering was enabled.
+    if (entry.startOffset === entry.endOffset && entry.endOffset < logStartOffset) {
+      entry = { ...entry, startOffset: logStartOffset, endOffset: logStartOffset };
+    }
+    tier.pin(entry.endOffset);
+    return [
+      { ...leader, entry, localStart, segmentOffset: tier.activeSegmentOffset, mayExtendRun: previous.isComplete },
+    ];
+  }
+
+  /** Uploads until all partitions are complete, the time is up, or the bucket fails. */
+  async #upload({ generation, round }: Response, uploads: readonly Upload[]): Promise<void> {
+    const { world, bucket, settings, onBucketError } = this.#options;
+    const timeoutMs = reportTimeoutMs(settings.current['remote.tail.interval.ms']) / 2;
+    const deadline = world.clock.monotonic() + timeoutMs;
+    // Segment uploads share the copy quota, so one tail gets a quarter of what it allows until the deadline.
+    const quotaBytes = (settings.current['remote.log.manager.copy.max.bytes.per.second'] * timeoutMs) / 4000;
+    // Small backlogs come first, so that a large one cannot delay them.
+    const backlogOf = ({ upTo, entry }: Upload): number => upTo - entry.endOffset;
+    const pending = new Set(
+      uploads
+        .filter((upload) => backlogOf(upload) > 0 && !awaitsSegments(upload))
+        .sort((a, b) => backlogOf(a) - backlogOf(b)),
+    );
+    while (world.clock.monotonic() < deadline) {
+      const parts = await this.#readTail(pending, Math.min(this.#tailBytes, Math.ceil(quotaBytes)));
+      if (parts.size === 0 || this.#task.isStopped) return;
+      const key = tailKey(settings.nodeId, this.#stamps.next({ generation, offset: round }));
+      const body = encodeTail([...parts.values()]);
+      try {
+        await bucket.put(key, body, { isThrottled: true });
+      } catch (error) {
+        if (!(error instanceof BucketError)) throw error;
+        this.#onTailsUnused();
+        return onBucketError('tail', error);
+      }
+      this.#uploadedBytes.add(body.byteLength);
+      this.#tailBytes = Math.min(maxTailBytes, Math.max(this.#tailBytes, 2 * body.byteLength));
+      for (const [upload, { nextOffset }] of parts) {
+        upload.entry = withTail(upload.entry, {
+          ...upload,
+          key,
+          nextOffset,
+          lastEpoch: upload.log.epochAt(nextOffset - 1),
+        });
+        upload.mayExtendRun = true;
       }
     }
-    return { image, views, isWholeCluster: views.length === total && !views.some(({ isSuspended }) => isSuspended) };
   }
 
-  /**
-   * Returns the time up to which a partition that this broker has just started to lead is assumed to be in the bucket.
-   * This assumes that the previous leader could upload whenever this broker could.
-   */
-  #unknownAt(): Millis {
-    return Math.min(this.#options.ownership.blockedSince ?? Infinity, this.#observedAt);
+  /** Continues as a new writer, so that no run includes a tail that may be missing or that no checkpoint accepted. */
+  #onTailsUnused(): void {
+    this.#stamps = new Stamps(this.#options.world.random);
+    this.#tailBytes = Math.max(minTailBytes, Math.floor(this.#tailBytes / 4));
   }
 
-  async #resume(all: readonly View[], generation: number): Promise<void> {
-    const views = all.filter((view) => this.#progress.needsSearch(view));
-    if (views.length === 0) return;
-    const offsets = await searchTails(this.#options.bucket, views, generation);
-    views.forEach((view, index) => this.#progress.resume(view, offsets[index] ?? 0));
-  }
-
-  async #readAll(pending: readonly PendingRange<View>[]): Promise<{ parts: Map<View, TailPart>; isFull: boolean }> {
-    const parts = new Map<View, TailPart>();
-    let leftBytes = this.#hasFailed ? probeBytes : maxTailBytes;
-    for (const range of pending) {
-      if (leftBytes <= 0 || parts.size >= maxTailEntries) return { parts, isFull: true };
-      const part = await this.#read(range, leftBytes);
+  /** Reads the next tail, and removes the partitions from `pending` that need no further one. */
+  async #readTail(pending: Set<Upload>, maxBytes: number): Promise<Map<Upload, TailPart>> {
+    const parts = new Map<Upload, TailPart>();
+    let leftBytes = maxBytes;
+    for (const upload of pending) {
+      if (leftBytes <= 0 || parts.size === maxTailParts) break;
+      const part = await this.#read(upload, leftBytes);
+      if (part === undefined || part.nextOffset >= upload.upTo) pending.delete(upload);
       if (part === undefined) continue;
-      parts.set(range.view, part);
+      parts.set(upload, part);
       leftBytes -= part.batches.byteLength;
     }
-    return { parts, isFull: leftBytes <= 0 };
+    return parts;
   }
 
   /** Returns undefined if the log cannot be read or has a new leader. The log reports its own errors. */
-  async #read({ view, from }: PendingRange<View>, maxBytes: number): Promise<TailPart | undefined> {
-    const { log, highWatermark: upTo, isSuspended: _isSuspended, ...fields } = view;
+  async #read({ log, entry, upTo, localStart }: Upload, maxBytes: number): Promise<TailPart | undefined> {
+    const { topicId, partition, endOffset: baseOffset } = entry;
+    const scheduler = Scheduler.of(this.#options.world);
     const pieces: Chunks[] = [];
-    let nextOffset = from;
+    let nextOffset = baseOffset;
+    let crc = 0;
     for (let size = 0; nextOffset < upTo && size < maxBytes;) {
-      // If the segment was uploaded and deleted since `view` was captured, omit the partition. The next tail has the
-      // new pointer and skips those records.
-      if (nextOffset < log.localLogStartOffset && log.tier.remote?.endOffset !== view.pointer.endOffset)
-        return undefined;
-      const offset = Math.max(nextOffset, log.localLogStartOffset);
+      const offset = Math.max(nextOffset, localStart);
       // The memory is never released for reuse, because a request that has timed out may still be sending it.
-      const outcome = await log.read({ offset, maxBytes: Math.min(readBytes, maxBytes), minOneBatch: true, upTo });
+      const outcome = await log.read({
+        offset,
+        maxBytes: Math.min(readBytes, maxBytes),
+        minOneBatch: true,
+        upTo,
+        rechecks: true,
+      });
       if (outcome.kind !== 'data') return undefined;
       let length = 0;
       nextOffset = upTo;
@@ -193,50 +263,56 @@ export class TailUploader {
         length += header.sizeInBytes;
         nextOffset = header.nextOffset;
       }
-      pieces.push(outcome.records.slice(0, length));
+      const batches = outcome.records.slice(0, length);
+      for (const piece of batches.pieces) crc = crc32c(piece, crc);
+      pieces.push(batches);
       size += length;
+      if (scheduler.mustYield) await scheduler.yield();
     }
-    const leader = this.#options.source.leaderOf(view);
-    if (leader?.leaderEpoch !== view.leaderEpoch || leader.isSuspended) return undefined;
-    const range = { ...fields, baseOffset: from, nextOffset, lastEpoch: log.epochAt(nextOffset - 1) };
-    return tailPartOf(range, Chunks.join(pieces));
+    return this.#leaderOf(entry) && { topicId, partition, baseOffset, nextOffset, batches: Chunks.join(pieces), crc };
+  }
+
+  async #send(
+    request: Partial<RequestInputOf<typeof BackupRound>> & { readonly step: number },
+  ): Promise<Response | undefined> {
+    const { settings, source } = this.#options;
+    if (this.#task.isStopped) return undefined;
+    const timeoutMs = 2 * reportTimeoutMs(settings.current['remote.tail.interval.ms']);
+    const response = await source.send({ brokerId: settings.nodeId, reports: [], ...request }, timeoutMs);
+    return response?.errorCode === ErrorCode.NONE ? response : undefined;
+  }
+
+  #within<T>(timeoutMs: Millis, result: Promise<T>): Promise<T | undefined> {
+    const { promise, resolve } = Promise.withResolvers<undefined>();
+    const timer = this.#options.world.timers.after(timeoutMs, () => resolve(undefined));
+    return Promise.race([result, promise]).finally(() => timer.cancel());
   }
 }
 
-/** A partition that none of the newest tails mentions is uploaded again from its remote end. */
-const maxTailsSearched = 256;
-
 /**
- * Finds out how far the tails of earlier leaders cover a partition, so that a new leader does not upload it again.
- * Returns the offset up to which the bucket has the same records as the log, or 0, for each view.
+ * Returns false if the entry's tails have other records than the log. That takes a checkpoint that appeared in the
+ * bucket only after the leader had downloaded its predecessor. The two logs must not be spliced.
  */
-async function searchTails(
-  bucket: Bucket,
-  views: readonly (LeaderView & { readonly log: PartitionLog })[],
-  generation: number,
-): Promise<number[]> {
-  const wanted = new Set(views.map(partitionId));
-  const found = new Map<string, LocatedEntry>();
-  const newestFirst = (await listStamped(bucket, tailsPrefix())).slice(-maxTailsSearched).reverse();
-  for await (const { tail, header } of readTailHeaders(bucket, newestFirst)) {
-    // The corrupt tail may be a link in any partition's chain.
-    if (header instanceof BucketError) return views.map(() => 0);
-    for (const entry of header.entries) {
-      const located = { ...tail, entry };
-      const known = found.get(partitionId(entry));
-      const isLater = known === undefined || leaderOf(located) > leaderOf(known);
-      if (wanted.has(partitionId(entry)) && isLater) found.set(partitionId(entry), located);
-    }
-    if (found.size === wanted.size) break;
+function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: CheckpointEntry): boolean {
+  if (runs.length === 0 || endOffset <= Math.max(log.localLogStartOffset, log.cleanPoint ?? 0)) return true;
+  return endOffset <= log.logEndOffset && log.epochAt(endOffset - 1) === lastEpoch;
+}
+
+/** This broker's metadata can lag behind the controller's at the start of the round. */
+function newerOf(a: RemotePointer, b: RemotePointer): RemotePointer {
+  return a.manifestOffset < b.manifestOffset || a.startOffset < b.startOffset ? b : a;
+}
+
+/** Returns true if so many sealed segments wait for their upload that tails would only duplicate them. */
+function awaitsSegments({ log, entry }: Upload): boolean {
+  let bytes = 0;
+  return log.tier.sealedSegments(entry.endOffset).some(({ sizeInBytes }) => (bytes += sizeInBytes) > maxSealedBytes);
+}
+
+/** Empties the list, and deletes the segments that local retention had to leave during the round. */
+function unpin(uploads: Upload[]): void {
+  for (const { log, entry } of uploads.splice(0)) {
+    log.tier.pin(Infinity);
+    if ((log.tier.remote?.endOffset ?? 0) > entry.pointer.endOffset) void log.runRetention();
   }
-  return views.map((view) => {
-    const { log, pointer } = view;
-    const { entry, stamp } = found.get(partitionId(view)) ?? {};
-    if (entry?.pointer.incarnation !== pointer.incarnation || entry.pointer.endOffset > pointer.endOffset) return 0;
-    // Two logs that have the same leader epoch at an offset are identical up to that offset.
-    const { nextOffset, lastEpoch } = entry;
-    if (nextOffset > log.logEndOffset || log.epochAt(nextOffset - 1) !== lastEpoch) return 0;
-    // In a new generation, a leader counts as newly elected, which discards the tails beyond the start of its epoch.
-    return stamp?.generation === generation ? nextOffset : Math.min(nextOffset, view.epochStartOffset);
-  });
 }

@@ -1,20 +1,21 @@
-/** Checks that every object that a restore or a consumer could need exists, for `tidelog remote verify`. */
-import { BucketError, type Bucket, type Millis } from '@tidelog/core';
-import { listAll } from '../bucket/list-all.ts';
+/** Reads everything that the leaders download after a restore, for `tidelog restore` and `tidelog remote verify`. */
+import { BucketError, must, type Bucket, type Millis } from '@tidelog/core';
 import { loadAhead } from '../bucket/load-ahead.ts';
-import { generationsPrefix, partitionPrefix } from '../format/keys.ts';
+import type { CheckpointEntry } from '../format/checkpoint.ts';
+import { objectFault } from '../format/copies.ts';
 import { manifestRange } from '../format/manifest.ts';
 import { objectSizeOf, type RemoteSegment } from '../format/segment-format.ts';
 import { readProducerSnapshot, readSegment } from '../format/segment-reader.ts';
-import { BackupReader } from './backup-reader.ts';
-import { listClaims } from './claims.ts';
+import { Manifests } from '../manifests.ts';
+import { restoredEntry } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
-import { objectFault } from './stamped-objects.ts';
-import { damageOf, readBackup, type Damage, type StoredPartition } from './stored-backup.ts';
+import { damageOf, readBackup, type CheckpointChoice, type Damage, type StoredBackup } from './stored-backup.ts';
+import { readTails } from './tail-reader.ts';
 
-export interface VerifyOptions {
-  /** Also downloads all records and checks their checksums. */
+export interface VerifyOptions extends CheckpointChoice {
+  /** Also downloads the segments that stay in the bucket after a restore, and checks their checksums. */
   readonly checksums?: boolean | undefined;
+  /** Each partition counts twice: for its segments and for its tails. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
@@ -29,107 +30,124 @@ interface VerifiedPartition {
   readonly tailBytes: number;
 }
 
-export interface Verification {
-  readonly clusterId: string;
+export interface Verification extends Pick<StoredBackup, 'clusterId' | 'recoveryPoint' | 'skipped'> {
   readonly generation: number;
-  /** The wall-clock time of the newest metadata image, and that of the newest image or tail. */
-  readonly metadataTime: Millis;
-  readonly recoveryPoint: Millis;
-  /** The wall-clock time of each broker's newest tail. */
-  readonly tailTimes: Readonly<Record<number, Millis>>;
+  /** The wall-clock time of the verified checkpoint, and that of the newest one. */
+  readonly time: Millis;
+  readonly newestTime: Millis;
+  readonly isConsistent: boolean;
   readonly partitions: readonly VerifiedPartition[];
   readonly topicsWithoutBackup: readonly string[];
   readonly damage: readonly Damage[];
 }
 
-const concurrentPartitions = 8;
+/** What is read of the segments that stay in the bucket: the end of the last, the end of each, or all. */
+type Depth = 'last' | 'each' | 'all';
 
-/** Returns undefined if the prefix has no backup. It only reads, so the cluster may be running. */
+/** Each partition holds at most one download of 4 MiB. */
+const concurrentPartitions = 32;
+const concurrentProbes = 4;
+
+/**
+ * Returns undefined if the prefix has no backup. It only reads, so the cluster may be running.
+ * @throws {NoCheckpointError} If no checkpoint matches the options.
+ */
 export async function verifyBackup(bucket: Bucket, options: VerifyOptions = {}): Promise<Verification | undefined> {
-  const backup = await readBackup(bucket);
-  if (backup === undefined) return undefined;
-  const { image, imageStamp, clusterId } = backup;
-  const damage = [...backup.damage];
-  if (!(await listClaims(bucket)).some(({ ownerId }) => ownerId === image.remoteOwner?.ownerId)) {
-    damage.push({ key: generationsPrefix, problem: `the claim to generation ${imageStamp.generation} is missing` });
-  }
-  const reader = new BackupReader(bucket, (error) => damage.push(damageOf(error)));
-  const partitions: VerifiedPartition[] = [];
-  const verify = (one: StoredPartition): Promise<VerifiedPartition> =>
-    verifyPartition(reader, one, { ...options, damage });
-  for await (const partition of loadAhead(backup.partitions, concurrentPartitions, verify)) {
-    partitions.push(partition);
-    options.onProgress?.(partitions.length, backup.partitions.length);
-  }
-  if (options.checksums === true) await drain(reader.tails(backup.partitions.map(({ pieces }) => pieces)));
+  const backup = await readBackup(bucket, options);
+  return backup && verifyCheckpoint(bucket, backup, { ...options, depth: options.checksums ? 'all' : 'each' });
+}
+
+export async function verifyCheckpoint(
+  bucket: Bucket,
+  backup: StoredBackup,
+  { depth, onProgress }: Pick<VerifyOptions, 'onProgress'> & { readonly depth: Depth },
+): Promise<Verification> {
+  const { checkpoint, image, clusterId, recoveryPoint, skipped, newest } = backup;
+  const entries = [...image.topics].flatMap(({ id: topicId, partitions }) =>
+    Array.from(partitions.keys(), (partition) => restoredEntry(checkpoint, { topicId, partition })),
+  );
+  const topicOf = ({ topicId }: CheckpointEntry): string => must(image.topics.getById(topicId)).name;
+  const damage: Damage[] = [];
+  const onLoss = (entry: CheckpointEntry, error: BucketError, from: number, to: number): void => {
+    const { key, problem } = damageOf(error);
+    damage.push({ key, problem: `${problem} (offsets ${from} to ${to - 1} of ${topicOf(entry)}-${entry.partition})` });
+  };
+  let done = entries.filter(({ pointer, endOffset }) => pointer.endOffset === endOffset).length;
+  const tailBytes = new Map<CheckpointEntry, number>();
+  const checkTails = async (): Promise<void> => {
+    for await (const group of readTails(bucket, entries)) {
+      for (const [entry, pieces] of group) {
+        for (const { from, to, content } of pieces) {
+          if (content instanceof BucketError) onLoss(entry, content, from, to);
+          else tailBytes.set(entry, (tailBytes.get(entry) ?? 0) + content.byteLength);
+          if (to === entry.endOffset) onProgress?.(++done, 2 * entries.length);
+        }
+      }
+    }
+  };
+  const checks = loadAhead(entries, concurrentPartitions, async (entry) => {
+    const sizes = await checkSegments(bucket, entry, isDownloadedWhole(backup, topicOf(entry)) ? 'all' : depth, onLoss);
+    onProgress?.(++done, 2 * entries.length);
+    return { entry, sizes };
+  });
+  const [checked] = await Promise.all([Array.fromAsync(checks), checkTails()]);
+  const partitions = checked.map(({ entry, sizes }) => {
+    const { partition, startOffset, endOffset } = entry;
+    return { topic: topicOf(entry), partition, startOffset, endOffset, ...sizes, tailBytes: tailBytes.get(entry) ?? 0 };
+  });
   return {
     clusterId,
-    generation: imageStamp.generation,
-    metadataTime: backup.capturedAt,
-    recoveryPoint: backup.lastWrittenAt,
-    tailTimes: Object.fromEntries(backup.tailTimes),
+    generation: checkpoint.generation,
+    time: checkpoint.time,
+    newestTime: newest.time,
+    isConsistent: checkpoint.isConsistent,
+    recoveryPoint,
     partitions: partitions.sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition),
     topicsWithoutBackup: [...image.topics].flatMap((topic) => (isBackedUp(image, topic) ? [] : topic.name)).sort(),
     damage: damage.sort((a, b) => a.key.localeCompare(b.key)),
+    skipped,
   };
 }
 
-async function verifyPartition(
-  reader: BackupReader,
-  stored: StoredPartition,
-  { checksums, damage }: VerifyOptions & { readonly damage: Damage[] },
-): Promise<VerifiedPartition> {
-  const { bucket } = reader;
-  const { topic, partition, startOffset, endOffset, pieces } = stored;
-  const listed = await segmentsOf(reader, stored).catch(objectFault);
-  if (listed instanceof BucketError) damage.push(damageOf(listed));
-  const segments = listed instanceof BucketError ? [] : listed;
-  const sizes = new Map<string, number>();
-  if (segments.length > 0) {
-    const prefix = partitionPrefix({ topicId: topic.id, partition });
-    for await (const { key, size } of listAll(bucket, prefix)) sizes.set(key, size);
-  }
-  for (const segment of segments) {
-    const { key, baseOffset, nextOffset } = segment;
-    const problem =
-      sizeProblem(segment, sizes.get(key)) ?? (checksums ? await contentProblem(bucket, segment) : undefined);
-    const range = `offsets ${baseOffset} to ${nextOffset - 1} of ${topic.name}-${partition}`;
-    if (problem !== undefined) damage.push({ key, problem: `${problem} (${range})` });
-  }
-  const segmentBytes = segments.reduce((sum, segment) => sum + objectSizeOf(segment), 0);
-  const tailBytes = pieces.reduce((sum, { entry }) => sum + entry.size, 0);
-  return { topic: topic.name, partition, startOffset, endOffset, segments: segments.length, segmentBytes, tailBytes };
+/** Returns true for compacted and internal topics. */
+function isDownloadedWhole({ image, checkpoint }: StoredBackup, topic: string): boolean {
+  const policy =
+    image.configs.topic(topic).get('cleanup.policy') ??
+    checkpoint.settings.find(({ name }) => name === 'log.cleanup.policy')?.value;
+  return topic.startsWith('__') || policy?.includes('compact') === true;
 }
 
-async function segmentsOf({ manifests }: BackupReader, { pointer }: StoredPartition): Promise<RemoteSegment[]> {
+async function checkSegments(
+  bucket: Bucket,
+  entry: CheckpointEntry,
+  depth: Depth,
+  onLoss: (entry: CheckpointEntry, error: BucketError, from: number, to: number) => void,
+): Promise<Pick<VerifiedPartition, 'segments' | 'segmentBytes'>> {
+  const listed = await segmentsOf(new Manifests(bucket), entry).catch(objectFault);
+  if (listed instanceof BucketError) onLoss(entry, listed, entry.startOffset, entry.pointer.endOffset);
+  const segments = listed instanceof BucketError ? [] : listed;
+  const check = async (segment: RemoteSegment): Promise<void> => {
+    try {
+      // The snapshot is at the end, so reading it proves that the object exists, is complete and is not archived.
+      await readProducerSnapshot(bucket, segment);
+      if (depth === 'all') await Array.fromAsync(readSegment(bucket, segment), () => undefined);
+    } catch (error) {
+      onLoss(entry, objectFault(error), segment.baseOffset, segment.nextOffset);
+    }
+  };
+  await Array.fromAsync(
+    loadAhead(depth === 'last' ? segments.slice(-1) : segments, depth === 'all' ? 1 : concurrentProbes, check),
+  );
+  return { segments: segments.length, segmentBytes: segments.reduce((sum, segment) => sum + objectSizeOf(segment), 0) };
+}
+
+async function segmentsOf(manifests: Manifests, { pointer }: CheckpointEntry): Promise<RemoteSegment[]> {
   if (pointer.startOffset === pointer.endOffset) return [];
   const manifest = await manifests.load(pointer.manifest);
   const end = manifestRange(manifest)?.nextOffset;
   if (end !== pointer.endOffset) {
-    const problem = `the manifest ends at offset ${end}, but the metadata expects ${pointer.endOffset}`;
+    const problem = `the manifest ends at offset ${end}, but the checkpoint expects ${pointer.endOffset}`;
     throw new BucketError('corrupt', manifest.key, problem);
   }
-  const segments: RemoteSegment[] = [];
-  for await (const segment of manifests.segments(manifest, pointer.startOffset)) segments.push(segment);
-  return segments;
-}
-
-function sizeProblem(segment: RemoteSegment, size: number | undefined): string | undefined {
-  if (size === undefined) return 'the object is missing';
-  const expected = objectSizeOf(segment);
-  return size === expected ? undefined : `the object has ${size} bytes, but the manifest expects ${expected}`;
-}
-
-async function contentProblem(bucket: Bucket, segment: RemoteSegment): Promise<string | undefined> {
-  try {
-    await drain(readSegment(bucket, segment));
-    await readProducerSnapshot(bucket, segment);
-    return undefined;
-  } catch (error) {
-    return damageOf(objectFault(error)).problem;
-  }
-}
-
-async function drain(items: AsyncIterator<unknown>): Promise<void> {
-  while ((await items.next()).done !== true);
+  return Array.fromAsync(manifests.segments(manifest, pointer.startOffset));
 }

@@ -5,13 +5,13 @@ import { createNodeWorld } from '@tidelog/core';
 import { describe, onTestFinished } from 'vitest';
 import { testBucketContract } from '../testing/bucket-contract.ts';
 import { MemoryBucket } from '../testing/memory-bucket.ts';
-import { DeadlineBucket } from './deadline-bucket.ts';
+import { ReliableBucket } from './reliable-bucket.ts';
 import { FileBucket } from './file-bucket.ts';
 
 const world = createNodeWorld();
 
 describe('a bucket in memory, with deadlines', () => {
-  testBucketContract(async () => new DeadlineBucket(new MemoryBucket({ pageSize: 3 }), world));
+  testBucketContract(async () => new ReliableBucket(new MemoryBucket({ pageSize: 3 }), world));
 });
 
 describe('a file: bucket', () => {

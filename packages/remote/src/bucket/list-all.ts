@@ -1,8 +1,8 @@
 import type { Bucket, ListedObject } from '@tidelog/core';
 
 /** Yields all objects whose keys start with `prefix` in ascending order, and requests one page at a time. */
-export async function* listAll(bucket: Bucket, prefix: string): AsyncGenerator<ListedObject> {
-  for (let after: string | undefined; ;) {
+export async function* listAll(bucket: Bucket, prefix: string, startAfter?: string): AsyncGenerator<ListedObject> {
+  for (let after = startAfter; ;) {
     const { objects, hasMore } = await bucket.list(prefix, { after });
     yield* objects;
     if (!hasMore) return;

@@ -1,10 +1,10 @@
-import { Chunks, silentLogger } from '@tidelog/core';
+import { BucketError, Chunks, silentLogger, sleep } from '@tidelog/core';
 import { expect, test, vi } from 'vitest';
 import { TestWorld } from '../../../log/src/testing/test-world.ts';
 import { MemoryBucket } from '../testing/memory-bucket.ts';
-import { requestTimeoutMs } from './deadline-bucket.ts';
 import { checkBucket, openBucket } from './open-bucket.ts';
 
+const requestTimeoutMs = 5000;
 const body = Chunks.of(Buffer.from('content'));
 
 async function openSilent() {
@@ -23,15 +23,68 @@ test.each(['backups', 'gs://backups', 'file:relative', 's3://key:secret@backups/
   },
 );
 
-test('a request to a silent store times out, and the next success clears the failure', async () => {
+/** Advances the clock until the call ends, and returns its result or error and its duration in whole seconds. */
+async function timed(world: TestWorld, call: Promise<unknown>) {
+  const start = world.clock.monotonic();
+  const outcomes: unknown[] = [];
+  void call.catch((error: unknown) => error).then((outcome) => outcomes.push(outcome));
+  while (outcomes.length === 0) await world.advance(50);
+  return { outcome: outcomes[0], seconds: Math.floor((world.clock.monotonic() - start) / 1000) };
+}
+
+test('a call to a silent store times out after three attempts, and the next success clears the failure', async () => {
   const { world, store, bucket } = await openSilent();
-  const outcome = bucket.get('key').catch((error: unknown) => error);
-  await world.advance(requestTimeoutMs);
-  expect(await outcome).toMatchObject({ kind: 'timeout' });
-  expect(bucket.failure).toMatchObject({ kind: 'timeout', since: world.clock.wall() });
+  const since = world.clock.wall() + requestTimeoutMs;
+  expect(await timed(world, bucket.get('key'))).toMatchObject({ outcome: { kind: 'timeout' }, seconds: 5 + 10 + 20 });
+  expect(bucket.failure).toMatchObject({ kind: 'timeout', since });
   store.intercept = undefined;
   await bucket.put('key', body);
   expect(bucket.failure).toBeUndefined();
+});
+
+test('one hung request delays a call only by the request timeout', async () => {
+  const { world, store, bucket } = await openSilent();
+  const call = bucket.delete('key');
+  store.intercept = undefined;
+  expect(await timed(world, call)).toEqual({ outcome: undefined, seconds: 5 });
+});
+
+test('a slow download does not time out while it makes progress', async () => {
+  const { world, store, bucket } = await openSilent();
+  store.get = async (_, options) => {
+    for (let part = 0; part < 10; part++) await sleep(world, 4000).then(options?.onProgress);
+    return body.toBuffer();
+  };
+  expect(await timed(world, bucket.get('key'))).toEqual({ outcome: body.toBuffer(), seconds: 40 });
+});
+
+test.each([
+  ['unavailable', 5],
+  ['denied', 2],
+  ['notFound', 1],
+] as const)('a call that fails as %s has %i attempts', async (kind, attempts) => {
+  const { world, store, bucket } = await openSilent();
+  store.intercept = ({ key }) => Promise.reject(new BucketError(kind, key, 'injected'));
+  expect(await timed(world, bucket.get('key'))).toMatchObject({ outcome: { kind } });
+  expect(store.requests).toHaveLength(attempts);
+});
+
+test('a canceled call is neither retried nor counted as a failure of the store', async () => {
+  const { store, bucket } = await openSilent();
+  const controller = new AbortController();
+  const call = bucket.get('key', { signal: controller.signal });
+  controller.abort();
+  await expect(call).rejects.toThrow('the request was canceled');
+  expect([store.requests.length, bucket.failure]).toEqual([1, undefined]);
+});
+
+test('the copy quota delays only the uploads that are marked as throttled', async () => {
+  const world = Object.assign(new TestWorld(), { bucket: new MemoryBucket() });
+  const bucket = await openBucket(world, { url: 's3://replaced', copyBytesPerSecond: () => 100 });
+  const large = Chunks.of(Buffer.alloc(4050));
+  const throttled = bucket.put('tail', large, { isThrottled: true });
+  await bucket.put('manifest', large);
+  expect(await timed(world, throttled)).toEqual({ outcome: undefined, seconds: 40 });
 });
 
 test('the time that a quota delays a streamed body does not count toward the deadline', async () => {

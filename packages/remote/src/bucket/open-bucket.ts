@@ -1,15 +1,15 @@
 /** Opens the object store that `remote.storage.url` names, and checks it at startup. */
 import { fileURLToPath } from 'node:url';
+import type { Settings } from '@tidelog/config';
 import { BucketError, type Bucket, type Logger, type Millis, type World } from '@tidelog/core';
 import { generationsPrefix } from '../format/keys.ts';
-import { DeadlineBucket } from './deadline-bucket.ts';
+import { ReliableBucket, type ReliableBucketOptions } from './reliable-bucket.ts';
 import { FileBucket } from './file-bucket.ts';
+import type { S3Settings } from './s3-bucket.ts';
 
-export interface BucketSettings {
+export interface BucketSettings extends S3Settings, ReliableBucketOptions {
   /** `s3://bucket/prefix` or `file:///path`. */
   readonly url: string;
-  readonly endpoint?: string | undefined;
-  readonly region?: string | undefined;
   /** Opens a `file:` bucket without creating its directory or removing abandoned uploads. */
   readonly isReadOnly?: boolean | undefined;
 }
@@ -17,9 +17,26 @@ export interface BucketSettings {
 /** How long a startup waits for a store that does not respond. */
 const checkTimeoutMs: Millis = 5000;
 
+/** Returns undefined if remote.storage.url is not set. */
+export function bucketSettingsOf(settings: Pick<Settings, 'current'>): BucketSettings | undefined {
+  const { current } = settings;
+  const url = current['remote.storage.url'];
+  if (url === null) return undefined;
+  return {
+    url,
+    endpoint: current['remote.storage.endpoint'] ?? undefined,
+    region: current['remote.storage.region'] ?? undefined,
+    addressingStyle: current['remote.storage.addressing.style'],
+    encryption: current['remote.storage.sse'] ?? undefined,
+    kmsKeyId: current['remote.storage.sse.kms.key.id'] ?? undefined,
+    requestTimeoutMs: current['remote.storage.request.timeout.ms'],
+    copyBytesPerSecond: () => settings.current['remote.log.manager.copy.max.bytes.per.second'],
+  };
+}
+
 /** Sends no request. The caller must close the bucket. Rejects with a BucketError if the settings are invalid. */
-export async function openBucket(world: World, settings: BucketSettings): Promise<DeadlineBucket> {
-  return new DeadlineBucket(world.bucket ?? (await openStore(world, settings)), world);
+export async function openBucket(world: World, settings: BucketSettings): Promise<ReliableBucket> {
+  return new ReliableBucket(world.bucket ?? (await openStore(world, settings)), world, settings);
 }
 
 /**
@@ -43,7 +60,8 @@ export async function checkBucket(bucket: Bucket, world: Pick<World, 'timers'>, 
   }
 }
 
-async function openStore(world: World, { url, endpoint, region, isReadOnly }: BucketSettings): Promise<Bucket> {
+async function openStore(world: World, settings: BucketSettings): Promise<Bucket> {
+  const { url, endpoint, encryption, kmsKeyId, isReadOnly } = settings;
   if (/^file:(\/\/)?\/(?!\/)/.test(url)) {
     const bucket = new FileBucket(world, fileURLToPath(url));
     if (isReadOnly !== true) await bucket.prepare();
@@ -54,11 +72,14 @@ async function openStore(world: World, { url, endpoint, region, isReadOnly }: Bu
   if (endpoint !== undefined && !(/^https?:\/\//.test(endpoint) && URL.canParse(endpoint))) {
     throw invalid('remote.storage.endpoint', 'http://<host>:<port> or https://<host>');
   }
+  if (kmsKeyId !== undefined && encryption?.startsWith('aws:kms') !== true) {
+    throw invalid('remote.storage.sse', 'aws:kms or aws:kms:dsse, because remote.storage.sse.kms.key.id is set');
+  }
   const folders = path.split('/').filter((folder) => folder !== '');
   const { S3Bucket } = await import('./s3-bucket.ts').catch((cause: unknown) => {
     throw new BucketError('noBucket', '', 'an s3: URL needs the package @aws-sdk/client-s3; install it', { cause });
   });
-  return S3Bucket.open({ bucket, prefix: folders.map((folder) => `${folder}/`).join(''), endpoint, region });
+  return S3Bucket.open({ ...settings, bucket, prefix: folders.map((folder) => `${folder}/`).join('') });
 }
 
 /** The value is left out, because a mistaken URL may contain credentials. */

@@ -1,9 +1,13 @@
+import dns from 'node:dns';
 import { once } from 'node:events';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { checkBucket, openBucket } from './open-bucket.ts';
+import { checkBucket, openBucket, type BucketSettings } from './open-bucket.ts';
 
 const world = createNodeWorld();
 const crcHeader = 'x-amz-checksum-crc32c';
@@ -12,15 +16,18 @@ beforeEach(() => void vi.stubEnv('AWS_ACCESS_KEY_ID', 'key').stubEnv('AWS_SECRET
 afterEach(() => void vi.unstubAllEnvs());
 
 /** Opens a bucket at a scripted endpoint, for responses that an emulator does not give. */
-async function openScripted(respond: (request: IncomingMessage, response: ServerResponse) => void) {
+async function openScripted(
+  respond: (request: IncomingMessage, response: ServerResponse) => void,
+  { host = '127.0.0.1', ...settings }: Partial<BucketSettings> & { host?: string } = {},
+) {
   const requests: IncomingMessage[] = [];
   const server = createServer((request, response) => {
     requests.push(request);
     request.resume().on('end', () => respond(request, response));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const bucket = await openBucket(world, { url: 's3://backups/prod//eu/', endpoint, region: 'eu-west-1' });
+  const endpoint = `http://${host}:${(server.address() as AddressInfo).port}`;
+  const bucket = await openBucket(world, { url: 's3://backups/prod//eu/', endpoint, region: 'eu-west-1', ...settings });
   onTestFinished(() => {
     bucket.close();
     server.close();
@@ -44,11 +51,11 @@ test.each([
 test.each([
   ['throttles requests', (response: ServerResponse) => fail(response, 503, 'SlowDown')],
   ['resets the connection', (response: ServerResponse) => void response.destroy()],
-])('the startup check only warns, without a retry, if the store %s', async (_, respond) => {
+])('the startup check only warns if the store %s', async (_, respond) => {
   const { bucket, requests } = await openScripted((__, response) => respond(response));
   const warn = vi.fn();
   await checkBucket(bucket, world, { ...silentLogger, warn });
-  expect([warn.mock.calls.length, requests.length, bucket.failure?.kind]).toEqual([1, 1, 'unavailable']);
+  expect([warn.mock.calls.length, requests.length, bucket.failure?.kind]).toEqual([1, 5, 'unavailable']);
 });
 
 test('a download that is cut short fails instead of returning part of the object', async () => {
@@ -87,4 +94,58 @@ test.each([
       .join(' '),
   );
   expect(sent).toEqual(expected);
+});
+
+test('a call succeeds after the keys in the credentials file were rotated', async () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-credentials-'));
+  const path = join(directory.path, 'credentials');
+  vi.stubEnv('AWS_ACCESS_KEY_ID', undefined).stubEnv('AWS_SHARED_CREDENTIALS_FILE', path);
+  let validKey = '';
+  const issue = (key: string): void => {
+    validKey = key;
+    writeFileSync(path, `[default]\naws_access_key_id=${key}\naws_secret_access_key=secret\n`);
+  };
+  issue('first');
+  const { bucket } = await openScripted(({ headers }, response) => {
+    if (headers.authorization?.includes(`=${validKey}/`) === true) response.end(validKey);
+    else fail(response, 400, 'ExpiredToken');
+  });
+  expect(String(await bucket.get('key'))).toBe('first');
+  issue('second');
+  expect(String(await bucket.get('key'))).toBe('second');
+});
+
+test('uploads request the configured server-side encryption', async () => {
+  const settings = { encryption: 'aws:kms', kmsKeyId: 'alias/backup' } as const;
+  const { bucket, requests } = await openScripted((_, response) => response.end(), settings);
+  await bucket.put('key', Chunks.of(Buffer.from('content')));
+  expect(requests[0]?.headers).toMatchObject({
+    'x-amz-server-side-encryption': 'aws:kms',
+    'x-amz-server-side-encryption-aws-kms-key-id': 'alias/backup',
+  });
+  await expect(openBucket(world, { url: 's3://backups', kmsKeyId: 'alias/backup' })).rejects.toThrow(
+    'expected aws:kms',
+  );
+});
+
+test.each([
+  ['auto', /^store\.test:\d+\/backups\/prod\/eu\/key/],
+  ['virtual', /^backups\.store\.test:\d+\/prod\/eu\/key/],
+] as const)(
+  'the addressing style %s determines where a request names the bucket',
+  async (addressingStyle, expected) => {
+    const { lookup } = dns;
+    using _lookup = vi.spyOn(dns, 'lookup').mockImplementation((_, ...rest) => lookup('127.0.0.1', ...rest));
+    const settings = { host: 'store.test', addressingStyle };
+    const { bucket } = await openScripted(
+      ({ headers, url }, response) => response.end(`${headers.host}${url}`),
+      settings,
+    );
+    expect(String(await bucket.get('key'))).toMatch(expected);
+  },
+);
+
+test('the error for an archived object names the lifecycle rule instead of the credentials', async () => {
+  const { bucket } = await openScripted((_, response) => fail(response, 403, 'InvalidObjectState'));
+  await expect(bucket.get('key')).rejects.toThrow('remove the lifecycle rule');
 });

@@ -31,20 +31,32 @@ import {
 } from '@tidelog/core';
 import { partsOf } from './object-body.ts';
 
-export interface S3BucketOptions {
-  readonly bucket: string;
-  /** Empty, or ends with a slash. */
-  readonly prefix: string;
+export interface S3Settings {
   readonly endpoint?: string | undefined;
   /** Defaults to the region in the AWS environment or profile, or else to us-east-1. */
   readonly region?: string | undefined;
+  /** remote.storage.addressing.style */
+  readonly addressingStyle?: 'auto' | 'path' | 'virtual' | undefined;
+  /** remote.storage.sse */
+  readonly encryption?: 'AES256' | 'aws:kms' | 'aws:kms:dsse' | undefined;
+  readonly kmsKeyId?: string | undefined;
+}
+
+export interface S3BucketOptions extends S3Settings {
+  readonly bucket: string;
+  /** Empty, or ends with a slash. */
+  readonly prefix: string;
   readonly pageSize?: number;
 }
 
 type Checksums = Pick<PutObjectCommandInput, 'ChecksumCRC32C' | 'ContentMD5'>;
 
+/** The callers limit their concurrency. A request that waited for one of the SDK's 50 sockets could time out unsent. */
+const agent = { keepAlive: true, maxSockets: Infinity };
+
 export class S3Bucket implements Bucket {
-  readonly #client: S3Client;
+  #client: S3Client;
+  readonly #config: S3ClientConfig;
   readonly #options: S3BucketOptions;
   /**
    * The checksum with which the store verifies uploads. CRC-32C needs a twentieth of the CPU time of MD5, but some
@@ -54,16 +66,19 @@ export class S3Bucket implements Bucket {
   /** False for a store such as rclone, which lists by modification time. Its listings are then read completely. */
   #listsInOrder: boolean | undefined;
 
-  private constructor(client: S3Client, options: S3BucketOptions) {
-    this.#client = client;
+  private constructor(config: S3ClientConfig, options: S3BucketOptions) {
+    this.#client = new S3Client(config);
+    this.#config = config;
     this.#options = options;
   }
 
   /** Sends no request to the store. Credentials come from the SDK's standard chain. */
   static async open(options: S3BucketOptions): Promise<S3Bucket> {
-    const { endpoint, region } = options;
+    const { endpoint, region, addressingStyle = 'auto' } = options;
     const config: S3ClientConfig = {
-      ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
+      ...(endpoint !== undefined && { endpoint }),
+      forcePathStyle: addressingStyle === 'auto' ? endpoint !== undefined : addressingStyle === 'path',
+      requestHandler: { httpAgent: agent, httpsAgent: agent },
       maxAttempts: 1,
       // By default, the SDK sends trailing checksums, which several compatible stores do not support.
       requestChecksumCalculation: 'WHEN_REQUIRED',
@@ -72,7 +87,7 @@ export class S3Bucket implements Bucket {
       logger: silentLogger,
     };
     const resolved = region ?? (await new S3Client(config).config.region().catch(() => 'us-east-1'));
-    return new S3Bucket(new S3Client({ ...config, region: resolved }), options);
+    return new S3Bucket({ ...config, region: resolved }, options);
   }
 
   async put(key: string, body: ObjectBody, { signal }: BucketCallOptions = {}): Promise<void> {
@@ -93,13 +108,16 @@ export class S3Bucket implements Bucket {
     this.#checksum = 'md5';
   }
 
-  async get(key: string, { range, signal }: GetOptions = {}): Promise<Buffer> {
+  async get(key: string, { range, signal, onProgress }: GetOptions = {}): Promise<Buffer> {
     const Range = range && `bytes=${range.position}-${range.position + range.length - 1}`;
     try {
       const command = new GetObjectCommand({ ...this.#locate(key), Range });
       const { Body } = await this.#client.send(command, abortOn(signal));
       const pieces: Buffer[] = [];
-      for await (const piece of Body as AsyncIterable<Buffer>) pieces.push(piece);
+      for await (const piece of Body as AsyncIterable<Buffer>) {
+        pieces.push(piece);
+        onProgress?.();
+      }
       return Buffer.concat(pieces);
     } catch (error) {
       const startsAfterEnd = statusOf(error) === 416;
@@ -108,16 +126,16 @@ export class S3Bucket implements Bucket {
     }
   }
 
-  async list(prefix: string, { after = '', signal }: ListOptions = {}): Promise<ObjectPage> {
+  async list(prefix: string, { after = '', signal, onProgress }: ListOptions = {}): Promise<ObjectPage> {
     try {
-      const page = await this.#listPages(prefix, { after, signal });
+      const page = await this.#listPages(prefix, { after, signal, onProgress });
       const dependsOnOrder = page.objects.length > 0 && (page.hasMore || after !== '');
       if (!dependsOnOrder) return page;
       // Tidelog's keys sort before a tilde, so a store that returns one of them does not list by key.
       const probe = { after: `${prefix}~`, signal };
       this.#listsInOrder ??= (await this.#listPages(prefix, probe)).objects.every(({ key }) => key > probe.after);
       if (this.#listsInOrder) return page;
-      const { objects } = await this.#listPages(prefix, { signal, minObjects: Infinity });
+      const { objects } = await this.#listPages(prefix, { signal, onProgress, minObjects: Infinity });
       return { objects: objects.filter(({ key }) => key > after), hasMore: false };
     } catch (error) {
       throw toBucketError(prefix, error);
@@ -133,19 +151,27 @@ export class S3Bucket implements Bucket {
     }
   }
 
+  /** The SDK caches credentials without an expiry time, and their files, forever. The connections are kept. */
+  reloadCredentials(): void {
+    const { requestHandler, systemClockOffset } = this.#client.config;
+    const config = { ...this.#config, requestHandler, systemClockOffset, ignoreCache: true };
+    this.#client = new S3Client(config);
+  }
+
   close(): void {
     this.#client.destroy();
   }
 
   /** Reads pages until it has `minObjects` objects. A versioned bucket may have pages of only delete markers. */
   async #listPages(prefix: string, options: ListOptions & { readonly minObjects?: number }): Promise<ObjectPage> {
-    const { after, signal, minObjects = 1 } = options;
+    const { after, signal, onProgress, minObjects = 1 } = options;
     const { bucket: Bucket, prefix: root, pageSize: MaxKeys = 1000 } = this.#options;
     const query = { Bucket, MaxKeys, Prefix: root + prefix, StartAfter: after ? root + after : undefined };
     const sizes = new Map<string, number>();
     let ContinuationToken: string | undefined;
     do {
       const page = await this.#client.send(new ListObjectsV2Command({ ...query, ContinuationToken }), abortOn(signal));
+      onProgress?.();
       for (const { Key = '', Size = 0 } of page.Contents ?? []) sizes.set(Key.slice(root.length), Size);
       ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
     } while (ContinuationToken !== undefined && sizes.size < minObjects);
@@ -164,7 +190,8 @@ export class S3Bucket implements Bucket {
     const failure = new AbortController();
     const Body = Readable.from(piecesOf(body), { objectMode: false }).on('error', (error) => failure.abort(error));
     const ContentLength = body instanceof Chunks ? body.byteLength : body.size;
-    const command = new PutObjectCommand({ ...this.#locate(key), ...checksums, Body, ContentLength });
+    const encryption = { ServerSideEncryption: this.#options.encryption, SSEKMSKeyId: this.#options.kmsKeyId };
+    const command = new PutObjectCommand({ ...this.#locate(key), ...checksums, ...encryption, Body, ContentLength });
     try {
       return await this.#client.send(command, abortOn(AbortSignal.any([failure.signal, ...(signal ? [signal] : [])])));
     } catch (error) {
@@ -222,6 +249,7 @@ const kindsByName: Readonly<Record<string, BucketErrorKind>> = {
   AuthorizationHeaderMalformed: 'noBucket',
   ExpiredToken: 'denied',
   InvalidToken: 'denied',
+  TokenRefreshRequired: 'denied',
   // The SDK corrects its clock from this response, so the next request succeeds.
   RequestTimeTooSkewed: 'unavailable',
 };
@@ -230,6 +258,12 @@ const hints: Partial<Record<BucketErrorKind, string>> = {
   denied: '. Check the AWS credentials, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and their permissions',
   noBucket: '. Create the bucket, or correct remote.storage.url, remote.storage.endpoint or remote.storage.region',
 };
+
+function hintFor({ name }: SdkError, kind: BucketErrorKind): string {
+  if (name === 'InvalidObjectState') return '. Move the object out of its archive class, and remove the lifecycle rule';
+  if (name.startsWith('KMS.')) return '. Check remote.storage.sse.kms.key.id, and that the key is enabled';
+  return hints[kind] ?? '';
+}
 
 function statusOf(error: unknown): number | undefined {
   return (error as SdkError | undefined)?.$metadata?.httpStatusCode;
@@ -244,7 +278,7 @@ function toBucketError(key: string, cause: unknown): BucketError {
   // A failed connection to a host with several addresses has a code but no message.
   const text = (error.message || (error.code ?? '')).split('\n')[0]?.replace(/\.$/, '');
   const detail = status === undefined ? text : `${error.name} (HTTP ${status}): ${text}`;
-  return new BucketError(kind, key, `${detail}${hints[kind] ?? ''}`, { cause });
+  return new BucketError(kind, key, `${detail}${hintFor(error, kind)}`, { cause });
 }
 
 function kindOf({ name, message }: SdkError, status: number | undefined): BucketErrorKind {

@@ -2,11 +2,14 @@
  * The layout of a bucket, below the prefix in `remote.storage.url`.
  *
  *   generations/<n>-<owner id>-<nonce>
+ *   checkpoints/<generation>-<sequence>-<time>-<duration>-<consistent or partial>[-root]
  *   metadata/<stamp>
  *   tails/<broker>/<stamp>
  *   topics/<topic id>/<partition>/<base offset>-<stamp>.segment
  *   topics/<topic id>/<partition>/<base offset>-<stamp>.page
  *   topics/<topic id>/<partition>/<stamp>.manifest
+ *
+ * Each metadata image, page and manifest also exists as `<key>.copy`.
  */
 import type { Uuid } from '@tidelog/core';
 import { formatStamp, padded, parseStamp, type Stamp } from './stamp.ts';
@@ -17,19 +20,39 @@ export interface RemotePartition {
   readonly partition: number;
 }
 
+export function partitionId({ topicId, partition }: RemotePartition): string {
+  return `${topicId}/${partition}`;
+}
+
 /** A cluster's claim to one generation of the prefix. */
 export interface Claim {
   readonly generation: number;
   readonly ownerId: Uuid;
 }
 
+/** The properties of a checkpoint that its key contains. */
+export interface CheckpointName {
+  readonly key: string;
+  readonly generation: number;
+  readonly sequence: number;
+  /** The wall-clock time at which the round began. Its offsets were read within `durationMs` after that. */
+  readonly time: number;
+  readonly durationMs: number;
+  readonly isConsistent: boolean;
+  /** True if the checkpoint may refer to old objects that its predecessor does not refer to. */
+  readonly isRoot: boolean;
+}
+
 export type ParsedKey =
+  | (CheckpointName & { readonly kind: 'checkpoint' })
   | (Claim & { readonly kind: 'generation' })
   | { readonly kind: 'metadata'; readonly stamp: Stamp }
   | { readonly kind: 'tail'; readonly brokerId: number; readonly stamp: Stamp }
   | (RemotePartition & { readonly kind: 'manifest'; readonly stamp: Stamp })
   | (RemotePartition & { readonly kind: 'segment' | 'page'; readonly baseOffset: number; readonly stamp: Stamp });
 
+export const copySuffix = '.copy';
+export const checkpointsPrefix = 'checkpoints/';
 export const generationsPrefix = 'generations/';
 export const metadataPrefix = 'metadata/';
 export const topicsPrefix = 'topics/';
@@ -49,6 +72,32 @@ export function partitionPrefix({ topicId, partition }: RemotePartition): string
  */
 export function generationKey({ generation, ownerId }: Claim, nonce: Buffer): string {
   return `${generationsPrefix}${padded(generation, 6)}-${ownerId}-${nonce.toString('hex')}`;
+}
+
+export function checkpointKey(name: Omit<CheckpointName, 'key'>): string {
+  const { generation, sequence, time, durationMs, isConsistent, isRoot } = name;
+  const flags = `${isConsistent ? 'consistent' : 'partial'}${isRoot ? '-root' : ''}`;
+  return `${checkpointsPrefix}${padded(generation, 6)}-${padded(sequence, 12)}-${time}-${durationMs}-${flags}`;
+}
+
+export function parseCheckpointKey(key: string): CheckpointName | undefined {
+  const match = /^checkpoints\/(\d{6})-(\d{12})-(\d+)-(\d+)-(consistent|partial)(-root)?$/.exec(key);
+  if (match === null) return undefined;
+  const [generation = 0, sequence = 0, time = 0, durationMs = 0] = match.slice(1, 5).map(Number);
+  return {
+    key,
+    generation,
+    sequence,
+    time,
+    durationMs,
+    isConsistent: match[5] === 'consistent',
+    isRoot: match[6] !== undefined,
+  };
+}
+
+/** Returns the key of the object that `key` is a copy of, or `key` itself. */
+export function originalKey(key: string): string {
+  return key.endsWith(copySuffix) ? key.slice(0, -copySuffix.length) : key;
 }
 
 export function metadataKey(stamp: Stamp): string {
@@ -72,7 +121,10 @@ export function manifestKey(partition: RemotePartition, stamp: Stamp): string {
 }
 
 /** Returns undefined for a key that Tidelog does not write. */
-export function parseKey(key: string): ParsedKey | undefined {
+export function parseKey(keyOrCopy: string): ParsedKey | undefined {
+  const checkpoint = parseCheckpointKey(keyOrCopy);
+  if (checkpoint !== undefined) return { kind: 'checkpoint', ...checkpoint };
+  const key = originalKey(keyOrCopy);
   const [, generation, ownerId = ''] = /^generations\/(\d{6})-([\w-]{22})-[\da-f]+$/.exec(key) ?? [];
   if (generation !== undefined) return { kind: 'generation', generation: Number(generation), ownerId };
   if (key.startsWith(topicsPrefix)) return parsePartitionKey(key);

@@ -8,12 +8,11 @@ import {
   type MetadataImage,
 } from '@tidelog/metadata';
 import { array, bytes, data, int32, int64, string } from '@tidelog/protocol';
+import { readEitherCopy } from './copies.ts';
 import { ObjectFormat } from './object-format.ts';
 
 export interface MetadataObject {
   readonly clusterId: string;
-  /** The wall-clock time at which the image was the latest one. */
-  readonly capturedAt: number;
   readonly image: MetadataImage;
 }
 
@@ -22,13 +21,13 @@ const format = new ObjectFormat(
   data('metadata image', {
     versions: [0, 0],
     flexibleSince: 0,
-    fields: { clusterId: string(), capturedAt: int64(), offset: int64(), epoch: int32(), records: array(bytes()) },
+    fields: { clusterId: string(), offset: int64(), epoch: int32(), records: array(bytes()) },
   }),
 );
 
 export async function encodeMetadataObject(
   world: Pick<World, 'clock' | 'timers'>,
-  { clusterId, capturedAt, image }: MetadataObject,
+  { clusterId, image }: MetadataObject,
 ): Promise<Chunks> {
   const scheduler = Scheduler.of(world);
   const records: Buffer[] = [];
@@ -36,17 +35,22 @@ export async function encodeMetadataObject(
     records.push(value);
     if (scheduler.mustYield) await scheduler.yield();
   }
-  return format.encode({ clusterId, capturedAt, offset: image.offset, epoch: image.epoch, records });
+  return format.encode({ clusterId, offset: image.offset, epoch: image.epoch, records });
 }
 
-export async function readMetadataObject(bucket: Bucket, key: string): Promise<MetadataObject> {
-  const { clusterId, capturedAt, offset, epoch, records } = format.decode(key, await bucket.get(key));
+export async function readMetadataObject(bucket: Bucket, key: string, scheduler?: Scheduler): Promise<MetadataObject> {
+  const { clusterId, offset, epoch, records } = await readEitherCopy(bucket, key, (stored) =>
+    format.decode(key, stored),
+  );
   const delta = new MetadataDelta();
   try {
-    for (const value of records) delta.replay(decodeRecord(value));
+    for (const value of records) {
+      delta.replay(decodeRecord(value));
+      if (scheduler?.mustYield) await scheduler.yield();
+    }
   } catch (error) {
     if (!(error instanceof MetadataRecordError)) throw error;
     throw new BucketError('corrupt', key, error.message, { cause: error });
   }
-  return { clusterId, capturedAt, image: delta.apply({ offset, epoch }) };
+  return { clusterId, image: delta.apply({ offset, epoch }) };
 }

@@ -23,8 +23,13 @@ export async function readFooter(bucket: Bucket, segment: RemoteSegment): Promis
 
 /** Returns the producer state at the segment's end, in the format of a `.snapshot` file. */
 export async function readProducerSnapshot(bucket: Bucket, segment: RemoteSegment): Promise<Buffer> {
-  const range = { position: segment.dataBytes + segment.footerBytes, length: segment.snapshotBytes };
-  return snapshotFormat.decode(segment.key, await bucket.get(segment.key, { range })).snapshot;
+  const { key, dataBytes, footerBytes, snapshotBytes } = segment;
+  const read = (length: number): Promise<Buffer> =>
+    bucket.get(key, { range: { position: dataBytes + footerBytes, length } });
+  const bytes = await read(snapshotBytes);
+  // A replica that uploads a lost object again may know of more producers than the first writer did.
+  const size = snapshotFormat.sizeOf(key, bytes);
+  return snapshotFormat.decode(key, size > snapshotBytes ? await read(size) : bytes).snapshot;
 }
 
 /** Yields the segment's batches chunk by chunk, starting with the chunk that contains the offset `from`. */

@@ -2,7 +2,7 @@
  * Uploads a segment object without holding it in memory. A PUT must state its size and checksum first, so the batches
  * are read twice: once to build the footer, and once to send them.
  */
-import { BucketError, Chunks, crc32c, type Bucket } from '@tidelog/core';
+import { BucketError, Chunks, crc32c, type Bucket, type ObjectSource } from '@tidelog/core';
 import { BatchScan } from '@tidelog/log';
 import {
   footerFormat,
@@ -22,6 +22,8 @@ export interface SegmentUpload extends Pick<RemoteSegment, 'key' | 'baseOffset' 
   readonly aborted: readonly AbortedRange[];
   /** The producer state at `nextOffset`, in the format of a `.snapshot` file. */
   readonly producerSnapshot: Buffer;
+  /** The manifest's entry for a lost object that this upload replaces. The batches and the footer must match it. */
+  readonly replaces?: RemoteSegment;
 }
 
 /** Rejects with a BucketError of kind `corrupt`, and stores nothing, if the batches are invalid or change. */
@@ -31,9 +33,13 @@ export async function writeSegment(bucket: Bucket, upload: SegmentUpload): Promi
   for await (const part of upload.batches('checksum')) index.add(part.toBuffer());
   const { chunks, size: dataBytes } = index;
   const footer = footerFormat.encode({ baseOffset, nextOffset, chunks, aborted });
+  const { replaces } = upload;
+  if (replaces !== undefined && (replaces.dataBytes !== dataBytes || replaces.footerBytes !== footer.byteLength)) {
+    throw invalidSource(key, 'the local batches differ from those of the lost object');
+  }
   const snapshot = snapshotFormat.encode({ snapshot: upload.producerSnapshot });
   const trailer = Chunks.join([footer, snapshot]);
-  await bucket.put(key, {
+  const body: ObjectSource = {
     size: dataBytes + trailer.byteLength,
     crc32c: continueCrc(index.crc, trailer),
     async *read(purpose) {
@@ -54,7 +60,8 @@ export async function writeSegment(bucket: Bucket, upload: SegmentUpload): Promi
       if (crc !== index.crc || size !== dataBytes) throw invalidSource(key, 'the batches changed during the upload');
       yield trailer;
     },
-  });
+  };
+  await bucket.put(key, body, { isThrottled: true });
   const maxTimestamp = chunks.reduce((max, chunk) => Math.max(max, chunk.maxTimestamp), -1);
   const sizes = { dataBytes, footerBytes: footer.byteLength, snapshotBytes: snapshot.byteLength };
   return { key, baseOffset, nextOffset, maxTimestamp, appendedAt, ...sizes };

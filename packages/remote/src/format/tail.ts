@@ -1,77 +1,36 @@
 /**
- * A tail object holds the committed batches that one broker's partitions have received since its previous tail. Only a
- * restore reads it.
+ * A tail object holds committed batches of the partitions that one broker leads. Consumers never read it.
  *
- *   header | batches of the first entry | batches of the second entry | ...
+ *   header | batches of the first range | batches of the second range | ...
  */
-import { BucketError, Chunks, crc32c, crc32cOf, type Bucket } from '@tidelog/core';
-import type { RemotePointer } from '@tidelog/metadata';
-import { array, boolean, data, int32, int64, string, struct, uint32, uuid } from '@tidelog/protocol';
+import { BucketError, Chunks, crc32c, type Bucket, type ListedObject } from '@tidelog/core';
+import { array, data, int32, int64, uint32, uuid } from '@tidelog/protocol';
 import type { RemotePartition } from './keys.ts';
 import { ObjectFormat } from './object-format.ts';
 
-/**
- * A leader's description of one partition in a tail. All earlier offsets, below `baseOffset`, were already in the
- * bucket when the leader wrote it.
- */
-export interface TailRange extends RemotePartition {
-  readonly leaderEpoch: number;
-  /** The log end offset at the leader's election. Records of earlier leaders from this offset on were discarded. */
-  readonly epochStartOffset: number;
-  readonly logStartOffset: number;
-  /** The batches cover [baseOffset, nextOffset). The range is empty if only the other fields have changed. */
+/** The offsets [baseOffset, nextOffset) of a partition. */
+interface TailRange extends RemotePartition {
   readonly baseOffset: number;
   readonly nextOffset: number;
-  /** The leader epoch of the record before `nextOffset`, or -1. */
-  readonly lastEpoch: number;
-  /**
-   * The partition's remote pointer. It lets a restore find the uploaded segments whose records the tail omits, even if
-   * no metadata image refers to them yet.
-   */
-  readonly pointer: RemotePointer;
 }
 
-export interface TailEntry extends TailRange {
-  /** The position of the batches in the object. */
-  readonly position: number;
-  readonly size: number;
+export interface TailPart extends TailRange {
+  readonly batches: Chunks;
+  /** The CRC-32C of `batches`. */
   readonly crc: number;
 }
 
-export interface TailHeader {
-  /** The wall-clock time at which the writer read the high watermarks. */
-  readonly capturedAt: number;
-  /** True if the bucket, including this tail, has all tiered partitions of the cluster as of `capturedAt`. */
-  readonly isConsistent: boolean;
-  readonly entries: readonly TailEntry[];
-}
-
-const headerFormat: ObjectFormat<StoredHeader, StoredHeader> = new ObjectFormat(
+const headerFormat = new ObjectFormat(
   'TLTL',
   data('tail header', {
-    versions: [0, 0],
+    versions: [1, 1],
     flexibleSince: 0,
     fields: {
-      capturedAt: int64(),
-      isConsistent: boolean(),
-      entries: array({
+      ranges: array({
         topicId: uuid(),
         partition: int32(),
-        leaderEpoch: int32(),
-        epochStartOffset: int64(),
-        logStartOffset: int64(),
         baseOffset: int64(),
         nextOffset: int64(),
-        lastEpoch: int32(),
-        pointer: struct({
-          manifest: string(),
-          startOffset: int64(),
-          endOffset: int64(),
-          lastEpoch: int32(),
-          sizeInBytes: int64(),
-          manifestOffset: int64(),
-          incarnation: int32(),
-        }),
         size: int32(),
         crc: uint32(),
       }),
@@ -79,52 +38,37 @@ const headerFormat: ObjectFormat<StoredHeader, StoredHeader> = new ObjectFormat(
   }),
 );
 
-type StoredHeader = Omit<TailHeader, 'entries'> & { readonly entries: readonly Omit<TailEntry, 'position'>[] };
-
-/** The first request for a header. It suffices for about 80 partitions. */
-const headerProbeBytes = 16 * 1024;
-
-/** A range with its batches, and their checksum from `tailPartOf`. */
-export interface TailPart {
-  readonly range: TailRange;
-  readonly batches: Chunks;
-  readonly crc: number;
-}
-
-export function tailPartOf(range: TailRange, batches: Chunks): TailPart {
-  return { range, batches, crc: crc32cOf(batches, 0) };
-}
+/** Bounds the size of a header, so that the first request for a tail always includes it. */
+export const maxTailParts = 4096;
+const firstReadBytes = 256 * 1024;
 
 /** Encodes a tail without copying the batches. */
-export function encodeTail(header: Omit<TailHeader, 'entries'>, parts: readonly TailPart[]): Chunks {
-  const entries = parts.map(({ range, batches, crc }) => ({ ...range, size: batches.byteLength, crc }));
-  return Chunks.join([headerFormat.encode({ ...header, entries }), ...parts.map(({ batches }) => batches)]);
+export function encodeTail(parts: readonly TailPart[]): Chunks {
+  const ranges = parts.map((part) => ({ ...part, size: part.batches.byteLength }));
+  return Chunks.join([headerFormat.encode({ ranges }), ...parts.map(({ batches }) => batches)]);
 }
 
-export async function readTailHeader(bucket: Bucket, key: string): Promise<TailHeader> {
-  let bytes = await bucket.get(key, { range: { position: 0, length: headerProbeBytes } });
-  let position = headerFormat.sizeOf(key, bytes);
-  if (position > bytes.length) bytes = await bucket.get(key, { range: { position: 0, length: position } });
-  const header = headerFormat.decode(key, bytes);
-  const entries = header.entries.map((entry) => {
-    position += entry.size;
-    return { ...entry, position: position - entry.size };
-  });
-  return { ...header, entries };
-}
-
-/** Downloads the batches of some entries with one request, and returns a function that verifies and returns each. */
-export async function readTailBatches(
+/** Downloads the wanted ranges with at most two requests. A corrupt range has an error instead of its batches. */
+export async function readTail(
   bucket: Bucket,
-  key: string,
-  entries: readonly TailEntry[],
-): Promise<(entry: TailEntry) => Chunks> {
-  const start = entries.reduce((min, { position }) => Math.min(min, position), Infinity);
-  const length = entries.reduce((max, { position, size }) => Math.max(max, position + size - start), 0);
-  const downloaded = length === 0 ? Buffer.alloc(0) : await bucket.get(key, { range: { position: start, length } });
-  return ({ position, size, crc }) => {
-    const bytes = downloaded.subarray(position - start, position - start + size);
-    if (bytes.length === size && crc32c(bytes) === crc) return Chunks.of(bytes);
-    throw new BucketError('corrupt', key, `the ${size} bytes at position ${position} fail their checksum`);
-  };
+  { key }: ListedObject,
+  isWanted: (range: TailRange) => boolean,
+): Promise<{ readonly range: TailRange; readonly batches: Buffer | BucketError }[]> {
+  const head = await bucket.get(key, { range: { position: 0, length: firstReadBytes } });
+  let next = headerFormat.sizeOf(key, head);
+  const located = headerFormat
+    .decode(key, head)
+    .ranges.map((range) => ({ range, from: next, to: (next += range.size) }));
+  const wanted = located.filter(({ range }) => isWanted(range));
+  const end = wanted.at(-1)?.to ?? 0;
+  const position = end <= head.length ? 0 : Math.min(wanted[0]?.from ?? 0, end - 1);
+  const body = position === 0 ? head : await bucket.get(key, { range: { position, length: end - position } });
+  return wanted.map(({ range, from, to }) => {
+    const batches = body.subarray(from - position, to - position);
+    if (batches.length === range.size && crc32c(batches) === range.crc) return { range, batches };
+    return {
+      range,
+      batches: new BucketError('corrupt', key, `the ${range.size} bytes at position ${from} fail their checksum`),
+    };
+  });
 }

@@ -9,6 +9,8 @@ import { BucketError, type Clock, type Deadlines, type Millis } from '@tidelog/c
 export interface ReadSource {
   /** The key of the committed manifest. */
   readonly manifest: string;
+  /** remote.skip.corrupt: reads treat missing or corrupt records as a gap in the offsets. */
+  readonly skipsCorrupt?: boolean;
   /** Called for each failed download that a read of this partition has started. */
   onFailure(error: BucketError): void;
 }
@@ -34,6 +36,11 @@ export class Miss {
   }
 }
 
+/** Returns true if a read continues after the records that the result stands for. */
+export function isSkipped(result: unknown, { log }: ReadContext): boolean {
+  return log.skipsCorrupt === true && result instanceof Miss && result.fault !== undefined;
+}
+
 export interface LoadState {
   /** When a reader last requested the data. */
   readonly requestedAt: Millis;
@@ -44,7 +51,10 @@ interface Load extends LoadState {
   readonly waiters: Set<ReadWaiter>;
   /** When the load started or last released its waiters. */
   releasedAt: Millis;
+  readonly itemCount: number;
   fault?: BucketError;
+  /** When a reader that skips lost records last requested the data. */
+  skippedAt?: Millis;
 }
 
 const retryAfterOutageMs: Millis = 1000;
@@ -71,7 +81,11 @@ export class PendingLoads {
 
   /** Starts `run`, which puts the items `ids` into a cache, unless the first of them is already being loaded. */
   request(ids: readonly string[], { log, waiter }: ReadContext, run: (state: LoadState) => Promise<unknown>): Miss {
-    const load = this.#loads.get(ids[0] ?? '') ?? this.#start(ids, log, run);
+    const known = this.#loads.get(ids[0] ?? '');
+    // The fault of a load with several items may belong to another item, so this one is loaded alone.
+    const isConclusive = known !== undefined && (known.fault === undefined || known.itemCount === 1);
+    const load = isConclusive ? known : this.#start(ids, log, run);
+    if (log.skipsCorrupt === true) load.skippedAt = this.#clock.monotonic();
     load.requestedAt = this.#clock.monotonic();
     if (waiter !== undefined && load.fault === undefined) load.waiters.add(waiter);
     if (load.requestedAt - load.releasedAt >= releaseWaitersMs) {
@@ -83,10 +97,13 @@ export class PendingLoads {
 
   #start(ids: readonly string[], log: ReadSource, run: (state: LoadState) => Promise<unknown>): Load {
     const now = this.#clock.monotonic();
-    const load: Load = { requestedAt: now, releasedAt: now, waiters: new Set() };
+    const load: Load = { requestedAt: now, releasedAt: now, waiters: new Set(), itemCount: ids.length };
     for (const id of ids) this.#loads.set(id, load);
     const finish = (): void => {
-      for (const id of ids) this.#loads.delete(id);
+      // A reader must not have to start over while it works through a long series of lost objects.
+      const keepMs = (load.skippedAt ?? -Infinity) + retryAfterFaultMs - this.#clock.monotonic();
+      if (load.fault !== undefined && keepMs >= 1) return void this.#deadlines.after(keepMs, finish);
+      for (const id of ids) if (this.#loads.get(id) === load) this.#loads.delete(id);
       wakeAll(load);
     };
     void run(load).then(finish, (error: unknown) => {

@@ -19,7 +19,7 @@ import type { RemoteSegment, SegmentChunk, SegmentFooter } from '../format/segme
 import { countFitting, downloadChunks, maxDownloadBytes, readFooter } from '../format/segment-reader.ts';
 import type { Manifests } from '../manifests.ts';
 import { ChunkCache, type CachedChunk, type Download } from './chunk-cache.ts';
-import { Miss, PendingLoads, type ReadContext } from './pending-loads.ts';
+import { isSkipped, Miss, PendingLoads, type ReadContext } from './pending-loads.ts';
 
 export interface RemoteObjectsOptions {
   readonly world: Pick<World, 'clock'>;
@@ -110,11 +110,12 @@ export class RemoteObjects {
     }
     const manifest = this.manifest(context);
     if (manifest instanceof Miss) {
-      yield manifest;
+      if (!isSkipped(manifest, context)) yield manifest;
       return;
     }
     for (const page of manifest.pages) {
       const segments = matches(page) ? this.page(page, context) : [];
+      if (isSkipped(segments, context)) continue;
       if (segments instanceof Miss) yield segments;
       else for (const segment of segments) if (matches(segment)) yield segment;
     }
@@ -133,7 +134,7 @@ export class RemoteObjects {
       if (isBeingRead) this.#currentSegments.set(context.log.manifest, segment);
       const footer = this.footer(segment, context);
       if (footer instanceof Miss) {
-        yield footer;
+        if (!isSkipped(footer, context)) yield footer;
         continue;
       }
       for (const chunk of footer.chunks) {

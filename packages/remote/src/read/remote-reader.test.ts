@@ -1,4 +1,4 @@
-import { BucketError, Deadlines, must } from '@tidelog/core';
+import { BucketError, Deadlines, must, sleep } from '@tidelog/core';
 import type { ReadOptions } from '@tidelog/log';
 import { batchesOf, RecordCursor } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
@@ -23,6 +23,7 @@ class Fixture {
   readonly reader: RemoteReader;
   segments: readonly RemoteSegment[] = [];
   maxBytesPerSecond = Infinity;
+  skipsCorrupt = false;
   #manifest = '';
 
   constructor(cacheBytes = 64 * mebibyte) {
@@ -48,7 +49,14 @@ class Fixture {
   }
 
   context(wake = (): void => undefined): ReadContext {
-    return { log: { manifest: this.#manifest, onFailure: (error) => this.failures.push(error) }, waiter: { wake } };
+    return {
+      log: {
+        manifest: this.#manifest,
+        skipsCorrupt: this.skipsCorrupt,
+        onFailure: (error) => this.failures.push(error),
+      },
+      waiter: { wake },
+    };
   }
 
   /** Repeats a call whenever its waiter is woken, and only then. */
@@ -180,17 +188,43 @@ test('a corrupt chunk fails only its own offsets, until the object is repaired',
   expect(await fixture.read(2)).toEqual([2]);
 });
 
-test('during an outage a reader waits, and the download is retried once per second', async () => {
-  const fixture = await new Fixture().commitEven(1, 2);
-  fixture.bucket.intercept = ({ key }) => Promise.reject(new BucketError('unavailable', key, 'down'));
-  const reads = Promise.all([fixture.read(0), fixture.read(1)]);
-  await fixture.world.settle();
-  for (let step = 0; step < 4; step++) await fixture.world.advance(500);
-  expect(fixture.failures).toHaveLength(3);
-  fixture.bucket.intercept = undefined;
-  await fixture.world.advance(1000);
-  expect(await reads).toEqual([[0, 1], [1]]);
+test('with remote.skip.corrupt, reads skip exactly the missing objects and the corrupt chunks', async () => {
+  const fixture = await new Fixture().commitEven(3, 3, chunkValueBytes);
+  fixture.skipsCorrupt = true;
+  must(fixture.bucket.objects.get(must(fixture.segments[0]).key)).fill('corrupt', 1_500_000, 1_500_010);
+  fixture.bucket.objects.delete(must(fixture.segments[1]).key);
+  expect([await fixture.read(0), await fixture.read(1), await fixture.read(3)]).toEqual([[0], [2], [6]]);
+  const search = { from: 3, upTo: 9, maxPayloadBytes: 2 * mebibyte };
+  expect(await fixture.waitFor((context) => fixture.reader.findByTimestamp(0, search, context))).toMatchObject({
+    offset: 6,
+  });
 });
+
+test('with remote.skip.corrupt, a reader gets past many lost objects in a slow store', async () => {
+  const fixture = await new Fixture().commitEven(12, 1);
+  fixture.skipsCorrupt = true;
+  for (const { key } of fixture.segments.slice(0, -1)) fixture.bucket.objects.delete(key);
+  fixture.bucket.intercept = () => sleep(fixture.world, 2000);
+  const read = fixture.read(0);
+  for (let step = 0; step < 100; step++) await fixture.world.advance(1000);
+  expect(await Promise.race([read, Promise.resolve('waiting')])).toEqual([11]);
+});
+
+test.each([false, true])(
+  'during an outage a reader waits and retries once per second (skipping: %s)',
+  async (skips) => {
+    const fixture = await new Fixture().commitEven(1, 2);
+    fixture.skipsCorrupt = skips;
+    fixture.bucket.intercept = ({ key }) => Promise.reject(new BucketError('unavailable', key, 'down'));
+    const reads = Promise.all([fixture.read(0), fixture.read(1)]);
+    await fixture.world.settle();
+    for (let step = 0; step < 4; step++) await fixture.world.advance(500);
+    expect(fixture.failures).toHaveLength(3);
+    fixture.bucket.intercept = undefined;
+    await fixture.world.advance(1000);
+    expect(await reads).toEqual([[0, 1], [1]]);
+  },
+);
 
 test('a download that hangs releases the fetches that have waited for it', async () => {
   const fixture = await new Fixture().commitEven(1, 2);

@@ -5,7 +5,7 @@
 import { Chunks } from '@tidelog/core';
 import { BatchScan, type AbortedTransaction, type ReadOptions, type TimestampedOffset } from '@tidelog/log';
 import { batchesOf, recordCursor } from '@tidelog/protocol';
-import { Miss, type ReadContext } from './pending-loads.ts';
+import { isSkipped, Miss, type ReadContext } from './pending-loads.ts';
 import { RemoteObjects, type ChunkFilter, type ChunkRef, type RemoteObjectsOptions } from './remote-objects.ts';
 
 export interface RemoteRecords {
@@ -53,8 +53,9 @@ export class RemoteReader {
       if (ref instanceof Miss) return ref;
       const content = this.#objects.content(ref, context);
       if (content instanceof Miss) {
-        if (first === undefined) return content;
-        break;
+        if (first !== undefined) break;
+        if (isSkipped(content, context)) continue;
+        return content;
       }
       first ??= ref;
       isSequential = content.download.isReadAhead;
@@ -71,9 +72,12 @@ export class RemoteReader {
     if (first === undefined) return undefined;
     if (size > 0) this.#readAhead({ from: next, upTo }, { log: context.log, waiter: undefined }, { isSequential });
     const { aborted } = first.footer;
+    // A transaction whose abort marker was skipped must not be listed, or the consumer would drop its
+    // producer's later records.
+    const from = Math.max(offset, first.footer.chunks[first.footer.chunks.indexOf(first.chunk) - 1]?.nextOffset ?? 0);
     const abortedTransactions = (): AbortedTransaction[] =>
       aborted
-        .filter(({ firstOffset, lastOffset }) => firstOffset < next && lastOffset >= offset)
+        .filter(({ firstOffset, lastOffset }) => firstOffset < next && lastOffset >= from)
         .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
     return { records: Chunks.from(pieces), abortedTransactions };
   }
@@ -99,7 +103,7 @@ export class RemoteReader {
     context: ReadContext,
   ): TimestampedOffset | Miss | undefined {
     const manifest = this.#objects.manifest(context);
-    if (manifest instanceof Miss) return manifest;
+    if (manifest instanceof Miss) return isSkipped(manifest, context) ? undefined : manifest;
     let max = -1;
     // Use the manifest's `maxTimestamp` for the pages and segments that start at or after `search.from`. Only the part
     // before them needs a closer search.
@@ -139,7 +143,7 @@ export class RemoteReader {
 
   #bytesOf(ref: ChunkRef, context: ReadContext): Chunks | Miss {
     const content = this.#objects.content(ref, context);
-    if (content instanceof Miss) return content;
+    if (content instanceof Miss) return isSkipped(content, context) ? Chunks.empty : content;
     this.#objects.onConsumed(ref);
     return Chunks.of(content.bytes);
   }

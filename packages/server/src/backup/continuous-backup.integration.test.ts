@@ -10,7 +10,9 @@ function fail({ key }: { readonly key: string }): never {
 }
 
 async function endOf(bucket: MemoryBucket, topic: string): Promise<number | undefined> {
-  return (await verifyBackup(bucket))?.partitions.find((partition) => partition.topic === topic)?.endOffset;
+  return (await verifyBackup(bucket, { acceptsPartial: true }))?.partitions.find(
+    (partition) => partition.topic === topic,
+  )?.endOffset;
 }
 
 test('the recovery point ages across a restart during an outage, and tails catch up in bounded parts', async () => {
@@ -20,15 +22,11 @@ test('the recovery point ages across a restart during an outage, and tails catch
   await cluster.produce('orders', ['before']);
   await cluster.backedUp();
   bucket.intercept = fail;
-  await eventually(() => cluster.node().backup?.ownership.blockedSince).toBeDefined();
-  expect(ageMs()).toBe(0);
-
   await using producer = cluster.kafka.producer({ compression: 'none' });
   await producer.send(
     'orders',
     Array.from({ length: 38 }, () => ({ value: Buffer.alloc(mebibyte / 2) })),
   );
-  await eventually(() => cluster.disk(1).list(cluster.node().config.metadataLogDir)).toContain('backup-stalled-since');
   const stoppedAt = performance.now();
   await cluster.stop(1);
   await cluster.start();
@@ -43,14 +41,17 @@ test('the recovery point ages across a restart during an outage, and tails catch
   expect(tails.filter((tail) => tail.includes('before'))).toHaveLength(1);
 });
 
-test('a suspended leader uploads nothing, but its records count toward the recovery point', async () => {
+test('a suspended leader uploads nothing, and delays the recovery point but no other partition', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.start(bucket);
   await cluster.produce('orders', ['before']);
   await cluster.produce('payments', ['before']);
   await cluster.backedUp();
-  bucket.intercept = fail;
+  bucket.intercept = (request) => {
+    if (request.key.startsWith('tails/')) throw new BucketError('denied', request.key, 'no access');
+  };
   await cluster.produce('orders', ['pending']);
+  const acknowledgedAt = Date.now();
   // A real stall would have to block this process for broker.session.timeout.ms.
   const { core } = must(cluster.node().broker?.broker.replicas.get('orders', 0));
   const mayServe = vi.spyOn(core, 'mayServe').mockReturnValue(false);
@@ -59,7 +60,7 @@ test('a suspended leader uploads nothing, but its records count toward the recov
   bucket.intercept = undefined;
   await eventually(() => endOf(bucket, 'payments')).toBe(2);
   expect(await endOf(bucket, 'orders')).toBe(1);
-  expect(cluster.node().backup?.recoveryPointAgeMs()).toBeGreaterThan(0);
+  expect((await verifyBackup(bucket))?.recoveryPoint).toBeLessThanOrEqual(acknowledgedAt);
 
   mayServe.mockRestore();
   await cluster.backedUp();
@@ -83,7 +84,7 @@ test('share group state is pruned only after the bucket has the new snapshots', 
 
   bucket.intercept = undefined;
   await eventually(() => stateLog().logStartOffset).toBe(1);
-  expect(await endOf(bucket, '__share_group_state')).toBe(2);
+  await eventually(() => endOf(bucket, '__share_group_state')).toBe(2);
 });
 
 test('a controlled shutdown uploads the last records and metadata without waiting for the interval', async () => {
@@ -99,7 +100,7 @@ test('a controlled shutdown uploads the last records and metadata without waitin
 test('garbage collection leaves exactly what a restore needs', async () => {
   const bucket = new MemoryBucket({ pageSize: 4 });
   bucket.objects.set('topics/notes.txt', Buffer.from('of another program'));
-  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.gc.delay.ms': 30 });
+  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.history.ms': 0, 'remote.gc.delay.ms': 30 });
   await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
   await cluster.produce('orders', numbers(0, 10));
   await cluster.kafka.admin.deleteRecords({ orders: { 0: 4 } });
@@ -119,7 +120,7 @@ test('garbage collection leaves exactly what a restore needs', async () => {
 
 test('Redpanda #6683: a deleted topic leaves no objects, not even an upload that lands afterward', async () => {
   const bucket = new MemoryBucket();
-  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.gc.delay.ms': 10 });
+  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.history.ms': 0, 'remote.gc.delay.ms': 10 });
   await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
   await cluster.produce('orders', numbers(0, 6));
   await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
@@ -135,14 +136,14 @@ test('Redpanda #6683: a deleted topic leaves no objects, not even an upload that
 
 test('nothing of a partition is collected while its manifest is corrupt, and verify reports the damage', async () => {
   const bucket = new MemoryBucket();
-  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.gc.delay.ms': 10 });
+  await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.history.ms': 0, 'remote.gc.delay.ms': 10 });
   bucket.intercept = (request) => (request.key === 'topics/' ? fail(request) : undefined);
   await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
   await cluster.produce('orders', numbers(0, 6));
   await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
   const manifest = must(cluster.partition('orders')?.remote).manifest;
-  bucket.objects.set(manifest, Buffer.from('overwritten'));
-  await cluster.kafka.admin.createTopics({ 'causes-an-image-upload': {} });
+  for (const key of [manifest, `${manifest}.copy`]) bucket.objects.set(key, Buffer.from('overwritten'));
+  await cluster.backedUp();
   bucket.intercept = undefined;
   await eventually(() => cluster.lines.some(({ fields }) => fields['key'] === manifest)).toBe(true);
   expect(cluster.keys('segment')).toHaveLength(1);

@@ -1,9 +1,13 @@
-import { generationKey, MemoryBucket, metadataKey, parseKey, verifyBackup } from '@tidelog/remote';
+import { generationKey, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, clusterId, eventually } from '../testing/backed-up-cluster.ts';
 
 const changesOf = ({ requests }: MemoryBucket): unknown[] =>
   requests.filter(({ operation }) => operation === 'put' || operation === 'delete');
+
+function fatalErrorOf({ lines }: BackedUpCluster): string {
+  return lines.find(({ fields }) => String(fields['err']).includes('BackupConflictError'))?.message ?? '';
+}
 
 /** Waits until the cluster has had several opportunities to upload and to collect garbage. */
 async function severalChecks({ requests }: MemoryBucket): Promise<void> {
@@ -11,7 +15,7 @@ async function severalChecks({ requests }: MemoryBucket): Promise<void> {
   await eventually(checks).toBeGreaterThan(checks() + 1);
 }
 
-test('an empty cluster with the same cluster ID leaves the backup of its predecessor untouched', async () => {
+test('an empty cluster stops, names the restore and leaves the backup of its predecessor untouched', async () => {
   const bucket = new MemoryBucket();
   await using lost = await BackedUpCluster.start(bucket);
   await lost.produce('orders', ['a']);
@@ -20,15 +24,9 @@ test('an empty cluster with the same cluster ID leaves the backup of its predece
   bucket.requests.length = 0;
 
   await using empty = await BackedUpCluster.create(bucket, 1, { 'remote.gc.delay.ms': 10 });
-  await empty.start();
-  await empty.produce('orders', ['b']);
-  await severalChecks(bucket);
-  expect(empty.state).toBe('foreign');
-  expect(empty.node().backup?.recoveryPointAgeMs()).toBeGreaterThan(0);
+  await empty.start().catch(() => undefined);
+  await eventually(() => fatalErrorOf(empty)).toContain('run "tidelog restore"');
   expect(changesOf(bucket)).toEqual([]);
-  expect(empty.lines).toContainEqual(
-    expect.objectContaining({ level: 'error', message: expect.stringContaining('run "tidelog restore"') }),
-  );
 });
 
 test('of two clusters that claim an empty prefix at the same moment, exactly one becomes its owner', async () => {
@@ -50,7 +48,7 @@ test('a cluster stops writing when a restore has claimed the next generation', a
   const bucket = new MemoryBucket();
   await using old = await BackedUpCluster.start(bucket, 1, { 'remote.gc.delay.ms': 10 });
   bucket.objects.set(generationKey({ generation: 2, ownerId: clusterId }, Buffer.of(1)), Buffer.alloc(0));
-  await eventually(() => old.state).toBe('superseded');
+  await eventually(() => old.state).toBe('foreign');
   await severalChecks(bucket);
   bucket.requests.length = 0;
   await old.produce('orders', ['a']);
@@ -58,68 +56,59 @@ test('a cluster stops writing when a restore has claimed the next generation', a
   expect(changesOf(bucket)).toEqual([]);
 });
 
-test('a cluster whose metadata is older than the backup stays outdated until it claims a new generation', async () => {
+test('a cluster whose disks are older than the backup stops and names the restore', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.start(bucket);
-  const offset = (cluster.node().broker?.broker.replicas.image.offset ?? 0) + 10;
-  bucket.objects.set(metadataKey({ generation: 1, offset, counter: 0, writer: '00000000' }), Buffer.alloc(0));
-  await eventually(() => cluster.state).toBe('outdated');
-  await cluster.kafka.admin.createTopics({ 'passes-the-offset': { partitions: 10 } });
-  await severalChecks(bucket);
-  expect(cluster.node().backup?.ownership.status.message).toContain('remote.storage.claim.generation=2');
-
   await cluster.stop(1);
-  cluster.settings = { 'remote.storage.claim.generation': 2 };
-  await cluster.start();
-  await eventually(() => cluster.node().backup?.ownership.generation).toBe(2);
+  bucket.objects.set(`checkpoints/000001-000001000000-${Date.now()}-1-consistent`, Buffer.alloc(0));
+  await cluster.start().catch(() => undefined);
+  await eventually(() => fatalErrorOf(cluster)).toContain('run "tidelog restore"');
 });
 
 test('a cluster does not write to a prefix that lacks its claim', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.start(bucket);
+  await cluster.stop(1);
   bucket.objects.clear();
-  await eventually(() => cluster.state).toBe('missing');
+  await cluster.start();
+  await eventually(() => cluster.state).toBe('foreign');
+  expect(await cluster.promote()).toContain('--force');
   expect(cluster.node().backup?.ownership.generation).toBeUndefined();
 });
 
 /** Node 2 leads the partition throughout, as a broker does when only the controllers are restarted. */
-test.each(['missing', 'superseded'])('a cluster that was %s has a whole backup after a new claim', async (state) => {
-  const bucket = new MemoryBucket();
-  await using cluster = await BackedUpCluster.create(bucket, 2);
-  cluster.voters = [1];
-  await cluster.start();
-  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]] } });
-  await cluster.produce('orders', ['a']);
-  await cluster.backedUp();
-  if (state === 'missing') bucket.objects.clear();
-  else {
-    await using mistaken = await BackedUpCluster.restore(bucket);
-    await mistaken.backedUp();
-  }
-  await eventually(() => cluster.node(2).backup?.ownership.status.state).toBe(state);
-  await cluster.produce('orders', ['b']);
+test.each(['emptied', 'taken'])(
+  'a cluster whose prefix was %s has a whole backup after its promotion',
+  async (state) => {
+    const bucket = new MemoryBucket();
+    await using cluster = await BackedUpCluster.create(bucket, 2);
+    cluster.voters = [1];
+    await cluster.start();
+    await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]] } });
+    await cluster.produce('orders', ['a']);
+    await cluster.backedUp();
+    if (state === 'emptied') {
+      await cluster.stop(1);
+      bucket.objects.clear();
+      await cluster.start(1);
+    } else {
+      await using mistaken = await BackedUpCluster.restore(bucket);
+      await mistaken.backedUp();
+    }
+    await eventually(() => cluster.node(2).backup?.ownership.status.state).toBe('foreign');
+    await cluster.produce('orders', ['b']);
 
-  const generation = state === 'missing' ? 2 : 3;
-  expect(cluster.node(2).backup?.ownership.status.message).toContain(`remote.storage.claim.generation=${generation}`);
-  await cluster.stop(1);
-  cluster.settings = { 'remote.storage.claim.generation': generation };
-  await cluster.start(1);
-  await cluster.backedUp();
-  await eventually(() => verifyBackup(bucket)).toMatchObject({
-    generation,
-    partitions: [{ topic: 'orders', startOffset: 0, endOffset: 2 }],
-    damage: [],
-  });
-});
-
-test('a claim setting that was made in advance does not take the prefix back from a restored cluster', async () => {
-  const bucket = new MemoryBucket();
-  await using old = await BackedUpCluster.start(bucket, 1, { 'remote.storage.claim.generation': 100 });
-  bucket.objects.set(generationKey({ generation: 2, ownerId: clusterId }, Buffer.of(1)), Buffer.alloc(0));
-  await eventually(() => old.state).toBe('superseded');
-  await severalChecks(bucket);
-  expect(old.state).toBe('superseded');
-});
+    const generation = state === 'emptied' ? 2 : 3;
+    expect(cluster.node(2).backup?.ownership.status.message).toContain('tidelog remote promote');
+    expect(await cluster.promote({ isForced: true })).toBe('');
+    await cluster.backedUp();
+    await eventually(() => verifyBackup(bucket)).toMatchObject({
+      generation,
+      partitions: [{ topic: 'orders', startOffset: 0, endOffset: 2 }],
+      damage: [],
+    });
+  },
+);
 
 test('a node that restarts without remote.storage.url stops and names the setting', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket());

@@ -62,7 +62,7 @@ function dynamicallyRead(): (name: string) => boolean {
   const excluded = /\.test\.ts$|\/testing\/|-configs\.ts$|config-validation|ineffective|config\/settings\.ts$/;
   const readsDynamic =
     /\.current\b|BrokerSettings|SslSettings|EffectiveConfigs|ConfigValues\b|SharePartitionConfig|overrideOf\(/;
-  const source = globSync('{config,broker,controller,coordinator,security,server}/src/**/*.ts', { cwd: root })
+  const source = globSync('{config,broker,controller,coordinator,remote,security,server}/src/**/*.ts', { cwd: root })
     .filter((file) => !excluded.test(file))
     .map((file) => readFileSync(join(root, file), 'utf8'))
     .filter((text) => readsDynamic.test(text))
@@ -139,6 +139,7 @@ const freeForm = [
   'remote.storage.url',
   'remote.storage.endpoint',
   'remote.storage.region',
+  'remote.storage.sse.kms.key.id',
   // `collectProperties` validates the providers before the configuration is parsed.
   'config.providers',
 ];

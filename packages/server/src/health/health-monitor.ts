@@ -7,6 +7,7 @@ import { addressText, PeriodicTask, Scheduler, type Millis, type StepsTo } from 
 import { Demotion, demotionReasons, type MetadataImage } from '@tidelog/metadata';
 import { bind, type BoundHandler } from '@tidelog/net';
 import {
+  maxReportedItems,
   causes,
   diagnoseNode,
   type BrokerPeer,
@@ -337,9 +338,6 @@ const bucketStates: Readonly<Record<OwnershipState, RemoteReport['bucket']>> = {
   owner: 'ok',
   readOnly: 'read-only',
   foreign: 'not-owned',
-  superseded: 'not-owned',
-  outdated: 'not-owned',
-  missing: 'not-owned',
 };
 
 /** Returns undefined if the node has no bucket. */
@@ -357,7 +355,15 @@ function* observeRemoteStorage(parts: NodeParts, broker: Broker | undefined): St
   }
   const { state, message } = backup.ownership.status;
   const ownership = bucketStates[state];
-  const common = { ...sizes, tailIntervalMs: config.settings.current['remote.tail.interval.ms'] };
+  const common = {
+    ...sizes,
+    tailIntervalMs: config.settings.current['remote.tail.interval.ms'],
+    downloading: broker?.replicas.tiering?.pendingLeaders
+      .slice(0, maxReportedItems)
+      .map(({ topic, partition }) => `${topic}-${partition}`),
+    lostObjects: broker?.replicas.tiering?.lostObjects,
+    skipsCorrupt: config.settings.current['remote.skip.corrupt'],
+  };
   if (ownership === 'not-owned') return { ...common, bucket: ownership, error: message };
   const ageMs = backup.recoveryPointAgeMs();
   const report = { ...common, recoveryPointAgeMs: ageMs && Math.round(ageMs) };

@@ -1,6 +1,6 @@
 import { BucketError, must } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import { encodeTail, MemoryBucket, parseKey, tailKey, verifyBackup } from '@tidelog/remote';
+import { MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
@@ -15,10 +15,13 @@ async function lostCluster(): Promise<MemoryBucket> {
   await lost.kafka.admin.createTopics({ orders: { config: smallSegments } });
   await lost.produce('orders', numbers(0, 10));
   await eventually(() => lost.partition('orders')?.remote?.endOffset).toBe(8);
-  // A change of pointers alone is uploaded later than other changes.
-  await lost.kafka.admin.alterClientQuotas({ user: 'alice' }, { producer_byte_rate: 1000 });
   await lost.backedUp();
   return lost.bucket;
+}
+
+/** Delays each listing of the checkpoints until there is a new one, however busy the machine is. */
+function waitForCheckpoint(cluster: BackedUpCluster): MemoryBucket['intercept'] {
+  return ({ key }) => (key === 'checkpoints/' ? cluster.backedUp() : undefined);
 }
 
 let backup: Promise<MemoryBucket> | undefined;
@@ -94,16 +97,21 @@ test('a broker that starts late and crashes while downloading still gets all its
   await restored.restore();
   await restored.start(1, 2);
   expect(restored.partition('orders')?.leader).toBe(-1);
+  const { promise: isDownloading, resolve } = Promise.withResolvers<void>();
   bucket.intercept = ({ operation, key }) => {
-    if (operation === 'get' && key.startsWith('tails/')) restored.kill(3);
+    if (operation !== 'get' || !key.startsWith('tails/')) return;
+    restored.kill(3);
+    resolve();
   };
-  await expect(restored.start(3)).rejects.toThrow('killed');
+  await Promise.allSettled([restored.start(3), isDownloading]);
   bucket.intercept = undefined;
   await restored.start(3);
   await eventually(() => restored.partition('orders')?.isr).toHaveLength(3);
   await restored.stop(3);
   expect(await restored.consume('orders')).toEqual(numbers(0, 3));
-  await eventually(() => restored.node().broker?.broker.replicas.image.remoteRestore).toBeUndefined();
+  await eventually(() => [...must(restored.node().broker).broker.replicas.image.remoteTopics.values()]).toMatchObject([
+    { originKey: '' },
+  ]);
 });
 
 test('a broker that keeps its old partitions leads with the restored records instead', async () => {
@@ -128,11 +136,13 @@ test('a broker that keeps its old partitions leads with the restored records ins
 
 test('a restore downloads no segment data of a topic that is not compacted', async () => {
   const bucket = await copyOfBackup();
-  await using _ = await BackedUpCluster.restore(bucket);
+  await using restored = await BackedUpCluster.restore(bucket);
+  await restored.backedUp();
   const positions = bucket.requests.flatMap(({ operation, key, range }) =>
     operation === 'get' && parseKey(key)?.kind === 'segment' ? (range?.position ?? 0) : [],
   );
-  expect(positions).toHaveLength(1);
+  // The restore checks the last producer snapshot, and the leader loads it.
+  expect(positions).toHaveLength(2);
   expect(positions).not.toContain(0);
 });
 
@@ -152,11 +162,8 @@ test('a second disaster loses nothing, whether or not the restored cluster has u
 test('an interrupted restore prevents the start, and can be repeated', async () => {
   const bucket = await copyOfBackup();
   await using cluster = await BackedUpCluster.create(bucket);
-  bucket.intercept = ({ key }) => {
-    if (key.endsWith('.manifest')) throw new BucketError('denied', key, 'the credentials have expired');
-  };
-  await expect(cluster.restore()).rejects.toThrow('expired');
-  bucket.intercept = undefined;
+  vi.spyOn(cluster.disk(1), 'syncDirectory').mockRejectedValueOnce(new Error('interrupted'));
+  await expect(cluster.restore()).rejects.toThrow('interrupted');
   await expect(cluster.start()).rejects.toThrow('"tidelog restore" has not finished');
   expect(await cluster.restore()).toMatchObject({ kind: 'restored' });
   expect(await cluster.restore()).toEqual({ kind: 'alreadyRestored', generation: 3 });
@@ -170,7 +177,7 @@ test('an interrupted restore prevents the start, and can be repeated', async () 
 
 test('a drill serves and accepts records without changing the bucket', async () => {
   const bucket = await copyOfBackup();
-  await using drill = await BackedUpCluster.restore(bucket, 1, { isReadOnly: true });
+  await using drill = await BackedUpCluster.restore(bucket, 1, { promotes: false });
   await drill.produce('orders', numbers(10, 15));
   expect(await drill.consume('orders')).toEqual(numbers(0, 15));
   expect(drill.state).toBe('readOnly');
@@ -178,18 +185,13 @@ test('a drill serves and accepts records without changing the bucket', async () 
   expect(bucket.requests.filter(({ operation }) => operation === 'put' || operation === 'delete')).toEqual([]);
 });
 
-test('a restore neither overwrites a node that has data nor ends the backup of a running cluster', async () => {
+test('a restore neither overwrites a node that has data nor overlooks a running cluster that is idle', async () => {
   const bucket = new MemoryBucket();
   await using running = await BackedUpCluster.start(bucket);
   await expect(running.restore()).rejects.toThrow('is not empty');
 
   await using mistaken = await BackedUpCluster.create(bucket);
-  let listings = 0;
-  bucket.intercept = async ({ key }) => {
-    if (key !== 'tails/' || ++listings !== 2) return;
-    await running.produce('orders', ['a']);
-    await running.backedUp();
-  };
+  bucket.intercept = waitForCheckpoint(running);
   await expect(mistaken.restore({ isForced: false })).rejects.toThrow('a running cluster is still writing');
   expect(running.keys('generation')).toHaveLength(1);
 });
@@ -199,8 +201,7 @@ test('a corrupt tail stops a restore unless it skips damage, which keeps the los
   for (const [key, bytes] of bucket.objects) {
     if (key.startsWith('tails/') && bytes.includes('\x029\x029')) bytes.fill(7, bytes.length - 1);
   }
-  expect((await verifyBackup(bucket))?.damage).toEqual([]);
-  expect((await verifyBackup(bucket, { checksums: true }))?.damage).toHaveLength(1);
+  expect((await verifyBackup(bucket))?.damage).toHaveLength(1);
   await using cluster = await BackedUpCluster.create(bucket);
   await expect(cluster.restore()).rejects.toThrow('--skip-corrupt');
   await cluster.restore({ skipsCorrupt: true });
@@ -252,10 +253,7 @@ test('a restore aborts open transactions and fences their producers', async () =
   await eventually(() => restored.consume('orders')).toEqual(['committed', 'after']);
 });
 
-test.each([
-  { brokers: 'one broker', isConsistent: true, visible: ['committing'], uncertainTransactions: [] },
-  { brokers: 'tails of different instants', isConsistent: false, visible: [], uncertainTransactions: ['shop'] },
-])('a transaction whose markers were lost, with $brokers', async ({ isConsistent, visible, uncertainTransactions }) => {
+test('a restore commits a transaction whose markers were not written yet', async () => {
   const bucket = new MemoryBucket();
   await using lost = await BackedUpCluster.start(bucket);
   await lost.kafka.producer({ transactionalId: 'shop' }).transaction(async (transaction) => {
@@ -266,14 +264,66 @@ test.each([
   });
   await lost.backedUp();
   lost.kill();
-  if (!isConsistent) {
-    const stamp = { generation: 1, offset: 1_000_000, counter: 0, writer: '00000000' };
-    await bucket.put(tailKey(2, stamp), encodeTail({ capturedAt: Date.now(), isConsistent }, []));
-  }
-
-  await using restored = await BackedUpCluster.create(bucket);
-  expect(await restored.restore()).toMatchObject({ uncertainTransactions });
-  await restored.start();
+  await using restored = await BackedUpCluster.restore(bucket);
   await restored.produce('orders', ['after']);
-  expect(await restored.consume('orders')).toEqual([...visible, 'after']);
+  expect(await restored.consume('orders')).toEqual(['committing', 'after']);
+});
+
+test('a restored cluster deletes nothing, and cannot be promoted while the original is running', async () => {
+  await using production = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket } = production;
+  await production.produce('orders', ['a']);
+  await production.backedUp();
+  await using restored = await BackedUpCluster.restore(bucket, 1, { promotes: false });
+  bucket.intercept = waitForCheckpoint(production);
+  expect(await restored.promote()).toContain('another cluster is still writing');
+  bucket.intercept = undefined;
+  production.kill();
+  await restored.produce('orders', ['b']);
+  expect(await restored.promote()).toBe('');
+  await restored.backedUp();
+  expect(await verifyBackup(bucket)).toMatchObject({ generation: 2, partitions: [{ endOffset: 2 }], damage: [] });
+});
+
+test("a restore keeps the deletion settings of the old cluster's server.properties", async () => {
+  const offsetsRetention = { 'offsets.retention.minutes': 100_000 };
+  await using lost = await BackedUpCluster.start(new MemoryBucket(), 1, {
+    'log.retention.hours': -1,
+    ...offsetsRetention,
+  });
+  await lost.produce('orders', ['a']);
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.create(lost.bucket);
+  await expect(restored.restore()).rejects.toThrow('set offsets.retention.minutes=100000');
+  restored.settings = { ...offsetsRetention, 'log.retention.bytes': 1 };
+  expect(await restored.restore()).toHaveProperty('keptSettings', {
+    'log.retention.ms': '-1',
+    'log.retention.bytes': '-1',
+  });
+  await restored.start();
+  expect(restored.node().config.settings.current).toMatchObject({ 'log.retention.ms': -1, 'log.retention.bytes': -1 });
+});
+
+test('while one broker cannot upload, a restore has either consistent offsets or the newest data', async () => {
+  const bucket = new MemoryBucket();
+  await using lost = await BackedUpCluster.start(bucket, 2);
+  const { admin } = lost.kafka;
+  await lost.produce('input', numbers(0, 2));
+  await admin.alterConsumerGroupOffsets('pipeline', { input: { 0: 0 } });
+  const other = 3 - must(lost.partition('__consumer_offsets')).leader;
+  await admin.createTopics({ output: { assignment: [[other]] } });
+  await lost.backedUp();
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put' && key.startsWith(`tails/${other}/`)) throw new BucketError('denied', key, 'no access');
+  };
+  await lost.produce('output', ['0']);
+  await admin.alterConsumerGroupOffsets('pipeline', { input: { 0: 1 } });
+  const committedAt = Date.now();
+  await eventually(async () => (await verifyBackup(bucket))?.newestTime).toBeGreaterThan(committedAt);
+  lost.kill();
+  for (const acceptsPartial of [false, true]) {
+    await using restored = await BackedUpCluster.restore(bucket, 1, { promotes: false, acceptsPartial });
+    expect(await restored.kafka.admin.committedOffsets('pipeline')).toEqual({ input: { 0: Number(acceptsPartial) } });
+  }
 });

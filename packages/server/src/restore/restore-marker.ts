@@ -1,4 +1,4 @@
-/** The `restore-state` file in metadata.log.dir, which makes each step of a restore safe to interrupt. */
+/** The `restore-state` file in metadata.log.dir, which makes a restore safe to interrupt. */
 import { DiskError, type Disk } from '@tidelog/core';
 import type { NodeConfig } from '../config/node-config.ts';
 import { StorageError } from '../storage.ts';
@@ -6,12 +6,10 @@ import { StorageError } from '../storage.ts';
 export interface RestoreMarker {
   /**
    * - `preparing`: `tidelog restore` is writing the metadata. Everything in the log directories is from that attempt.
-   * - `downloading`: the partition logs may be incomplete.
-   * - `done`: the logs are on disk.
+   * - `done`: the node may start.
    */
-  readonly step: 'preparing' | 'downloading' | 'done';
+  readonly step: 'preparing' | 'done';
   readonly generation: number;
-  readonly isReadOnly: boolean;
 }
 
 const restoreMarkerName = 'restore-state';

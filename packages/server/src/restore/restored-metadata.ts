@@ -1,93 +1,113 @@
-/** Converts a backup into the first metadata records of the restored cluster. */
+/** Converts a checkpoint into the first metadata records of the restored cluster. */
+import { configDefinitions, ConfigResourceType, type Settings } from '@tidelog/config';
 import { planRestore, type RestorePlan } from '@tidelog/controller';
-import { loadBatch, transactionTopic, TransactionScan } from '@tidelog/coordinator';
-import { must, type Chunks, type Millis, type Random } from '@tidelog/core';
-import type { MetadataRecord, RemoteOwnerImage, RemoteRestoreRecord, SupportedFeature } from '@tidelog/metadata';
-import { batchesOf } from '@tidelog/protocol';
-import { isBackedUp, partitionId, type BackupReader, type StoredBackup } from '@tidelog/remote';
+import { transactionTopic } from '@tidelog/coordinator';
+import type { Random } from '@tidelog/core';
+import type { MetadataRecord, RemoteOwnerImage, SupportedFeature, TopicImage } from '@tidelog/metadata';
+import {
+  remoteTopicRecord,
+  restoredEntry,
+  topicDeletionDefaults,
+  type CheckpointEntry,
+  type StoredBackup,
+} from '@tidelog/remote';
+import { StorageError } from '../storage.ts';
 
 export interface RestoredMetadataOptions {
   readonly backup: StoredBackup;
-  readonly transactions: RestoredTransactions;
   readonly owner: RemoteOwnerImage;
+  /** The generation that the restored cluster has claimed, or would claim now. */
+  readonly nextGeneration: number;
   readonly brokers: readonly number[];
   readonly features: readonly SupportedFeature[];
-  readonly skipsCorrupt: boolean;
+  /** The dynamic defaults to set for all brokers. */
+  readonly settings: Readonly<Record<string, string>>;
   readonly random: Random;
 }
 
-export interface RestoredTransactions {
-  /** The producers whose open transactions the restore commits. */
-  readonly committedProducerIds: readonly number[];
-  /** The transactional IDs whose last transactions may be restored in part. */
-  readonly uncertainIds: readonly string[];
-}
-
 /**
- * The number of leader epochs and producer IDs that a restore skips per generation, because the lost cluster may have
- * assigned more of them after its last upload.
+ * The number of leader epochs and producer IDs that a restore skips per generation, because the old cluster may have
+ * assigned more of them after the checkpoint.
  */
 const skippedEpochs = 10_000;
 const skippedProducerIds = 1_000_000_000;
 
 export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan {
-  const { backup, transactions, owner, skipsCorrupt } = options;
-  const { image, imageStamp } = backup;
-  const generations = Math.max(1, owner.generation - imageStamp.generation);
-  const highestEpoch = backup.partitions.reduce((highest, { topic, partition, newest }) => {
-    return Math.max(highest, topic.partitions.get(partition)?.leaderEpoch ?? 0, newest?.entry.leaderEpoch ?? 0);
-  }, 0);
-  const leaderEpoch = highestEpoch + generations * skippedEpochs;
+  const { backup, owner, nextGeneration, settings } = options;
+  const { image, checkpoint, recoveryPoint } = backup;
+  const { key, sequence } = checkpoint;
+  const generations = nextGeneration - checkpoint.generation;
+  const leaderEpoch = firstFreeEpoch([...image.topics], generations);
   // The transaction coordinators start without state, which fences every former transactional producer.
-  const partitions = backup.partitions.filter(({ topic }) => topic.name !== transactionTopic);
-  const restore: RemoteRestoreRecord = {
-    type: 'remoteRestore',
-    leaderEpoch,
-    topics: Array.from(
-      Map.groupBy(partitions, ({ topic }) => topic.id),
-      ([topicId, chains]) => ({
-        topicId,
-        startOffsets: chains.map(({ startOffset }) => startOffset),
-        endOffsets: chains.map(({ endOffset }) => endOffset),
+  const topics = [...image.topics].filter(({ name }) => name !== transactionTopic);
+  const extraRecords: MetadataRecord[] = [
+    { type: 'remoteOwner', ...owner },
+    { type: 'remoteCheckpoint', sequence, key, recoveryPoint: recoveryPoint ?? 0 },
+    ...topics.map((topic) =>
+      remoteTopicRecord(topic.id, entriesOf(backup, topic), {
+        originKey: key,
+        originTopicId: topic.id,
+        originEpoch: leaderEpoch,
       }),
     ),
-    tails: [...new Set(partitions.flatMap(({ neededKeys }) => neededKeys))].sort(),
-    committedProducerIds: [...(image.remoteRestore?.committedProducerIds ?? []), ...transactions.committedProducerIds],
-    skipsCorrupt,
-  };
-  const pointers = new Map(partitions.map((one) => [partitionId({ ...one, topicId: one.topic.id }), one.pointer]));
-  const extraRecords: MetadataRecord[] = [{ type: 'remoteOwner', ...owner }, restore];
+    ...Object.entries(settings).map(([name, value]) => ({
+      type: 'config' as const,
+      resourceType: ConfigResourceType.BROKER,
+      resourceName: '',
+      name,
+      value,
+    })),
+  ];
   return planRestore(image, {
     ...options,
     leaderEpoch,
     nextProducerId: image.nextProducerId + generations * skippedProducerIds,
     recreatedTopics: [transactionTopic],
-    pointerOf: (topicId, partition) => must(pointers.get(partitionId({ topicId, partition }))),
+    pointerOf: (topicId, partition) => restoredEntry(checkpoint, { topicId, partition }).pointer,
     extraRecords,
   });
 }
 
+export function entriesOf({ checkpoint }: StoredBackup, { id: topicId, partitions }: TopicImage): CheckpointEntry[] {
+  return Array.from(partitions.keys(), (partition) => restoredEntry(checkpoint, { topicId, partition }));
+}
+
+/** Returns a leader epoch that the topics have not reached in that many generations since the checkpoint. */
+export function firstFreeEpoch(topics: readonly TopicImage[], generations: number): number {
+  const partitions = topics.flatMap((topic) => [...topic.partitions.values()]);
+  return (
+    partitions.reduce((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), 0) + generations * skippedEpochs
+  );
+}
+
 /**
- * Reads the backup of the transaction log. If the backups of all partitions end at the same instant, the transactions
- * that were committing have all their records, and the restore commits them. Otherwise it aborts all open transactions.
+ * Returns the old cluster's deletion settings that this node, or a node without them in its server.properties, would
+ * not have by itself.
+ * @throws {StorageError} If a setting that cannot be changed dynamically would delete more than it did.
  */
-export async function restoredTransactions(
-  reader: BackupReader,
-  backup: StoredBackup,
-  intervalMs: Millis,
-): Promise<RestoredTransactions> {
-  const partitions = backup.partitions.filter(({ topic }) => topic.name === transactionTopic);
-  const scan = new TransactionScan();
-  const load = (batches: Chunks): void => {
-    for (const batch of batchesOf(batches)) loadBatch(scan, batch);
+export function keptSettingsOf({ checkpoint, image }: StoredBackup, settings: Settings): Record<string, string> {
+  const former = new Map(checkpoint.settings.map(({ name, value }) => [name, value]));
+  const { current } = settings;
+  const deletesMore = {
+    'offsets.retention.minutes': current['offsets.retention.minutes'] < Number(former.get('offsets.retention.minutes')),
+    'log.cleaner.enable': current['log.cleaner.enable'] && former.get('log.cleaner.enable') === 'false',
   };
-  for (const { pointer } of partitions) for await (const batches of reader.segments(pointer)) load(batches);
-  for await (const pieces of reader.tails(partitions.map(({ pieces }) => pieces))) {
-    for (const { batches } of pieces) load(batches);
+  for (const [name, isUnsafe] of Object.entries(deletesMore)) {
+    if (isUnsafe)
+      throw new StorageError(
+        `this node's ${name} would delete data that the old cluster kept: ` +
+          `set ${name}=${former.get(name)} on all brokers`,
+      );
   }
-  if (backup.isConsistent && partitions.every(({ topic }) => isBackedUp(backup.image, topic))) {
-    return { committedProducerIds: scan.committingProducerIds(), uncertainIds: [] };
-  }
-  const oldestTail = Math.min(backup.lastWrittenAt, ...backup.tailTimes.values());
-  return { committedProducerIds: [], uncertainIds: scan.activeSince(oldestTail - intervalMs) };
+  const context = { ...settings.contextOf(image.configs), brokerId: -1 };
+  const history = 'remote.history.ms';
+  const candidates = [
+    ...topicDeletionDefaults(context),
+    ...topicDeletionDefaults({ ...context, staticConfig: new Map() }),
+    { name: history, value: String(current[history]) },
+    { name: history, value: configDefinitions.broker.get(history)?.default },
+  ];
+  return Object.fromEntries(
+    [...former].filter(([name, value]) => candidates.some((one) => one.name === name && one.value !== value)),
+  );
 }

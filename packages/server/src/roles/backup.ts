@@ -1,53 +1,125 @@
 /** Connects a node's broker and controller to its continuous backup. */
-import type { Broker } from '@tidelog/broker';
-import type { Controller } from '@tidelog/controller';
-import { NodeBackup, type BackupController, type TailSource } from '@tidelog/remote';
+import { isInternalTopic, type Broker } from '@tidelog/broker';
+import { authorizationFailure, type Controller } from '@tidelog/controller';
+import { BucketError } from '@tidelog/core';
+import type { BoundHandler, ControllerChannel, RequestContext } from '@tidelog/net';
+import {
+  BackupRound,
+  ErrorCode,
+  PromoteCluster,
+  RestoreTopic,
+  type Api,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
+import { NoCheckpointError, NodeBackup, type BackupController, type TailSource } from '@tidelog/remote';
+import { clusterResource, type Operation } from '@tidelog/security';
 import type { NodeOptions, NodeParts } from '../node-parts.ts';
+import { restoreTopic } from '../restore/restore-topic.ts';
 
 type BackupParts = NodeOptions & Pick<NodeParts, 'bucket' | 'config' | 'loader' | 'onStop'>;
 
 export function startBackup(parts: BackupParts): Pick<NodeParts, 'backup' | 'ownership'> {
   const { bucket, config, loader, onStop } = parts;
   if (bucket === undefined) return { backup: undefined, ownership: undefined };
-  const { settings, metadataLogDir: directory } = config;
-  const backup = new NodeBackup({ ...parts, bucket, directory, settings });
+  const backup = new NodeBackup({ ...parts, bucket, settings: config.settings });
   const { ownership } = backup;
-  loader.addPublisher(ownership);
+  loader.addPublisher(backup);
   onStop(() => ownership.stop());
   return { backup, ownership };
 }
 
-export function backUpBroker({ backup, config, onStop }: NodeParts, { replicas }: Broker): void {
+/** `connect` must return a separate connection, because the controller holds its requests between rounds. */
+export function backUpBroker(
+  { backup, raft, onStop }: NodeParts,
+  { replicas, transactions }: Broker,
+  connect: () => ControllerChannel,
+): void {
   if (backup === undefined) return;
+  const controller = connect();
   const source: TailSource = {
-    brokerId: config.nodeId,
     image: () => replicas.image,
+    isInternal: isInternalTopic,
+    holdCommits: (maxMs) => transactions.holdCommits(maxMs),
+    send: async (request, timeoutMs) =>
+      raft.leaderEndpoint() && (await controller.send(BackupRound, request, { timeoutMs }).catch(() => undefined)),
     leaderOf: ({ topicId, partition }) => {
       const replica = replicas.getById(topicId, partition);
-      if (replica?.log === undefined || replica.core.leader === undefined) return undefined;
+      if (replica?.log === undefined) return undefined;
       const { log, leaderEpoch, core } = replica;
-      const { epochStartOffset } = replica.core.leader;
-      return { log, leaderEpoch, epochStartOffset, isSuspended: !core.mayServe({ leaderOnly: true }) };
+      if (replicas.tiering?.awaitsUpload(replica))
+        return { log, leaderEpoch, upTo: log.logEndOffset, hasAllCommitted: false };
+      if (core.leader === undefined || !core.mayServe({ leaderOnly: true })) return undefined;
+      return {
+        log,
+        leaderEpoch,
+        upTo: log.highWatermark,
+        hasAllCommitted: log.highWatermark >= core.leader.epochStartOffset,
+      };
     },
   };
   onStop(backup.addBroker(source));
 }
 
-export function backUpController({ backup, realClusterId, onStop }: NodeParts, controller: Controller): void {
-  if (backup === undefined) return;
-  const adapted: BackupController = {
-    get isActive() {
-      return controller.isActive;
+/** Starts the controller's backup tasks, and returns the handlers of the backup's APIs. */
+export function backUpController(parts: NodeParts, controller: Controller): BoundHandler[] {
+  const { world, config, backup, bucket, authorizer, realClusterId, onStop } = parts;
+  const running = backup && bucket && { bucket, ...backup.addController(backupViewOf(controller), realClusterId) };
+  onStop(() => running?.stop());
+  const serve = <A extends Api>(
+    api: A,
+    operation: Operation,
+    run: (request: RequestOf<A>, tasks: NonNullable<typeof running>) => Promise<ResponseInputOf<A>>,
+  ): BoundHandler => {
+    const reject = (errorCode: ErrorCode, errorMessage: string) => ({
+      errorCode,
+      errorMessage,
+      entries: [],
+      partitions: [],
+    });
+    const handle = async (request: RequestOf<A>, context: RequestContext): Promise<unknown> => {
+      if (!controller.isActive) return reject(ErrorCode.NOT_CONTROLLER, 'This node is not the active controller.');
+      if (!authorizer.authorize(context, operation, clusterResource))
+        return reject(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, authorizationFailure(context, operation));
+      if (running === undefined)
+        return reject(ErrorCode.INVALID_CONFIG, 'The cluster has no backup, because remote.storage.url is not set.');
+      try {
+        return await run(request, running);
+      } catch (error) {
+        if (error instanceof NoCheckpointError) return reject(ErrorCode.INVALID_REQUEST, error.message);
+        if (error instanceof BucketError) return reject(ErrorCode.KAFKA_STORAGE_ERROR, error.message);
+        throw error;
+      }
+    };
+    return { api, versions: [0, 0], pipelined: true, handle };
+  };
+  return [
+    serve(BackupRound, 'CLUSTER_ACTION', (request, { checkpoints }) => checkpoints.handleRound(request)),
+    serve(RestoreTopic, 'ALTER', (request, tasks) =>
+      restoreTopic({ world, settings: config.settings, bucket: tasks.bucket, controller }, request),
+    ),
+    serve(PromoteCluster, 'ALTER', async (request, { claimer }) => {
+      const outcome = await claimer.promote(request);
+      return typeof outcome === 'number'
+        ? { errorCode: ErrorCode.NONE, generation: outcome }
+        : { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: outcome };
+    }),
+  ];
+}
+
+function backupViewOf(controller: Controller): BackupController {
+  return {
+    get activeEpoch() {
+      return controller.activeEpoch;
     },
     get image() {
       return controller.image;
     },
-    commit: async (decide) => {
-      await controller.write(
-        ({ image }) => ({ records: decide(image), response: undefined }),
-        () => undefined,
-      );
-    },
+    commit: async (epoch, decide) =>
+      controller.activeEpoch === epoch &&
+      (await controller.write(
+        ({ image }) => ({ records: decide(image), response: true }),
+        () => false,
+      )),
   };
-  onStop(backup.addController(adapted, realClusterId));
 }

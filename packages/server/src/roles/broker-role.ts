@@ -18,7 +18,6 @@ import { ActiveController } from '../links/active-controller.ts';
 import { startPeers } from '../links/peers.ts';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
-import { restoreBroker } from '../restore/broker-restore.ts';
 import { backUpBroker } from './backup.ts';
 import { checkClock, checkClockSetback } from './clock-check.ts';
 import { createConnectionLimiter } from './dynamic-limits.ts';
@@ -37,7 +36,7 @@ export interface RunningBroker {
 }
 
 export async function startBroker(parts: NodeParts, health: HealthMonitor): Promise<RunningBroker> {
-  const { world, logger, metrics, config, store, loader, raft, bucket, manifests, ownership, backup } = parts;
+  const { world, logger, metrics, config, store, loader, raft, bucket, manifests, ownership } = parts;
   const controllerLink = (purpose: string, onLost?: () => void): ActiveController => {
     const link = new ActiveController({
       world,
@@ -61,7 +60,9 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     quotas: parts.quotas,
     clusterId: parts.realClusterId,
     settings: config.settings,
-    remote: bucket && manifests && ownership && { bucket, manifests, ownership, backup },
+    remote: bucket &&
+      manifests &&
+      ownership && { bucket, manifests, ownership, skipsCorrupt: () => config.settings.current['remote.skip.corrupt'] },
     checkClock: () => checkClock({ nodeId, raft, loader, peers, store, broker }),
     controller: controllerLink('controller', () => broker.controllerLost()),
     // Forwarded requests wait for commits, so they use a separate connection that cannot block heartbeats.
@@ -83,11 +84,9 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
   for (const [name, address] of bound) listeners.set(name, address);
   parts.onControllerChange(() => broker.controllerChanged());
   parts.onStop(() => broker.shutdown());
-  backUpBroker(parts, broker);
-  const start = (): void => broker.start(identityOf(parts, listeners));
-  const restored = restoreBroker(parts)?.then(start);
-  if (restored === undefined) start();
-  const ready = restored?.then(() => broker.ready) ?? broker.ready;
+  backUpBroker(parts, broker, () => controllerLink('backup'));
+  broker.start(identityOf(parts, listeners));
+  const { ready } = broker;
   ready.catch(() => undefined);
   return { broker, ready, listeners, notReady: () => broker.notReady() };
 }

@@ -38,7 +38,7 @@ export async function startController(parts: NodeParts, health: HealthMonitor): 
     settings: config.settings,
     bootstrapRecords,
   });
-  const quorum = quorumHandlers(raft, authorizer);
+  const others = [...quorumHandlers(raft, authorizer), ...backUpController(parts, controller)];
   const maxRequestElements = (): number => config.settings.current['socket.request.max.elements'];
   const dispatcher = new Dispatcher({
     world,
@@ -47,7 +47,7 @@ export async function startController(parts: NodeParts, health: HealthMonitor): 
     listenerKind: 'controller',
     maxRequestElements,
     requestUsage: parts.requestUsage,
-    handlers: [...withOwnConfig(parts, controller.handlers(quorum, maxRequestElements)), ...quorum, health.handler()],
+    handlers: [...withOwnConfig(parts, controller.handlers(others, maxRequestElements)), ...others, health.handler()],
     features: () => advertisedFeatures(config, loader.image, raft.kraftVersion),
   });
   for (const { listenerName, host, port } of config.controllerListeners) {
@@ -75,7 +75,6 @@ export async function startController(parts: NodeParts, health: HealthMonitor): 
   }
   controller.start();
   parts.onStop(() => controller.stop());
-  backUpController(parts, controller);
   keepControllerRegistered(parts);
   return { notReady: async () => whyNotReady(raft.state()) ?? (await health.checkOwnAddress()) };
 }

@@ -3,6 +3,8 @@ import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
 import { createNodeWorld, MemoryDisk, must, NodeTimers, silentLogger, type Disk, type World } from '@tidelog/core';
 import type { PartitionImage } from '@tidelog/metadata';
+import { Connection } from '@tidelog/net';
+import { PromoteCluster, RestoreTopic, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { parseKey, type MemoryBucket, type ParsedKey } from '@tidelog/remote';
 import { freePorts, type LogLine } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
@@ -111,24 +113,60 @@ export class BackedUpCluster implements AsyncDisposable {
     await Promise.all(nodes.map((node) => node.start()));
   }
 
-  /** Runs the restore on one node. By default, it does not wait for a running cluster to go quiet. */
+  /** Runs the restore on one node. By default, it promotes the cluster and does not check for a live one. */
   restore(options: Partial<RestoreOptions> = {}, id = 1): Promise<RestoreReport> {
     const world = { ...createNodeWorld(), disk: this.disk(id), bucket: this.bucket };
     const config = nodeConfigOf(toProperties(this.#settingsOf(id)));
-    return restoreCluster({ world, config, logger: silentLogger, clusterId, isForced: true, ...options });
+    return restoreCluster({
+      world,
+      config,
+      logger: silentLogger,
+      clusterId,
+      isForced: true,
+      promotes: true,
+      ...options,
+    });
   }
 
-  /** Waits until every running node owns the prefix and has uploaded everything. */
+  /** Waits until every running node owns the prefix and knows of a consistent checkpoint that began after this call. */
   async backedUp(): Promise<void> {
+    const now = Date.now();
     const isCurrent = ({ running }: TestNode): boolean =>
       running === undefined ||
-      (running.backup?.ownership.generation !== undefined && running.backup.recoveryPointAgeMs() === 0);
+      (running.backup?.ownership.generation !== undefined &&
+        (running.broker?.broker.replicas.image.remoteCheckpoint?.recoveryPoint ?? 0) > now);
     await eventually(() => [...this.#nodes.values()].every(isCurrent)).toBe(true);
   }
 
-  /** Returns the keys of one kind of object in the bucket, in ascending order. */
+  /** Returns the error message, which is empty after a success. */
+  async promote({ isForced = false } = {}): Promise<string> {
+    return (await this.#send(PromoteCluster, { isForced })).errorMessage;
+  }
+
+  /** Returns the error message, which is empty after a success. */
+  async restoreTopic(name: string, options: Partial<RequestInputOf<typeof RestoreTopic>> = {}): Promise<string> {
+    return (await this.#send(RestoreTopic, { name, newName: name, configs: [], ...options })).errorMessage;
+  }
+
+  async #send<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
+    const connection = new Connection({
+      world: createNodeWorld(),
+      logger: silentLogger,
+      clientId: 'test',
+      ...this.#address(1),
+    });
+    try {
+      return await connection.send(api, request);
+    } finally {
+      connection.close();
+    }
+  }
+
+  /** Returns the keys of one kind of object in the bucket, without copies, in ascending order. */
   keys(kind: ParsedKey['kind']): string[] {
-    return [...this.bucket.objects.keys()].filter((key) => parseKey(key)?.kind === kind).sort();
+    return [...this.bucket.objects.keys()]
+      .filter((key) => parseKey(key)?.kind === kind && !key.endsWith('.copy'))
+      .sort();
   }
 
   /** Returns the metadata of a partition as one node sees it. */

@@ -4,6 +4,7 @@
  */
 import { shardFailureMessage } from '@tidelog/coordinator';
 import type { LogFields, SeededRandom } from '@tidelog/core';
+import type { MemoryBucket } from '@tidelog/remote';
 import { LossBudget } from '../faults/loss-budget.ts';
 import { ClockWatch } from '../oracle/clock-watch.ts';
 import { DeletedRecords } from '../oracle/deleted-records.ts';
@@ -38,6 +39,8 @@ export interface SimClusterOptions {
   readonly random: SeededRandom;
   readonly settings: ClusterSettings;
   readonly onLine: (line: LogLine) => void;
+  /** The content of the object store, if another cluster shares it. */
+  readonly bucket?: MemoryBucket | undefined;
 }
 
 const clusterId = 'c2ltdWxhdGlvbi1jbHVzdA';
@@ -74,12 +77,12 @@ export class SimCluster {
   #corruption: Corruption | undefined;
   #violation: Error | undefined;
 
-  constructor({ random, settings, onLine }: SimClusterOptions) {
+  constructor({ random, settings, onLine, bucket }: SimClusterOptions) {
     this.settings = settings;
     this.onLine = onLine;
     this.budget = new LossBudget(this);
     this.network = new SimNetwork(this.scheduler, random.fork());
-    this.objectStore = settings.tiering ? new SimObjectStore(this.scheduler, random.fork()) : undefined;
+    this.objectStore = settings.tiering ? new SimObjectStore(this.scheduler, random.fork(), bucket) : undefined;
     this.scheduler.onError = (error, owner) => this.fail(error, owner);
     const host: NodeHost = {
       settings,

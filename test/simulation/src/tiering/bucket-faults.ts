@@ -37,7 +37,7 @@ function raising(name: string, parameter: 'slowness' | 'errorRate' | 'lateRate',
 /** Calls `strike` with the node whose PUT is the next one of a random kind to reach the store. */
 function afterNextUpload({ cluster, random, later }: FaultContext, strike: (node: SimNode) => void): boolean {
   const listeners = cluster.objectStore?.beforeWrite;
-  const kind = pick(random, [/\.segment$/, /\.manifest$/, /^tails\//, /^metadata\//]);
+  const kind = pick(random, [/\.segment$/, /\.manifest$/, /^tails\//, /^metadata\//, /^checkpoints\//]);
   const listener = ({ node: id, key, content }: Write): void => {
     const node = cluster.allNodes.find((each) => each.id === id);
     if (content === undefined || kind?.test(key) !== true || node === undefined) return;

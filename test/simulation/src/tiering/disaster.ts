@@ -1,12 +1,13 @@
 /**
  * Simulates the loss of all disks. At a random moment of the run, it copies the bucket. The original cluster continues,
- * so that its final logs show what was committed. A second cluster is then restored from the copy, and its logs
- * are compared with the original ones.
+ * so that its final logs show what was committed. A second cluster is then restored from the copy, as of its
+ * newest or an earlier checkpoint, and its logs are compared with the original ones.
  */
 import type { Replica } from '@tidelog/broker';
 import { must as defined, silentLogger, type Millis, type SeededRandom } from '@tidelog/core';
 import { ErrorCode, OffsetFetch } from '@tidelog/protocol';
-import { restoreCluster } from '@tidelog/server';
+import { parseKey, type Checkpoint, type CheckpointChoice } from '@tidelog/remote';
+import { restoreCluster, type RestoredCluster } from '@tidelog/server';
 import { loadTopic } from '../cluster/settings.ts';
 import { SimCluster } from '../cluster/sim-cluster.ts';
 import { pick } from '../faults/fault.ts';
@@ -19,15 +20,21 @@ import { stateTopic } from '../transactions/state-topic.ts';
 import { Violation } from '../violation.ts';
 import { onlyNetworkErrors, SimClient } from '../workload/sim-client.ts';
 import { SimProducer } from '../workload/sim-producer.ts';
-import { RecoveryPoint, type Progress } from './oracle/recovery-point.ts';
-import { checkRestoredLog, committedContentOf, type CommittedContent } from './oracle/restored-log.ts';
+import { RecoveryPoint, type Sample } from './oracle/recovery-point.ts';
+import {
+  checkAtomicity,
+  checkCut,
+  checkRestoredLog,
+  committedContentOf,
+  type CommittedContent,
+} from './oracle/restored-log.ts';
 import { throttled, TieringChecks } from './tiering-checks.ts';
-import { tailIntervalMs } from './tiering-settings.ts';
+import { historyMs, tailIntervalMs } from './tiering-settings.ts';
 
 interface Loss {
   readonly time: Millis;
   readonly objects: ReadonlyMap<string, Buffer>;
-  readonly promised: ReadonlyMap<string, Progress | undefined>;
+  readonly promised: Sample;
 }
 
 const sampleIntervalMs: Millis = 400;
@@ -40,6 +47,7 @@ export class Disaster {
   /** In a quarter of the runs, this time is after the faults have healed. */
   #lossTime: Millis;
   #loss: Loss | undefined;
+  #report: RestoredCluster | undefined;
 
   constructor(cluster: SimCluster, random: SeededRandom, faultMs: Millis) {
     this.#cluster = cluster;
@@ -52,7 +60,8 @@ export class Disaster {
   /** Waits for a recent recovery point under load, and then copies the bucket if that has not happened yet. */
   async awaitBackup(): Promise<void> {
     const { scheduler } = this.#cluster;
-    const isRecent = (): boolean => scheduler.now - this.#recoveryPoint.time < 2 * tailIntervalMs + sampleIntervalMs;
+    const isRecent = (): boolean =>
+      scheduler.now - (this.#recoveryPoint.reported?.time ?? 0) < 2 * tailIntervalMs + sampleIntervalMs;
     await must(
       this.#cluster,
       'the recovery point is less than two intervals old',
@@ -63,14 +72,16 @@ export class Disaster {
     this.#poll();
   }
 
-  async restore(): Promise<void> {
+  async restore(checkpoints: readonly Checkpoint[]): Promise<void> {
     const original = this.#cluster;
     if (original.violation !== undefined) return;
     const expected = await contentsOf(original);
-    const restored = this.#createCluster(defined(this.#loss));
+    for (const checkpoint of checkpoints) if (checkpoint.isConsistent) checkCut([...expected.values()], checkpoint);
+    const { choice, promised } = this.#choose(defined(this.#loss));
+    const restored = this.#createCluster(defined(this.#loss), choice);
     // The run reports an unhandled rejection to the original cluster, which then ends the restore too.
     repeat(restored, () => original.violation && restored.fail(original.violation));
-    await this.#verify(restored, expected).catch((error: unknown) => restored.fail(error));
+    await this.#verify(restored, expected, promised).catch((error: unknown) => restored.fail(error));
     for (const char of restored.scheduler.traceHash) original.scheduler.mix(char.charCodeAt(0));
     if (restored.violation === undefined) return;
     restored.violation.message = `after a restore: ${restored.violation.message}`;
@@ -81,29 +92,56 @@ export class Disaster {
   #poll(): void {
     const { scheduler, objectStore } = this.#cluster;
     this.#recoveryPoint.poll();
-    const promised = this.#loss === undefined && scheduler.now >= this.#lossTime && this.#recoveryPoint.promised();
+    const promised = this.#loss === undefined && scheduler.now >= this.#lossTime && this.#recoveryPoint.reported;
     if (!promised) return;
     this.#cluster.note('the bucket is copied for a later restore');
     this.#loss = { time: scheduler.now, promised, objects: new Map(objectStore?.bucket.objects) };
   }
 
-  #createCluster({ time, objects }: Loss): SimCluster {
+  /** Chooses the newest consistent checkpoint, the newest of all, or a consistent one from the history. */
+  #choose({ time, objects, promised }: Loss): { readonly choice: CheckpointChoice; readonly promised: Sample } {
+    const history = [...objects.keys()].flatMap((key) => {
+      const name = parseKey(key);
+      if (name?.kind !== 'checkpoint' || !name.isConsistent) return [];
+      const sample = this.#recoveryPoint.sampleBefore(name.time);
+      return sample !== undefined && sample.time > time - historyMs
+        ? { choice: { at: name.time }, promised: sample }
+        : [];
+    });
+    const newest = {
+      choice: this.#random.next() < 0.3 ? { acceptsPartial: true } : { at: Number.MAX_SAFE_INTEGER },
+      promised,
+    };
+    return this.#random.next() < 0.4 ? (pick(this.#random, history) ?? newest) : newest;
+  }
+
+  #createCluster({ time, objects }: Loss, choice: CheckpointChoice): SimCluster {
     const random = this.#random;
     const { onLine } = this.#cluster;
     const brokers = defined(pick(random, [1, 3, 3, 4]));
     const settings = { ...this.#cluster.settings, brokers, quorum: 'static', dedicatedControllers: false } as const;
     const cluster = new SimCluster({ random: random.fork(), settings, onLine });
     cluster.scheduler.now = time;
-    cluster.note(`a cluster of ${brokers} brokers is restored from the copy of the bucket`);
+    cluster.note(`a cluster of ${brokers} brokers is restored from the copy of the bucket`, { ...choice });
     for (const [key, content] of objects) cluster.objectStore?.bucket.objects.set(key, content);
     const ids = cluster.nodes.map(({ id }) => id);
     for (const node of cluster.nodes) {
-      node.beforeStart = (world, config) => restoreCluster({ world, config, logger: silentLogger, brokers: ids });
+      node.beforeStart = async (world, config) => {
+        const report = await restoreCluster({
+          ...choice,
+          world,
+          config,
+          logger: silentLogger,
+          brokers: ids,
+          promotes: true,
+        }).catch((error: unknown) => cluster.fail(new Violation('restore failed', String(error))));
+        if (report?.kind === 'restored') this.#report = report;
+      };
     }
     return cluster;
   }
 
-  async #verify(cluster: SimCluster, expected: ReadonlyMap<string, CommittedContent>): Promise<void> {
+  async #verify(cluster: SimCluster, expected: ReadonlyMap<string, CommittedContent>, promised: Sample): Promise<void> {
     for (const { topic, partition } of expected.values()) {
       const name = `${topic}-${partition}`;
       cluster.deletedRecords.allowBelow(name, this.#cluster.deletedRecords.endOf(name));
@@ -112,12 +150,15 @@ export class Disaster {
     startWatches(cluster, tiering);
     for (const node of cluster.nodes) node.start();
     const isServing = (): boolean =>
-      inSyncEverywhere(cluster) && leadersOf(cluster).length === [...cluster.views.all()].length;
+      inSyncEverywhere(cluster) && leadersOf(cluster).length === Math.max(1, [...cluster.views.all()].length);
     await must(cluster, 'every restored replica is in sync', throttled(cluster, isServing), withinMs);
     if (cluster.violation !== undefined) return;
     const restored = await contentsOf(cluster);
-    for (const [key, original] of expected)
-      checkRestoredLog(original, restored.get(key), this.#loss?.promised.get(key));
+    const { recoveryPoint, isConsistent } = defined(this.#report);
+    for (const { partitions } of [promised, this.#recoveryPoint.sampleBefore(recoveryPoint ?? 0) ?? promised]) {
+      for (const [key, original] of expected) checkRestoredLog(original, restored.get(key), partitions.get(key));
+    }
+    if (isConsistent) checkAtomicity(expected.values(), restored.values());
     const { scheduler, network, settings } = cluster;
     const random = this.#random.fork();
     const client = new SimClient({ scheduler, network, random, id: 1, brokers: settings.brokers, topics: [loadTopic] });
@@ -129,7 +170,7 @@ export class Disaster {
   }
 }
 
-function leadersOf({ nodes }: SimCluster): Replica[] {
+export function leadersOf({ nodes }: SimCluster): Replica[] {
   const replicas = nodes.flatMap(({ node }) => [...(node?.broker?.broker.replicas.all() ?? [])]);
   return replicas.filter(({ role }) => role === 'leader');
 }

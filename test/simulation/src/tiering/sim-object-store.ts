@@ -35,7 +35,7 @@ const pageSize = 50;
 
 export class SimObjectStore {
   /** The content of the store. The oracle reads it without latency or faults. */
-  readonly bucket: MemoryBucket = new MemoryBucket({ pageSize });
+  readonly bucket: MemoryBucket;
   readonly faults: BucketFaults = { ...healthy, rejected: new Set(), ignored: new Set() };
   /** The listeners that are called just before a write takes effect. */
   readonly beforeWrite = new Set<(write: Write) => void>();
@@ -44,7 +44,8 @@ export class SimObjectStore {
   readonly #scheduler: Scheduler;
   readonly #random: Random;
 
-  constructor(scheduler: Scheduler, random: Random) {
+  constructor(scheduler: Scheduler, random: Random, bucket: MemoryBucket = new MemoryBucket({ pageSize })) {
+    this.bucket = bucket;
     this.#scheduler = scheduler;
     this.#random = random;
   }

@@ -2,7 +2,7 @@
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
 import { recordsOf, type BatchSlice } from '@tidelog/protocol';
-import { generationsPrefix, metadataPrefix } from '@tidelog/remote';
+import { generationsPrefix, metadataPrefix, type Checkpoint } from '@tidelog/remote';
 import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { batchesIn } from '../oracle/final-check.ts';
@@ -11,6 +11,7 @@ import { partitionKey } from '../oracle/partition-key.ts';
 import { Violation } from '../violation.ts';
 import { nameOf } from '../workload/sim-consumer.ts';
 import { BucketWatch, referencedKeys, type CommittedLog } from './oracle/bucket-watch.ts';
+import { watchCheckpoints } from './oracle/checkpoint-watch.ts';
 import { batchesOfSegment } from './oracle/remote-log.ts';
 import { TieredRetention } from './oracle/tiered-retention.ts';
 import type { SimObjectStore } from './sim-object-store.ts';
@@ -18,6 +19,7 @@ import type { SimObjectStore } from './sim-object-store.ts';
 const collectedWithinMs = 120_000;
 
 export class TieringChecks {
+  readonly checkpoints: readonly Checkpoint[];
   readonly #cluster: SimCluster;
   readonly #store: SimObjectStore;
   readonly #watch: BucketWatch;
@@ -28,6 +30,7 @@ export class TieringChecks {
     this.#cluster = cluster;
     this.#store = must(cluster.objectStore);
     this.#watch = new BucketWatch(cluster);
+    this.checkpoints = watchCheckpoints(cluster);
     this.#retention = new TieredRetention(cluster, this.#watch);
     this.#watch.onSegment = async ({ topic, partition }, segment) => {
       const history = historyOf(`${topic}-${partition}`);
@@ -69,8 +72,9 @@ export class TieringChecks {
   garbage(): () => string[] {
     const { objects } = this.#store.bucket;
     const keys = [...objects.keys()].toSorted();
-    const newestImage = keys.findLast((key) => key.startsWith(metadataPrefix));
-    const candidates = keys.filter((key) => key !== newestImage && !key.startsWith(generationsPrefix));
+    const newestImage =
+      keys.findLast((key) => key.startsWith(metadataPrefix) && !key.endsWith('.copy')) ?? metadataPrefix;
+    const candidates = keys.filter((key) => !key.startsWith(newestImage) && !key.startsWith(generationsPrefix));
     return () => {
       const referenced = new Set(this.#watch.logs.flatMap(referencedKeys));
       return candidates.filter((key) => objects.has(key) && !referenced.has(key));

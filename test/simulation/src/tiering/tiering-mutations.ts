@@ -1,7 +1,7 @@
 /** Bugs that are injected on purpose (mutations) into runs with tiering. tiering.test.ts runs them. */
 import { Chunks } from '@tidelog/core';
 import { PartitionLog, type SealedSegment } from '@tidelog/log';
-import { DeadlineBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote';
+import { ReliableBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import { onceSeen, wrap, type Mutation } from '../mutating.ts';
 
@@ -77,8 +77,8 @@ export const tieringMutations: readonly Mutation[] = [
     breaks: ['garbage not collected'],
     ...tieredRun(),
     apply: () =>
-      wrap(DeadlineBucket.prototype, 'delete', (original) => {
-        return async function remove(this: DeadlineBucket, key) {
+      wrap(ReliableBucket.prototype, 'delete', (original) => {
+        return async function remove(this: ReliableBucket, key) {
           if (!key.endsWith('.manifest')) await original.call(this, key);
         };
       }),
@@ -120,11 +120,11 @@ export const tieringMutations: readonly Mutation[] = [
   },
   {
     name: 'a broker treats a failed upload of a tail as successful',
-    breaks: ['restore lost records'],
+    breaks: ['restore failed'],
     ...tieredRun({ restore: true, segmentMs: 604_800_000 }),
     apply: () =>
-      wrap(DeadlineBucket.prototype, 'put', (original) => {
-        return async function put(this: DeadlineBucket, key, body) {
+      wrap(ReliableBucket.prototype, 'put', (original) => {
+        return async function put(this: ReliableBucket, key, body) {
           if (!key.startsWith(tailsPrefix())) await original.call(this, key, body);
         };
       }),

@@ -2,7 +2,8 @@
 import type { Millis } from '@tidelog/core';
 
 export const tailIntervalMs: Millis = 2000;
-const collectionDelayMs: Millis = 10_000;
+export const historyMs: Millis = 10_000;
+const collectionDelayMs: Millis = 5000;
 
 export function tieringProperties(localRetentionBytes: number): Readonly<Record<string, string>> {
   return {
@@ -11,6 +12,7 @@ export function tieringProperties(localRetentionBytes: number): Readonly<Record<
     'remote.segment.max.age.ms': '8000',
     'remote.compacted.upload.interval.ms': '15000',
     'remote.tail.interval.ms': String(tailIntervalMs),
+    'remote.history.ms': String(historyMs),
     'remote.gc.delay.ms': String(collectionDelayMs),
     'log.local.retention.bytes': String(localRetentionBytes),
     'log.retention.check.interval.ms': '3000',

@@ -117,6 +117,21 @@ export class Volume {
     this.disk = this.#newDisk();
   }
 
+  /** Takes a volume snapshot, and returns a function that replaces the disk by that snapshot. */
+  snapshot(): () => void {
+    const copy = this.#newDisk();
+    const { fault } = copy;
+    const visit = (path: string): void => {
+      if (this.disk.stat(path)?.isDirectory !== true) return copy.replaceFile(path, this.disk.readFile(path));
+      copy.makeDirectory(path);
+      for (const name of this.disk.list(path)) visit(`${path}/${name}`);
+    };
+    copy.fault = undefined;
+    this.withoutFaults(() => visit(this.mountPoint));
+    copy.fault = fault;
+    return () => void (this.disk = copy);
+  }
+
   /** Runs the callback with fault injection disabled, so that the simulator can inspect the disk. */
   withoutFaults<T>(inspect: () => T): T {
     const { disk } = this;

@@ -17,7 +17,7 @@ const states: Readonly<Record<RemoteStorageSummary['bucket'], readonly [Tone, st
   unavailable: ['bad', 'unavailable'],
   denied: ['bad', 'access denied'],
   'not-owned': ['bad', 'prefix not owned'],
-  'read-only': ['warn', 'read-only'],
+  'read-only': ['warn', 'not promoted'],
   unknown: ['quiet', 'unknown'],
 };
 

@@ -185,10 +185,26 @@ export const causes = {
     advice: 'Replicas catch up automatically. If they do not, check the disk, network and throttle of their broker.',
     isSensitive: true,
   },
+  'bucket-lost-objects': {
+    severity: 'warning',
+    summary: 'Objects are missing from the bucket and have not been uploaded again',
+    advice:
+      'Run "tidelog remote verify" and check the lifecycle rules (docs/backup.md#an-object-is-missing-or-corrupt).',
+  },
+  'bucket-read-only': {
+    severity: 'warning',
+    summary: 'The restored cluster is not backed up until it is promoted',
+    advice: 'Unless this cluster is a drill, run "tidelog remote promote".',
+  },
+  'bucket-skips-corrupt': {
+    severity: 'warning',
+    summary: 'remote.skip.corrupt is set, so consumers skip lost records without an error',
+    advice: 'Remove the setting when the lost offsets have expired or have been deleted.',
+  },
   'backup-lag': {
     severity: 'warning',
     summary: 'The recovery point is older than remote.tail.interval.ms allows',
-    advice: 'Check the latency of the object store, the bandwidth to it, and the log of the node.',
+    advice: 'Check for offline partitions, then the copy quota, the object store and the log of the active controller.',
   },
   'open-transaction': {
     severity: 'warning',
@@ -254,11 +270,6 @@ export const causes = {
     summary: 'A node recently logged an error',
     advice: 'See the log of the node for the full entry.',
     isSensitive: true,
-  },
-  'bucket-read-only': {
-    severity: 'info',
-    summary: 'The cluster was restored with --read-only and is not backed up',
-    advice: 'Use it only for a drill. To take over the bucket, restore again without --read-only.',
   },
   'group-without-members': {
     severity: 'info',

@@ -344,7 +344,16 @@ test('a bucket outage is one finding that names the nodes, the error and the old
 
 test('an old recovery point is a finding even if all requests succeed', () => {
   const reports = [tiered(1), tiered(2, { recoveryPointAgeMs: 41_000 }), tiered(3)];
-  expect(problems({ reports })).toEqual([expect.stringMatching(/^backup-lag: The backup of node 2 lags.*41 seconds/)]);
+  expect(problems({ reports })).toEqual([expect.stringMatching(/^backup-lag: The backup lags.*41 seconds/)]);
+});
+
+test.each([
+  [{ bucket: 'read-only' }, /^bucket-read-only: .* has not been promoted/],
+  [{ downloading: ['orders-0'] }, /^offline-partitions: .* downloaded from the bucket: orders-0/],
+  [{ lostObjects: 2 }, /^bucket-lost-objects: .* on node 2/],
+  [{ skipsCorrupt: true }, /^bucket-skips-corrupt/],
+] as const)('a backup with %j is a finding', (state, expected) => {
+  expect(problems({ reports: [tiered(1), tiered(2, state), tiered(3)] })).toEqual([expect.stringMatching(expected)]);
 });
 
 test('the totals of tiered storage are unknown unless every leader reports them', () => {

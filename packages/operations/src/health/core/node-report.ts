@@ -80,6 +80,12 @@ export interface RemoteReport extends RemoteStorageSummary {
   readonly error?: string | undefined;
   /** The value of `remote.tail.interval.ms`. */
   readonly tailIntervalMs: number;
+  /** The number of objects that were missing at the broker's last check and have not been uploaded again. */
+  readonly lostObjects?: number | undefined;
+  /** The partitions, such as `orders-0`, that the broker must download before it leads them. */
+  readonly downloading?: readonly string[] | undefined;
+  /** The value of `remote.skip.corrupt`. */
+  readonly skipsCorrupt?: boolean | undefined;
 }
 
 /** The maximum length of each list of partitions, transactions or groups in a report. */

@@ -23,9 +23,35 @@ export function remoteFindings(reports: readonly NodeReport[]): Finding[] {
     ...describe('bucket-denied', inState('denied'), (nodes) => `The bucket rejects the requests of ${nodes}`),
     ...describe('bucket-unavailable', inState('unavailable'), (nodes) => `The bucket is unavailable to ${nodes}`),
     ...describe('bucket-read-only', inState('read-only'), () => {
-      return 'The cluster was restored with --read-only, so new records are neither tiered nor backed up';
+      return 'The cluster was restored and has not been promoted, so new records are neither tiered nor backed up';
     }),
-    ...describe('backup-lag', lagging, (nodes) => `The backup of ${nodes} lags`),
+    ...downloadFindings(all),
+    ...describe('backup-lag', lagging, () => 'The backup lags'),
+    ...describe(
+      'bucket-lost-objects',
+      all.filter(({ lostObjects = 0 }) => lostObjects > 0),
+      (nodes) => `The bucket has lost objects of partitions on ${nodes}`,
+    ),
+    ...describe(
+      'bucket-skips-corrupt',
+      all.filter(({ skipsCorrupt }) => skipsCorrupt),
+      () => 'remote.skip.corrupt is set',
+    ),
+  ];
+}
+
+/** The metadata has a leader for these partitions, so only that broker knows that they are offline. */
+function downloadFindings(all: readonly NodeRemoteReport[]): Finding[] {
+  const names = all.flatMap(({ downloading = [] }) => downloading);
+  if (names.length === 0) return [];
+  const list = `${names.slice(0, 5).join(', ')}${names.length > 5 ? ' and more' : ''}`;
+  const remedy =
+    'Wait for the download. If it fails, the log of the leader names the object ' +
+    '(docs/backup.md#an-object-is-missing-or-corrupt).';
+  return [
+    finding('offline-partitions', `Partitions are offline until they are downloaded from the bucket: ${list}.`, {
+      remedy,
+    }),
   ];
 }
 

@@ -1,23 +1,52 @@
 import { zeroUuid } from '@tidelog/core';
+import { initialRemotePointer } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
-import { testPartition } from '../../testing/segments.ts';
-import { imageWith, stampAt } from '../../testing/tails.ts';
-import { isUncommittable } from './garbage.ts';
+import type { Checkpoint } from '../../format/checkpoint.ts';
+import { checkpointKey, partitionId, segmentKey, tailKey, type CheckpointName } from '../../format/keys.ts';
+import { entryAt, withTail } from './entries.ts';
+import { checkpointsUpToHorizon, Garbage } from './garbage.ts';
 
-const stored = { image: imageWith({ manifestOffset: 50 }), stamp: stampAt(100, 2) };
+function nameAt(time: number, sequence: number): CheckpointName {
+  const name = { generation: 2, sequence, time, durationMs: 1, isConsistent: true, isRoot: false };
+  return { ...name, key: checkpointKey(name) };
+}
 
-test.each([
-  { when: 'before the pointer moved', stamp: stampAt(49, 2), expected: true },
-  { when: 'after the pointer moved', stamp: stampAt(50, 2), expected: false },
-  { when: 'by a replaced cluster', stamp: stampAt(900, 1), expected: true },
-  { when: 'by a restored cluster, as a stale controller sees it', stamp: stampAt(1, 3), expected: false },
-])('an unreferenced object that was written $when: garbage is $expected', ({ stamp, expected }) => {
-  expect(isUncommittable({ ...testPartition, stamp }, stored)).toBe(expected);
+const partition = { topicId: zeroUuid, partition: 0 };
+const stamp = (offset: number, generation = 2) => ({ generation, offset, counter: offset, writer: '00000000' });
+const entry = withTail(entryAt(partition, { ...initialRemotePointer, manifestOffset: 50 }), {
+  key: tailKey(1, stamp(60)),
+  nextOffset: 1,
+  segmentOffset: 0,
+  lastEpoch: 0,
+  mayExtendRun: true,
+});
+const horizon: Checkpoint = {
+  ...nameAt(0, 9),
+  round: 100,
+  imageKey: '',
+  intervalMs: 5000,
+  settings: [],
+  partitions: new Map([[partitionId(entry), entry]]),
+};
+
+test('downtime or a clock jump does not expire the history', () => {
+  const expired = (times: number[]): number => checkpointsUpToHorizon(times.map(nameAt), 100_000, 5000).length;
+  expect(expired([0, 50_000, 100_000, 150_000])).toBe(2);
+  expect(expired([0, 5000, 10_000, 1e12])).toBe(0);
 });
 
-test('an object of an unknown topic is garbage only if the topic cannot be newer than the image', () => {
-  const unknown = { topicId: zeroUuid, partition: 0 };
-  expect(isUncommittable({ ...unknown, stamp: stampAt(100, 2) }, stored)).toBe(true);
-  expect(isUncommittable({ ...unknown, stamp: stampAt(101, 2) }, stored)).toBe(false);
-  expect(isUncommittable({ ...unknown, stamp: stampAt(1, 3) }, stored)).toBe(false);
+test('a segment is garbage only if no later manifest can list it', () => {
+  const garbage = new Garbage(horizon);
+  garbage.keep(segmentKey(partition, 0, stamp(48)));
+  const stamps = [stamp(48), stamp(49), stamp(50), stamp(999, 1), stamp(0, 3)];
+  expect(stamps.map((one) => garbage.has(segmentKey(partition, 0, one)))).toEqual([false, true, false, true, false]);
+});
+
+test.each([
+  { isComplete: false, deleted: [59, 61] },
+  { isComplete: true, deleted: [59] },
+])('the tails after a run are kept only while it can grow: %o', ({ isComplete, deleted }) => {
+  const garbage = new Garbage(horizon);
+  garbage.keepTails({ ...entry, isComplete }, { mayGrow: true });
+  expect([59, 60, 61, 100].filter((offset) => garbage.has(tailKey(1, stamp(offset))))).toEqual(deleted);
 });

@@ -1,51 +1,95 @@
 /**
- * Decides which objects are safe to delete, by comparing them with a metadata image that is in the bucket.
- *
- * An object can be garbage only if its stamp is not newer than that image. Once a rule applies to an object, it always
- * will, so a controller that applies it late, or after it has lost leadership, does no harm.
+ * Decides which checkpoints have left the history, and which objects no remaining checkpoint can refer to. An object
+ * can be garbage only if it was already obsolete at the horizon, so a late deletion does no harm.
  */
-import { initialRemotePointer, type MetadataImage } from '@tidelog/metadata';
-import type { RemotePartition } from '../../format/keys.ts';
+import { unreachable, type Millis } from '@tidelog/core';
+import type { Checkpoint, CheckpointEntry } from '../../format/checkpoint.ts';
+import { originalKey, parseKey, partitionId, type CheckpointName } from '../../format/keys.ts';
 import type { Stamp } from '../../format/stamp.ts';
-import { isTiered, pointerOf } from './partitions.ts';
-import type { TailIndex } from './tail-index.ts';
-
-export interface StoredImage {
-  readonly image: MetadataImage;
-  readonly stamp: Stamp;
-}
-
-/** Returns true if the object's writer had not applied the metadata at `offset` in the image's generation. */
-function precedes(stamp: Stamp, { generation }: Stamp, offset: number): boolean {
-  return stamp.generation < generation || (stamp.generation === generation && stamp.offset < offset);
-}
-
-/** Returns true if the image includes all metadata that the object's writer had applied. */
-export function isSettled(stamp: Stamp, stored: StoredImage): boolean {
-  return precedes(stamp, stored.stamp, stored.stamp.offset + 1);
-}
+import { stampOfTail } from './entries.ts';
 
 /**
- * Returns true if a segment, page or manifest can never be committed after the image, because its topic was deleted or
- * the pointer has moved since its stamp. It is garbage unless the image references it.
+ * Returns the checkpoints that are at least `historyMs` old. The last one is the horizon. Only the time in which the
+ * cluster was writing checkpoints counts, so that neither downtime nor a clock jump expires the history.
  */
-export function isUncommittable(object: RemotePartition & { readonly stamp: Stamp }, stored: StoredImage): boolean {
-  const pointer = pointerOf(stored.image, object);
-  if (pointer === undefined) return isSettled(object.stamp, stored);
-  return precedes(object.stamp, stored.stamp, pointer.manifestOffset);
+export function checkpointsUpToHorizon(
+  all: readonly CheckpointName[],
+  historyMs: Millis,
+  intervalMs: Millis,
+): CheckpointName[] {
+  const maxStepMs = Math.max(12 * intervalMs, 60_000);
+  let ageMs = 0;
+  const horizon = all.findLastIndex(({ time }, index) => {
+    ageMs += Math.min(maxStepMs, Math.max(0, (all[index + 1]?.time ?? time) - time));
+    return ageMs >= historyMs;
+  });
+  return all.slice(0, horizon + 1);
 }
 
-/**
- * Returns the keys of the tails in `index` that are still needed. A topic's tails are needed only if the topic is
- * tiered in the stored image or in the `latest` image.
- */
-export function neededTails(index: TailIndex, { image }: StoredImage, latest: MetadataImage): Set<string> {
-  const needed = new Set(image.remoteRestore?.tails);
-  for (const topic of image.topics) {
-    if (!isTiered(image, topic) && !isTiered(latest, topic)) continue;
-    for (const [partition, { remote = initialRemotePointer }] of topic.partitions) {
-      for (const key of index.chainOf({ topicId: topic.id, partition }, remote).neededKeys) needed.add(key);
+/** The objects that may be deleted. Everything that the kept checkpoints refer to must be excluded first. */
+export class Garbage {
+  readonly #horizon: Checkpoint;
+  readonly #keptKeys = new Set<string>();
+  /** For each writer of tails, the last counter to keep by the first one. */
+  readonly #keptTails = new Map<string, Map<number, number>>();
+  readonly #keptIndexes = new Set<number>();
+
+  constructor(horizon: Checkpoint) {
+    this.#horizon = horizon;
+  }
+
+  /** Returns false if the key was already kept. */
+  keep(key: string): boolean {
+    return this.#keptKeys.size < this.#keptKeys.add(key).size;
+  }
+
+  /** Keeps the tails of an entry. With `mayGrow`, it also keeps those that its last run can still be extended over. */
+  keepTails({ runs, isComplete }: CheckpointEntry, { mayGrow }: { readonly mayGrow: boolean }): void {
+    for (const run of runs) {
+      const { writer, counter: first } = stampOfTail(run.firstKey);
+      const last = mayGrow && isComplete && run === runs.at(-1) ? Infinity : stampOfTail(run.lastKey).counter;
+      const ranges = this.#keptTails.get(writer) ?? new Map<number, number>();
+      this.#keptTails.set(writer, ranges.set(first, Math.max(last, ranges.get(first) ?? 0)));
     }
   }
-  return needed;
+
+  /** Keeps all that an unreadable manifest could list. A restored topic lists the objects of another topic ID. */
+  keepPartitionIndex(partition: number): void {
+    this.#keptIndexes.add(partition);
+  }
+
+  has(key: string): boolean {
+    const object = parseKey(key);
+    if (object === undefined || this.#keptKeys.has(originalKey(key))) return false;
+    const { round, partitions } = this.#horizon;
+    switch (object.kind) {
+      case 'generation':
+        return false;
+      case 'checkpoint':
+        return key < this.#horizon.key;
+      case 'metadata':
+        return this.#precedes(object.stamp, round);
+      case 'tail': {
+        const { writer, counter } = object.stamp;
+        const ranges = this.#keptTails.get(writer)?.entries();
+        return (
+          this.#precedes(object.stamp, round) && !ranges?.some(([first, last]) => first <= counter && counter <= last)
+        );
+      }
+      case 'segment':
+      case 'page':
+      case 'manifest': {
+        // The controller rejects a manifest whose stamp is older than the current manifest.
+        const obsoleteBelow = partitions.get(partitionId(object))?.pointer.manifestOffset ?? round;
+        return !this.#keptIndexes.has(object.partition) && this.#precedes(object.stamp, obsoleteBelow);
+      }
+      default:
+        return unreachable(object);
+    }
+  }
+
+  #precedes(stamp: Stamp, offset: number): boolean {
+    const { generation } = this.#horizon;
+    return stamp.generation < generation || (stamp.generation === generation && stamp.offset < offset);
+  }
 }

@@ -1,5 +1,4 @@
 /** Decides whether a cluster may write to its prefix, by comparing its metadata with the claims in the bucket. */
-import { unreachable } from '@tidelog/core';
 import { RemoteOwnerState, type RemoteOwnerImage } from '@tidelog/metadata';
 import type { Claim } from '../../format/keys.ts';
 
@@ -7,16 +6,10 @@ export type OwnershipState =
   /** The node does not know yet, or the cluster has not finished its claim. */
   | 'checking'
   | 'owner'
-  /** The cluster was restored for a drill. */
+  /** The cluster was restored and has not been promoted. */
   | 'readOnly'
-  /** The prefix belongs to an unrelated cluster. */
-  | 'foreign'
-  /** A restore has started a newer generation. */
-  | 'superseded'
-  /** The bucket has newer metadata of this generation than the cluster itself. */
-  | 'outdated'
-  /** The prefix has no claims, although this cluster has claimed it. */
-  | 'missing';
+  /** The latest claim is another cluster's, or the prefix lacks this cluster's claim. */
+  | 'foreign';
 
 export interface OwnershipStatus {
   readonly state: OwnershipState;
@@ -31,8 +24,8 @@ export interface PrefixListing {
   /** The cluster's claim when the listing started. A later claim may be missing from the listing. */
   readonly owner: RemoteOwnerImage | undefined;
   readonly claims: readonly Claim[];
-  /** The offset of a metadata image in the bucket that was ahead of the node's own, or -1. */
-  readonly aheadOffset: number;
+  /** True if the prefix has a checkpoint of a later generation. It counts even if its claim is lost. */
+  readonly hasLaterCheckpoint: boolean;
 }
 
 /** Returns the claims of other clusters that prevent `claim` from succeeding. */
@@ -44,80 +37,52 @@ export function latestGeneration(claims: readonly Claim[]): number {
   return claims.reduce((latest, { generation }) => Math.max(latest, generation), 0);
 }
 
-/** Returns the generation that a cluster must claim to take the prefix over. */
-export function nextGeneration(own: number | undefined, claims: readonly Claim[]): number {
-  return Math.max(own ?? 0, latestGeneration(claims)) + 1;
-}
-
 export function isSameOwner(a: RemoteOwnerImage | undefined, b: RemoteOwnerImage | undefined): boolean {
   return a?.generation === b?.generation && a?.ownerId === b?.ownerId && a?.state === b?.state;
 }
 
-export function ownershipOf(
-  image: { readonly offset: number; readonly remoteOwner: RemoteOwnerImage | undefined },
-  listing: PrefixListing | undefined,
-): OwnershipStatus {
-  const state = stateOf(image.remoteOwner, image.offset, listing);
-  const generation = image.remoteOwner?.generation;
-  return { state, generation, message: messageOf(state, generation, listing?.claims ?? []) };
+export function ownershipOf(owner: RemoteOwnerImage | undefined, listing: PrefixListing | undefined): OwnershipStatus {
+  const generation = owner?.generation;
+  if (owner?.state === RemoteOwnerState.READ_ONLY) {
+    const message =
+      'this cluster was restored and only reads from remote.storage.url, so it has no backup. ' +
+      'Unless this is a drill, run "tidelog remote promote"';
+    return { state: 'readOnly', generation, message };
+  }
+  const isListed = listing !== undefined && isSameOwner(owner, listing.owner);
+  const conflict = isListed ? conflictOf(listing) : undefined;
+  if (conflict !== undefined) return { state: 'foreign', generation, message: conflict };
+  if (isListed && owner?.state === RemoteOwnerState.OWNER) {
+    return { state: 'owner', generation, message: `this cluster owns generation ${generation} of remote.storage.url` };
+  }
+  const message =
+    'this cluster has not confirmed yet that it owns remote.storage.url. That requires a reachable bucket, an ' +
+    'active controller and the setting on every node';
+  return { state: 'checking', generation, message };
 }
 
-function stateOf(
-  owner: RemoteOwnerImage | undefined,
-  offset: number,
-  listing: PrefixListing | undefined,
-): OwnershipState {
-  if (owner?.state === RemoteOwnerState.READ_ONLY) return 'readOnly';
-  if (listing === undefined || !isSameOwner(owner, listing.owner)) return 'checking';
-  const { claims, aheadOffset } = listing;
-  if (owner === undefined) return claims.length > 0 || aheadOffset >= 0 ? 'foreign' : 'checking';
-  if (owner.state === RemoteOwnerState.CLAIMING) return rivalsOf(owner, claims).length > 0 ? 'foreign' : 'checking';
+/** Explains why the cluster cannot own the prefix, or returns undefined if it can. */
+function conflictOf({ owner, claims, hasLaterCheckpoint }: PrefixListing): string | undefined {
+  const effect = 'This cluster uploads and deletes nothing, so it has no backup';
+  if (owner?.state !== RemoteOwnerState.OWNER) {
+    if (!hasLaterCheckpoint && (owner === undefined ? claims : rivalsOf(owner, claims)).length === 0) return undefined;
+    return (
+      `remote.storage.url holds the data of another cluster. ${effect}. If that cluster has lost its disks, stop ` +
+      'all nodes, empty their log directories and run "tidelog restore". Otherwise give this cluster its own prefix'
+    );
+  }
   if (!claims.some(({ generation, ownerId }) => generation === owner.generation && ownerId === owner.ownerId)) {
-    return claims.length > 0 ? 'foreign' : 'missing';
+    return (
+      `remote.storage.url does not contain this cluster's claim to generation ${owner.generation}: the URL has ` +
+      `changed or objects were deleted. ${effect}. Correct the URL, or run "tidelog remote promote --force" if ` +
+      'the objects are lost permanently'
+    );
   }
   // Another claim to the same generation is harmless: its author has seen this cluster's claim and has withdrawn.
-  if (latestGeneration(claims) > owner.generation) return 'superseded';
-  if (owner.state === RemoteOwnerState.OUTDATED) return 'outdated';
-  // If the bucket has newer metadata, either this node lags or the cluster is outdated. Only the active controller can
-  // determine which.
-  return offset < aheadOffset ? 'checking' : 'owner';
-}
-
-function messageOf(state: OwnershipState, generation: number | undefined, claims: readonly Claim[]): string {
-  const effect = 'This cluster uploads and deletes nothing, so it has no backup';
-  const takeOver = `set remote.storage.claim.generation=${nextGeneration(generation, claims)} on the controllers`;
-  switch (state) {
-    case 'checking':
-      return (
-        'this cluster has not confirmed yet that it owns remote.storage.url. That requires a reachable bucket, an ' +
-        'active controller and the setting on every node'
-      );
-    case 'owner':
-      return `this cluster owns generation ${generation} of remote.storage.url`;
-    case 'readOnly':
-      return 'this cluster was restored with --read-only. It reads from remote.storage.url, but never changes it';
-    case 'foreign':
-      return (
-        `remote.storage.url holds the data of another cluster. ${effect}. If that cluster has lost its disks, stop ` +
-        'all nodes, empty their log directories and run "tidelog restore". Otherwise give this cluster its own prefix'
-      );
-    case 'superseded':
-      return (
-        `a restore has replaced this cluster (generation ${generation}) with generation ${latestGeneration(claims)} ` +
-        `of remote.storage.url. ${effect}. Move its clients to the restored cluster and stop it. If the restore was ` +
-        `a mistake, discard the restored cluster instead, and ${takeOver} of this one`
-      );
-    case 'outdated':
-      return (
-        'remote.storage.url is ahead of this cluster, which was probably started from volume snapshots. ' +
-        `${effect}. Run "tidelog restore" to get the newer state, or ${takeOver} to discard it`
-      );
-    case 'missing':
-      return (
-        `remote.storage.url does not contain this cluster's claim to generation ${generation}: the URL has changed ` +
-        `or objects were deleted. ${effect}. Correct the URL, or ${takeOver} if the objects are lost permanently`
-      );
-    default:
-      return unreachable(state);
-  }
+  if (!hasLaterCheckpoint && latestGeneration(claims) === owner.generation) return undefined;
+  return (
+    `a restored cluster has replaced this one as the owner of remote.storage.url. ${effect}. Move its clients to ` +
+    'the restored cluster and stop it. If the promotion was a mistake, stop the restored cluster instead, and run ' +
+    '"tidelog remote promote" on this one'
+  );
 }

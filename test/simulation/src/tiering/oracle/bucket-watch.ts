@@ -115,7 +115,7 @@ export class BucketWatch {
 }
 
 export function referencedKeys({ pointer, segments }: CommittedLog): string[] {
-  return [pointer.manifest, ...segments.map(({ key }) => key)];
+  return [pointer.manifest, `${pointer.manifest}.copy`, ...segments.map(({ key }) => key)];
 }
 
 function checkCoverage({ topic, partition, pointer, segments }: CommittedLog): void {

@@ -7,9 +7,12 @@
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
 import { readControlRecord, recordsOf } from '@tidelog/protocol';
+import { partitionId, type Checkpoint } from '@tidelog/remote';
 import { isCompactedTopic } from '../../cluster/settings.ts';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { batchesIn } from '../../oracle/final-check.ts';
+import { transactionOf } from '../../transactions/oracle/transaction.ts';
+import { copiesTopic, ledgerTopic } from '../../transactions/transaction-settings.ts';
 import { Violation } from '../../violation.ts';
 import type { Progress } from './recovery-point.ts';
 
@@ -18,10 +21,13 @@ interface CommittedRecord {
   readonly leaderEpoch: number;
   readonly key: string | undefined;
   readonly value: string | undefined;
+  /** The commit marker of a transactional record. */
+  readonly marker?: { readonly offset: number; readonly producerId: number };
 }
 
 export interface CommittedContent {
   readonly topic: string;
+  readonly topicId: string;
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly startOffset: number;
@@ -31,7 +37,7 @@ export interface CommittedContent {
 }
 
 export async function committedContentOf(cluster: SimCluster, replica: Replica): Promise<CommittedContent> {
-  const { topic, partition, leaderEpoch, logStartOffset: startOffset } = replica;
+  const { topic, topicId, partition, leaderEpoch, logStartOffset: startOffset } = replica;
   const committed: CommittedRecord[] = [];
   const open = new Map<number, CommittedRecord[]>();
   for await (const { header, bytes } of batchesIn(cluster, replica, replica.localId)) {
@@ -39,7 +45,11 @@ export async function committedContentOf(cluster: SimCluster, replica: Replica):
     if (recordCount === 0) continue;
     if (isControl) {
       const [marker] = recordsOf(bytes);
-      if (readControlRecord(must(marker).key)?.name === 'COMMIT') committed.push(...(open.get(producerId) ?? []));
+      const ended = (open.get(producerId) ?? []).map((record) => ({
+        ...record,
+        marker: { offset: header.baseOffset, producerId },
+      }));
+      if (readControlRecord(must(marker).key)?.name === 'COMMIT') committed.push(...ended);
       open.delete(producerId);
       continue;
     }
@@ -51,13 +61,13 @@ export async function committedContentOf(cluster: SimCluster, replica: Replica):
   }
   const records = new Map(committed.sort((a, b) => a.offset - b.offset).map((record) => [record.offset, record]));
   const endOffset = replica.logEndOffset;
-  return { topic, partition, leaderEpoch, startOffset, endOffset, records, openTransactions: open.size };
+  return { topic, topicId, partition, leaderEpoch, startOffset, endOffset, records, openTransactions: open.size };
 }
 
 export function checkRestoredLog(
   original: CommittedContent,
   restored: CommittedContent | undefined,
-  { highWatermark, lastStableOffset }: Omit<Progress, 'time'> = { highWatermark: 0, lastStableOffset: 0 },
+  { highWatermark, lastStableOffset }: Progress = { highWatermark: 0, lastStableOffset: 0 },
 ): void {
   const fail = (invariant: string, detail: string): never => {
     throw new Violation(invariant, `${original.topic}-${original.partition}: ${detail}`);
@@ -85,4 +95,36 @@ export function checkRestoredLog(
     const lastOffset = lastOffsets.get(key) ?? (value === undefined ? Infinity : -1);
     if (!isCompacted || lastOffset < offset) fail('restore lost records', `offset ${offset} is missing`);
   }
+}
+
+/** Checks that each transaction of the original logs is restored completely or not at all. */
+export function checkAtomicity(original: Iterable<CommittedContent>, restored: Iterable<CommittedContent>): void {
+  const present = new Set(transactionalValues(restored));
+  const transactions = new Set(Array.from(present, transactionOf));
+  const missing = transactionalValues(original).find(
+    (value) => transactions.has(transactionOf(value)) && !present.has(value),
+  );
+  if (missing !== undefined) throw new Violation('transaction restored in part', `${missing} is missing`);
+}
+
+/**
+ * Checks the records that a restore from a checkpoint would commit, without running it. Few checkpoints coincide with
+ * a commit, so one restore per run would rarely find a split transaction.
+ */
+export function checkCut(original: readonly CommittedContent[], { partitions }: Checkpoint): void {
+  const cut = original.map((log) => {
+    const entry = partitions.get(partitionId(log));
+    const records = log.records.entries().filter(([offset, { marker }]) => {
+      if (entry === undefined || marker === undefined || offset >= entry.endOffset) return false;
+      return marker.offset < entry.endOffset || entry.committingProducerIds.includes(marker.producerId);
+    });
+    return { ...log, records: new Map(records) };
+  });
+  checkAtomicity(original, cut);
+}
+
+function transactionalValues(logs: Iterable<CommittedContent>): string[] {
+  return [...logs]
+    .filter(({ topic }) => topic === ledgerTopic || topic === copiesTopic)
+    .flatMap(({ records }) => Array.from(records.values(), ({ value = '' }) => value));
 }

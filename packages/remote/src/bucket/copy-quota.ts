@@ -1,5 +1,6 @@
 /** Enforces remote.log.manager.copy.max.bytes.per.second across the concurrent uploads of a broker. */
-import { Chunks, sleep, TokenBucket, type Bucket, type Millis, type ObjectBody, type World } from '@tidelog/core';
+import { Chunks, crc32cOf, sleep, TokenBucket, type Millis, type ObjectBody, type World } from '@tidelog/core';
+import { partsOf } from './object-body.ts';
 
 /** Uploads may get this far ahead of the rate, so that a generous quota needs no timers. */
 const burstMs: Millis = 50;
@@ -15,22 +16,12 @@ export class CopyQuota {
     this.#bytesPerSecond = bytesPerSecond;
   }
 
-  /** Returns a view of the bucket whose streamed uploads are throttled. */
-  throttle(bucket: Bucket): Bucket {
+  /** Returns a body that yields the same content no faster than the quota allows. */
+  throttle(body: ObjectBody): ObjectBody {
     return {
-      put: (key, body, options) => bucket.put(key, this.#throttled(body), options),
-      get: (key, options) => bucket.get(key, options),
-      list: (prefix, options) => bucket.list(prefix, options),
-      delete: (key, options) => bucket.delete(key, options),
-    };
-  }
-
-  #throttled(body: ObjectBody): ObjectBody {
-    if (body instanceof Chunks) return body;
-    return {
-      size: body.size,
-      crc32c: body.crc32c,
-      read: (purpose) => (purpose === 'checksum' ? body.read(purpose) : this.#paced(body.read())),
+      size: body instanceof Chunks ? body.byteLength : body.size,
+      crc32c: body instanceof Chunks ? crc32cOf(body) : body.crc32c,
+      read: (purpose) => (purpose === 'checksum' ? partsOf(body, purpose) : this.#paced(partsOf(body))),
     };
   }
 

@@ -1,6 +1,6 @@
 import { Chunks, crc32c, must, type Timers } from '@tidelog/core';
-import { MemoryBucket } from '@tidelog/remote';
 import { expect, test } from 'vitest';
+import { MemoryBucket } from '../testing/memory-bucket.ts';
 import { CopyQuota } from './copy-quota.ts';
 
 test('concurrent uploads share the rate, and none of them stays silent for long', async () => {
@@ -14,7 +14,7 @@ test('concurrent uploads share the rate, and none of them stays silent for long'
   };
   const world = { clock: { monotonic: () => now, wall: () => now }, timers: { after, endOfTurn: () => undefined } };
   const memory = new MemoryBucket();
-  const bucket = new CopyQuota(world, () => 1000).throttle(memory);
+  const quota = new CopyQuota(world, () => 1000);
   const bytes = Buffer.alloc(1000, 'x');
   const body = {
     size: bytes.length,
@@ -23,7 +23,10 @@ test('concurrent uploads share the rate, and none of them stays silent for long'
       yield await Promise.resolve(Chunks.of(bytes));
     },
   };
-  const uploads = Promise.all([bucket.put('a', body), bucket.put('b', body)]);
+  const uploads = Promise.all([
+    memory.put('a', quota.throttle(body)),
+    memory.put('b', quota.throttle(Chunks.of(bytes))),
+  ]);
   while (memory.objects.size < 2) {
     await new Promise(setImmediate);
     if (timersSet.length === 0) continue;

@@ -1,0 +1,58 @@
+/** Decides what an elected replica must download before it leads. It needs only the log and the metadata. */
+import { shareStateTopic } from '@tidelog/coordinator';
+import type { PartitionLog } from '@tidelog/log';
+import { LeaderRecoveryState, type PartitionImage, type RemoteTopicImage } from '@tidelog/metadata';
+
+export interface DownloadPlan {
+  /**
+   * - `append`: keeps the log as far as it matches the tails, and appends the rest.
+   * - `restart`: discards the log, which ends or diverges below the remote end.
+   * - `rebuild`: discards a log that has lost segment files, but only after the backup has its newest records.
+   */
+  readonly kind: 'append' | 'restart' | 'rebuild';
+  /** True if the log may have lost its last records, and with them the markers of its open transactions. */
+  readonly hasLostEnd: boolean;
+  /** True if the log has had no leader since its topic was restored. */
+  readonly isRestore: boolean;
+}
+
+/** Returns undefined if the replica has everything that the bucket has. */
+export function planDownload(
+  log: PartitionLog,
+  partition: PartitionImage,
+  backup: RemoteTopicImage | undefined,
+): DownloadPlan | undefined {
+  const { tier, config, logStartOffset, localLogStartOffset, logEndOffset } = log;
+  const offsets = config.remoteStorageEnable ? backup : undefined;
+  const remoteEnd = partition.remote?.endOffset ?? 0;
+  const startOffset = Math.max(offsets?.startOffsets[log.partition] ?? 0, partition.remote?.startOffset ?? 0);
+  const endOffset = offsets?.endOffsets[log.partition] ?? 0;
+  // Only an unclean election can choose a diverged replica. After a clean election, compaction can make the leader
+  // epochs appear to differ, and the replica must not discard acknowledged records because of that.
+  const isUnclean = partition.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+  const isRestore =
+    backup !== undefined &&
+    backup.originKey !== '' &&
+    log.latestEpoch <= backup.originEpoch &&
+    partition.isr.length === 1;
+  const isFromOldCluster =
+    isRestore && logEndOffset > Math.max(endOffset, logStartOffset) && log.latestEpoch < backup.originEpoch;
+  const comparison = tier.compareWithRemote();
+  if (comparison === 'incomplete' || (comparison === 'diverged' && isUnclean) || isFromOldCluster) {
+    return { kind: 'restart', hasLostEnd: true, isRestore };
+  }
+  const hasDiverged =
+    isUnclean &&
+    endOffset > Math.max(localLogStartOffset, startOffset, remoteEnd) &&
+    log.epochAt(endOffset - 1) !== offsets?.lastEpochs[log.partition];
+  const hasLostEnd = logEndOffset < endOffset || hasDiverged;
+  const neededFrom = config.keepsWholeLog ? startOffset : Math.max(startOffset, remoteEnd);
+  // The share coordinator prunes its log without moving the pointer.
+  const hasLostStart =
+    log.topic !== shareStateTopic && (config.keepsWholeLog ? logStartOffset : localLogStartOffset) > neededFrom;
+  if (offsets !== undefined && neededFrom < Math.max(endOffset, remoteEnd) && (hasLostStart || tier.hasLostSegment)) {
+    return { kind: hasLostEnd ? 'restart' : 'rebuild', hasLostEnd, isRestore };
+  }
+  if (!hasLostEnd && !isRestore) return undefined;
+  return { kind: logEndOffset < startOffset ? 'restart' : 'append', hasLostEnd, isRestore };
+}

@@ -1,0 +1,310 @@
+/**
+ * Downloads the records that the bucket has and an elected replica lacks. That happens after a restore, an unclean
+ * election or the loss of files. The replica stays offline until the download is complete. Otherwise it would give new
+ * records offsets that are already used in the bucket. See docs/design/backup.md.
+ */
+import { OffsetRewind, offsetsTopic, ShareStateRewind, shareStateTopic } from '@tidelog/coordinator';
+import {
+  backoffMs,
+  BucketError,
+  Chunks,
+  must,
+  PeriodicTask,
+  RateLimitedLog,
+  Scheduler,
+  type Logger,
+  type NextRun,
+  type World,
+} from '@tidelog/core';
+import type { PartitionLog } from '@tidelog/log';
+import { hasRemoteData, initialRemotePointer, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
+import {
+  entryAt,
+  isBackedUp,
+  loadAhead,
+  partitionId,
+  readCheckpoint,
+  readSegment,
+  readTails,
+  tailStartOf,
+  type Checkpoint,
+  type CheckpointEntry,
+  type TailPiece,
+} from '@tidelog/remote';
+import type { Replica } from '../replication/replica.ts';
+import { tieringBackoff } from './core/backoff.ts';
+import { planDownload, type DownloadPlan } from './core/download-plan.ts';
+import { restartAtRemoteEnd } from './remote-restart.ts';
+import { RestoredLog } from './restored-log.ts';
+import { expectsCheckpoints, type RemoteStorage } from './tiering-deps.ts';
+
+export interface LeaderDownloadsDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly storage: RemoteStorage;
+  readonly replicas: { readonly image: MetadataImage; readonly isSettled: boolean };
+  /** Applies the replica's current metadata again. */
+  readonly reassign: (replica: Replica) => void;
+}
+
+interface Download {
+  readonly replica: Replica;
+  readonly restored: RestoredLog;
+  readonly leaderEpoch: number;
+  plan: DownloadPlan;
+}
+
+/** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
+const concurrentLogs = 32;
+const pollMs = 20;
+
+export class LeaderDownloads {
+  readonly #deps: LeaderDownloadsDeps;
+  readonly #log: RateLimitedLog;
+  readonly #task: PeriodicTask;
+  readonly #waiting = new Map<Replica, Download>();
+  /** The leader epoch for which each replica has completed a download. */
+  readonly #downloadedIn = new WeakMap<Replica, number>();
+  /** The checkpoints that the current attempt has requested. */
+  readonly #checkpoints = new Map<string, Promise<Checkpoint>>();
+  #attempts = 0;
+
+  constructor(deps: LeaderDownloadsDeps) {
+    this.#deps = deps;
+    this.#log = new RateLimitedLog(deps.world, deps.logger);
+    this.#task = new PeriodicTask(deps.world, { intervalMs: pollMs, run: () => this.#run() });
+  }
+
+  /** Returns true if an elected replica may lead now. Otherwise it downloads records, and is then assigned again. */
+  mayLead(replica: Replica, partition: PartitionImage): boolean {
+    const { log, topicId } = replica;
+    const { leaderEpoch, remote } = partition;
+    if (log === undefined || replica.role === 'leader') return true;
+    if (this.#waiting.get(replica)?.leaderEpoch === leaderEpoch) return false;
+    const backup = this.#deps.replicas.image.remoteTopics.get(topicId);
+    const plan = this.#downloadedIn.get(replica) === leaderEpoch ? undefined : planDownload(log, partition, backup);
+    if (plan !== undefined) {
+      // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
+      const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
+      this.#waiting.set(replica, { replica, restored, leaderEpoch, plan });
+      const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
+      this.#log.write(
+        plan.isRestore ? 'info' : 'warn',
+        'started',
+        fields,
+        'the elected replica lacks records that are in remote storage; downloading them',
+      );
+      this.#attempts = 0;
+      this.#task.wake();
+      return false;
+    }
+    if (remote === undefined) return true;
+    // Uploaded records are committed, so raise the high watermark to the remote end. `setRemote` can then apply the
+    // committed log start offset immediately.
+    log.updateHighWatermark(remote.endOffset);
+    log.tier.setRemote(remote);
+    return true;
+  }
+
+  /** Returns true if the replica does not lead yet, because the backup must first get the end of its log. */
+  awaitsUpload(replica: Replica): boolean {
+    const download = this.#waiting.get(replica);
+    return download?.plan.kind === 'rebuild' && !download.restored.isCanceled();
+  }
+
+  /** The elected replicas that do not lead yet. */
+  get pending(): Replica[] {
+    return [...this.#waiting.values()].flatMap(({ replica, restored }) => (restored.isCanceled() ? [] : replica));
+  }
+
+  close(): void {
+    this.#task.stop();
+  }
+
+  /** Downloads all waiting partitions together, because they share their tails. */
+  async #run(): Promise<NextRun> {
+    const { world, storage, replicas } = this.#deps;
+    if (!replicas.isSettled) return { delayMs: pollMs };
+    const scheduler = Scheduler.of(world);
+    const ready = new Map<CheckpointEntry, Download>();
+    const preparations = loadAhead([...this.#waiting.values()], concurrentLogs, async (download) => {
+      const entry = await this.#prepare(download).catch((error: unknown) => this.#onFailed(error, download));
+      if (entry !== undefined) ready.set(entry, download);
+    });
+    await Array.fromAsync(preparations);
+    const append = (group: Iterable<readonly [CheckpointEntry, readonly TailPiece[]]>): Promise<unknown> =>
+      Array.fromAsync(
+        loadAhead(group, concurrentLogs, async ([entry, pieces]) => {
+          const download = ready.get(entry);
+          if (download === undefined) return;
+          await this.#append(download, entry, pieces).catch((error: unknown) => {
+            ready.delete(entry);
+            this.#onFailed(error, download);
+          });
+        }),
+      );
+    await append(
+      [...ready.keys()].filter((entry) => tailStartOf(entry) === entry.endOffset).map((entry) => [entry, []]),
+    );
+    try {
+      for await (const group of readTails(storage.bucket, [...ready.keys()], scheduler)) {
+        if (this.#task.isStopped || ready.size === 0) break;
+        await append(group);
+      }
+    } catch (error) {
+      if (!(error instanceof BucketError)) throw error;
+      for (const download of ready.values()) this.#onFailed(error, download);
+    }
+    this.#checkpoints.clear();
+    for (const { replica, restored } of this.#waiting.values())
+      if (restored.isCanceled()) this.#waiting.delete(replica);
+    return { delayMs: this.#waiting.size === 0 ? Infinity : backoffMs(++this.#attempts, tieringBackoff) };
+  }
+
+  #load(key: string): Promise<Checkpoint> {
+    const { world, storage } = this.#deps;
+    const checkpoint = this.#checkpoints.get(key) ?? readCheckpoint(storage.bucket, key, Scheduler.of(world));
+    this.#checkpoints.set(key, checkpoint);
+    return checkpoint;
+  }
+
+  /** Brings the log to the remote end. Returns the entry with the remaining records, or undefined to retry later. */
+  async #prepare(download: Download): Promise<CheckpointEntry | undefined> {
+    const {
+      storage,
+      replicas: { image },
+    } = this.#deps;
+    const { log, isCanceled } = download.restored;
+    if (isCanceled()) return undefined;
+    const committedEnd = image.remoteTopics.get(log.topicId)?.endOffsets[log.partition] ?? 0;
+    const entry = await entryOf(log, image, (key) => this.#load(key));
+    // The controller commits an end offset before it writes the checkpoint. If that fails, the next round corrects it.
+    if (entry.endOffset < committedEnd && expectsCheckpoints(storage)) return undefined;
+    if (download.plan.kind === 'rebuild' && entry.endOffset < log.logEndOffset) {
+      if (expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic })) return undefined;
+      const message = 'the log has lost segment files, but cannot be downloaded because its end has no backup';
+      this.#deps.logger.error({ topic: log.topic, partition: log.partition }, message);
+      this.#lead(download);
+      return undefined;
+    }
+    if (download.plan.kind === 'append') return entry;
+    if (download.plan.kind === 'rebuild') await this.#checkIntact(log, entry);
+    download.plan = { ...download.plan, kind: 'restart' };
+    const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
+    if (!(await restartAtRemoteEnd(log, { ...storage, pointer, unless: isCanceled }))) return undefined;
+    download.plan = { ...download.plan, kind: 'append' };
+    return entry;
+  }
+
+  /** Reads the backup of a log once before the log is discarded, which may be the last copy of some records. */
+  async #checkIntact(log: PartitionLog, entry: CheckpointEntry): Promise<void> {
+    const { bucket, manifests, skipsCorrupt } = this.#deps.storage;
+    if (skipsCorrupt?.() === true) return;
+    if (log.config.keepsWholeLog && hasRemoteData(entry.pointer)) {
+      for await (const segment of manifests.segments(await manifests.load(entry.pointer.manifest), entry.startOffset)) {
+        await Array.fromAsync(readSegment(bucket, segment), () => undefined);
+      }
+    }
+    for await (const group of readTails(bucket, [entry])) {
+      for (const { content } of group.get(entry) ?? []) if (content instanceof BucketError) throw content;
+    }
+  }
+
+  async #append(download: Download, entry: CheckpointEntry, pieces: readonly TailPiece[]): Promise<void> {
+    const { logger, storage } = this.#deps;
+    const { restored } = download;
+    const { log } = restored;
+    const batches: Chunks[] = [];
+    for (const { from, to, content } of pieces) {
+      if (!(content instanceof BucketError)) {
+        batches.push(content);
+        continue;
+      }
+      await restored.merge(Chunks.join(batches.splice(0)));
+      if (to <= log.nextOffset) continue;
+      if (storage.skipsCorrupt?.() !== true) throw content;
+      logger.error(
+        { topic: log.topic, partition: log.partition, from, to },
+        `skipping lost records: ${content.message}`,
+      );
+      await restored.skipTo(
+        to,
+        to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
+      );
+    }
+    await restored.merge(Chunks.join(batches));
+    if ((pieces.at(-1)?.to ?? entry.endOffset) === entry.endOffset) await this.#finish(download, entry);
+  }
+
+  async #finish(download: Download, entry: CheckpointEntry): Promise<void> {
+    const {
+      world,
+      logger,
+      replicas: { image },
+    } = this.#deps;
+    const { restored, plan, leaderEpoch } = download;
+    const { log } = restored;
+    const { topic, partition } = log;
+    await restored.padTo(entry.endOffset, entry.lastEpoch);
+    // With the origin's epoch, the log still counts as unfinished after a crash, so these steps are repeated.
+    const originEpoch = image.remoteTopics.get(log.topicId)?.originEpoch ?? -1;
+    const isRestore = plan.isRestore && log.latestEpoch <= originEpoch;
+    const stamp = {
+      partitionLeaderEpoch: isRestore ? originEpoch : leaderEpoch,
+      timestamp: Math.floor(world.clock.wall()),
+    };
+    if (isRestore || (plan.hasLostEnd && log.nextOffset === entry.endOffset))
+      await restored.endTransactions(entry.committingProducerIds, stamp);
+    if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
+      const { partitions } = await this.#load(must(image.remoteTopics.get(log.topicId)).originKey);
+      const endOf = (topicId: string, index: number): number | undefined =>
+        image.topics.partition(topicId, index) &&
+        (partitions.get(partitionId({ topicId, partition: index }))?.endOffset ?? 0);
+      const rewind = topic === offsetsTopic ? new OffsetRewind() : new ShareStateRewind();
+      const count = await restored.rewind(rewind, { topics: image.topics, endOf, wallNow: stamp.timestamp }, stamp);
+      if (count > 0)
+        logger.warn(
+          { topic, partition, count },
+          'lowered group offsets that were beyond the end of a restored partition',
+        );
+    }
+    if (log.config.flushBeforeAck) await log.flush();
+    if (restored.isCanceled()) return;
+    // The bucket has these records, so they are committed even before a follower has them.
+    log.updateHighWatermark(isRestore ? log.logEndOffset : entry.endOffset);
+    this.#lead(download);
+  }
+
+  #lead({ replica, restored, leaderEpoch }: Download): void {
+    if (restored.isCanceled()) return;
+    this.#waiting.delete(replica);
+    this.#downloadedIn.set(replica, leaderEpoch);
+    this.#deps.reassign(replica);
+  }
+
+  #onFailed(error: unknown, { replica: { topic, partition }, restored }: Download): undefined {
+    if (restored.isCanceled()) return;
+    const isLost = error instanceof BucketError && error.isObjectFault;
+    const advice = isLost
+      ? 'Put the object back, or set remote.skip.corrupt=true to continue without its records'
+      : 'Retrying';
+    const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
+    this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
+  }
+}
+
+/** Returns a partition's entry in the newest checkpoint, or else in its origin, for the current pointer. */
+async function entryOf(
+  log: PartitionLog,
+  image: MetadataImage,
+  load: (key: string) => Promise<Checkpoint>,
+): Promise<CheckpointEntry> {
+  const { topicId, partition } = log;
+  const backup = image.remoteTopics.get(topicId);
+  const find = async (key = '', id = topicId): Promise<CheckpointEntry | undefined> =>
+    key === '' || backup === undefined
+      ? undefined
+      : (await load(key)).partitions.get(partitionId({ topicId: id, partition }));
+  const stored = (await find(image.remoteCheckpoint?.key)) ?? (await find(backup?.originKey, backup?.originTopicId));
+  return entryAt(log, image.topics.partition(topicId, partition)?.remote ?? initialRemotePointer, stored);
+}

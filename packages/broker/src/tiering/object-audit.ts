@@ -1,0 +1,210 @@
+/**
+ * Finds the objects of this broker's partitions that are missing from the bucket, and uploads them again. Followers
+ * take part, because any replica may be the last one that has a segment on disk.
+ */
+import type { Settings } from '@tidelog/config';
+import { BucketError, PeriodicTask, RateLimitedLog, Scheduler, type Logger, type World } from '@tidelog/core';
+import type { PartitionLog } from '@tidelog/log';
+import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
+import {
+  entriesWithLostTails,
+  listAll,
+  objectFault,
+  objectSizeOf,
+  partitionId,
+  readCheckpoint,
+  readProducerSnapshot,
+  writeSegment,
+  type RemoteSegment,
+} from '@tidelog/remote';
+import type { Replica } from '../replication/replica.ts';
+import type { RemoteStorage } from './tiering-deps.ts';
+
+export interface ObjectAuditDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly settings: Settings;
+  readonly storage: RemoteStorage;
+  readonly replicas: { readonly image: MetadataImage; all(): Iterable<Replica> };
+  /** Makes the leader of a compacted partition upload its whole log. */
+  readonly replaceRemoteLog: (replica: Replica) => void;
+}
+
+/** Returns the size of an object, or undefined if it is not listed. */
+type SizeOf = (key: string) => Promise<number | undefined>;
+
+/** The delays in units of remote.tail.interval.ms. */
+const intervalsUntilFirstAudit = 4;
+const intervalsPerAudit = 60;
+
+export class ObjectAudit {
+  readonly #deps: ObjectAuditDeps;
+  readonly #log: RateLimitedLog;
+  readonly #task: PeriodicTask;
+  /** For each log with a lost tail, the offset up to which segments must replace the tails. */
+  #lostTails = new Map<PartitionLog, number>();
+  #lostSegments = 0;
+
+  constructor(deps: ObjectAuditDeps) {
+    this.#deps = deps;
+    this.#log = new RateLimitedLog(deps.world, deps.logger);
+    this.#task = new PeriodicTask(deps.world, {
+      intervalMs: intervalsUntilFirstAudit * this.#intervalMs,
+      run: async () => ((await this.#run()) ? { delayMs: intervalsPerAudit * this.#intervalMs } : undefined),
+      onError: (error) => {
+        if (!(error instanceof BucketError)) throw error;
+        this.#log.write(
+          'warn',
+          'failed',
+          { reason: error.message },
+          'cannot check remote storage for lost objects; retrying',
+        );
+      },
+    });
+  }
+
+  /** The objects of the partitions that this broker leads that the last audit missed, and that are not replaced yet. */
+  get lostObjects(): number {
+    return (
+      this.#lostSegments + [...this.#lostTails].filter(([log, end]) => (log.tier.remote?.endOffset ?? 0) < end).length
+    );
+  }
+
+  /** Returns true if the active segment must be sealed and uploaded, because a tail with its records is lost. */
+  mustSeal(log: PartitionLog): boolean {
+    return log.tier.activeSegmentOffset < (this.#lostTails.get(log) ?? 0);
+  }
+
+  start(): void {
+    this.#task.start(intervalsUntilFirstAudit * this.#intervalMs);
+  }
+
+  close(): void {
+    this.#task.stop();
+  }
+
+  get #intervalMs(): number {
+    return this.#deps.settings.current['remote.tail.interval.ms'];
+  }
+
+  get #mayWrite(): boolean {
+    return !this.#task.isStopped && this.#deps.storage.ownership.generation !== undefined;
+  }
+
+  async #run(): Promise<boolean> {
+    const { replicas } = this.#deps;
+    const key = replicas.image.remoteCheckpoint?.key ?? '';
+    if (!this.#mayWrite || key === '') return false;
+    await this.#auditTails(key);
+    let lost = 0;
+    for (const ofTopic of Map.groupBy(replicas.all(), ({ topicId }) => topicId).values()) {
+      // The pointers must be older than the listing.
+      const { image } = replicas;
+      const sizeOf = this.#listing();
+      for (const replica of ofTopic) {
+        lost += await this.#auditSegments(replica, image, sizeOf).catch((error: unknown) =>
+          this.#onLost(replica, objectFault(error).key),
+        );
+      }
+    }
+    this.#lostSegments = lost;
+    return true;
+  }
+
+  async #auditTails(key: string): Promise<void> {
+    const { world, storage, replicas } = this.#deps;
+    const { partitions } = await readCheckpoint(storage.bucket, key, Scheduler.of(world));
+    const led = new Map(
+      [...replicas.all()].filter(({ role }) => role === 'leader').map((replica) => [partitionId(replica), replica.log]),
+    );
+    const lost = await entriesWithLostTails(
+      storage.bucket,
+      [...led.keys()].flatMap((id) => partitions.get(id) ?? []),
+    );
+    this.#lostTails = new Map();
+    for (const entry of lost) {
+      const log = led.get(partitionId(entry));
+      if (log !== undefined) this.#lostTails.set(log, entry.endOffset);
+    }
+    if (lost.length > 0)
+      this.#log.write(
+        'error',
+        'tail',
+        { partitions: lost.length },
+        'a tail is missing from remote storage; uploading its records again as segments',
+      );
+  }
+
+  /** Lists the objects of a topic ID on first use. A restored topic has objects under several IDs. */
+  #listing(): SizeOf {
+    const prefixes = new Set<string>();
+    const sizes = new Map<string, number>();
+    return async (key) => {
+      const prefix = `${key.split('/', 2).join('/')}/`;
+      if (!prefixes.has(prefix))
+        for await (const one of listAll(this.#deps.storage.bucket, prefix)) sizes.set(one.key, one.size);
+      prefixes.add(prefix);
+      return sizes.get(key);
+    };
+  }
+
+  /** Returns the number of objects that this replica cannot upload again. */
+  async #auditSegments(replica: Replica, image: MetadataImage, sizeOf: SizeOf): Promise<number> {
+    const { bucket, manifests } = this.#deps.storage;
+    const pointer = image.topics.partition(replica.topicId, replica.partition)?.remote;
+    if (pointer === undefined || !hasRemoteData(pointer) || replica.isClosed || !this.#mayWrite) return 0;
+    const manifest = await manifests.load(pointer.manifest);
+    if (replica.role === 'leader') await manifests.repair(manifest, sizeOf);
+    let lost = 0;
+    for await (const segment of manifests.segments(manifest, pointer.startOffset)) {
+      if ((await sizeOf(segment.key)) === objectSizeOf(segment)) continue;
+      if (!((await readProducerSnapshot(bucket, segment).catch(objectFault)) instanceof BucketError)) continue;
+      if (!(await this.#uploadAgain(replica, segment))) lost += this.#onLost(replica, segment.key);
+    }
+    return lost;
+  }
+
+  /** Uses the same key, which also repairs the earlier checkpoints. */
+  async #uploadAgain({ log, inSyncReplicas, localId }: Replica, segment: RemoteSegment): Promise<boolean> {
+    const { logger, storage } = this.#deps;
+    const { key } = segment;
+    const parts = log?.tier.segmentsBetween(segment.baseOffset, segment.nextOffset) ?? [];
+    const last = parts.at(-1);
+    if (last === undefined || !inSyncReplicas.includes(localId) || !this.#mayWrite) return false;
+    try {
+      const aborted = new Map(parts.flatMap((part) => part.abortedTransactions()).map((one) => [one.lastOffset, one]));
+      await writeSegment(storage.bucket, {
+        ...segment,
+        replaces: segment,
+        aborted: [...aborted.values()].sort((a, b) => a.lastOffset - b.lastOffset),
+        producerSnapshot: await last.producerSnapshot(),
+        async *batches() {
+          for (const part of parts) yield* part.batches();
+        },
+      });
+    } catch (error) {
+      this.#log.write(
+        'warn',
+        'upload',
+        { key, reason: String(error) },
+        'cannot upload a lost segment from this replica',
+      );
+      return false;
+    }
+    logger.warn({ key }, 'a segment was missing from remote storage; uploaded it again');
+    return true;
+  }
+
+  #onLost(replica: Replica, key: string): number {
+    const { topic, partition, role } = replica;
+    if (role !== 'leader') return 0;
+    this.#deps.replaceRemoteLog(replica);
+    this.#log.write(
+      'error',
+      'lost',
+      { topic, partition, key },
+      'an object is missing from remote storage or corrupt; run "tidelog remote verify"',
+    );
+    return 1;
+  }
+}

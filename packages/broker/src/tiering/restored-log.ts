@@ -1,0 +1,109 @@
+/** Rebuilds the log of one partition from a backup, while its replica neither leads nor follows. */
+import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator';
+import { Chunks, type Millis } from '@tidelog/core';
+import type { PartitionLog } from '@tidelog/log';
+import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
+
+const readBytes = 1024 * 1024;
+const recordsPerBatch = 100;
+
+/** The leader epoch and the timestamp of the records that a restore adds. */
+export interface RecordStamp {
+  readonly partitionLeaderEpoch: number;
+  readonly timestamp: Millis;
+}
+
+/** Once `isCanceled` returns true, the methods no longer change the log. */
+export class RestoredLog {
+  readonly log: PartitionLog;
+  readonly isCanceled: () => boolean;
+
+  constructor(log: PartitionLog, unless: () => boolean) {
+    this.log = log;
+    this.isCanceled = () => unless() || log.offline !== undefined;
+  }
+
+  /** Appends batches as a follower does: they keep their offsets and leader epochs. */
+  async append(batches: Chunks): Promise<void> {
+    const { log } = this;
+    if (batches.byteLength === 0 || this.isCanceled()) return;
+    const outcome = log.append(batches, { origin: 'replication', leaderEpoch: Infinity, wallNow: 0 });
+    if (outcome.kind === 'rejected') throw new Error(`cannot append to ${log.path}: ${outcome.detail}`);
+    const { nextOffset } = log;
+    await log.written();
+    // A later append would otherwise leave a gap.
+    if (log.logEndOffset < nextOffset)
+      throw new Error(`cannot write to ${log.path}: check the disk and its free space`);
+  }
+
+  /** Like `append`, but keeps the local batches that have the same leader epochs, and truncates at the first other. */
+  async merge(batches: Chunks): Promise<void> {
+    const { log } = this;
+    for (const { header, position } of batchesOf(batches)) {
+      if (header.nextOffset <= log.localLogStartOffset) continue;
+      if (header.nextOffset <= log.nextOffset && log.epochAt(header.lastOffset) === header.partitionLeaderEpoch)
+        continue;
+      if (header.baseOffset < log.nextOffset || header.partitionLeaderEpoch < log.latestEpoch) {
+        // After DeleteRecords, the first batch of a log can start before the log does.
+        await log.truncateTo(Math.max(header.baseOffset, log.localLogStartOffset), { unless: this.isCanceled });
+      }
+      return this.append(batches.slice(position));
+    }
+  }
+
+  /**
+   * Continues after lost records. The gap may hide abort markers, so its first offsets abort the open transactions. A
+   * later commit marker would otherwise make their records visible.
+   */
+  async skipTo(offset: number, partitionLeaderEpoch: number): Promise<void> {
+    await this.endTransactions([], { partitionLeaderEpoch, timestamp: -1 }, offset);
+    await this.padTo(offset, partitionLeaderEpoch);
+  }
+
+  /** Extends the log to `offset` with an empty batch, so that the offsets of absent records are not used again. */
+  async padTo(offset: number, partitionLeaderEpoch: number): Promise<void> {
+    const baseOffset = this.log.nextOffset;
+    if (baseOffset >= offset) return;
+    await this.append(Chunks.of(buildBatch({ baseOffset, lastOffset: offset - 1, partitionLeaderEpoch, records: [] })));
+  }
+
+  /** Ends the open transactions. Their markers may be lost, which would block read_committed consumers forever. */
+  async endTransactions(
+    committingProducerIds: readonly number[],
+    stamp: RecordStamp,
+    below: number = Infinity,
+  ): Promise<void> {
+    const { nextOffset } = this.log;
+    const open = this.log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
+    const markers = open
+      .sort((a, b) => a.producerId - b.producerId)
+      .slice(0, Math.max(0, below - nextOffset))
+      .map((producer, index) => {
+        const committed = committingProducerIds.includes(producer.producerId);
+        return Chunks.of(buildEndTxnMarker({ ...producer, ...stamp, baseOffset: nextOffset + index, committed }));
+      });
+    await this.append(Chunks.join(markers));
+  }
+
+  /** Replays a coordinator's log and appends the records that lower its positions. Returns their number. */
+  async rewind(rewind: Rewind, ends: RestoredEnds, stamp: RecordStamp): Promise<number> {
+    const { log } = this;
+    const upTo = log.logEndOffset;
+    for (let offset = log.localLogStartOffset; offset < upTo;) {
+      const outcome = await log.read({ offset, maxBytes: readBytes, minOneBatch: true, upTo });
+      if (outcome.kind !== 'data') throw new Error(`cannot read ${log.path} at offset ${offset}`);
+      offset = upTo;
+      for (const batch of batchesOf(outcome.records)) {
+        loadBatch(rewind, batch);
+        offset = batch.header.nextOffset;
+      }
+    }
+    const all = [...rewind.records(ends)];
+    for (let at = 0; at < all.length; at += recordsPerBatch) {
+      const position = { ...stamp, baseOffset: log.nextOffset };
+      const records = all.slice(at, at + recordsPerBatch).map((one) => ({ ...one, timestamp: position.timestamp }));
+      await this.append(Chunks.of(buildBatch({ ...position, records })));
+    }
+    return all.length;
+  }
+}

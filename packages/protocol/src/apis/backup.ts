@@ -1,0 +1,67 @@
+/** The APIs of the backup, which are specific to Tidelog. See docs/design/backup.md. */
+import { api } from '../schema/api.ts';
+import { array, boolean, bytes, int16, int32, int64, int8, string } from '../schema/field.ts';
+
+/** Sent by a broker after each step of a round. The active controller responds when the next step may begin. */
+export const BackupRound = api('BackupRound', {
+  key: 1010,
+  versions: [0, 0],
+  flexibleSince: 0,
+
+  request: {
+    brokerId: int32(),
+    step: int8(),
+    // The metadata offset at which the round began, from the response to the first step.
+    round: int64({ default: -1 }),
+    // Only the last step has a report.
+    reports: array({
+      // Encoded as in a checkpoint.
+      entries: array(bytes()),
+      // True if the broker's transaction coordinator decided and completed no commit during the hold.
+      wasHeld: boolean(),
+      committingProducerIds: array(int64()),
+      settings: array({ name: string(), value: string() }),
+    }),
+  },
+  response: {
+    errorCode: int16(),
+    // The remaining fields are set in the response to the first step.
+    generation: int32({ default: -1 }),
+    round: int64({ default: -1 }),
+    holdsCommits: boolean({ default: false }),
+    entries: array(bytes()),
+  },
+});
+
+/** Makes a restored or replaced cluster the owner of its bucket. */
+export const PromoteCluster = api('PromoteCluster', {
+  key: 1011,
+  versions: [0, 0],
+  flexibleSince: 0,
+
+  request: { isForced: boolean() },
+  response: { errorCode: int16(), errorMessage: string({ default: '' }), generation: int32({ default: -1 }) },
+});
+
+/** Creates the topic `newName` with the records and offsets that the topic `name` has in a checkpoint. */
+export const RestoreTopic = api('RestoreTopic', {
+  key: 1012,
+  versions: [0, 0],
+  flexibleSince: 0,
+
+  request: {
+    name: string(),
+    newName: string(),
+    // A wall-clock time. -1 selects the last checkpoint before the topic's deletion, or else the newest one.
+    at: int64({ default: -1 }),
+    acceptsPartial: boolean({ default: false }),
+    // These take precedence over the topic's former configs.
+    configs: array({ name: string(), value: string() }),
+  },
+  response: {
+    errorCode: int16(),
+    errorMessage: string({ default: '' }),
+    time: int64({ default: -1 }),
+    partitions: array({ partitionIndex: int32(), startOffset: int64(), endOffset: int64() }),
+  },
+});

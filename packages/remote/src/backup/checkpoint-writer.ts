@@ -1,0 +1,315 @@
+/** Runs the rounds of the backup on the active controller, and writes their checkpoints. See docs/design/backup.md. */
+import { BucketError, must, Scheduler, type Millis, type PeriodicTask } from '@tidelog/core';
+import { initialRemotePointer, samePartition, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
+import { ErrorCode } from '@tidelog/protocol';
+import {
+  decodeEntries,
+  encodeEntries,
+  readCheckpoint,
+  writeCheckpoint,
+  type Checkpoint,
+  type CheckpointEntry,
+  type Setting,
+} from '../format/checkpoint.ts';
+import { objectFault, putWithCopy } from '../format/copies.ts';
+import { checkpointKey, metadataKey, metadataPrefix, parseCheckpointKey, partitionId } from '../format/keys.ts';
+import { encodeMetadataObject } from '../format/metadata-object.ts';
+import { Stamps } from '../format/stamp.ts';
+import { BackupConflictError, createBackupTask } from './backup-context.ts';
+import { CheckpointDraft } from './core/checkpoint-draft.ts';
+import { entryAt } from './core/entries.ts';
+import { isBackedUp } from './core/partitions.ts';
+import { reportTimeoutMs, RoundStep, stepTimeoutMs } from './core/round.ts';
+import type { ControllerContext } from './prefix-ownership.ts';
+import {
+  dropped,
+  proceed,
+  RoundBarrier,
+  type Arrival,
+  type RoundRequest,
+  type RoundResponse,
+} from './round-barrier.ts';
+import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
+
+/** What one active controller carries from round to round within one generation. */
+interface Term {
+  readonly epoch: number;
+  readonly generation: number;
+  entries: Map<string, CheckpointEntry>;
+  settings: readonly Setting[];
+  /** True until a checkpoint with the entries that were taken from other checkpoints is stored. */
+  needsRoot: boolean;
+  uploaded?: { readonly image: MetadataImage; readonly key: string };
+}
+
+/** A round in which the brokers have read their high watermarks. */
+interface Cut extends Pick<Checkpoint, 'round' | 'time' | 'durationMs'> {
+  readonly image: MetadataImage;
+}
+
+const roundsPerImageCheck = 12;
+const partialRoundsPerWarning = 12;
+const noProgress = { sequence: 0, key: '', recoveryPoint: 0 };
+
+export class CheckpointWriter {
+  readonly #context: ControllerContext;
+  readonly #barrier: RoundBarrier;
+  readonly #scheduler: Scheduler;
+  readonly #stamps: Stamps;
+  readonly #task: PeriodicTask;
+  #term: Term | undefined;
+  #partialRounds = 0;
+
+  constructor(context: ControllerContext) {
+    const { world, settings, ownership } = context;
+    this.#context = context;
+    this.#barrier = new RoundBarrier(world.timers);
+    this.#scheduler = Scheduler.of(world);
+    this.#stamps = new Stamps(world.random);
+    this.#task = createBackupTask(context, {
+      step: () => this.#step(),
+      retryMs: settings.current['remote.tail.interval.ms'],
+      onBucketError: (error) => context.onBucketError('checkpoint', error),
+    });
+    ownership.onChange(() => this.#task.wake());
+    this.#task.start(0);
+  }
+
+  async handleRound(request: RoundRequest): Promise<RoundResponse> {
+    if (this.#task.isStopped || this.#context.controller.activeEpoch === undefined)
+      return { errorCode: ErrorCode.NOT_CONTROLLER, entries: [] };
+    if (request.step !== RoundStep.WAKE) return await this.#barrier.arrive(request);
+    this.#task.wake();
+    return proceed;
+  }
+
+  stop(): void {
+    this.#task.stop();
+    this.#barrier.dropAll();
+  }
+
+  async #step(): Promise<Millis> {
+    const { world, settings, controller, ownership } = this.#context;
+    const intervalMs = settings.current['remote.tail.interval.ms'];
+    const startedAt = world.clock.monotonic();
+    const [epoch, generation] = [controller.activeEpoch, ownership.generation];
+    if (epoch === undefined || generation === undefined) {
+      this.#term = undefined;
+      this.#barrier.dropAll();
+      return Math.min(intervalMs, 1000);
+    }
+    if (this.#term?.epoch !== epoch || this.#term.generation !== generation)
+      this.#term = await this.#beginTerm(epoch, generation);
+    if (this.#term !== undefined) await this.#runRound(this.#term);
+    return startedAt + intervalMs - world.clock.monotonic();
+  }
+
+  /** Loads the newest checkpoint of this cluster. In a new generation, that is the one that the metadata names. */
+  async #beginTerm(epoch: number, generation: number): Promise<Term | undefined> {
+    const { bucket, controller } = this.#context;
+    const progress = controller.image.remoteCheckpoint ?? noProgress;
+    const inherited = parseCheckpointKey(progress.key)?.generation;
+    const own = (await listCheckpoints(bucket))
+      .filter((one) => one.generation === generation || (one.generation === inherited && one.key <= progress.key))
+      .reverse();
+    // The commit proves that no successor had written checkpoints when they were listed.
+    if (!(await controller.commit(epoch, () => [{ type: 'remoteCheckpoint', ...progress }]))) return undefined;
+    if (own[0] !== undefined && own[0].sequence > progress.sequence) {
+      throw new BackupConflictError(
+        `remote.storage.url has checkpoint ${own[0].sequence}, but this cluster's metadata ends at checkpoint ` +
+          `${progress.sequence}, so its disks are from an earlier time. To get the newer data, empty the log ` +
+          'directories of all nodes and run "tidelog restore". To keep these disks instead, run ' +
+          '"tidelog quorum recover --restored", start the cluster and run "tidelog remote promote"',
+      );
+    }
+    const base = await readFirstCheckpoint(bucket, own, this.#scheduler);
+    return { epoch, generation, entries: new Map(base?.partitions), settings: base?.settings ?? [], needsRoot: true };
+  }
+
+  async #runRound(term: Term): Promise<void> {
+    const { world, controller, settings } = this.#context;
+    const intervalMs = settings.current['remote.tail.interval.ms'];
+    await this.#adoptOrigins(term, controller.image);
+    const brokerIds = [...controller.image.cluster.brokers.values()].flatMap(({ id, fenced }) => (fenced ? [] : id));
+    let arrivals = await this.#barrier.gather(RoundStep.JOIN, brokerIds, stepTimeoutMs);
+    const gather = (step: number, timeoutMs: Millis): Promise<Arrival[]> => {
+      for (const { respond } of arrivals) respond(proceed);
+      return this.#barrier.gather(
+        step,
+        arrivals.map(({ request }) => request.brokerId),
+        timeoutMs,
+      );
+    };
+    const [time, startedAt] = [Math.floor(world.clock.wall()), world.clock.monotonic()];
+    const round = controller.image.offset;
+    using _round = this.#barrier.open(round);
+    try {
+      await this.#sendEntries(term, arrivals);
+      for (const step of [RoundStep.HOLD, RoundStep.OFFSETS, RoundStep.RECORDS])
+        arrivals = await gather(step, stepTimeoutMs);
+      const cut = {
+        round,
+        time,
+        durationMs: Math.ceil(world.clock.monotonic() - startedAt) + 1,
+        image: controller.image,
+      };
+      arrivals = await gather(RoundStep.REPORT, reportTimeoutMs(intervalMs));
+      const reports = arrivals.flatMap(({ request }) => request.reports);
+      if (await this.#write(term, cut, reports)) for (const { respond } of arrivals) respond(proceed);
+    } finally {
+      for (const { respond } of arrivals) respond(dropped);
+    }
+  }
+
+  /** Gives the partitions of each restored topic the entries of their origin. */
+  async #adoptOrigins(term: Term, { remoteTopics }: MetadataImage): Promise<void> {
+    const { bucket, onBucketError } = this.#context;
+    const pending = [...remoteTopics.values()].filter(({ topicId, originKey, endOffsets }) => {
+      return (
+        originKey !== '' &&
+        endOffsets.some((end) => end > 0) &&
+        !term.entries.has(partitionId({ topicId, partition: 0 }))
+      );
+    });
+    for (const { topicId, originKey, originTopicId } of pending) {
+      const origin = await readCheckpoint(bucket, originKey, this.#scheduler).catch(objectFault);
+      if (origin instanceof BucketError) onBucketError('checkpoint', origin);
+      for (const entry of origin instanceof BucketError ? [] : origin.partitions.values()) {
+        if (entry.topicId !== originTopicId) continue;
+        const adopted = { ...entry, topicId };
+        term.entries.set(partitionId(adopted), adopted);
+        term.needsRoot = true;
+      }
+    }
+  }
+
+  /** Starts the round on each broker that has joined, with the entries of the partitions that it leads. */
+  async #sendEntries({ generation, entries }: Term, joined: readonly Arrival[]): Promise<void> {
+    const { image } = this.#context.controller;
+    const byLeader = new Map<number, CheckpointEntry[]>(joined.map(({ request }) => [request.brokerId, []]));
+    let holdsCommits = true;
+    for (const topic of image.topics) {
+      for (const [partition, { leader, leaderEpoch, remote = initialRemotePointer }] of isBackedUp(image, topic)
+        ? topic.partitions
+        : []) {
+        const id = { topicId: topic.id, partition };
+        const previous = entries.get(partitionId(id));
+        byLeader
+          .get(leader)
+          ?.push({ ...entryAt(id, remote, previous), leaderEpoch, isComplete: previous?.isComplete ?? false });
+        holdsCommits &&= byLeader.has(leader);
+      }
+    }
+    const slices = await Array.fromAsync(byLeader.values(), (led) => encodeEntries(led, this.#scheduler));
+    joined.forEach(({ respond }, index) =>
+      respond({ ...proceed, generation, round: image.offset, holdsCommits, entries: must(slices[index]) }),
+    );
+  }
+
+  /** Returns false if this controller may no longer write. */
+  async #write(term: Term, cut: Cut, reports: RoundRequest['reports']): Promise<boolean> {
+    const { bucket, controller, ownership, settings } = this.#context;
+    const { epoch, generation } = term;
+    const { image, round, time, durationMs } = cut;
+    const reported = await decodeEntries(
+      reports.flatMap(({ entries }) => entries),
+      this.#scheduler,
+    );
+    await this.#adoptOrigins(term, image);
+    const result = {
+      image,
+      previous: term.entries,
+      reported,
+      wasHeld: reports.every(({ wasHeld }) => wasHeld),
+      committingProducerIds: reports.flatMap(({ committingProducerIds }) => committingProducerIds),
+    };
+    const before = controller.image.remoteCheckpoint ?? noProgress;
+    const sequence = before.sequence + 1;
+    let draft = undefined as CheckpointDraft | undefined;
+    const isCommitted = await controller.commit(epoch, (latest) => {
+      draft = new CheckpointDraft(result, latest);
+      return [...draft.records, { type: 'remoteCheckpoint', ...before, sequence }];
+    });
+    if (!isCommitted || draft === undefined || ownership.generation !== generation) return false;
+    const history = {
+      name: 'remote.history.ms',
+      value: String(Math.min(settings.current['remote.history.ms'], Number.MAX_SAFE_INTEGER)),
+    };
+    term.entries = draft.partitions;
+    if (reports[0] !== undefined) term.settings = [...reports[0].settings, history];
+    const isConsistent = draft.isConsistent();
+    this.#reportIfPartial(draft);
+    const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot };
+    const key = checkpointKey(name);
+    const checkpoint: Checkpoint = {
+      ...name,
+      key,
+      round,
+      imageKey: await this.#uploadImage(term, cut, sequence),
+      intervalMs: settings.current['remote.tail.interval.ms'],
+      settings: term.settings,
+      partitions: draft.partitions,
+    };
+    await writeCheckpoint(bucket, checkpoint, this.#scheduler);
+    term.needsRoot = false;
+    const recoveryPoint = isConsistent ? time : before.recoveryPoint;
+    return controller.commit(epoch, () => [{ type: 'remoteCheckpoint', sequence, key, recoveryPoint }]);
+  }
+
+  /** A single partial round is normal, for example during a leader election. */
+  #reportIfPartial(draft: CheckpointDraft): void {
+    this.#partialRounds = draft.isConsistent() ? 0 : this.#partialRounds + 1;
+    if (this.#partialRounds === 0 || this.#partialRounds % partialRoundsPerWarning !== 0) return;
+    const topics = draft.incompleteTopics.slice(0, 10);
+    const cause =
+      topics.length > 0
+        ? 'some partitions have no leader or cannot upload all records'
+        : 'a transaction coordinator is unavailable or slow';
+    this.#context.logger.warn(
+      { rounds: this.#partialRounds, topics },
+      `the recovery point of the backup does not advance, because ${cause}`,
+    );
+  }
+
+  /** Returns the key of a stored image with the content of the round's image. */
+  async #uploadImage(term: Term, { image, round }: Cut, sequence: number): Promise<string> {
+    const { world, bucket, clusterId } = this.#context;
+    const { uploaded, generation } = term;
+    if (uploaded !== undefined && hasSameContent(uploaded.image, image)) {
+      if (sequence % roundsPerImageCheck !== 0) return uploaded.key;
+      const { objects } = await bucket.list(metadataPrefix, { after: uploaded.key.slice(0, -1) });
+      if (objects.filter(({ key }) => key.startsWith(uploaded.key)).length === 2) return uploaded.key;
+    }
+    const key = metadataKey(this.#stamps.next({ generation, offset: round }));
+    await putWithCopy(bucket, key, await encodeMetadataObject(world, { clusterId, image }));
+    term.uploaded = { image, key };
+    return key;
+  }
+}
+
+/** Compares two images, except for the pointers and offsets that a checkpoint has itself. */
+function hasSameContent(before: MetadataImage, after: MetadataImage): boolean {
+  const {
+    offset: _offset,
+    epoch: _epoch,
+    remoteCheckpoint: _progress,
+    remoteTopics: _offsets,
+    topics,
+    ...parts
+  } = after;
+  const names = Object.keys(parts) as (keyof typeof parts)[];
+  if (names.some((name) => before[name] !== after[name]) || before.topics.size !== topics.size) return false;
+  const withoutPointer = (partition: PartitionImage): PartitionImage => ({
+    ...partition,
+    remote: initialRemotePointer,
+  });
+  return [...topics].every((topic) => {
+    const former = before.topics.getById(topic.id);
+    if (former === topic) return true;
+    if (former?.partitions.size !== topic.partitions.size) return false;
+    return [...topic.partitions].every(([index, partition]) => {
+      const old = must(former.partitions.get(index));
+      return old === partition || samePartition(withoutPointer(old), withoutPointer(partition));
+    });
+  });
+}

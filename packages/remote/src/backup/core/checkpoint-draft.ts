@@ -1,0 +1,81 @@
+/** Decides what a round's checkpoint contains, and whether it is consistent. */
+import {
+  initialRemotePointer,
+  LeaderRecoveryState,
+  type MetadataImage,
+  type RemoteTopicImage,
+  type RemoteTopicRecord,
+  type TopicImage,
+} from '@tidelog/metadata';
+import type { CheckpointEntry } from '../../format/checkpoint.ts';
+import { partitionId } from '../../format/keys.ts';
+import { entryAt, remoteTopicRecord } from './entries.ts';
+import { isBackedUp, isTiered } from './partitions.ts';
+
+export interface RoundResult {
+  /** The metadata after the brokers had read their high watermarks. */
+  readonly image: MetadataImage;
+  /** The entries of the previous checkpoint and those that the brokers have reported, by `partitionId`. */
+  readonly previous: ReadonlyMap<string, CheckpointEntry>;
+  readonly reported: ReadonlyMap<string, CheckpointEntry>;
+  /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
+  readonly wasHeld: boolean;
+  readonly committingProducerIds: readonly number[];
+}
+
+export class CheckpointDraft {
+  readonly partitions: Map<string, CheckpointEntry> = new Map();
+  /** The changed offsets. They must be committed on top of `latest` before the checkpoint is written. */
+  readonly records: RemoteTopicRecord[] = [];
+  /** The names of the topics that keep the checkpoint from being consistent. */
+  readonly incompleteTopics: string[] = [];
+  readonly #round: RoundResult;
+  readonly #latest: MetadataImage;
+
+  constructor(round: RoundResult, latest: MetadataImage) {
+    this.#round = round;
+    this.#latest = latest;
+    for (const topic of round.image.topics) {
+      const entries = isTiered(round.image, topic) ? this.#entriesOf(topic) : [];
+      for (const entry of entries) this.partitions.set(partitionId(entry), entry);
+      const isComplete = !isBackedUp(round.image, topic) || entries.every((entry) => entry.isComplete);
+      if (!isComplete) this.incompleteTopics.push(topic.name);
+      if (latest.topics.getById(topic.id) === undefined) continue;
+      const known = latest.remoteTopics.get(topic.id);
+      const record = remoteTopicRecord(topic.id, entries, isComplete && hasLeaders(topic) ? undefined : known);
+      if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
+    }
+    const { committingProducerIds } = round;
+    for (const [id, entry] of this.isConsistent() ? this.partitions : []) {
+      if (entry.hasOpenTransaction) this.partitions.set(id, { ...entry, committingProducerIds });
+    }
+  }
+
+  isConsistent(): boolean {
+    return this.incompleteTopics.length === 0 && this.#round.wasHeld;
+  }
+
+  #entriesOf({ id: topicId, partitions }: TopicImage): CheckpointEntry[] {
+    const { previous, reported } = this.#round;
+    return Array.from(partitions, ([partition, sampled]) => {
+      const id = partitionId({ topicId, partition });
+      const { remote = initialRemotePointer } = sampled;
+      const entry = reported.get(id);
+      // A later leader has compared its log with the committed offsets, so its predecessor must not add to them.
+      const { leaderEpoch } = this.#latest.topics.partition(topicId, partition) ?? sampled;
+      const isCurrent = entry?.leaderEpoch === leaderEpoch && entry.pointer.incarnation === remote.incarnation;
+      return isCurrent ? entry : entryAt({ topicId, partition }, remote, previous.get(id));
+    });
+  }
+}
+
+function hasLeaders({ partitions }: TopicImage): boolean {
+  return [...partitions.values()].every(
+    ({ leader, leaderRecoveryState }) => leader >= 0 && leaderRecoveryState === LeaderRecoveryState.RECOVERED,
+  );
+}
+
+function isSame(a: RemoteTopicImage, b: RemoteTopicImage): boolean {
+  const lists = ['startOffsets', 'endOffsets', 'lastEpochs'] as const;
+  return a.originKey === b.originKey && lists.every((list) => a[list].join() === b[list].join());
+}

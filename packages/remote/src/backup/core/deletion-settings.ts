@@ -1,0 +1,29 @@
+/** The broker settings that decide when data is deleted. They are backed up even if they are from server.properties. */
+import { topicConfigOf, type ConfigContext, type Settings } from '@tidelog/config';
+import type { MetadataImage } from '@tidelog/metadata';
+import type { Setting } from '../../format/checkpoint.ts';
+
+/** The topic setting that each broker setting is the default of. */
+export const topicSettingNames: ReadonlyMap<string, string> = new Map([
+  ['log.cleanup.policy', 'cleanup.policy'],
+  ['log.retention.ms', 'retention.ms'],
+  ['log.retention.bytes', 'retention.bytes'],
+  ['log.cleaner.delete.retention.ms', 'delete.retention.ms'],
+  ['log.cleaner.min.compaction.lag.ms', 'min.compaction.lag.ms'],
+  ['log.cleaner.max.compaction.lag.ms', 'max.compaction.lag.ms'],
+]);
+
+/** Resolves synonyms such as log.retention.hours. */
+export function topicDeletionDefaults(context: ConfigContext): Setting[] {
+  const effective = topicConfigOf(context, new Map());
+  return Array.from(topicSettingNames, ([name, topicKey]) => ({ name, value: effective.get(topicKey)?.value ?? '' }));
+}
+
+/** Returns the values on one broker. The controller adds remote.history.ms. */
+export function deletionSettingsOf(settings: Settings, { configs }: MetadataImage): Setting[] {
+  const others = ['offsets.retention.minutes', 'log.cleaner.enable'] as const;
+  return [
+    ...topicDeletionDefaults(settings.contextOf(configs)),
+    ...others.map((name) => ({ name, value: String(settings.current[name]) })),
+  ];
+}

@@ -1,0 +1,14 @@
+/** The steps and time limits of a round, which the brokers and the active controller must agree on. */
+import type { Millis } from '@tidelog/core';
+
+/** The step that a broker has finished. `WAKE` is not a step: it requests a round without the usual delay. */
+export const RoundStep = { JOIN: 0, HOLD: 1, OFFSETS: 2, RECORDS: 3, REPORT: 4, WAKE: 5 } as const;
+
+/** How long the controller waits for the brokers in each step before the report. */
+export const stepTimeoutMs: Millis = 2000;
+export const maxHoldMs: Millis = 1000;
+
+/** Returns how long the controller waits for the reports. A broker starts no further tail after half of that time. */
+export function reportTimeoutMs(intervalMs: Millis): Millis {
+  return Math.max(3 * intervalMs, 10_000);
+}

@@ -1,0 +1,237 @@
+/**
+ * Adds to an object store what every caller needs: deadlines, retries, reloading of credentials and the copy quota. It
+ * also tracks whether the store works, for the health report.
+ */
+import {
+  backoffMs,
+  BucketError,
+  Chunks,
+  noMetrics,
+  sleep,
+  type Backoff,
+  type Bucket,
+  type BucketCallOptions,
+  type BucketErrorKind,
+  type Counter,
+  type GetOptions,
+  type ListOptions,
+  type Metrics,
+  type Millis,
+  type ObjectBody,
+  type ObjectPage,
+  type PutOptions,
+  type Timer,
+  type World,
+} from '@tidelog/core';
+import { CopyQuota } from './copy-quota.ts';
+
+/** The latest failure, if no request has succeeded since. */
+export interface BucketFailure {
+  readonly kind: BucketErrorKind;
+  readonly message: string;
+  /** The wall-clock time of the first of the consecutive failures. */
+  readonly since: Millis;
+}
+
+export interface ReliableBucketOptions {
+  /** remote.storage.request.timeout.ms */
+  readonly requestTimeoutMs?: Millis | undefined;
+  /** Returns the current remote.log.manager.copy.max.bytes.per.second. Unlimited by default. */
+  readonly copyBytesPerSecond?: (() => number) | undefined;
+  readonly metrics?: Metrics | undefined;
+}
+
+/**
+ * The number of failures of each kind after which a call fails. If 5% of the requests fail, one call in three million
+ * does. A denied request is repeated once, with reloaded credentials.
+ */
+const maxFailures: Readonly<Record<BucketErrorKind, number>> = {
+  unavailable: 5,
+  timeout: 3,
+  denied: 2,
+  noBucket: 1,
+  notFound: 1,
+  corrupt: 1,
+};
+const backoff: Backoff = { baseMs: 50, maxMs: 1000 };
+const defaultTimeoutMs: Millis = 5000;
+/** Protects a source of credentials, such as AWS STS, while the store denies every request. */
+const minReloadIntervalMs: Millis = 1000;
+/** The first attempt of an upload may be as slow as 1 MiB/s, on top of the request timeout. */
+const minBytesPerMs = (1024 * 1024) / 1000;
+/** The part of a streamed body that may still be in socket buffers when its source ends. */
+const maxBufferedBytes = 8 * 1024 * 1024;
+
+interface Request {
+  readonly signal: AbortSignal;
+  /** Restarts the deadline, with time for transferring `bytes`. */
+  extend(bytes: number): void;
+  /** Suspends the deadline until the next `extend`. */
+  suspend(): void;
+}
+
+interface Call<T> {
+  readonly operation: 'put' | 'get' | 'list' | 'delete';
+  readonly key: string;
+  readonly signal: AbortSignal | undefined;
+  readonly send: (request: Request) => Promise<T>;
+}
+
+export class ReliableBucket implements Bucket {
+  readonly #bucket: Bucket;
+  readonly #world: Pick<World, 'clock' | 'timers' | 'random'>;
+  readonly #timeoutMs: Millis;
+  readonly #quota: CopyQuota;
+  readonly #requests: Counter;
+  readonly #errors: Counter;
+  readonly #inFlight = new Set<() => void>();
+  #failure: BucketFailure | undefined;
+  #reloadedAt: Millis = -Infinity;
+  #isClosed = false;
+
+  constructor(bucket: Bucket, world: Pick<World, 'clock' | 'timers' | 'random'>, options: ReliableBucketOptions = {}) {
+    const { requestTimeoutMs = defaultTimeoutMs, copyBytesPerSecond = () => Infinity, metrics = noMetrics } = options;
+    this.#bucket = bucket;
+    this.#world = world;
+    this.#timeoutMs = requestTimeoutMs;
+    this.#quota = new CopyQuota(world, copyBytesPerSecond);
+    this.#requests = metrics.counter({
+      name: 'tidelog_remote_requests_total',
+      help: 'Requests to the object store, including retries.',
+      labels: ['operation'],
+    });
+    this.#errors = metrics.counter({
+      name: 'tidelog_remote_request_errors_total',
+      help: 'Failed requests to the object store, including those whose retry succeeded.',
+      labels: ['operation', 'error'],
+    });
+  }
+
+  get failure(): BucketFailure | undefined {
+    return this.#failure;
+  }
+
+  /** For a streamed body, the deadline applies to each part and excludes the time that a quota delays the source. */
+  put(key: string, body: ObjectBody, { signal, isThrottled }: PutOptions = {}): Promise<void> {
+    const paced = isThrottled === true ? this.#quota.throttle(body) : body;
+    const send = (request: Request): Promise<void> => {
+      if (paced instanceof Chunks) request.extend(paced.byteLength);
+      return this.#bucket.put(key, withProgress(paced, request), optionsOf(request));
+    };
+    return this.#run({ operation: 'put', key, signal, send });
+  }
+
+  get(key: string, { range, signal }: GetOptions = {}): Promise<Buffer> {
+    const send = (request: Request): Promise<Buffer> => this.#bucket.get(key, { range, ...optionsOf(request) });
+    return this.#run({ operation: 'get', key, signal, send });
+  }
+
+  list(prefix: string, { after, signal }: ListOptions = {}): Promise<ObjectPage> {
+    const send = (request: Request): Promise<ObjectPage> => this.#bucket.list(prefix, { after, ...optionsOf(request) });
+    return this.#run({ operation: 'list', key: prefix, signal, send });
+  }
+
+  delete(key: string, { signal }: BucketCallOptions = {}): Promise<void> {
+    const send = (request: Request): Promise<void> => this.#bucket.delete(key, optionsOf(request));
+    return this.#run({ operation: 'delete', key, signal, send });
+  }
+
+  /** Fails the requests in flight and all later ones. */
+  close(): void {
+    this.#isClosed = true;
+    for (const abort of this.#inFlight) abort();
+    this.#bucket.close?.();
+  }
+
+  async #run<T>(call: Call<T>): Promise<T> {
+    const failures: BucketErrorKind[] = [];
+    const count = (kind: BucketErrorKind): number => failures.filter((one) => one === kind).length;
+    for (;;) {
+      try {
+        // A hung request is replaced soon, but a store that is only slow gets more time with each attempt.
+        const result = await this.#attempt(call, 2 ** count('timeout'));
+        this.#failure = undefined;
+        return result;
+      } catch (error) {
+        if (!(error instanceof BucketError) || this.#isCanceled(call)) throw error;
+        this.#onError(call, error);
+        failures.push(error.kind);
+        if (count(error.kind) >= maxFailures[error.kind]) throw error;
+      }
+      await sleep(this.#world, backoffMs(failures.length, backoff, this.#world.random));
+    }
+  }
+
+  #isCanceled({ signal }: Call<unknown>): boolean {
+    return this.#isClosed || signal?.aborted === true;
+  }
+
+  async #attempt<T>(call: Call<T>, timeoutFactor: number): Promise<T> {
+    const { operation, key, signal, send } = call;
+    const canceled = (): BucketError =>
+      new BucketError('unavailable', key, this.#isClosed ? 'the node is shutting down' : 'the request was canceled');
+    if (this.#isCanceled(call)) throw canceled();
+    const controller = new AbortController();
+    const { promise: aborted, reject } = Promise.withResolvers<never>();
+    const abort = (error: BucketError): void => {
+      reject(error);
+      controller.abort(error);
+    };
+    const cancel = (): void => abort(canceled());
+    const arm = (bytes: number): Timer => {
+      const timeoutMs = timeoutFactor * (this.#timeoutMs + Math.ceil(bytes / minBytesPerMs));
+      return this.#world.timers.after(timeoutMs, () =>
+        abort(new BucketError('timeout', key, `the object store did not respond within ${timeoutMs} ms`)),
+      );
+    };
+    let timer = arm(0);
+    const extend = (bytes: number): void => {
+      timer.cancel();
+      if (this.#inFlight.has(cancel)) timer = arm(bytes);
+    };
+    this.#inFlight.add(cancel);
+    signal?.addEventListener('abort', cancel);
+    this.#requests.add(1, { operation });
+    try {
+      return await Promise.race([aborted, send({ signal: controller.signal, extend, suspend: () => timer.cancel() })]);
+    } finally {
+      timer.cancel();
+      this.#inFlight.delete(cancel);
+      signal?.removeEventListener('abort', cancel);
+    }
+  }
+
+  #onError({ operation }: Call<unknown>, { kind, detail: message, isObjectFault }: BucketError): void {
+    const { clock } = this.#world;
+    this.#errors.add(1, { operation, error: kind });
+    this.#failure = isObjectFault ? undefined : { kind, message, since: this.#failure?.since ?? clock.wall() };
+    if (kind !== 'denied' || clock.monotonic() - this.#reloadedAt < minReloadIntervalMs) return;
+    this.#reloadedAt = clock.monotonic();
+    this.#bucket.reloadCredentials?.();
+  }
+}
+
+function optionsOf(request: Request): BucketCallOptions {
+  return { signal: request.signal, onProgress: () => request.extend(0) };
+}
+
+function withProgress(body: ObjectBody, request: Request): ObjectBody {
+  if (body instanceof Chunks) return body;
+  return {
+    size: body.size,
+    crc32c: body.crc32c,
+    async *read(purpose) {
+      request.suspend();
+      try {
+        for await (const part of body.read(purpose)) {
+          request.signal.throwIfAborted();
+          request.extend(part.byteLength);
+          yield part;
+          request.suspend();
+        }
+      } finally {
+        request.extend(Math.min(body.size, maxBufferedBytes));
+      }
+    },
+  };
+}

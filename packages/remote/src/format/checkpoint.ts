@@ -1,0 +1,145 @@
+/** A checkpoint states everything that the backup contains at one time. See docs/design/backup.md. */
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { BucketError, Chunks, must, type Bucket, type Millis, type Scheduler, type Uuid } from '@tidelog/core';
+import type { RemotePointer } from '@tidelog/metadata';
+import { array, boolean, bytes, data, int32, int64, string, struct, uuid } from '@tidelog/protocol';
+import { parseCheckpointKey, partitionId, type CheckpointName, type RemotePartition } from './keys.ts';
+import { ObjectFormat } from './object-format.ts';
+
+/** The tails of one writer from `firstKey` to `lastKey`, which have the offsets [baseOffset, nextOffset). */
+export interface TailRun {
+  /** The ID under which the tails list the partition. It differs from the current ID in a restored topic. */
+  readonly topicId: Uuid;
+  readonly firstKey: string;
+  readonly lastKey: string;
+  readonly baseOffset: number;
+  readonly nextOffset: number;
+  /** The writer's leader epoch, and the base offset of its active segment. */
+  readonly leaderEpoch: number;
+  readonly segmentOffset: number;
+}
+
+/** The backup of one partition: the segments of `pointer`, and then `runs` up to `endOffset`. */
+export interface CheckpointEntry extends RemotePartition {
+  readonly pointer: RemotePointer;
+  readonly startOffset: number;
+  readonly endOffset: number;
+  /** The leader epoch of the record before `endOffset`, or -1. */
+  readonly lastEpoch: number;
+  readonly runs: readonly TailRun[];
+  /** The epoch of the leader that reported the entry in this round, or -1. */
+  readonly leaderEpoch: number;
+  /** True if the entry has all records that were committed when this round read the high watermark. */
+  readonly isComplete: boolean;
+  /** True if a transaction was open at that high watermark. */
+  readonly hasOpenTransaction: boolean;
+  /** The producers whose open transactions at `endOffset` are known to commit. A download aborts all others. */
+  readonly committingProducerIds: readonly number[];
+}
+
+export interface Setting {
+  readonly name: string;
+  readonly value: string;
+}
+
+export interface Checkpoint extends CheckpointName {
+  /** The metadata offset at which the round began. The stamps of the round's tails and image have this offset. */
+  readonly round: number;
+  readonly imageKey: string;
+  readonly intervalMs: Millis;
+  /** The values of the broker settings that govern deletion. */
+  readonly settings: readonly Setting[];
+  /** The tiered partitions, by `partitionId`. */
+  readonly partitions: ReadonlyMap<string, CheckpointEntry>;
+}
+
+const slice = data('checkpoint entries', {
+  versions: [0, 0],
+  flexibleSince: 0,
+  fields: {
+    entries: array({
+      topicId: uuid(),
+      partition: int32(),
+      pointer: struct({
+        manifest: string(),
+        startOffset: int64(),
+        endOffset: int64(),
+        lastEpoch: int32(),
+        sizeInBytes: int64(),
+        manifestOffset: int64(),
+        incarnation: int32(),
+      }),
+      startOffset: int64(),
+      endOffset: int64(),
+      lastEpoch: int32(),
+      runs: array({
+        topicId: uuid(),
+        firstKey: string(),
+        lastKey: string(),
+        baseOffset: int64(),
+        nextOffset: int64(),
+        leaderEpoch: int32(),
+        segmentOffset: int64(),
+      }),
+      leaderEpoch: int32(),
+      isComplete: boolean(),
+      hasOpenTransaction: boolean(),
+      committingProducerIds: array(int64()),
+    }),
+  },
+});
+
+const format = new ObjectFormat(
+  'TLCP',
+  data('checkpoint', {
+    versions: [0, 0],
+    flexibleSince: 0,
+    fields: {
+      key: string(),
+      round: int64(),
+      imageKey: string(),
+      intervalMs: int32(),
+      settings: array({ name: string(), value: string() }),
+      slices: array(bytes()),
+    },
+  }),
+);
+
+const entriesPerSlice = 256;
+const maxSliceBytes = 64 * 1024 * 1024;
+
+/** Encodes entries in compressed slices, each of which is small enough not to block the event loop. */
+export async function encodeEntries(entries: readonly CheckpointEntry[], scheduler?: Scheduler): Promise<Buffer[]> {
+  const slices: Buffer[] = [];
+  for (let at = 0; at < entries.length; at += entriesPerSlice) {
+    slices.push(zstdCompressSync(slice.encode({ entries: entries.slice(at, at + entriesPerSlice) }, 0).toBuffer()));
+    if (scheduler?.mustYield) await scheduler.yield();
+  }
+  return slices;
+}
+
+/** Returns the entries by `partitionId`. */
+export async function decodeEntries(
+  slices: readonly Buffer[],
+  scheduler?: Scheduler,
+): Promise<Map<string, CheckpointEntry>> {
+  const entries = new Map<string, CheckpointEntry>();
+  for (const compressed of slices) {
+    const encoded = Chunks.of(zstdDecompressSync(compressed, { maxOutputLength: maxSliceBytes }));
+    for (const entry of slice.decode(encoded, 0).entries) entries.set(partitionId(entry), entry);
+    if (scheduler?.mustYield) await scheduler.yield();
+  }
+  return entries;
+}
+
+export async function writeCheckpoint(bucket: Bucket, checkpoint: Checkpoint, scheduler?: Scheduler): Promise<void> {
+  const slices = await encodeEntries([...checkpoint.partitions.values()], scheduler);
+  await bucket.put(checkpoint.key, format.encode({ ...checkpoint, slices }));
+}
+
+/** Rejects with a BucketError. A running node passes its scheduler, so that decoding yields to the event loop. */
+export async function readCheckpoint(bucket: Bucket, key: string, scheduler?: Scheduler): Promise<Checkpoint> {
+  const { slices, ...fields } = format.decode(key, await bucket.get(key));
+  if (fields.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${fields.key}`);
+  return { ...must(parseCheckpointKey(key)), ...fields, partitions: await decodeEntries(slices, scheduler) };
+}

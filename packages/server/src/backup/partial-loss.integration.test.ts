@@ -1,0 +1,100 @@
+import { BucketError, must } from '@tidelog/core';
+import { MemoryBucket, verifyBackup } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
+
+const keptOnDisk = { 'internal.segment.bytes': 300 };
+const compacted = { ...keptOnDisk, 'cleanup.policy': 'compact' };
+
+/** Node 2 has the only replica of `orders`. Its offsets 0 to 11 are in three segments, and 12 and 13 in two tails. */
+async function clusterWith(config: Record<string, string | number>): Promise<BackedUpCluster> {
+  const cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'remote.tail.interval.ms': 10 });
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]], config } });
+  await cluster.produce('orders', numbers(0, 13));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(12);
+  await cluster.backedUp();
+  await cluster.produce('orders', ['13']);
+  await cluster.backedUp();
+  return cluster;
+}
+
+async function expectWhole(cluster: BackedUpCluster, endOffset = 14): Promise<void> {
+  await cluster.backedUp();
+  await eventually(() => verifyBackup(cluster.bucket, { checksums: true })).toMatchObject({
+    partitions: [{ startOffset: 0, endOffset }],
+    damage: [],
+  });
+  expect(await cluster.consume('orders')).toEqual(numbers(0, endOffset));
+}
+
+test.each([smallSegments, compacted])(
+  'the only replica downloads its records after the loss of its disk: %o',
+  async (config) => {
+    await using cluster = await clusterWith(config);
+    cluster.kill(2);
+    cluster.loseDisk(2);
+    await cluster.start(2);
+    await expectWhole(cluster);
+  },
+);
+
+test.each([0, 1])(
+  'a compacted log that lost segment file %i gets it back, and keeps its newest record',
+  async (index) => {
+    await using cluster = await clusterWith(compacted);
+    const { path } = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.segments()[index]);
+    cluster.bucket.intercept = ({ key }) => {
+      if (key.startsWith('tails/')) throw new BucketError('denied', key, 'no access');
+    };
+    await cluster.produce('orders', ['14']);
+    await cluster.stop(2);
+    cluster.disk(2).remove(path);
+    cluster.bucket.intercept = undefined;
+    await cluster.start(2);
+    await expectWhole(cluster, 15);
+  },
+);
+
+test('the running cluster replaces one lost object of each kind', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  const { objects } = cluster.bucket;
+  for (const kind of ['generation', 'checkpoint', 'metadata', 'manifest', 'segment', 'tail'] as const)
+    objects.delete(must(cluster.keys(kind).at(-1)));
+  await eventually(() => cluster.keys('generation')).toHaveLength(1);
+  await expectWhole(cluster);
+});
+
+test('a restore loses only the records of a lost tail, and nothing with a manifest, image or checkpoint', async () => {
+  await using lost = await clusterWith(smallSegments);
+  const { bucket } = lost;
+  await lost.backedUp();
+  lost.kill();
+  for (const kind of ['checkpoint', 'metadata', 'manifest'] as const)
+    bucket.objects.delete(must(lost.keys(kind).at(-1)));
+  expect((await verifyBackup(bucket))?.damage).toEqual([]);
+  bucket.objects.delete(must(lost.keys('tail').at(-2)));
+  expect((await verifyBackup(bucket))?.damage).toMatchObject([
+    { problem: expect.stringContaining('offsets 12 to 12') },
+  ]);
+
+  await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
+  await restored.produce('orders', ['14']);
+  await eventually(() => verifyBackup(bucket)).toMatchObject({ generation: 2, damage: [] });
+  expect(await restored.consume('orders')).toEqual([...numbers(0, 12), '13', '14']);
+});
+
+test('a leader with a corrupt segment hands the upload over to an intact replica', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config: keptOnDisk } });
+  await cluster.produce('orders', numbers(0, 2));
+  await cluster.backedUp();
+  const { path } = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.segments()[0]);
+  const file = cluster.disk(2).open(path, 'write');
+  file.write([Buffer.from('corrupt')], 61);
+  file.close();
+  await cluster.produce('orders', numbers(2, 5));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
+  await expectWhole(cluster, 5);
+});

@@ -1,0 +1,68 @@
+import { must } from '@tidelog/core';
+import { MemoryBucket, readHistory, verifyBackup } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
+
+test('a deleted topic comes back on all replicas, and outlasts the history that it came from', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.start(bucket, 2, { 'remote.gc.delay.ms': 50 });
+  const { admin } = cluster.kafka;
+  await admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 10));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(8);
+  await cluster.backedUp();
+  await admin.deleteTopics(['orders']);
+  await cluster.backedUp();
+  const { deletedTopics } = await readHistory(bucket);
+  expect(deletedTopics).toMatchObject([{ topic: 'orders' }]);
+
+  expect(await cluster.restoreTopic('orders')).toBe('');
+  await eventually(() => cluster.partition('orders')?.isr).toHaveLength(2);
+  await cluster.produce('orders', ['10']);
+  await cluster.backedUp();
+  await admin.alterConfig({ broker: null }, { 'remote.history.ms': 0 });
+  await eventually(() => cluster.keys('metadata')).toHaveLength(1);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 11));
+  expect(await cluster.restoreTopic('orders', { newName: 'late', at: must(deletedTopics[0]).lastSeenAt })).toContain(
+    'the history begins at',
+  );
+  cluster.kill();
+  expect(await verifyBackup(bucket, { checksums: true })).toMatchObject({
+    partitions: [{ endOffset: 11 }],
+    damage: [],
+  });
+});
+
+test('a topic or the cluster is restored as it was before a wrong retention setting', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, { 'log.initial.task.delay.ms': 0 });
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 6));
+  await cluster.backedUp();
+  const at = must(await verifyBackup(cluster.bucket)).time;
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'retention.ms': 1 });
+  await eventually(() => cluster.partition('orders')?.remote?.startOffset).toBe(6);
+  await cluster.backedUp();
+
+  expect(await cluster.restoreTopic('orders', { at })).toContain('already exists');
+  expect(await cluster.restoreTopic('orders', { at, newName: 'orders-old' })).toBe('');
+  expect(await cluster.consume('orders-old')).toEqual(numbers(0, 6));
+  await using restored = await BackedUpCluster.restore(cluster.bucket, 1, { at, promotes: false });
+  expect(await restored.consume('orders')).toEqual(numbers(0, 6));
+});
+
+test('restoring a topic and promoting a cluster require ALTER on the cluster', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  });
+  await cluster.kafka.admin.createAcls([
+    {
+      principal: 'User:ANONYMOUS',
+      operation: 'CLUSTER_ACTION',
+      resourceType: 'CLUSTER',
+      resourceName: 'kafka-cluster',
+    },
+  ]);
+  await eventually(() => cluster.promote()).toContain('ALTER permission');
+  expect(await cluster.restoreTopic('orders')).toContain('ALTER permission');
+});

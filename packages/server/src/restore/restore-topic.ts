@@ -1,0 +1,119 @@
+/** Handles RestoreTopic on the active controller: finds the topic in a checkpoint, and creates a topic from it. */
+import type { Settings } from '@tidelog/config';
+import { decideRestoreTopic, type Controller } from '@tidelog/controller';
+import { Scheduler, type Bucket, type World } from '@tidelog/core';
+import type { MetadataRecord } from '@tidelog/metadata';
+import type { RequestOf, ResponseInputOf, RestoreTopic } from '@tidelog/protocol';
+import {
+  checkpointsUpToHorizon,
+  deletedTopics,
+  isTiered,
+  listCheckpoints,
+  NoCheckpointError,
+  readBackup,
+  remoteTopicRecord,
+  topicDeletionDefaults,
+  topicSettingNames,
+  type StoredBackup,
+} from '@tidelog/remote';
+import { entriesOf, firstFreeEpoch } from './restored-metadata.ts';
+
+export interface RestoreTopicDeps {
+  readonly world: World;
+  readonly settings: Settings;
+  readonly bucket: Bucket;
+  readonly controller: Controller;
+}
+
+type Request = RequestOf<typeof RestoreTopic>;
+
+/** Rejects with NoCheckpointError or BucketError. */
+export async function restoreTopic(
+  deps: RestoreTopicDeps,
+  request: Request,
+): Promise<ResponseInputOf<typeof RestoreTopic>> {
+  const backup = await findBackup(deps, request);
+  const { checkpoint, image } = backup;
+  const origin = image.topics.get(request.name);
+  if (origin === undefined || !isTiered(image, origin)) {
+    throw new NoCheckpointError(
+      `the checkpoint of ${new Date(checkpoint.time).toISOString()} has no tiered topic ${request.name}: choose a ` +
+        'time from "tidelog remote history", and add --newest if it is in a partial period',
+    );
+  }
+  const entries = entriesOf(backup, origin);
+  const originEpoch = firstFreeEpoch([origin], 1);
+  const backupRecords = (topicId: string): MetadataRecord[] => [
+    ...entries.map(({ partition, pointer }) => ({
+      type: 'remotePointer' as const,
+      topicId,
+      partitionId: partition,
+      ...pointer,
+    })),
+    remoteTopicRecord(topicId, entries, { originKey: checkpoint.key, originTopicId: origin.id, originEpoch }),
+  ];
+  const restore = {
+    name: request.newName,
+    origin,
+    configs: configsOf(deps, backup, request),
+    leaderEpoch: originEpoch + 1,
+    backupRecords,
+  };
+  const outcome = await deps.controller.write(
+    (context) => decideRestoreTopic(context, restore),
+    (errorCode, errorMessage) => ({ errorCode, errorMessage }),
+  );
+  return {
+    ...outcome,
+    time: checkpoint.time,
+    partitions: entries.map((entry) => ({ ...entry, partitionIndex: entry.partition })),
+  };
+}
+
+async function findBackup({ world, bucket, settings }: RestoreTopicDeps, request: Request): Promise<StoredBackup> {
+  const scheduler = Scheduler.of(world);
+  const all = await listCheckpoints(bucket);
+  let at = request.at < 0 ? undefined : request.at;
+  for await (const { topic, lastSeenAt } of at === undefined ? deletedTopics(bucket, all, scheduler) : []) {
+    if (topic !== request.name) continue;
+    at = lastSeenAt;
+    break;
+  }
+  // A checkpoint that was written during the search may be the first one without the topic.
+  at ??= all.at(-1)?.time;
+  const backup = await readBackup(bucket, { ...request, at }, scheduler);
+  if (backup === undefined) throw new NoCheckpointError('remote.storage.url has no backup yet');
+  // The garbage collector may be deleting the objects of an older checkpoint right now.
+  const expired = checkpointsUpToHorizon(
+    all,
+    settings.current['remote.history.ms'],
+    settings.current['remote.tail.interval.ms'],
+  );
+  const oldest = expired.findLast(({ isConsistent }) => isConsistent || request.acceptsPartial);
+  if (oldest === undefined || oldest.key <= backup.checkpoint.key) return backup;
+  throw new NoCheckpointError(
+    `the history begins at ${new Date(oldest.time).toISOString()}: choose a later time, or raise remote.history.ms`,
+  );
+}
+
+/** The retention is unlimited, because the former one may delete the restored records at once. */
+function configsOf(
+  { settings, controller }: RestoreTopicDeps,
+  { checkpoint, image }: StoredBackup,
+  request: Request,
+): Map<string, string> {
+  const current = topicDeletionDefaults(settings.contextOf(controller.image.configs));
+  const changedDefaults = checkpoint.settings.filter(({ name, value }) =>
+    current.some((one) => one.name === name && one.value !== value),
+  );
+  const configs = new Map([
+    ...changedDefaults.map(({ name, value }) => [topicSettingNames.get(name) ?? name, value] as const),
+    ...image.configs.topic(request.name),
+    ['retention.ms', '-1'],
+    ['retention.bytes', '-1'],
+    ...request.configs.map(({ name, value }) => [name, value] as const),
+    ['remote.storage.enable', 'true'],
+  ]);
+  configs.delete('remote.log.copy.disable');
+  return configs;
+}

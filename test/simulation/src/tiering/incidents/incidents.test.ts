@@ -1,0 +1,89 @@
+/** Runs a few incidents, and checks that the backup's invariants detect their mutations. */
+import { LeaderDownloads } from '@tidelog/broker';
+import { TransactionCoordinator } from '@tidelog/coordinator';
+import { SeededRandom } from '@tidelog/core';
+import { CheckpointDraft, listCheckpoints } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { wrap } from '../../mutating.ts';
+import { Violation } from '../../violation.ts';
+import { epochMs } from '../../world/sim-timers.ts';
+import { pickIncidentSettings, runIncidents, startSite } from './run-incidents.ts';
+import { Site } from './site.ts';
+
+const timeout = 600_000;
+const run = { seed: 1, settings: { brokers: 3, replicationFactor: 1, flushBeforeAck: true } };
+
+test('a cluster recovers from lost disks and lost nodes', { timeout }, async () => {
+  const names = ['some disks are lost or rolled back', 'the nodes fail one by one'] as const;
+  const { violation, state } = await runIncidents({ ...run, names });
+  expect(violation, state).toBeUndefined();
+});
+
+test('the procedure in the guide erases a deleted topic that shares its tails with others', { timeout }, async () => {
+  const random = new SeededRandom(1);
+  const overrides = {
+    'remote.tail.interval.ms': '5000',
+    'remote.history.ms': '86400000',
+    'remote.gc.delay.ms': '3600000',
+    'remote.segment.max.age.ms': '3600000',
+  };
+  const site = new Site(
+    random,
+    { ...pickIncidentSettings(random), brokers: 1, replicationFactor: 1, overrides },
+    () => undefined,
+  );
+  const secretKeys = () =>
+    [...site.bucket.objects].flatMap(([key, content]) => (content.includes('secret') ? key : []));
+  await startSite(site);
+  await site.run('the records are sent', async (kafka) => {
+    const producer = kafka.producer({ compression: 'none' });
+    await Promise.all([
+      producer.send('results', { value: 'secret' }),
+      producer.send('state', { key: 'k', value: 'public' }),
+    ]);
+  });
+  await site.awaitBackup();
+  expect(secretKeys()).not.toEqual([]);
+  await site.run('the topic is deleted and the history is shortened', async ({ admin }) => {
+    await admin.deleteTopics(['results']);
+    const configs = { 'remote.history.ms': 0, 'remote.gc.delay.ms': 60_000, 'remote.segment.max.age.ms': 60_000 };
+    await admin.incrementalAlterConfigs([{ resource: { broker: null }, configs }]);
+  });
+  const erasedBy = epochMs + site.now + 300_000;
+  await site.sleep(360_000);
+  await site.until(
+    'the history has moved on',
+    async () => (await listCheckpoints(site.bucket)).every(({ time }) => time > erasedBy),
+    5000,
+  );
+  expect(secretKeys()).toEqual([]);
+});
+
+test.each([
+  {
+    name: 'a replica leads with less than the bucket has',
+    incident: 'some disks are lost or rolled back',
+    invariant: 'backup shrank',
+    apply: () => wrap(LeaderDownloads.prototype, 'mayLead', () => () => true),
+  },
+  {
+    name: 'the recovery point advances while a partition is offline',
+    incident: 'the nodes fail one by one',
+    invariant: 'restore lost records',
+    apply: () => wrap(CheckpointDraft.prototype, 'isConsistent', () => () => true),
+  },
+  {
+    name: 'a checkpoint ignores the transactions that are committing',
+    incident: 'all disks are lost while commits are slow',
+    invariant: 'transaction restored in part',
+    apply: () => wrap(TransactionCoordinator.prototype, 'holdCommits', () => () => () => Promise.resolve([])),
+  },
+] as const)('detects the mutation: $name', { timeout }, async ({ incident, invariant, apply }) => {
+  // Not every run has a record in the window that a mutation opens, and any change to the broker reorders the events.
+  const violated: string[] = [];
+  for (let seed = 1; seed <= 40 && !violated.includes(invariant); seed++) {
+    const { violation } = await runIncidents({ ...run, seed, names: [incident], mutation: { apply } });
+    if (violation instanceof Violation) violated.push(violation.invariant);
+  }
+  expect(violated).toContain(invariant);
+});

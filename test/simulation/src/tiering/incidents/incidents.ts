@@ -1,0 +1,237 @@
+/**
+ * The incidents that a backup exists for, each with the recovery that docs/backup.md prescribes. An incident starts
+ * under load, and returns what its recovery guarantees.
+ */
+import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
+import { must, type Millis } from '@tidelog/core';
+import { RestoreTopic } from '@tidelog/protocol';
+import { verifyBackup } from '@tidelog/remote';
+import { pick } from '../../faults/fault.ts';
+import { Violation } from '../../violation.ts';
+import type { Volume } from '../../world/sim-disk.ts';
+import { epochMs } from '../../world/sim-timers.ts';
+import { topics, type Guarantee, type SentRecord } from './records.ts';
+import { commandTimeouts, shutDown, type RestoreChoice, type Site } from './site.ts';
+
+export const incidents = {
+  'some disks are lost or rolled back': loseSomeDisks,
+  'all disks are lost or rolled back': loseAllDisks,
+  'all disks are lost while commits are slow': loseDuringCommit,
+  'the nodes fail one by one': loseNodesInSequence,
+  'the cluster is restored to a past time': restorePastTime,
+  'a topic is restored': restoreTopic,
+  'a running cluster is restored by mistake': restoreByMistake,
+  'an object is lost and repaired': repairObject,
+  'an object and all disks are lost': restoreAroundGap,
+} satisfies Record<string, (site: Site) => Promise<Guarantee>>;
+
+export type IncidentName = keyof typeof incidents;
+
+/** Affects any subset of the data disks, and a minority of the metadata disks. */
+async function loseSomeDisks(site: Site): Promise<Guarantee> {
+  const { production, random } = site;
+  const subset = 1 + random.below(2 ** production.nodes.length - 1);
+  const nodes = production.nodes.filter((_, index) => (subset >> index) % 2 === 1);
+  const damages = nodes
+    .flatMap(({ dataVolumes }) => dataVolumes)
+    .map((volume) => planDamage(volume, random.next() < 0.5));
+  if (production.nodes.length > 1 && random.next() < 0.5)
+    damages.push(planDamage(must(nodes[0]).metadataVolume, false));
+  await site.sleep(8000 * random.next());
+  const { recoveryPoint } = site;
+  production.note(`nodes ${nodes.map(({ id }) => id).join(', ')} lose their disks`);
+  for (const node of nodes) node.kill();
+  for (const damage of damages) damage();
+  for (const node of nodes) {
+    await site.sleep(12_000 * random.next() ** 2);
+    node.start();
+  }
+  await crashSometimes(site);
+  return { recoveryPoint, isConsistent: false };
+}
+
+/** A supervisor restarts the nodes before the operator arrives. They must stop without harming the backup. */
+async function loseAllDisks(site: Site): Promise<Guarantee> {
+  const { production, random, exits } = site;
+  const isRollback = random.next() < 0.5;
+  const damages = production.nodes.flatMap(({ volumes }) => volumes).map((volume) => planDamage(volume, isRollback));
+  await site.awaitBackup();
+  await site.sleep(3000 * random.next());
+  site.stopLoad();
+  for (const node of production.nodes) node.kill();
+  for (const damage of damages) damage();
+  exits.length = 0;
+  for (const node of production.nodes) {
+    node.activeDiskFaults++;
+    node.start();
+  }
+  await site.until('a node stops and names the restore command', () =>
+    exits.some((exit) => exit.includes('tidelog restore')),
+  );
+  await site.sleep(5000 * random.next());
+  return restoreProduction(site, {});
+}
+
+/** A slow disk delays some commit markers, so that a checkpoint often has only the others. */
+async function loseDuringCommit(site: Site): Promise<Guarantee> {
+  const { production, random } = site;
+  for (const { faults } of must(pick(random, production.nodes)).dataVolumes) faults.delayMs = 100;
+  await site.sleep(2000 + 2000 * random.next());
+  return restoreProduction(site, {});
+}
+
+/** The last checkpoints are partial if the first node has the only replica of a partition. */
+async function loseNodesInSequence(site: Site): Promise<Guarantee> {
+  const { production, random } = site;
+  must(pick(random, production.nodes)).kill();
+  await site.sleep(5000 + 15_000 * random.next());
+  return restoreProduction(site, { acceptsPartial: random.next() < 0.4 });
+}
+
+async function restorePastTime(site: Site): Promise<Guarantee> {
+  const { now: at, recoveryPoint } = site;
+  await site.sleep(20_000 * site.random.next());
+  return { ...(await restoreProduction(site, { at: epochMs + at }, recoveryPoint)), at };
+}
+
+/** Restores an earlier state next to the topic, deletes both, and undeletes the topic. */
+async function restoreTopic(site: Site): Promise<Guarantee> {
+  const { now: at, recoveryPoint, random, records } = site;
+  const name = must(pick(random, topics));
+  const restore = async (newName: string, time: Millis): Promise<void> => {
+    const send = ({ cluster }: Kafka) =>
+      cluster.request(routeTo.controller, RestoreTopic, { name, newName, at: time, configs: [] }, commandTimeouts);
+    const { errorCode, errorMessage } = await site.run(`${name} is restored as ${newName}`, send);
+    throwIfError('Restoring the topic', errorCode, errorMessage);
+    await crashSometimes(site);
+  };
+  await site.sleep(15_000 * random.next());
+  await restore('old', epochMs + at);
+  site.stopLoad();
+  const old = await site.read(site.production, ['old']);
+  const renamed = old.records.map((record) => ({ ...record, topic: name }));
+  records.check(
+    { ...old, records: renamed },
+    { recoveryPoint, at, isConsistent: true, covers: ({ topic }) => topic === name },
+  );
+  const beforeDeletion = site.recoveryPoint;
+  await site.run('the topics are deleted', ({ admin }) => admin.deleteTopics([name, 'old']));
+  await site.sleep(15_000 * random.next() ** 2);
+  await restore(name, -1);
+  // Deleting a topic also deletes its group offsets, so only the records are covered.
+  return { recoveryPoint: beforeDeletion, isConsistent: true, covers: () => true };
+}
+
+/** The second cluster has a retention that would delete everything. Sometimes the operator even promotes it. */
+async function restoreByMistake(site: Site): Promise<Guarantee> {
+  const { production, random, records, recoveryPoint } = site;
+  if (random.next() < 0.5) site.stopLoad();
+  const outcome = await site.restore(site.addCluster(), {}).then(() => 'the restore succeeded', String);
+  if (!outcome.includes('--force')) throw new Violation('live cluster not detected', outcome);
+  const drill = site.addCluster({ 'log.retention.ms': '1', 'remote.history.ms': '0' });
+  const { beforeWrite } = must(drill.objectStore);
+  const forbid = ({ key }: { readonly key: string }): void => drill.fail(new Violation('write before promotion', key));
+  beforeWrite.add(forbid);
+  await site.restore(drill, { isForced: true });
+  records.check(await site.read(drill), { recoveryPoint, isConsistent: true });
+  const isPromoted = random.next() < 0.5;
+  if (isPromoted) {
+    beforeWrite.delete(forbid);
+    await site.promote(drill, { isForced: true });
+  }
+  await site.sleep(10_000);
+  shutDown(drill);
+  await site.sleep(1000);
+  if (isPromoted) await site.promote(production, { isForced: false });
+  await site.awaitBackup();
+  return restoreProduction(site, {});
+}
+
+async function repairObject(site: Site): Promise<Guarantee> {
+  const keepsSegments = site.production.settings.localRetentionBytes > 1;
+  loseObject(site, keepsSegments ? objectKinds : objectKinds.slice(1));
+  await site.awaitBackup();
+  site.stopLoad();
+  await site.until(
+    'the backup is intact again',
+    async () => (await verifyBackup(site.bucket))?.damage.length === 0,
+    2000,
+  );
+  return restoreProduction(site, {});
+}
+
+/** The restore must have everything that `verify` does not report as lost. */
+async function restoreAroundGap(site: Site): Promise<Guarantee> {
+  site.stopLoad();
+  shutDown(site.production);
+  await site.sleep(1000);
+  const { key, putBack } = loseObject(site, objectKinds);
+  const { damage, recoveryPoint } = must(await verifyBackup(site.bucket));
+  const verifiedPoint = must(recoveryPoint ?? undefined) - epochMs;
+  if (damage.length === 0) return restoreProduction(site, {}, verifiedPoint);
+  if (!/^tails|segment$/.test(key)) throw new Violation('restore lost records', `the backup depends on ${key}`);
+  const gaps = damage.map(({ problem }) => must(/offsets (\d+) to (\d+) of (\S+)\)/.exec(problem) ?? undefined));
+  const covers = ({ topic, partition, offset }: SentRecord): boolean => {
+    // A gap also affects a transaction whose marker it hides, and the earlier values of compacted keys.
+    const reach = { transfers: 50, state: Infinity }[topic] ?? 0;
+    return !gaps.some(
+      ([, first, last, name]) =>
+        name === `${topic}-${partition}` && offset >= Number(first) - reach && offset <= Number(last),
+    );
+  };
+  const drill = site.addCluster();
+  await site.restore(drill, { skipsCorrupt: true });
+  site.records.check(await site.read(drill), { recoveryPoint: verifiedPoint, isConsistent: false, covers });
+  shutDown(drill);
+  putBack();
+  return restoreProduction(site, {});
+}
+
+async function restoreProduction(site: Site, choice: RestoreChoice, promised = site.recoveryPoint): Promise<Guarantee> {
+  const cluster = site.replaceProduction();
+  // The last writes of the lost cluster are still in flight.
+  await site.sleep(1000);
+  const promotes = site.random.next() < 0.5;
+  const { recoveryPoint, isConsistent } = await site.restore(cluster, { ...choice, promotes });
+  await crashSometimes(site);
+  if (!promotes) {
+    await site.read();
+    await site.promote(cluster, { isForced: false });
+  }
+  return {
+    recoveryPoint: Math.max(promised, (recoveryPoint ?? 0) - epochMs),
+    isConsistent: isConsistent || choice.acceptsPartial !== true,
+  };
+}
+
+/** Interrupts a recovery, typically during a download. */
+async function crashSometimes(site: Site): Promise<void> {
+  const { production, random } = site;
+  await site.sleep(3000 * random.next());
+  if (random.next() < 0.6) return;
+  const node = must(pick(random, production.nodes));
+  production.note(`node ${node.id} is killed`);
+  node.kill();
+  node.start();
+}
+
+function planDamage(volume: Volume, isRollback: boolean): () => void {
+  return isRollback ? volume.snapshot() : () => volume.replace();
+}
+
+const objectKinds = [/\.segment$/, /\.manifest$/, /^tails\//, /^metadata\//, /^checkpoints\//, /^generations\//];
+
+/** Prefers recent objects, because the newest checkpoint refers to them. */
+function loseObject({ bucket: { objects }, random, production }: Site, kinds: readonly RegExp[]) {
+  const byKind = kinds.map((kind) => [...objects].filter(([key]) => kind.test(key)).reverse());
+  const candidates = must(
+    pick(
+      random,
+      byKind.filter(({ length }) => length > 0),
+    ),
+  );
+  const [key, content] = must(candidates[Math.floor(Math.min(candidates.length, 10) * random.next() ** 2)]);
+  production.note(`the bucket loses ${key}`);
+  objects.delete(key);
+  return { key, putBack: () => objects.set(key, content) };
+}
