@@ -48,6 +48,8 @@ const integration: TestProjectInlineConfiguration = {
     setupFiles,
     pool: 'threads',
     isolate: false,
+    // Job queues require Tidelog.
+    ...(isAgainstKafka && { exclude: ['**/node_modules/**', 'packages/client/src/queue/**'] }),
     ...(isAgainstKafka && { fileParallelism: false, sequence: { groupOrder: 1 } }),
     ...tenMinutes,
   },

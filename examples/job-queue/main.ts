@@ -7,7 +7,13 @@ interface Email {
 await using kafka = new Kafka(process.env['KAFKA_BOOTSTRAP_SERVERS'] ?? 'localhost:9092');
 const emails = kafka.queue('emails', { value: json<Email>(), attempts: 3, backoff: { baseMs: 100 } });
 
-await emails.add({ to: 'alice@example.com' }, { delayMs: 200 });
+await emails.add({ to: 'alice@example.com' }, { id: 'welcome-alice', delayMs: 200 });
+const { id, isDuplicate } = await emails.add({ to: 'alice@example.com' }, { id: 'welcome-alice' });
+if (isDuplicate) console.log(`${id} is already in the queue`);
+
+await emails.add({ to: 'alice@example.com' }, { id: 'reminder-alice', delayMs: 86_400_000 });
+if (await emails.cancel('reminder-alice')) console.log('canceled the reminder');
+
 await emails.add([{ to: 'bob@example.com' }, { to: 'carol' }]);
 
 // A real worker runs until its process is stopped. This one closes after three jobs have ended.
@@ -26,4 +32,4 @@ const worker = emails.work(
 );
 await worker.closed;
 
-for await (const { value, error } of emails.dead()) console.log(`dead letter for ${value?.to}: ${error}`);
+for await (const { value, error } of emails.dead()) console.log(`dead job for ${value?.to}: ${error}`);

@@ -10,7 +10,7 @@ export const shareGroupsDashboard: Dashboard = {
   stats: [
     {
       title: 'Lag',
-      description: 'The records that the selected groups have not finished, including running and delayed jobs.',
+      description: 'The records that the selected groups have not finished.',
       queries: { records: 'sum(tidelog_share_group_lag{group=~"$group"})' },
     },
     {
@@ -27,23 +27,34 @@ export const shareGroupsDashboard: Dashboard = {
   ],
   graphs: [
     {
+      title: 'Jobs',
+      description: 'The jobs of each queue, by state.',
+      queries: { '{{queue}} {{state}}': 'max by (queue, state) (tidelog_queue_jobs)' },
+    },
+    {
+      title: 'Oldest due job',
+      unit: 's',
+      description: 'How long the oldest waiting job of each queue has been due.',
+      queries: { '{{queue}}': 'max by (queue) (tidelog_queue_oldest_due_age_seconds)' },
+    },
+    {
       title: 'Lag',
-      description: 'For a queue, these are the pending and running jobs, and in its .delayed group the delayed jobs.',
+      description: 'The records that each share group has not finished.',
       queries: { '{{group}} {{topic}}': 'tidelog_share_group_lag{group=~"$group"}' },
     },
     {
       title: 'Members',
-      description: 'The members of each share group. For a queue, these are its workers.',
+      description: 'The members of each share group.',
       queries: { '{{group}}': 'tidelog_share_group_members{group=~"$group"}' },
     },
     {
       title: 'Acquired records',
-      description: 'The records that members have locked. For a queue, these are the running jobs.',
+      description: 'The records that members have locked.',
       queries: { '{{group}}': 'sum by (group) (tidelog_share_partition_acquired_records{group=~"$group"})' },
     },
     {
       title: 'Waiting records',
-      description: 'The records that are delayed or wait for a retry backoff.',
+      description: 'The records that wait for a retry backoff.',
       queries: { '{{group}}': 'sum by (group) (tidelog_share_partition_waiting_records{group=~"$group"})' },
     },
     {

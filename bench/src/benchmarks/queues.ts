@@ -1,6 +1,6 @@
 /**
- * Measures job queues with 100-byte jobs on one server without replication. The baselines are BullMQ on Redis with an
- * append-only file, and the same queue client on Apache Kafka.
+ * Measures job queues with 100-byte jobs and custom IDs on one server without replication. The baseline is BullMQ on
+ * Redis with an append-only file.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
@@ -14,16 +14,9 @@ import { products, type Product } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
 import { startBroker } from '../support/live-broker.ts';
 import { atMost, compare, ratioAtLeast, ratioAtMost, type Measurement } from '../support/measurement.ts';
+import { residentBytes } from '../support/process-stats.ts';
 import { alternate, mapSamples } from '../support/rounds.ts';
 import { rateAndCpu, startWork, type Work } from '../support/work.ts';
-
-/** Apache Kafka needs a single replica for its share state, and would otherwise wait 5 seconds to assign partitions. */
-const kafkaSettings = {
-  'share.coordinator.state.topic.replication.factor': 1,
-  'share.coordinator.state.topic.min.isr': 1,
-  'group.share.min.heartbeat.interval.ms': 500,
-  'group.share.heartbeat.interval.ms': 500,
-};
 
 /** A server and the client process that uses it. */
 interface System {
@@ -44,32 +37,32 @@ export const queues: Benchmark = {
   description: 'job queues: CPU per job, first job, delayed jobs, and throughput past a job that never ends',
   async run(context) {
     await using stack = new AsyncDisposableStack();
-    const [ownProduct, kafkaProduct] = products(context);
+    const [ownProduct] = products(context);
     const own = await startQueueBroker(stack, must(ownProduct));
     const bull = await startRedis(stack, context);
     const withBull = bull === undefined ? [own] : [own, bull];
     const measurements = await latencies(withBull, context);
     context.note('CPU per job');
-    const compareAt = async (concurrency: number, systems: readonly System[], maxCpuRatio: number, suffix = '') => {
+    const compareAt = async (concurrency: number, systems: readonly System[], maxCpuRatio: number) => {
       const compared = await alternate(systems, { rounds: context.rounds, warmUpRounds: 1 }, (system) =>
         runJobs(system, { jobs: context.scaled(concurrency === 1 ? 3000 : system.jobs), concurrency }),
       );
-      const name = `Concurrency ${concurrency}${suffix}`;
-      measurements.push(...rateAndCpu(compared, { ...perJob, name, cpuGoal: ratioAtMost(maxCpuRatio) }));
+      const name = `Concurrency ${concurrency}`;
+      measurements.push(
+        ...rateAndCpu(compared, { ...perJob, name, rateGoal: ratioAtLeast(1), cpuGoal: ratioAtMost(maxCpuRatio) }),
+      );
     };
     await compareAt(100, withBull, 0.2);
     await compareAt(1, withBull, 1.5);
     context.note('throughput with obstacles');
     measurements.push(...(await throughputWithObstacles(own, context)));
-    context.note('Apache Kafka');
-    if (kafkaProduct !== undefined)
-      await compareAt(100, [own, await startQueueBroker(stack, kafkaProduct)], 1, ', second run');
-    return measurements;
+    context.note('five million delayed jobs');
+    return [...measurements, ...(await largeBacklog(must(ownProduct), context))];
   },
 };
 
 async function startQueueBroker(stack: AsyncDisposableStack, product: Product): Promise<System> {
-  const broker = stack.use(await startBroker(product, product.name === 'kafka' ? kafkaSettings : {}));
+  const broker = stack.use(await startBroker(product, {}));
   const client = stack.use(new ChildProgram('queue-client.ts', ['tidelog', broker.process.bootstrap]));
   return { name: broker.name, serverPid: broker.pid, client, jobs: 100_000 };
 }
@@ -92,7 +85,7 @@ async function startRedis(stack: AsyncDisposableStack, { skip }: BenchmarkContex
   return { name: 'BullMQ', serverPid: redis.pid ?? 0, client, jobs: 15_000 };
 }
 
-/** The first round on Tidelog also creates the internal topics, so the largest value is reported. */
+/** The first round on Tidelog runs unoptimized code, so the largest value is reported. */
 async function latencies(systems: readonly System[], { rounds, scaled }: BenchmarkContext): Promise<Measurement[]> {
   const first = await alternate(systems, { rounds }, (system) => run(system, { kind: 'first', queue: newQueue() }));
   const delayed = await alternate(systems, { rounds: 1 }, (system) =>
@@ -133,4 +126,36 @@ async function throughputWithObstacles(own: System, { scaled }: BenchmarkContext
     name: 'A million jobs behind stuck and delayed jobs',
     rateGoal: ratioAtLeast(0.9),
   });
+}
+
+async function largeBacklog(product: Product, { scaled }: BenchmarkContext): Promise<Measurement[]> {
+  await using broker = await startBroker(product, { 'max.state.bytes': 'job_queues:1000000000' });
+  using client = new ChildProgram('queue-client.ts', ['tidelog', broker.process.bootstrap]);
+  const system = { name: broker.name, serverPid: broker.pid, client, jobs: scaled(5_000_000) };
+  const queue = newQueue();
+  const results = await alternate([system], { rounds: 1 }, async ({ jobs }) => {
+    const before = residentBytes(broker.pid);
+    await run(system, { kind: 'add', queue, jobs, delayMs: 30 * 86_400_000 });
+    const lateMs = await run<number[]>(system, { kind: 'delay', queue, jobs: 300 });
+    const bytes = (residentBytes(broker.pid) - before) / jobs;
+    await broker.process.signal('SIGKILL');
+    broker.process.spawn();
+    return { lateMs, bytes, restartMs: await run(system, { kind: 'first', queue }) };
+  });
+  const lateness = mapSamples(results, (samples) => samples.flatMap(({ lateMs }) => lateMs));
+  const name = 'Five million delayed jobs';
+  return [
+    compare(lateness, Number, {
+      name: `${name}: lateness of others, p99`,
+      unit: 'ms',
+      quantile: 0.99,
+      goal: atMost(100),
+    }),
+    compare(results, ({ bytes }) => bytes, { name: `${name}: memory growth`, unit: 'B/job', goal: atMost(100) }),
+    compare(results, ({ restartMs }) => restartMs, {
+      name: `${name}: first job after a crash`,
+      unit: 'ms',
+      goal: atMost(10_000),
+    }),
+  ];
 }

@@ -2,6 +2,7 @@
  * Adds and runs jobs for the `queues` benchmark, with @tidelog/client or BullMQ.
  * Usage: queue-client.ts tidelog BOOTSTRAP, or queue-client.ts bullmq PORT
  */
+import { randomUUID } from 'node:crypto';
 import { Kafka } from '@tidelog/client';
 import { Queue as BullQueue, Worker as BullWorker } from 'bullmq';
 import { Redis } from 'ioredis';
@@ -10,7 +11,7 @@ import { serveJobs } from '../support/serve-jobs.ts';
 export type QueueTask = { readonly queue: string } &
   /** With `hasObstacles`, first adds a job that never ends and as many as 5% more jobs that are due next month. */
   (
-    | { readonly kind: 'add'; readonly jobs: number; readonly hasObstacles?: boolean }
+    | { readonly kind: 'add'; readonly jobs: number; readonly hasObstacles?: boolean; readonly delayMs?: number }
     /** Returns the seconds from the first job to the last. */
     | { readonly kind: 'work'; readonly jobs: number; readonly concurrency: number }
     /** Returns the milliseconds from creating a client to the start of a new queue's first job. */
@@ -40,7 +41,7 @@ function tidelogQueue(name: string): QueueUnderTest {
   const queue = kafka.queue<Payload>(name);
   let close = (): Promise<void> => Promise.resolve();
   return {
-    add: (payloads, delayMs) => queue.add(payloads, { delayMs }),
+    add: (payloads, delayMs) => queue.add(payloads, { delayMs, id: () => randomUUID() }),
     work(handler, concurrency) {
       const worker = queue.work(({ value }) => handler(value), { concurrency });
       close = () => worker.close({ graceMs: 10 });
@@ -54,7 +55,8 @@ function bullQueue(name: string): QueueUnderTest {
   const queue = new BullQueue<Payload>(name, { connection, defaultJobOptions: { removeOnComplete: true } });
   let worker: BullWorker<Payload> | undefined;
   return {
-    add: (payloads, delay = 0) => queue.addBulk(payloads.map((data) => ({ name: 'job', data, opts: { delay } }))),
+    add: (payloads, delay = 0) =>
+      queue.addBulk(payloads.map((data) => ({ name: 'job', data, opts: { delay, jobId: randomUUID() } }))),
     work(handler, concurrency) {
       worker = new BullWorker<Payload>(name, ({ data }) => handler(data), { connection, concurrency });
     },
@@ -99,7 +101,7 @@ serveJobs(async (task: QueueTask): Promise<number | number[]> => {
         await queue.add([{ neverEnds: true }]);
         await addMany(queue, task.jobs / 20, 30 * 86_400_000);
       }
-      await addMany(queue, task.jobs);
+      await addMany(queue, task.jobs, task.delayMs);
       return task.jobs;
     case 'work': {
       const firstAt = await runJobs(queue, task.jobs, task.concurrency);
@@ -112,7 +114,7 @@ serveJobs(async (task: QueueTask): Promise<number | number[]> => {
     default: {
       const lateMs: number[] = [];
       const done = runJobs(queue, task.jobs, 10, ({ dueAt = 0 }) => lateMs.push(Date.now() - dueAt));
-      // The first job is due after the worker has joined its groups.
+      // The first job is due after the worker has started.
       for (let delayMs = 1500; delayMs < 1500 + 10 * task.jobs; delayMs += 10) {
         await queue.add([{ dueAt: Date.now() + delayMs }], delayMs);
       }

@@ -33,6 +33,8 @@ import type { RemoteReads } from './fetch/remote-reads.ts';
 import type { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import type { RecordAges } from './lag/describe-record-ages.ts';
 import type { Replicas } from './replication/replicas.ts';
+import { queueHandlers } from './queue/queue-handlers.ts';
+import type { QueueManager } from './queue/queue-manager.ts';
 import type { ShareStateService } from './share-state-service.ts';
 import { shareHandlers } from './share/share-handlers.ts';
 import type { SharePartitionManager } from './share/share-partition-manager.ts';
@@ -60,6 +62,7 @@ export interface BrokerParts {
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   readonly shareState: ShareStateService;
+  readonly queues: QueueManager;
   readonly shares: SharePartitionManager;
   readonly verifier: TransactionVerifier;
   readonly markers: PartitionMarkers;
@@ -74,6 +77,7 @@ export function brokerHandlers(parts: BrokerParts): BoundHandler[] {
     ...forwardedHandlers({ ...parts, nodeId: parts.settings.nodeId }),
     ...groupHandlers({ coordinator, authorizer, log, shareState: parts.shareState }),
     ...shareHandlers({ ...parts, coordinator, log }),
+    ...queueHandlers({ ...parts, log }),
     ...shareStateHandlers({ coordinator: parts.shareState.coordinator, authorizer, image: () => parts.replicas.image }),
     ...transactionHandlers({ ...parts, log, offsetsTopic: offsetsTopicSpec(settings.current) }),
   ];
@@ -88,6 +92,7 @@ function dataHandlers(parts: BrokerParts, log: RateLimitedLog): BoundHandler[] {
     store,
     replicas,
     remoteReads: parts.remoteReads,
+    queues: parts.queues,
     recordAges: parts.recordAges,
     authorizer,
     quotas,

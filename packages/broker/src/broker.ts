@@ -33,6 +33,7 @@ import type { LifecycleState, LifecycleTimings } from './lifecycle/core/lifecycl
 import { whyNotReady } from './lifecycle/core/readiness.ts';
 import { replacedLeaders } from './peers.ts';
 import { ProducerEviction } from './produce/producer-eviction.ts';
+import { QueueManager } from './queue/queue-manager.ts';
 import { Replicas, type Withdrawal } from './replication/replicas.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
 import { SharePartitionManager } from './share/share-partition-manager.ts';
@@ -79,6 +80,7 @@ export class Broker {
   readonly transactions: TransactionCoordinator;
   readonly shareState: ShareStateService;
   readonly shares: SharePartitionManager;
+  readonly queues: QueueManager;
   /** Computes the consumer lag of the groups that this broker coordinates, for monitoring. */
   readonly lags: GroupLags;
   readonly #retention: GroupRetention;
@@ -139,6 +141,7 @@ export class Broker {
       topicCreation: this.#topicCreation,
     });
     this.shares = this.#createShares();
+    this.queues = new QueueManager({ ...options, replicas, remoteReads: this.remoteReads });
     const recordAges = (this.#recordAges = new RecordAges({ world, replicas, remoteReads: this.remoteReads }));
     this.lags = new GroupLags({ world, logger, replicas, peers, nodeId, recordAges, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
@@ -193,6 +196,7 @@ export class Broker {
       transactions: this.transactions,
       shareState: this.shareState,
       shares: this.shares,
+      queues: this.queues,
       verifier: this.#verifier,
       markers: this.#markers,
       producerIds: this.#producerIds,
@@ -259,6 +263,7 @@ export class Broker {
     for (const task of this.#tasks) task.stop();
     this.groups.close();
     this.shares.close();
+    this.queues.close();
     this.shareState.close();
     this.transactions.close();
     await this.replicas.close();

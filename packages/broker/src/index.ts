@@ -22,6 +22,8 @@ export { Replicas } from './replication/replicas.ts';
 export { Peers } from './peers.ts';
 export type { TieredOutcome } from './fetch/remote-reads.ts';
 export type { RemoteStorage } from './tiering/tiering-deps.ts';
+export { QueueCore } from './queue/core/queue-core.ts';
+export { isJobQueue } from './queue/queue-manager.ts';
 export { DeliveryPolicy } from './share/core/delivery-policy.ts';
 export { SharePartitionCore } from './share/core/share-partition-core.ts';
 export { StateChanges } from './share/core/state-changes.ts';

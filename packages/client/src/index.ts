@@ -142,14 +142,27 @@ export type {
   ShareRunOptions,
   ShareTopic,
 } from './share/options.ts';
-export type { Queue, DeadJob, QueueCounts } from './queue/queue.ts';
+export type { Queue } from './queue/queue.ts';
 export type { Worker } from './queue/worker.ts';
-export type { AddOptions, Job, JobHandler, QueueOptions, WorkerOptions } from './queue/options.ts';
-export type { RedriveOptions } from './queue/dead-jobs.ts';
+export type {
+  AddOptions,
+  Job,
+  JobHandler,
+  JobOptions,
+  JobState,
+  ListJobsOptions,
+  PurgeOptions,
+  QueueCallOptions,
+  QueueLimits,
+  QueueOptions,
+  RedriveOptions,
+  ScheduleOptions,
+  WorkerOptions,
+} from './queue/options.ts';
+export type { AddedJob, JobPage, JobSchedule, QueueCounts, QueueDescription, StoredJob } from './queue/results.ts';
 export type { Delay } from './queue/core/due-time.ts';
 export type { JobBackoff } from './queue/core/retry-policy.ts';
 export { RetryLater, UnrecoverableError } from './queue/core/job-errors.ts';
-export { queueNames, queueTopics, type QueueTopics } from './queue/core/names.ts';
 export { bytes, double, int32, int64, json, nullable, string, type Serde, type SerdeContext } from './serde/serde.ts';
 export {
   confluentRegistry,

@@ -1,7 +1,7 @@
 import { silentLogger, sleep } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { Kafka } from './kafka.ts';
-import { quickShareGroups, sharedTopic, skippingClient } from './testing/share-groups.ts';
+import { isApacheKafka, quickShareGroups, sharedTopic, skippingClient } from './testing/share-groups.ts';
 import { shareCluster } from './testing/shared-cluster.ts';
 
 const shared = shareCluster({ brokers: 1, settings: quickShareGroups });
@@ -46,19 +46,23 @@ const readers: Record<string, (kafka: Kafka, name: string, handle: () => Promise
   },
 };
 
-test.each(Object.entries(readers))('stop() in the slow handler of a %s logs no warning', async (name, read) => {
-  await sharedTopic(shared.kafka, name, { count: 1 });
-  const warnings: string[] = [];
-  const logger = { ...silentLogger, warn: (_: unknown, text: string) => void warnings.push(text) };
-  await using kafka = skippingClient({ brokers: shared.servers.bootstrap, logger });
-  await read(kafka, name, async () => {
-    kafka.stop();
-    const working = sleep(kafka.cluster.world, 2000);
-    kafka.skip(2000);
-    await working;
-  });
-  expect(warnings.filter((text) => text.includes('close()'))).toEqual([]);
-});
+test.for(Object.entries(readers))(
+  'stop() in a slow handler of a %s logs no warning',
+  async ([name, read], { skip }) => {
+    skip(name === 'worker' && isApacheKafka(shared));
+    await sharedTopic(shared.kafka, name, { count: 1 });
+    const warnings: string[] = [];
+    const logger = { ...silentLogger, warn: (_: unknown, text: string) => void warnings.push(text) };
+    await using kafka = skippingClient({ brokers: shared.servers.bootstrap, logger });
+    await read(kafka, name, async () => {
+      kafka.stop();
+      const working = sleep(kafka.cluster.world, 2000);
+      kafka.skip(2000);
+      await working;
+    });
+    expect(warnings.filter((text) => text.includes('close()'))).toEqual([]);
+  },
+);
 
 test('close() rejects if an earlier stop() could not deliver an enqueued record', async () => {
   await shared.kafka.admin.createTopics({ small: { config: { 'max.message.bytes': 100 } } });

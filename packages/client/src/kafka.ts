@@ -11,8 +11,9 @@ import { Consumer } from './consumer/consumer.ts';
 import type { ConsumerOptions, MessageOf, TopicSelector } from './consumer/options.ts';
 import type { ProducerOptions } from './producer/options.ts';
 import { Producer } from './producer/producer.ts';
-import type { QueueOptions } from './queue/options.ts';
+import type { QueueCallOptions, QueueOptions } from './queue/options.ts';
 import { QueueClient } from './queue/queue-client.ts';
+import { listQueues } from './queue/queue-leader.ts';
 import { Queue } from './queue/queue.ts';
 import { mechanismOf, type SaslOptions } from './sasl.ts';
 import type { ShareConsumerOptions, ShareMessageOf, ShareTopic } from './share/options.ts';
@@ -252,10 +253,19 @@ export class Kafka implements AsyncDisposable {
    * emails.work(({ value }) => send(value));
    * ```
    */
-  queue<Value = unknown>(name: string, options: QueueOptions<Value> = {}): Queue<Value> {
+  queue<Value = unknown, Input = Value>(name: string, options: QueueOptions<Value, Input> = {}): Queue<Value, Input> {
     this.#queues ??= new QueueClient(this.cluster, this.admin);
     this.#open.add(this.#queues);
     return new Queue(this.#queues, name, options);
+  }
+
+  /**
+   * Returns the names of the job queues that the client may describe, in alphabetical order.
+   *
+   * @throws {KafkaError} `TIMED_OUT`, or `UNSUPPORTED_VERSION` on Apache Kafka.
+   */
+  listQueues(options: QueueCallOptions = {}): Promise<string[]> {
+    return listQueues(this.cluster, options);
   }
 
   /**

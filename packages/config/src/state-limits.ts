@@ -19,6 +19,8 @@ const heapDivisors = {
   client_quotas: 64,
   scram_credentials: 64,
   acls: 32,
+  // The indexes of job queues are outside the heap.
+  job_queues: 2,
 };
 
 /** The kinds that are limited by count. The default allows one entry per `heapBytes` of the heap limit. */

@@ -79,6 +79,9 @@ export const topicSpecs = {
     internal: true,
     doc: 'Overrides segment.bytes without enforcing its minimum. Intended for tests.',
   }),
+  'job.queue.enable': boolean(false, {
+    doc: 'Whether the topic is a job queue. It can be set only at creation, with cleanup.policy=compact.',
+  }),
   'leader.replication.throttled.replicas': list([], {
     validator: { kind: 'throttledReplicas' },
     doc: 'Replicas whose outbound replication is throttled, as a list of partition:broker or *.',
@@ -202,9 +205,6 @@ export const topicSpecs = {
     min: 1,
     synonyms: [synonym('log.roll.ms'), synonym('log.roll.hours', hour)],
     doc: 'Age at which the active segment is rolled.',
-  }),
-  'share.deliver.at.timestamp': boolean(false, {
-    doc: 'Whether share groups receive a record only once its timestamp has been reached.',
   }),
   'unclean.leader.election.enable': boolean(false, {
     synonyms: [synonym('unclean.leader.election.enable')],

@@ -9,8 +9,7 @@ export { readGroup, readGroups } from './cluster/groups.ts';
 export { readDirectories, readLogDirs, type BrokerDisk } from './cluster/log-dirs.ts';
 export { dateOf, readOffsets } from './cluster/offsets.ts';
 export { isOffline, isUnderReplicated } from './cluster/partition-health.ts';
-export { queueNames, queueTopics } from '@tidelog/client';
-export { checkQueueExists, listQueues, readQueues } from './cluster/queues.ts';
+export { existingQueue, readQueues } from './cluster/queues.ts';
 export { commitOffsetReset, planOffsetReset } from './cluster/reset-offsets.ts';
 export {
   partitionsOfTopic,
@@ -51,6 +50,7 @@ export {
   type ProgressDelays,
   type RemoteReport,
   type SharePartitionReport,
+  type QueueReport,
   type UnattendedShareGroup,
   type WriteTestReport,
 } from './health/core/node-report.ts';

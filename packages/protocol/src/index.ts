@@ -32,6 +32,8 @@ export { AlterRemotePointers } from './apis/alter-remote-pointers.ts';
 export { BackupRound, PromoteCluster, RestoreTopic } from './apis/backup.ts';
 export { DescribeNode } from './apis/describe-node.ts';
 export { DescribeRecordAges, maxRecordAgesPerRequest } from './apis/describe-record-ages.ts';
+export * from './apis/job-queues.ts';
+export * from './records/job-header.ts';
 export { ProbeBroker } from './apis/probe-broker.ts';
 export type { ProgressReport } from './apis/broker-heartbeat.ts';
 export { apiByKey, apis } from './apis/all.ts';

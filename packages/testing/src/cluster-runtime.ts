@@ -2,20 +2,13 @@
 import { pathToFileURL } from 'node:url';
 import type { Broker } from '@tidelog/broker';
 import { Kafka, type Producer } from '@tidelog/client';
-import {
-  combinedNodeSettings,
-  overrideOf,
-  replicationSettings,
-  toProperties,
-  type NodeSettings,
-} from '@tidelog/config';
+import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
 import { must, NodeRandom, randomUuid, silentLogger, type Timers } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { BoundHandler, RequestContext } from '@tidelog/net';
 import type { Produce, RequestOf } from '@tidelog/protocol';
 import { Activity } from './activity.ts';
 import { withAdvertisedListener } from './advertised-listener.ts';
-import { topicOf } from './client-request.ts';
 import type { BrokerAddress, ClusterOptions } from './cluster-options.ts';
 import { diskStorage, memoryStorage, type ClusterStorage } from './cluster-storage.ts';
 import { ClusterTime } from './cluster-time.ts';
@@ -223,10 +216,7 @@ export class ClusterRuntime {
 
   #onProduce(request: RequestOf<typeof Produce>): void {
     const { image } = this;
-    this.time.restamp(request, (topic) => {
-      const overrides = image?.configs.topic(topicOf(topic, image) ?? '');
-      return overrideOf('topic', overrides, 'share.deliver.at.timestamp') === true;
-    });
+    this.time.restamp(request);
     const { transactionalId } = request;
     if (!transactionalId || image?.topics.get('__transaction_state') !== undefined) return;
     // This producer has outlived a reset and would retry until its delivery timeout, because only FindCoordinator

@@ -35,17 +35,15 @@ export class ClusterTime implements Clock {
 
   /**
    * Moves default record timestamps to the cluster's time. Producers stamp records with the real time, so a new record
-   * would otherwise look old and could expire immediately. If the timestamps of a topic are due times, all of them are
-   * moved, or a delayed record would be delivered early.
+   * would otherwise look old and could expire immediately.
    */
-  restamp({ topicData }: RequestOf<typeof Produce>, hasDueTimes: (topic: unknown) => boolean): void {
+  restamp({ topicData }: RequestOf<typeof Produce>): void {
     if (this.#offsetMs === 0) return;
     const windowMs = Math.min(defaultTimestampWindowMs, this.#offsetMs / 2);
     for (const topic of topicData) {
-      const limitMs = hasDueTimes(topic) ? Infinity : windowMs;
       const batches = topic.partitionData.flatMap(({ records }) => (records === null ? [] : [...batchesOf(records)]));
       for (const { header, bytes } of batches) {
-        const isRealTime = Math.abs(header.maxTimestamp - this.#real.wall()) <= limitMs;
+        const isRealTime = Math.abs(header.maxTimestamp - this.#real.wall()) <= windowMs;
         if (isRealTime && verifyCrc(bytes, 0, header)) shiftTimestamps(bytes, header, this.#offsetMs);
       }
     }

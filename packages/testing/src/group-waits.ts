@@ -6,7 +6,7 @@ import type { GroupProgress } from './group-progress.ts';
 import { leadersOf, readCommitted } from './log-reader.ts';
 import { checkOptionNames } from './option-checks.ts';
 import type { WaitForGroupOptions } from './records.ts';
-import { readShareGroupProgress } from './share-group-progress.ts';
+import { readQueueProgress, readShareGroupProgress } from './share-group-progress.ts';
 import { section, waitUntil } from './wait.ts';
 
 interface PartitionProgress {
@@ -56,6 +56,8 @@ async function groupTypesOf(runtime: ClusterRuntime): Promise<Map<string, string
 
 /** Returns the group's progress, or a sentence that says why it is unknown. */
 async function readProgress(runtime: ClusterRuntime, groupId: string): Promise<GroupProgress | string> {
+  const ofQueue = readQueueProgress(runtime, groupId);
+  if (ofQueue !== undefined) return ofQueue;
   const types = await groupTypesOf(runtime);
   if (!types.has(groupId)) {
     const known = [...types.keys()].toSorted().join(', ');

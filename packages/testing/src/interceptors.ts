@@ -1,7 +1,7 @@
 /** Applies the interceptions of `cluster.intercept` to client requests. The oldest matching interception wins. */
 import { sleep, type Timers } from '@tidelog/core';
 import { noResponse, RejectedRequestError } from '@tidelog/net';
-import { apis, ErrorCode } from '@tidelog/protocol';
+import { apis, ErrorCode, jobQueueApis } from '@tidelog/protocol';
 import { groupsOf, topicOf, topicsOf, type ClientRequest } from './client-request.ts';
 import { errorResponse, itemListOf, listNameOf, type Struct } from './error-response.ts';
 import type { InterceptedRequest, Interception, InterceptOptions } from './intercept-options.ts';
@@ -131,7 +131,7 @@ function disconnection({ api }: ClientRequest): RejectedRequestError {
 function validate(options: InterceptOptions): void {
   const { api, times, error, delayMs, dropResponse, disconnect } = options;
   checkOptionNames('intercept option', options, optionNames);
-  if (api !== undefined && !Object.values(apis).some(({ name }) => name === api)) {
+  if (api !== undefined && ![...apis, ...jobQueueApis].some(({ name }) => name === api)) {
     throw new Error(
       `unknown API "${api}": expected a name from the Kafka protocol guide, such as Produce, Fetch or OffsetCommit`,
     );

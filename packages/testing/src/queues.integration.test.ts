@@ -32,6 +32,38 @@ test('an advance makes delayed jobs and retries due, and a later job is delayed 
   expect(await runsAfter(30)).toEqual(['later 1']);
 });
 
+test('an advance fires each schedule once, and ends the window of a rate limit', async () => {
+  await using cluster = await createCluster();
+  await using kafka = connect(cluster);
+  const queue = kafka.queue<string>('jobs');
+  for (const _ of [1, 2]) await queue.schedule('hourly', 'report', { everyMs: hourMs, name: 'report' });
+  await queue.setLimits({ rate: { max: 1, perMs: hourMs / 2 } });
+  const runs: string[] = [];
+  queue.work(({ name }) => runs.push(name));
+  for (const hours of [1, 24]) {
+    await cluster.clock.advance({ hours });
+    await cluster.waitForGroup('jobs');
+  }
+  await queue.unschedule('hourly');
+  await queue.add('limited', { name: 'limited' });
+  await cluster.clock.advance({ minutes: 10 });
+  expect((await queue.describe())?.oldestDueAgeMs).toBeGreaterThanOrEqual(600_000);
+  await cluster.clock.advance({ hours: 1 });
+  await cluster.waitForGroup('jobs');
+  expect(runs).toEqual(['report', 'report', 'limited']);
+});
+
+test('a worker continues after a reset', async () => {
+  await using cluster = await createCluster();
+  await using kafka = connect(cluster);
+  const queue = kafka.queue('jobs');
+  const ran = Promise.withResolvers();
+  await queue.work(ran.resolve).ready();
+  await cluster.reset();
+  await queue.add('job');
+  expect(await ran.promise).toMatchObject({ value: 'job' });
+});
+
 test('a running job keeps its lock during an advance, and a timeout reports it', async () => {
   await using cluster = await createCluster();
   await using kafka = connect(cluster);
@@ -49,7 +81,7 @@ test('a running job keeps its lock during an advance, and a timeout reports it',
   await started.promise;
   await cluster.clock.advance({ days: 30 });
   const explanation = () => cluster.waitForGroup('jobs', { timeoutMs: 0 }).then(() => 'resolved', String);
-  await expect.poll(explanation, { timeout: 30_000 }).toContain('jobs-0: lag 1, 1 acquired, 0 not due yet');
+  await expect.poll(explanation, { timeout: 30_000 }).toContain('jobs: 0 waiting, 1 active');
   finished.resolve();
   await cluster.waitForGroup('jobs');
   expect(runs).toBe(1);

@@ -1,5 +1,5 @@
 /** Reads the progress of a share group or a job queue for `cluster.waitForGroup`. */
-import { queueNames, queueTopics, type AdminOptions, type SharePartitionOffset } from '@tidelog/client';
+import type { AdminOptions, SharePartitionOffset } from '@tidelog/client';
 import { must } from '@tidelog/core';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 import type { GroupProgress } from './group-progress.ts';
@@ -24,26 +24,28 @@ export async function readShareGroupProgress(
 ): Promise<GroupProgress> {
   const { admin } = runtime.kafka;
   const { state, members } = must((await admin.describeShareGroups([groupId], options))[groupId]);
-  // The workers of a queue also consume its delayed topic, in a group of that topic's name.
-  const { delayed } = queueTopics(groupId);
-  const queueParts = [groupId, delayed, queueTopics(groupId).dead].filter((name) => runtime.image?.topics.get(name));
-  const ofQueue = queueNames(queueParts).includes(groupId) ? [groupId, delayed] : [];
-  const endsBefore = endOffsetsOf(runtime, ofQueue);
-  const offsets = await admin.listShareGroupOffsets([groupId, ...ofQueue], options);
-  const topics = new Set([...members.flatMap((member) => member.topics), ...Object.keys(offsets[groupId] ?? {})]);
-  const subscriptions =
-    ofQueue.length > 0
-      ? ofQueue.map((name) => ({ groupId: name, topic: name }))
-      : Array.from(topics, (topic) => ({ groupId, topic }));
-  const partitions = subscriptions.flatMap((one) => topicProgress(runtime, one, offsets[one.groupId]?.[one.topic]));
-  // A job that moves between the queue's topics while their lag is read could be missed in both.
-  const isStable = endOffsetsOf(runtime, ofQueue) === endsBefore;
-  const isDone = isStable && partitions.length > 0 && partitions.every((partition) => partition.isDone);
+  const { [groupId]: offsets = {} } = await admin.listShareGroupOffsets([groupId], options);
+  const topics = new Set([...members.flatMap((member) => member.topics), ...Object.keys(offsets)]);
+  const partitions = [...topics].flatMap((topic) => topicProgress(runtime, { groupId, topic }, offsets[topic]));
+  const isDone = partitions.length > 0 && partitions.every((partition) => partition.isDone);
   return { state, members, isDone, lines: partitions.map(({ line }) => line) };
 }
 
-function endOffsetsOf(runtime: ClusterRuntime, topics: readonly string[]): string {
-  return topics.flatMap((topic) => leadersOf(runtime, topic)?.map(({ highWatermark }) => highWatermark)).join();
+/** A queue is done if no job is waiting or active. Returns undefined if no broker has loaded such a queue. */
+export function readQueueProgress(runtime: ClusterRuntime, name: string): GroupProgress | undefined {
+  const broker = runtime.nodes[(leadersOf(runtime, name)?.[0]?.localId ?? 0) - 1]?.running?.broker?.broker;
+  const stats = broker?.queues.stats().find(({ queue }) => queue === name);
+  if (stats === undefined) return undefined;
+  const { waiting, active, delayed, dead, isPaused, isCaughtUp } = stats;
+  const members = Array.from({ length: stats.workers }, (_, index) => ({ clientId: 'worker', memberId: `${index}` }));
+  const line = `${name}: ${waiting} waiting, ${active} active, ${delayed} delayed, ${dead} dead`;
+  const isDone = isCaughtUp && waiting + active === 0;
+  return {
+    state: members.length > 0 ? 'Stable' : 'Empty',
+    members,
+    isDone,
+    lines: [isPaused ? `${line}, paused` : line],
+  };
 }
 
 function topicProgress(

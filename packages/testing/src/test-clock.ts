@@ -94,6 +94,7 @@ async function runDueWork(runtime: ClusterRuntime): Promise<void> {
     check: async () => {
       const brokers = runtime.responsiveBrokers();
       for (const broker of brokers) broker.shares.onClockChanged();
+      for (const broker of brokers) broker.queues.onClockChanged();
       await Promise.all(brokers.map(expireTransactions));
       // An open transaction holds back compaction and offset expiration, so its markers must be written first.
       const lists = await Promise.all(brokers.map((broker) => broker.transactions.list()));

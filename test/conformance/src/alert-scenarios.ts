@@ -171,14 +171,21 @@ export const alertScenarios: readonly Scenario[] = [
     name: 'the queue alerts ignore conditions that last only a few minutes',
     series: {
       [finding('queue-without-workers')]: '1x3 0 1x55',
+      [finding('queue-overdue')]: '1x3 0 1x55',
       [finding('dead-letters-failing')]: '1x3 0 1x55',
       'tidelog_share_partition_read_ahead_stopped{group="g",topic="t",partition="0"}': '1x3 0 1x55',
     },
     alerts: [
       { alert: 'TidelogQueueWithoutWorkers', from: 15 },
+      { alert: 'TidelogQueueOverdue', from: 10 },
       { alert: 'TidelogDeadLettersFailing', from: 10 },
       { alert: 'TidelogTooManyWaitingRecords', labels: group, from: 10 },
     ],
+  },
+  {
+    name: 'a job is dead until it is redriven',
+    series: { 'tidelog_queue_jobs{queue="q",state="dead"}': '0x4 1x14 0x40' },
+    alerts: [{ alert: 'TidelogDeadJobs', labels: { queue: 'q' }, from: 5, until: 20 }],
   },
   {
     name: 'a new replica catches up with old dead letters',

@@ -85,7 +85,7 @@ librdkafka clients, but accepts only version 3 and later.`;
 
 const privateApis = `## Private APIs
 
-Tidelog also advertises APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface
+Tidelog also advertises these APIs that Kafka does not have. Kafka clients ignore them. They are not a stable interface
 for applications.
 
 | Key | API | Listener | Purpose | Permission (on the cluster, unless stated) |
@@ -95,9 +95,15 @@ for applications.
 | | | | Returns the node's [health report](monitoring.md#health-model) too. | \`Describe\` and \`DescribeConfigs\` |
 | 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |
 | 1003 | ProbeBroker | Brokers | Tests a [demoted broker](design/replication.md#self-healing). | \`ClusterAction\` |
-| 1010 | BackupRound | Controllers | Coordinates a checkpoint of the backup. | \`ClusterAction\` |
-| 1011 | PromoteCluster | Brokers | Makes a restored cluster the owner of its bucket. | \`Alter\` |
-| 1012 | RestoreTopic | Brokers | Restores a topic from the backup. | \`Alter\` |`;
+| 1004 | BackupRound | Controllers | Coordinates a checkpoint of the backup. | \`ClusterAction\` |
+| 1005 | PromoteCluster | Brokers | Makes a restored cluster the owner of its bucket. | \`Alter\` |
+| 1006 | RestoreTopic | Brokers | Restores a topic from the backup. | \`Alter\` |
+| 1010 | AddJobs | Brokers | Adds jobs to a [queue](design/queues.md#requests). | \`Write\` on the topic |
+| 1011 | AwaitJobs | Brokers | Waits until one of several queues has a job. | \`Read\` on the topic |
+| 1012 | ListJobs | Brokers | Returns jobs by state or ID. | \`Read\` on the topic |
+| 1013 | ListQueues | Brokers | Returns the names of the queues. | \`Describe\` on the topic |
+| 1014 | DescribeQueue | Brokers | Returns counts, limits and schedules. | \`Describe\` on the topic |
+| 1015 | AlterQueue | Brokers | Changes jobs and settings. | \`Write\`, \`Alter\` or \`Delete\` on the topic |`;
 
 const differences = `## Deliberate differences
 

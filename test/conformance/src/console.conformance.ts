@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { Kafka } from '@tidelog/client';
+import { Kafka, UnrecoverableError } from '@tidelog/client';
 import { toolPath } from '@tidelog/harness';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
 import { chromium, type Browser, type Page } from 'playwright-core';
@@ -37,6 +37,12 @@ const saslSettings = {
 
 /** Playwright needs an absolute path. */
 const chromiumPath = (): string => execFileSync('which', [toolPath('chromium')], { encoding: 'utf8' }).trim();
+
+async function violationsOf(page: Page): Promise<string[]> {
+  await page.evaluate(axe);
+  const { violations } = await page.evaluate<{ violations: readonly Violation[] }>('axe.run()');
+  return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
+}
 
 describe('web console', requireTools('chromium'), () => {
   let cluster: TestCluster;
@@ -157,12 +163,45 @@ describe('web console', requireTools('chromium'), () => {
         await page.locator('main h1').first().waitFor();
         const loading = page.locator('[aria-label=Loading]');
         await expect.poll(() => loading.count(), { timeout: 300_000 }).toBe(0);
-        await page.evaluate(axe);
-        const { violations } = await page.evaluate<{ violations: readonly Violation[] }>('axe.run()');
-        const found = violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
-        expect([path, colorScheme, found]).toEqual([path, colorScheme, []]);
+        expect([path, colorScheme, await violationsOf(page)]).toEqual([path, colorScheme, []]);
       }
     }
+    expect(pageErrors).toEqual([]);
+  });
+
+  test('finds and retries a dead job, adds a job and a schedule, and deletes the queue', async () => {
+    await using kafka = new Kafka(cluster.bootstrap);
+    const queue = kafka.queue<number>('emails');
+    await queue.add([...Array(51).keys()], { id: (value) => `job/${value}?`, headers: { tenant: 'acme' } });
+    const worker = queue.work(() => Promise.reject(new UnrecoverableError('bounced')), { onFailed: () => undefined });
+    await cluster.waitForGroup('emails');
+    await worker.close();
+    const submit = async (name: string, fields: Record<string, string> = {}): Promise<void> => {
+      await page.getByRole('button', { name, exact: true }).press('Enter');
+      const dialog = page.getByRole('dialog');
+      for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label).fill(text);
+      await dialog.locator('button.primary:enabled, button.solid:enabled').press('Enter');
+      await dialog.waitFor({ state: 'hidden' });
+    };
+    await page.goto(`${address}#/queues/emails/dead`);
+    await page.getByRole('link', { name: 'Next page' }).click();
+    await page.getByRole('link', { name: 'job/0?' }).waitFor();
+    await page.getByLabel('Find a job by ID').fill('job/7?');
+    await page.getByText('tenant: acme').waitFor();
+    await page.getByText('UnrecoverableError: bounced').waitFor();
+    expect(await violationsOf(page)).toEqual([]);
+    await submit('Retry job job/7?');
+    await submit('Reschedule job job/7?', { 'Due time': '2100-01-01T09:00' });
+    await submit('New job', { Value: '99', 'Custom ID': 'manual' });
+    await submit('Pause');
+    await submit('Limits', { 'Active jobs': '2' });
+    await page.getByRole('link', { name: 'Schedules' }).click();
+    await submit('New schedule', { 'Schedule ID': 'leap', Cron: '0 9 29 2 *', 'Time zone': 'Asia/Tokyo' });
+    await page.getByText('0 9 29 2 * (Asia/Tokyo)').waitFor();
+    expect(await queue.get('manual')).toMatchObject({ value: 99 });
+    expect(await queue.describe()).toMatchObject({ dead: 50, delayed: 1, isPaused: true, limits: { concurrency: 2 } });
+    await submit('Delete queue', { 'Type the name': 'emails' });
+    await page.getByText('No job queues yet').waitFor();
     expect(pageErrors).toEqual([]);
   });
 

@@ -22,9 +22,11 @@ test('exactly-once', async () => {
 
 test('job-queue', async () => {
   expect((await runExample('job-queue')).trim().split('\n').sort()).toEqual([
-    'dead letter for carol: invalid address',
+    'canceled the reminder',
+    'dead job for carol: invalid address',
     'sent to alice@example.com in attempt 1',
     'sent to bob@example.com in attempt 2',
+    'welcome-alice is already in the queue',
   ]);
 });
 

@@ -45,6 +45,7 @@ async function generateTraffic(): Promise<void> {
     if (i === 5) await read('slow');
     if (i === 6) void kafka.consumer({ group: 'steady', topics: ['orders'] }).run(() => Promise.resolve());
     if (i === 7) {
+      await writeDeadLetter();
       const queue = kafka.queue<string>('emails', { attempts: 1 });
       await queue.add('undeliverable');
       queue.work(() => Promise.reject(new Error('no such address')), { onFailed: () => undefined });
@@ -52,6 +53,15 @@ async function generateTraffic(): Promise<void> {
     if (i % 10 === 9) await read('quick');
     await sleep(50);
   }
+}
+
+async function writeDeadLetter(): Promise<void> {
+  await kafka.admin.createTopics({ images: {}, 'dlq.images': {} });
+  await kafka.admin.alterConfig({ topic: 'dlq.images' }, { 'errors.deadletterqueue.group.enable': 'true' });
+  await kafka.admin.alterConfig({ group: 'resizer' }, { 'errors.deadletterqueue.topic.name': 'dlq.images' });
+  await kafka.admin.alterShareGroupOffsets('resizer', { images: 'earliest' });
+  await kafka.producer().send('images', { value: 'not an image' });
+  void kafka.shareConsumer({ group: 'resizer', topics: ['images'] }).run((message) => message.reject());
 }
 
 async function read(group: string): Promise<void> {
@@ -157,15 +167,15 @@ describe('Prometheus', requireTools('prometheus'), () => {
     expect(unexplained).toEqual([]);
   });
 
-  test("alerts on the queue's dead letter, and adds only TidelogBrokerDown when a broker stops", async () => {
-    expect(await watcher.firing()).toEqual(['TidelogDeadLettersWritten']);
+  test('alerts only on the dead job and the dead letter, plus TidelogBrokerDown when a broker stops', async () => {
+    expect((await watcher.firing()).toSorted()).toEqual(['TidelogDeadJobs', 'TidelogDeadLettersWritten']);
     await cluster.node(3).signal('SIGTERM');
     const seen = new Set<string>();
     for (let i = 0; i < 40; i++) {
       for (const alert of await watcher.firing()) seen.add(alert);
       await sleep(500);
     }
-    expect(seen).toEqual(new Set(['TidelogDeadLettersWritten', 'TidelogBrokerDown']));
+    expect(seen).toEqual(new Set(['TidelogDeadJobs', 'TidelogDeadLettersWritten', 'TidelogBrokerDown']));
   }, 60_000);
 
   test('shows no healthy value that a stopped broker could contradict', async () => {

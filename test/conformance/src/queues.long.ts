@@ -1,11 +1,12 @@
 /**
  * Adds 200,000 jobs to a queue with three replicas while worker processes are killed 30 times and brokers 10 times.
- * Some jobs are delayed, some fail, and one kills every worker that runs it. Every job must end up completed or dead.
+ * Some jobs are delayed, some fail, and one kills every worker that runs it. Every job must end up completed or dead,
+ * and no healthy job may be dead. The jobs have custom IDs, a schedule fires every second, and reminders are canceled.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Kafka, type DeadJob, type Queue } from '@tidelog/client';
+import { Kafka, type StoredJob, type Queue } from '@tidelog/client';
 import { must, SeededRandom } from '@tidelog/core';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import type { TestJob } from './programs/queue-worker.ts';
@@ -33,7 +34,13 @@ async function addRound(queue: Queue<TestJob>, round: number): Promise<void> {
   });
   const at = Date.now() + delayMs;
   const delayed = jobs.splice(0, jobsPerRound / 10).map((job) => ({ ...job, notBefore: at }));
-  await Promise.all([queue.add(jobs), queue.add(delayed, { at })]);
+  const id = ({ number }: TestJob): string => `job-${number}`;
+  await Promise.all([queue.add(jobs, { id }), queue.add(delayed, { id, at })]);
+  // Each round cancels the reminder of the previous one, which has survived a kill.
+  const remind = (of: number) => queue.add(must(jobs[0]), { id: `reminder-${of}`, delayMs: 86_400_000 });
+  if (round < rounds - 1) expect(await remind(round)).toMatchObject({ isDuplicate: false });
+  if (round > 0) expect(await remind(round - 1)).toMatchObject({ isDuplicate: true });
+  await queue.cancel(`reminder-${round - 1}`);
 }
 
 test('every job is completed or dead while workers and brokers are killed', { timeout: 3_600_000 }, async () => {
@@ -46,7 +53,7 @@ test('every job is completed or dead while workers and brokers are killed', { ti
   await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
   await using kafka = new Kafka(cluster.bootstrap);
   const queue = kafka.queue<TestJob>('jobs');
-  await queue.setUp();
+  await queue.schedule('tick', { number: -1, behavior: 'succeeds', notBefore: 0 }, { cron: '* * * * * *' });
   using stack = new DisposableStack();
   const program = join(import.meta.dirname, 'programs/queue-worker.ts');
   const command = [process.execPath, '--conditions=source', program, cluster.bootstrap, queue.name, file];
@@ -60,7 +67,7 @@ test('every job is completed or dead while workers and brokers are killed', { ti
     await expect.poll(() => statSync(file).size / lineBytes, pollOptions).toBeGreaterThan(progress);
     if (round % 4 < 3) must(workers[round % 4]).kill();
     else {
-      // Alternate between the leader of the jobs and any broker, which may hold a coordinator or the delayed jobs.
+      // Alternate between the leader of the jobs and any broker.
       const { jobs } = await kafka.admin.describeTopics([queue.name]);
       const node = cluster.node(round % 8 === 3 ? must(jobs?.partitions[0]).leaderId : 1 + random.below(3));
       await node.signal('SIGKILL');
@@ -70,8 +77,9 @@ test('every job is completed or dead while workers and brokers are killed', { ti
     await adding;
   }
 
+  await queue.unschedule('tick');
   const all = Array.from({ length: rounds * jobsPerRound }, (_, number) => number);
-  let dead: DeadJob<TestJob>[] = [];
+  let dead: StoredJob<TestJob>[] = [];
   const unfinished = async (): Promise<number[]> => {
     dead = [];
     for await (const job of queue.dead()) dead.push(job);
@@ -82,24 +90,8 @@ test('every job is completed or dead while workers and brokers are killed', { ti
   await expect.poll(unfinished, { ...pollOptions, interval: 1000 }).toEqual([]);
   expect(completed()).not.toContain(' early');
   const mustDie = new Set(all.filter((number) => /^(failsAlways|killsWorker)$/.test(behaviorOf(number))));
-  expect(dead.map(({ value }) => value?.number)).toEqual(expect.arrayContaining([...mustDie]));
-  // A worker can run a few other jobs together with the one that kills it until they reach the delivery limit too.
-  const bystanders = dead.filter(({ value }) => !mustDie.has(must(value).number));
-  expect(bystanders.length).toBeLessThan(10);
-  for (const { error } of bystanders) expect(error).toContain('delivery count limit');
+  expect(new Set(dead.map(({ value }) => value?.number))).toEqual(mustDie);
+  const occurrences = new Set(readFileSync(`${file}.scheduled`, 'utf8').trim().split('\n'));
+  expect(new Set(Array.from(occurrences, (line) => line.split(' ')[0])).size).toBe(occurrences.size);
   console.log(`${completed().length} completed runs and ${dead.length} dead letters for ${all.length} jobs`);
-});
-
-test('a queue recreates its topics after they are deleted', async () => {
-  await using cluster = await startCluster({ brokers: 1 });
-  await using kafka = new Kafka(cluster.bootstrap);
-  const queue = kafka.queue<string>('jobs', { attempts: 1 });
-  await queue.add('deleted');
-  await kafka.admin.deleteTopics(['jobs', 'jobs.delayed', 'dlq.jobs']);
-  await queue.add('fails');
-  queue.work(async () => {
-    await kafka.admin.deleteTopics(['dlq.jobs']);
-    throw new Error('failed');
-  });
-  await expect.poll(() => queue.counts(), pollOptions).toEqual({ pending: 0, delayed: 0, dead: 1 });
 });

@@ -3,7 +3,7 @@
  * share consumer performance tool, and the share consumer of confluent-kafka for Python.
  */
 import { join } from 'node:path';
-import { flattenPartitions, Kafka } from '@tidelog/client';
+import { flattenPartitions, Kafka, string, type Queue } from '@tidelog/client';
 import { type ProcessCluster, toolPath } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { suspiciousLines } from './support/broker-health.ts';
@@ -36,6 +36,15 @@ async function fill(name: string, values: readonly string[], groupConfig: Record
   await kafka.admin.createTopics({ [name]: { partitions } });
   const records = values.map((value, index) => ({ value, partition: index % partitions }));
   await kafka.producer().send(name, records);
+}
+
+/** Adds jobs whose order of delivery differs from that of the log, and one that is not due. */
+async function fillQueue(name: string, values: readonly string[]): Promise<Queue<string>> {
+  const queue = kafka.queue(name, { value: string });
+  await queue.add(values.slice(10));
+  await queue.add('later', { delayMs: 86_400_000 });
+  await queue.add(values.slice(0, 10), { priority: 1 });
+  return queue;
 }
 
 /** Returns the share group's lag in the topic of the same name, or NaN if it is unknown. */
@@ -80,6 +89,12 @@ describe("Apache Kafka's tools", requireTools('kafka'), () => {
     }
   });
 
+  test('the console share consumer runs the jobs of a queue', async () => {
+    const queue = await fillQueue('java-jobs', numbered(1000));
+    expect(await consume(queue.name, 1000)).toEqual(numbered(1000).toSorted());
+    await expect.poll(() => queue.counts(), pollOptions).toEqual({ pending: 0, delayed: 1, dead: 0 });
+  });
+
   test('the share group tool lists and describes a group with a member', async () => {
     await fill('described', numbered(30));
     await using consumer = kafka.shareConsumer({ group: 'described', topics: ['described'] });
@@ -113,12 +128,26 @@ describe("Apache Kafka's tools", requireTools('kafka'), () => {
   });
 });
 
-test('librdkafka accepts, releases and rejects records', requireTools('librdkafka'), async () => {
+describe('librdkafka', requireTools('librdkafka'), () => {
   const values = [...numbered(3000), 'release', 'reject'];
-  await fill('python', values);
-  const program = join(import.meta.dirname, 'programs/share-consumer.py');
-  const args = [program, cluster.bootstrap, 'python', 'python', String(values.length + 1)];
-  const output = await runProgram({ program: 'python3', args, environment: { PYTHONPATH: toolPath('librdkafka') } });
-  expect(sortedLines(output)).toEqual([...values.map((value) => `${value} 1`), 'release 2'].toSorted());
-  await expect.poll(() => lagOf('python'), pollOptions).toBe(0);
+  const consumeAll = async (name: string): Promise<string[]> => {
+    const program = join(import.meta.dirname, 'programs/share-consumer.py');
+    const args = [program, cluster.bootstrap, name, name, String(values.length + 1)];
+    return sortedLines(
+      await runProgram({ program: 'python3', args, environment: { PYTHONPATH: toolPath('librdkafka') } }),
+    );
+  };
+  const deliveries = [...values.map((value) => `${value} 1`), 'release 2'].toSorted();
+
+  test('accepts, releases and rejects records', async () => {
+    await fill('python', values);
+    expect(await consumeAll('python')).toEqual(deliveries);
+    await expect.poll(() => lagOf('python'), pollOptions).toBe(0);
+  });
+
+  test('completes, retries and rejects the jobs of a queue', async () => {
+    const queue = await fillQueue('python-jobs', values);
+    expect(await consumeAll(queue.name)).toEqual(deliveries);
+    await expect.poll(() => queue.counts(), pollOptions).toEqual({ pending: 0, delayed: 1, dead: 1 });
+  });
 });

@@ -248,13 +248,37 @@ groups:
           summary: Partitions are under-replicated
           description: Replicas catch up automatically. If they do not, check the disk, network and throttle of their broker.
           runbook_url: docs/troubleshooting.md#offline-or-under-replicated-partitions
+      - alert: TidelogBucketLostObjects
+        expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="bucket-lost-objects"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Objects are missing from the bucket and have not been uploaded again
+          description: Run "tidelog remote verify" and check the lifecycle rules (docs/backup.md#an-object-is-missing-or-corrupt).
+          runbook_url: docs/troubleshooting.md#missing-or-corrupt-object
+      - alert: TidelogClusterNotPromoted
+        expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="bucket-read-only"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The restored cluster is not backed up until it is promoted
+          description: Unless this cluster is a drill, run "tidelog remote promote".
+          runbook_url: docs/troubleshooting.md#prefix-not-owned
+      - alert: TidelogSkippingLostRecords
+        expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="bucket-skips-corrupt"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: remote.skip.corrupt is set, so consumers skip lost records without an error
+          description: Remove the setting when the lost offsets have expired or have been deleted.
+          runbook_url: docs/troubleshooting.md#missing-or-corrupt-object
       - alert: TidelogBackupLag
         expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="backup-lag"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: The recovery point is older than remote.tail.interval.ms allows
-          description: Check the latency of the object store, the bandwidth to it, and the log of the node.
+          description: Check for offline partitions, then the copy quota, the object store and the log of the active controller.
           runbook_url: docs/troubleshooting.md#bucket-unavailable-or-access-denied
       - alert: TidelogLongTransaction
         expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="open-transaction"}) > 0
@@ -303,6 +327,14 @@ groups:
         annotations:
           summary: A job queue has pending jobs but no workers
           description: Start its workers, or check their logs. "tidelog queues list" shows the job counts.
+          runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
+      - alert: TidelogQueueOverdue
+        expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="queue-overdue"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: A job queue does not start its due jobs in time
+          description: Check its workers and limits with "tidelog queues describe". If it is loading, check the log of its leader.
           runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
       - alert: TidelogLimitNearlyReached
         expr: max by (kafka_cluster, instance) (tidelog_health_findings{job="tidelog",cause="limit-nearly-reached"}) > 0
@@ -438,14 +470,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Dead-letter topic {{ $labels.topic }} received records in the last 15 minutes'
-          description: For a job queue, "tidelog queues dead" shows the errors, and "tidelog queues redrive" runs the jobs again.
+          description: The __dlq.errors headers of each record show where it came from and why it failed.
+          runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
+      - alert: TidelogDeadJobs
+        expr: max by (kafka_cluster, queue) (tidelog_queue_jobs{job="tidelog",state="dead"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Job queue {{ $labels.queue }} has dead jobs'
+          description: The command "tidelog queues jobs --state dead" shows the errors, and "tidelog queues redrive" runs the jobs again.
           runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
       - alert: TidelogTooManyWaitingRecords
         expr: max by (kafka_cluster, group, topic) (tidelog_share_partition_read_ahead_stopped{job="tidelog"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Share group {{ $labels.group }} has reached the limit of delayed records in a partition of {{ $labels.topic }}'
+          summary: 'Share group {{ $labels.group }} has reached the limit of waiting records in a partition of {{ $labels.topic }}'
           description: Newer records are not delivered until some of the delayed ones are due. Add partitions to the topic.
           runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
       # increase() misses an event before the first scrape or during a gap, so the rule also compares with the last known value.

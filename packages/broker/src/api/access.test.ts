@@ -20,6 +20,7 @@ import {
   errorName,
   Fetch,
   InitProducerId,
+  ListQueues,
   OffsetCommit,
   Produce,
   ShareGroupDescribe,
@@ -185,8 +186,13 @@ const forwarded = new Set([
 ]);
 
 test('every broker API is in the access table or is forwarded to the controller', () => {
-  // DescribeDelegationToken is authorized by token ownership and has its own test.
-  const known = new Set([...accessTable.map(({ api }) => api.name), ...forwarded, 'DescribeDelegationToken']);
+  // DescribeDelegationToken is authorized by token ownership, and ListQueues needs a queue. Both have their own tests.
+  const known = new Set([
+    ...accessTable.map(({ api }) => api.name),
+    ...forwarded,
+    'DescribeDelegationToken',
+    'ListQueues',
+  ]);
   const missing = standalone.handlers.map(({ api }) => api.name).filter((name) => !known.has(name));
   expect(missing, 'add these APIs to testing/access-table.ts or to the forwarded list').toEqual([]);
 });
@@ -313,4 +319,13 @@ test('an unauthorized follower gets no fetch session, so it cannot evict consume
   const follow = { ...fetchRequest(orders), sessionEpoch: 0, replicaState: { replicaId: 2, replicaEpoch: -1 } };
   expect((await standalone.request(Fetch, follow, { principal: 'User:stranger' })).sessionId).toBe(0);
   expect((await standalone.request(Fetch, follow, admin)).sessionId).not.toBe(0);
+});
+
+test('ListQueues returns only the queues that the client may describe', async () => {
+  for (const name of ['orders-queue', 'secret-queue']) {
+    const config = { resourceType: 2, resourceName: name, name: 'job.queue.enable', value: 'true' };
+    standalone.commit({ type: 'topic', name, topicId: randomUuid(random) }, { type: 'config', ...config });
+  }
+  grant('User:alice', [{ needs: [['DESCRIBE', 'TOPIC']], pattern: 'PREFIXED' }]);
+  expect((await standalone.request(ListQueues, {}, { principal: 'User:alice' })).queues).toEqual(['orders-queue']);
 });

@@ -26,6 +26,7 @@ import {
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import { adminClientId, isInternalTopic } from '../internal-topics.ts';
 import { isLeaderChange, LeaderHints } from '../leader-hints.ts';
+import type { QueueManager } from '../queue/queue-manager.ts';
 import type { Acks } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
@@ -44,6 +45,7 @@ const loggedRejections: ReadonlySet<number> = new Set([
 export interface ProduceDeps {
   readonly world: Pick<World, 'clock'>;
   readonly replicas: Replicas;
+  readonly queues: QueueManager;
   readonly settings: Settings;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
@@ -267,7 +269,7 @@ function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
   const acks = request.acks as Acks;
   const waiter = acks === 0 ? undefined : pending.waiterOf(response);
   const decompressedBefore = decompressed.bytes;
-  const outcome = replica.append(records, {
+  const outcome = deps.queues.append(replica, records, {
     acks,
     origin: 'client',
     header,

@@ -30,7 +30,7 @@ export function addReferences(
 
 /**
  * Copies the first records in the Archiving state from the log into `letters`. Returns the encoded batch of dead
- * letters, or an error message if the log cannot be read.
+ * letters, or an error message if the log cannot be read or the first record does not fit.
  */
 export async function copyRecords(
   letters: DeadLetterBatch,

@@ -136,15 +136,16 @@ test('a missing topic is created if errors.deadletterqueue.auto.create.topics.en
   broker.configure('BROKER', '', { [key]: null });
 });
 
-test('KAFKA-20771: dead letters are split, compressed or reduced to fit max.message.bytes', async () => {
-  const { queue } = await queueWith({ ...enabled, 'max.message.bytes': 2000 });
+test('KAFKA-20771: dead letters are split or compressed to fit max.message.bytes, or wait for it', async () => {
+  const { queue, topic } = await queueWith({ ...enabled, 'max.message.bytes': 2000 });
   const random = new SeededRandom(1);
   const values = [random.bytes(900), random.bytes(900), Buffer.alloc(5000), random.bytes(5000), random.bytes(900)];
   await queue.add(values.map((value) => ({ value })));
   await reject(queue, 4);
+  await failure(queue, "offset 3 exceeds the dead-letter topic's max.message.bytes (2000)");
+  broker.configure('TOPIC', topic, { 'max.message.bytes': 6000 });
   const letters = await deadLetters(queue);
-  expect(letters.map(({ value }) => value?.length)).toEqual([900, 900, 5000, undefined, 900]);
-  expect(headersOf(letters[3] as LogRecord)['.message']).toContain('max.message.bytes (2000)');
+  expect(letters.map(({ value }) => value?.length)).toEqual([900, 900, 5000, 5000, 900]);
 });
 
 test('a highly compressible record is copied if its compressed form fits', async () => {

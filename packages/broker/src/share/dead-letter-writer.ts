@@ -143,7 +143,7 @@ export class DeadLetterWriter {
     return isEnabled ? topic : `the topic needs ${enableKey}=true`;
   }
 
-  #fill(letters: DeadLetterBatch, { source, core, log }: Attempt): Buffer | Promise<Buffer | string> {
+  #fill(letters: DeadLetterBatch, { source, core, log }: Attempt): Buffer | string | Promise<Buffer | string> {
     const { archiving } = core.ranges;
     if (!source.config['errors.deadletterqueue.copy.record.enable']) {
       addReferences(letters, archiving, {});
@@ -191,8 +191,8 @@ export class DeadLetterWriter {
       count,
     };
     const message =
-      'wrote dead letters without a copy of the record, which was deleted or too large. ' +
-      "See their __dlq.errors.message header, and check the dead-letter topic's max.message.bytes";
+      'wrote dead letters without a copy of the record, which was deleted or unreadable. ' +
+      'See their __dlq.errors.message header';
     this.#deps.log.write('warn', 'dead-letter-omitted', fields, message);
   }
 }

@@ -3,7 +3,7 @@
  * is parked on them until it has some, one of them fails, the max wait time expires or the session's next request
  * arrives.
  */
-import type { Deadline, Deadlines, Millis, Scheduler } from '@tidelog/core';
+import type { Deadline, Deadlines, Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { lengthOf } from './core/range-list.ts';
 import { appendAcquired, type AcquiredRecords } from './core/share-partition-core.ts';
@@ -21,7 +21,6 @@ export interface FetchedPartition {
 
 export interface DelayedShareFetchOptions {
   readonly deadlines: Deadlines;
-  readonly scheduler: Scheduler;
   readonly memberId: string;
   /** In the order in which they are served. */
   readonly partitions: readonly FetchedPartition[];
@@ -38,7 +37,7 @@ export interface DelayedShareFetchOptions {
 
 /** Limits the work of one attempt if the deliverable records are scattered or many records must be skipped. */
 const maxReadsPerAttempt = 64;
-/** After a read in which all records were delayed or invisible, the next read is larger by this factor. */
+/** After a read in which all records were invisible, the next read is larger by this factor. */
 const skipGrowth = 8;
 
 export class DelayedShareFetch {
@@ -88,7 +87,7 @@ export class DelayedShareFetch {
     this.wake();
   }
 
-  /** Runs synchronously unless it reads from disk, skips records or uses up its time slice. */
+  /** Runs synchronously unless it reads from disk or skips records. */
   async #run(): Promise<void> {
     const { partitions, maxBytes, reserve } = this.#options;
     this.#isRunning = true;
@@ -128,7 +127,7 @@ export class DelayedShareFetch {
     partition: FetchedPartition,
     { byteLimit, granted }: { readonly byteLimit: number; readonly granted: number },
   ): Generator<Promise<unknown>, void, unknown> {
-    const { memberId, maxRecords, isRecordLimit, deadlines, scheduler, onSent } = this.#options;
+    const { memberId, maxRecords, isRecordLimit, deadlines, onSent } = this.#options;
     const { reader } = partition.source;
     let growth = 1;
     // A response must not contain a batch twice, so each read continues after the previous one.
@@ -136,11 +135,6 @@ export class DelayedShareFetch {
     while (!this.#isAborted && !this.#isExclusive && this.#records < maxRecords && this.#readsLeft > 0) {
       const offset = nextOffset();
       if (offset === undefined || (this.#records > 0 && this.#bytes >= byteLimit)) return;
-      // With delayed delivery, a read may decompress records.
-      if (partition.source.config['share.deliver.at.timestamp'] && scheduler.mustYield) {
-        yield scheduler.yield();
-        continue;
-      }
       this.#readsLeft--;
       const step = reader.fetch({
         memberId,

@@ -12,7 +12,6 @@ afterEach(() => broker.disconnectAll());
 afterAll(() => broker.stop());
 
 const dayMs = 86_400_000;
-const delays = { 'share.deliver.at.timestamp': true };
 
 function baseOffsetsIn({ responses }: ShareFetchResponse): number[] {
   return [...batchesOf(responses[0]?.partitions[0]?.records ?? Chunks.empty)].map(({ header }) => header.baseOffset);
@@ -271,84 +270,23 @@ describe('a fetch that is reading from disk acquires nothing after the next requ
   });
 });
 
-describe('delayed delivery', () => {
-  test('a record is delivered at its timestamp, and does not hold up later records', async () => {
-    const queue = await broker.createQueue({ topic: delays });
-    const dueAt = broker.time.wall() + 700;
-    await queue.add([{}, { timestamp: dueAt }, {}], { codec: 'gzip' });
+test('the waiting records of all share-partitions are limited by max.share.waiting.records', async () => {
+  const group = { 'share.retry.backoff.ms': 60_000 };
+  const queues = [await broker.createQueue({ group }), await broker.createQueue({ group })];
+  const remove = ({ topicId }: TestQueue): unknown => broker.standalone.commit({ type: 'removeTopic', topicId });
+  for (const queue of queues) {
     const member = queue.member('a');
-    expect(await member.fetch()).toBe('0-0#1 2-2#1');
-    const parked = member.fetch();
-    await broker.time.settle();
-    broker.time.advance(dueAt - broker.time.wall() - 10);
-    expect(await wokenBy(parked, () => broker.time.advance(10))).toBe('1-1#1');
-  });
-
-  test.each([2, 9])('one read decompresses only one batch of %d MiB', async (mebibytes) => {
-    const queue = await broker.createQueue({ topic: delays });
-    const later = { timestamp: broker.time.wall() + dayMs, value: Buffer.alloc(mebibytes << 20) };
-    for (let batch = 0; batch < 3; batch++) await queue.add([later], { codec: 'zstd' });
-    await queue.add(1);
-    using read = vi.spyOn(queue.replica, 'read');
-    expect(await queue.member('a').fetch()).toBe('3-3#1');
-    expect(read.mock.calls.map(([{ offset }]) => offset)).toEqual([0, 1, 2]);
-  });
-
-  test('a step of the wall clock makes records due within a second', async () => {
-    const queue = await broker.createQueue({ topic: delays });
-    await queue.add([{}, { timestamp: broker.time.wall() + dayMs }]);
-    const member = queue.member('a');
-    await member.fetch();
-    const step = (): void => (broker.time.stepWallClock(dayMs), broker.time.advance(1000));
-    expect(await wokenBy(member.fetch(), step)).toBe('1-1#1');
-  });
-
-  test('waiting records are read only once', async () => {
-    const queue = await broker.createQueue({ topic: delays });
-    const later = Array.from({ length: 1000 }, (_, index) => ({ timestamp: broker.time.wall() + dayMs + index }));
-    for (let batch = 0; batch < 5; batch++) await queue.add(later);
-    await queue.add(1);
-    const member = queue.member('a');
-    expect(await member.fetch()).toBe('5000-5000#1');
-    const { replica } = queue;
-    const read = replica.read.bind(replica);
-    const offsets: number[] = [];
-    replica.read = (options) => (offsets.push(options.offset), read(options));
-    await queue.add(1);
-    expect([await member.fetch(), await member.poll(), offsets]).toEqual(['5001-5001#1', '', [5001]]);
-    expect(queue.stats).toMatchObject({ startOffset: 0, waiting: 5000, acquired: 2 });
-    broker.standalone.commit({ type: 'removeTopic', topicId: queue.topicId });
-  });
-
-  test('the waiting records of all share-partitions are limited by max.share.waiting.records', async () => {
-    const later = Array.from({ length: 12_000 }, () => ({ timestamp: broker.time.wall() + dayMs }));
-    const queues = [await broker.createQueue({ topic: delays }), await broker.createQueue({ topic: delays })];
-    const remove = ({ topicId }: TestQueue): unknown => broker.standalone.commit({ type: 'removeTopic', topicId });
-    for (const queue of queues) {
-      await queue.add(later);
-      void queue.member('a').fetch();
-      await until(() => queue.stats?.isReadAheadStopped === true, 'the limit');
+    for (let first = 0; queue.stats?.isReadAheadStopped !== true; first += 1000) {
+      await queue.add(1000);
+      await member.fetch({ maxRecords: 1000 });
+      await member.acknowledge(acknowledgement('RELEASE', first, first + 999));
       await broker.time.settle();
     }
-    expect(queues.map(({ stats }) => stats?.waiting)).toEqual([10_000, 1000]);
-    remove(queues[0] as TestQueue);
-    await broker.time.settle();
-    broker.time.advance(1000);
-    await until(() => queues[1]?.stats?.waiting === 10_000, 'read-ahead to resume');
-    remove(queues[1] as TestQueue);
-  });
-
-  test('a batch that is too large to inspect waits for its largest timestamp', async () => {
-    const queue = await broker.createQueue({ topic: delays });
-    const value = Buffer.alloc(1_000_000);
-    await queue.add([...Array.from({ length: 9 }, () => ({ value })), { timestamp: broker.time.wall() + 500 }], {
-      codec: 'zstd',
-    });
-    await queue.add(1);
-    const member = queue.member('a');
-    expect(await member.fetch()).toBe('10-10#1');
-    expect(await wokenBy(member.fetch(), () => broker.time.advance(500))).toBe('0-9#1');
-  });
+  }
+  expect(queues.map(({ stats }) => stats?.waiting)).toEqual([10_000, 1000]);
+  remove(queues[0] as TestQueue);
+  await until(() => queues[1]?.stats?.isReadAheadStopped === false, 'read-ahead to resume');
+  remove(queues[1] as TestQueue);
 });
 
 describe('records that are never delivered', () => {

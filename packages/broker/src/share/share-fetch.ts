@@ -3,11 +3,13 @@
  * records. The response is sent when the fetch has completed and the acknowledgements are persisted. Requests are
  * pipelined, so that the session's next request can complete a parked fetch instead of waiting for it.
  */
-import { Chunks, Scheduler } from '@tidelog/core';
+import { Chunks } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, SessionEpoch, ShareFetch, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { quotaMaxBytes } from '../fetch/fetch.ts';
 import { LeaderHints } from '../leader-hints.ts';
+import { fetchAsMember, fetchAsWorker, type DeliveredJobs } from '../queue/job-delivery.ts';
+import { isJobQueue } from '../queue/queue-manager.ts';
 import { DelayedShareFetch, type FetchedPartition } from './delayed-share-fetch.ts';
 import { bytesOf } from './share-log.ts';
 import {
@@ -43,6 +45,10 @@ interface PartitionResult extends TopicIdPartition {
   /** The reason why the partition was not fetched. */
   error: ErrorCode;
   fetched?: FetchedPartition;
+  detail?: string;
+  /** Set for the partition of a job queue. */
+  isQueue?: boolean;
+  jobs?: DeliveredJobs;
   acknowledged?: AcknowledgedPartition;
 }
 
@@ -63,6 +69,8 @@ async function handleShareFetch(
   const { shareSessionEpoch: epoch, isRenewAck } = request;
   const member = checkRequest(deps, request, context);
   if ('errorCode' in member) return member;
+  if (request.worker !== null)
+    return await fetchAsWorker(deps, { ...request, ...member, worker: request.worker }, context);
   const requested = requestedPartitions(request);
   const withAcknowledgements = [...requested.values()].filter(({ batches }) => batches.length > 0);
   const problem = problemOf(request, withAcknowledgements);
@@ -140,16 +148,20 @@ async function fetchRecords(deps: ShareRequestDeps, state: FetchState): Promise<
   const { replicas, sessions, quotas } = deps;
   const { request, context, session, results } = state;
   const partitions = openPartitions(deps, state);
-  if (!sessions.isOpen(session) || partitions.length === 0 || request.maxRecords <= 0) return;
+  const queue = [...results.values()].find(({ isQueue }) => isQueue);
+  if (!sessions.isOpen(session) || (partitions.length === 0 && queue === undefined) || request.maxRecords <= 0) return;
   const throttleMs = quotas.admissionDelayMs('consumer_byte_rate', context);
   if (throttleMs > 0) return context.throttle(throttleMs);
+  if (queue !== undefined) {
+    const jobs = await fetchAsMember(deps, state);
+    return void Object.assign(queue, typeof jobs === 'number' ? { error: jobs } : { jobs });
+  }
   const fetchMaxBytes = deps.settings.current['fetch.max.bytes'];
   const maxBytes = Math.min(request.maxBytes, fetchMaxBytes, quotaMaxBytes(deps, context));
   // The first partition can use up MaxRecords, so each request starts with another one.
   const first = session.fetchCount++ % partitions.length;
   const fetch = new DelayedShareFetch({
     deadlines: replicas.deadlines,
-    scheduler: Scheduler.of(deps.world),
     memberId: session.memberId,
     partitions: [...partitions.slice(first), ...partitions.slice(0, first)],
     maxRecords: request.maxRecords,
@@ -172,12 +184,23 @@ async function fetchRecords(deps: ShareRequestDeps, state: FetchState): Promise<
 function openPartitions(deps: ShareRequestDeps, { context, session, results }: FetchState): FetchedPartition[] {
   const opened: FetchedPartition[] = [];
   let unknown = 0;
+  // An unrelated group must not be affected just because a queue gets its name.
+  const queueId =
+    isJobQueue(deps.replicas.image, session.groupId) && deps.replicas.image.topics.get(session.groupId)?.id;
+  const hasQueue = typeof queueId === 'string' && session.partitions.has(keyOf({ topicId: queueId, partition: 0 }));
   for (const [key, entry] of session.partitions) {
     const { topicId, partition } = entry;
     const replica = locate(deps, entry, context);
     if (typeof replica === 'number') {
       results.set(key, { topicId, partition, error: replica });
       if (deps.replicas.getById(topicId, partition) === undefined) unknown++;
+      continue;
+    }
+    if (isJobQueue(deps.replicas.image, replica.topic) || hasQueue) {
+      const detail = `a job queue and its share group must have the same name, but the topic is ${replica.topic}`;
+      const isQueue = replica.topic === session.groupId;
+      const outcome = isQueue ? { isQueue, error: ErrorCode.NONE } : { error: ErrorCode.INVALID_REQUEST, detail };
+      results.set(key, { topicId, partition, ...outcome });
       continue;
     }
     const source = deps.shares.open(session.groupId, replica);
@@ -203,21 +226,24 @@ function respond(deps: ShareRequestDeps, { request, context, session, results }:
     const { fetched, acknowledged } = result;
     result.error = currentError(deps, result, fetched?.error ?? result.error);
     if (fetched !== undefined && result.error !== ErrorCode.UNKNOWN_TOPIC_ID) bytes += countFetch(deps, fetched);
-    const hasNews = result.error !== ErrorCode.NONE || acknowledged !== undefined || fetched?.acquired[0] !== undefined;
+    bytes += result.jobs?.records.byteLength ?? 0;
+    const acquired = fetched?.acquired ?? result.jobs?.acquiredRecords;
+    const hasNews = result.error !== ErrorCode.NONE || acknowledged !== undefined || acquired?.[0] !== undefined;
     if (hasNews || request.shareSessionEpoch === SessionEpoch.BEGIN) reported.push(result);
   }
   if (bytes > 0) context.throttle(quotas.charge('consumer_byte_rate', context, bytes));
   const responses = byTopic(reported, (result) => {
-    const { partition, error, fetched, acknowledged } = result;
+    const { partition, error, fetched, jobs, acknowledged } = result;
     const acknowledgeErrorCode = acknowledged?.error ?? ErrorCode.NONE;
     return {
       partitionIndex: partition,
       errorCode: error,
+      errorMessage: result.detail ?? null,
       acknowledgeErrorCode,
       acknowledgeErrorMessage: acknowledged?.detail ?? null,
       currentLeader: currentLeaderOf(deps, result, { errors: [error, acknowledgeErrorCode], hints }),
-      records: fetched === undefined ? Chunks.empty : bytesOf(fetched.batches),
-      acquiredRecords: fetched?.acquired ?? [],
+      records: fetched === undefined ? (jobs?.records ?? Chunks.empty) : bytesOf(fetched.batches),
+      acquiredRecords: fetched?.acquired ?? jobs?.acquiredRecords ?? [],
     };
   });
   const acquisitionLockTimeoutMs = shares.groupConfigOf(session.groupId)['share.record.lock.duration.ms'];

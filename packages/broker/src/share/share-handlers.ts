@@ -20,11 +20,14 @@ export interface ShareHandlerDeps extends Omit<ShareRequestDeps, 'sessions'> {
 }
 
 export function shareHandlers(parts: ShareHandlerDeps): BoundHandler[] {
-  const { metrics, settings, shares } = parts;
+  const { metrics, settings, shares, queues } = parts;
   const sessions = new ShareSessions({
     metrics,
     maxSessions: () => settings.current['group.share.max.share.sessions'],
-    onClosed: ({ groupId, memberId }) => shares.releaseMember(groupId, memberId),
+    onClosed: ({ groupId, memberId }) => {
+      shares.releaseMember(groupId, memberId);
+      queues.releaseMember(groupId, memberId);
+    },
   });
   const deps = { ...parts, sessions };
   return [bind(shareFetch, deps), bind(shareAcknowledge, deps)];

@@ -1,19 +1,10 @@
 /** Reads a leader's log for a share-partition, through the same reader as a consumer's Fetch. */
 import { Chunks } from '@tidelog/core';
-import {
-  batchesOf,
-  ErrorCode,
-  ProtocolError,
-  RecordCursor,
-  recordsPayload,
-  VisibleBatches,
-  type BatchHeader,
-  type BatchSlice,
-} from '@tidelog/protocol';
+import { batchesOf, ErrorCode, VisibleBatches, type BatchHeader, type BatchSlice } from '@tidelog/protocol';
 import { FetchPartition, type FetchPosition } from '../fetch/fetch-partition.ts';
 import { PartitionReader, type PartitionReaderDeps, type PartitionResult } from '../fetch/partition-reader.ts';
 import type { Replica } from '../replication/replica.ts';
-import type { LogBatch, TimestampedRange } from './core/log-scan.ts';
+import type { LogBatch } from './core/log-scan.ts';
 import type { ShareDeps } from './share-deps.ts';
 
 export interface ShareRead {
@@ -25,15 +16,10 @@ export interface ShareRead {
   readonly release: (() => void) | undefined;
 }
 
-/** A batch that decompresses to more than this is not inspected. All its records wait for its largest timestamp. */
-const maxInspectedBytes = 8 * 1024 * 1024;
-
 export class ShareBatch implements LogBatch {
-  #inspectedBytes = 0;
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly isVisible: boolean;
-  readonly maxTimestamp: number;
   readonly header: BatchHeader;
   readonly bytes: Chunks;
 
@@ -41,36 +27,8 @@ export class ShareBatch implements LogBatch {
     this.firstOffset = header.baseOffset;
     this.lastOffset = header.lastOffset;
     this.isVisible = visible.has(header, bytes) && header.recordCount > 0;
-    this.maxTimestamp = header.maxTimestamp;
     this.header = header;
     this.bytes = bytes;
-  }
-
-  get inspectedBytes(): number {
-    return this.#inspectedBytes;
-  }
-
-  *timestamps(fromOffset: number): Generator<TimestampedRange> {
-    let run = { firstOffset: fromOffset, lastOffset: fromOffset - 1, timestamp: -1 };
-    try {
-      const payload = recordsPayload(this.bytes, this.header, maxInspectedBytes);
-      this.#inspectedBytes += payload.length;
-      const cursor = new RecordCursor(payload, this.header);
-      while (cursor.next()) {
-        const { offset, timestamp } = cursor;
-        if (offset < fromOffset) continue;
-        if (timestamp === run.timestamp) run.lastOffset = offset;
-        else {
-          if (run.lastOffset >= run.firstOffset) yield run;
-          run = { firstOffset: offset, lastOffset: offset, timestamp };
-        }
-      }
-    } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      this.#inspectedBytes += maxInspectedBytes;
-      run = { firstOffset: run.firstOffset, lastOffset: this.lastOffset, timestamp: this.maxTimestamp };
-    }
-    if (run.lastOffset >= run.firstOffset) yield run;
   }
 }
 
@@ -82,7 +40,11 @@ export class ShareLog {
   #closed = false;
 
   /** `wake` is called when a consumer might see something new, including the loss of leadership. */
-  constructor({ replicas, remoteReads }: ShareDeps, replica: Replica, wake: () => void) {
+  constructor(
+    { replicas, remoteReads }: Pick<ShareDeps, 'replicas' | 'remoteReads'>,
+    replica: Replica,
+    wake: () => void,
+  ) {
     this.#deps = { replicas, remoteReads, rackAwareReads: false };
     this.#leaderEpoch = replica.leaderEpoch;
     const owner = { isFollower: false, wakesForHighWatermark: false, onDirty: () => undefined, wake };

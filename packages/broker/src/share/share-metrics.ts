@@ -9,7 +9,7 @@ export interface SharePartitionStats extends TopicPartition {
   readonly startOffset: number;
   /** Locked by a member. */
   readonly acquired: number;
-  /** Delayed or backing off. */
+  /** Backing off. */
   readonly waiting: number;
   /** Not yet written to the dead-letter topic. */
   readonly archiving: number;
@@ -30,7 +30,7 @@ const acknowledgeTypeLabels = ['Gap', 'Accept', 'Release', 'Reject', 'Renew'].ma
 
 const partitionGauges: readonly (readonly [name: string, help: string, read: (of: SharePartitionStats) => number])[] = [
   ['tidelog_share_partition_acquired_records', 'Records that members have locked.', (of) => of.acquired],
-  ['tidelog_share_partition_waiting_records', 'Records that are delayed or backing off.', (of) => of.waiting],
+  ['tidelog_share_partition_waiting_records', 'Records that are backing off.', (of) => of.waiting],
   ['tidelog_share_partition_archiving_records', 'Records whose dead letter is not written yet.', (of) => of.archiving],
   [
     'tidelog_share_partition_read_ahead_stopped',
@@ -89,7 +89,7 @@ export class ShareMetrics {
     });
     this.deadLettersWithoutRecord = metrics.counter({
       name: 'tidelog_share_dead_letters_without_record_total',
-      help: 'Dead letters that lack a copy of the record because it was deleted or too large.',
+      help: 'Dead letters that lack a copy of the record because it was deleted or unreadable.',
     });
   }
 

@@ -2,7 +2,7 @@
  * The share-partitions that are loaded on this broker, like Kafka's SharePartitionManager. A share-partition is loaded
  * by its first ShareFetch and dropped when the leader epoch ends or no member has used it for five minutes.
  */
-import { groupConfigValues, overrideOf, type GroupConfigValues } from '@tidelog/config';
+import { groupConfigValues, type GroupConfigValues } from '@tidelog/config';
 import { shareVersionOf } from '@tidelog/coordinator';
 import {
   PeriodicTask,
@@ -16,7 +16,6 @@ import {
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
-import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import { WaitingLimit } from './core/waiting-limit.ts';
 import { DeadLetterWriter, type DeadLetterServices } from './dead-letter-writer.ts';
 import type { ShareDeps } from './share-deps.ts';
@@ -73,7 +72,7 @@ export class SharePartitionManager {
     const partition = new SharePartition(this.#deps, {
       key: { groupId, topicId: replica.topicId, partition: replica.partition },
       replica,
-      config: this.#configOf(groupId, replica.topic),
+      config: this.groupConfigOf(groupId),
       deadLetters: this.#deadLetters,
       onClosed: () => {
         group.delete(replica);
@@ -110,7 +109,7 @@ export class SharePartitionManager {
     if (image.configs === previous.configs && shareVersionOf(image) === shareVersionOf(previous)) return;
     this.#groupConfigs.clear();
     for (const partition of this.#all()) {
-      partition.configure(this.#configOf(partition.key.groupId, partition.replica.topic));
+      partition.configure(this.groupConfigOf(partition.key.groupId));
     }
   }
 
@@ -132,12 +131,6 @@ export class SharePartitionManager {
   close(): void {
     this.#eviction.stop();
     for (const partition of this.#all()) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-  }
-
-  #configOf(groupId: string, topic: string): SharePartitionConfig {
-    const key = 'share.deliver.at.timestamp';
-    const overrides = this.#options.replicas.image.configs.topic(topic);
-    return { ...this.groupConfigOf(groupId), [key]: overrideOf('topic', overrides, key) === true };
   }
 
   *#all(): Generator<SharePartition> {

@@ -46,7 +46,7 @@ const locksExpired =
   'record locks expired before the member acknowledged them. If it needs more time, renew the locks or raise ' +
   'share.record.lock.duration.ms';
 const readAheadStopped =
-  'a share group gets no later records of this partition, because too many are delayed, backing off or waiting for ' +
+  'a share group gets no later records of this partition, because too many are backing off or waiting for ' +
   'the dead-letter topic. Add partitions, or check max.share.waiting.records and the dead-letter topic';
 
 export class SharePartition {

@@ -8,6 +8,8 @@ import { authorizeTopic } from '../api/groups/group-authorization.ts';
 import type { GroupDeps } from '../api/groups/group-deps.ts';
 import { accessError, errorFields } from '../api/share-groups/share-errors.ts';
 import type { LeaderHint, LeaderHints } from '../leader-hints.ts';
+import { acknowledgeAsMember } from '../queue/job-delivery.ts';
+import { isJobQueue, type QueueManager } from '../queue/queue-manager.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { parseAcknowledgements, type AcknowledgementBatch } from './core/acknowledgements.ts';
@@ -19,6 +21,7 @@ export interface ShareRequestDeps extends GroupDeps {
   readonly world: World;
   readonly replicas: Replicas;
   readonly shares: SharePartitionManager;
+  readonly queues: QueueManager;
   readonly sessions: ShareSessions;
   readonly quotas: ClientQuotas;
   readonly settings: Settings;
@@ -178,5 +181,7 @@ function acknowledgeOn(
     return { error: ErrorCode.INVALID_REQUEST, detail: acknowledgements };
   }
   if (acknowledgements.length === 0) return { error: ErrorCode.NONE };
+  if (replica.topic === scope.groupId && isJobQueue(deps.replicas.image, replica.topic))
+    return acknowledgeAsMember(deps, acknowledgements, scope);
   return deps.shares.get(scope.groupId, replica)?.acknowledge(scope.memberId, acknowledgements) ?? notAcquired;
 }

@@ -35,7 +35,7 @@ export interface ShareSession extends ShareMember {
   /** The number of requests that have tried to acquire records. */
   fetchCount: number;
   /** The fetch that has not completed yet. */
-  fetch: DelayedShareFetch | undefined;
+  fetch: Pick<DelayedShareFetch, 'abort'> | undefined;
 }
 
 export interface ShareSessionsOptions {

@@ -2,11 +2,15 @@
  * The ACLs that each broker API requires, used as the expected values in api/access.test.ts. All resources in a request
  * share one name, whatever their type.
  */
+import { Chunks } from '@tidelog/core';
 import { shareStateApis } from '@tidelog/coordinator';
 import {
+  AddJobs,
   AddOffsetsToTxn,
   AddPartitionsToTxn,
+  AlterQueue,
   AlterReplicaLogDirs,
+  AwaitJobs,
   AlterShareGroupOffsets,
   ConsumerGroupDescribe,
   ConsumerGroupHeartbeat,
@@ -21,6 +25,7 @@ import {
   DescribeLogDirs,
   DescribeProducers,
   DescribeShareGroupOffsets,
+  DescribeQueue,
   DescribeRecordAges,
   DescribeTopicPartitions,
   DescribeTransactions,
@@ -35,6 +40,7 @@ import {
   LeaveGroup,
   ListConfigResources,
   ListGroups,
+  ListJobs,
   ListOffsets,
   ListTransactions,
   Metadata,
@@ -44,6 +50,7 @@ import {
   OffsetForLeaderEpoch,
   ProbeBroker,
   Produce,
+  QueueAction,
   ShareAcknowledge,
   ShareFetch,
   ShareGroupDescribe,
@@ -112,6 +119,25 @@ export const accessTable: readonly Access[] = [
     replicaId: -1,
     isolationLevel: 0,
     topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
+  })),
+  access(AddJobs, ['WRITE TOPIC'], ({ name: queue }) => ({ queue, records: Chunks.empty })),
+  access(AwaitJobs, ['READ TOPIC'], ({ name }) => ({ queues: [name], acceptsSuspect: true, maxWaitMs: 0 })),
+  access(ListJobs, ['READ TOPIC'], ({ name: queue }) => ({ queue })),
+  access(DescribeQueue, ['DESCRIBE TOPIC'], ({ name: queue }) => ({ queue })),
+  access(AlterQueue, ['WRITE TOPIC'], ({ name: queue }) => ({ queue, action: QueueAction.CANCEL })),
+  access(AlterQueue, ['ALTER TOPIC'], ({ name: queue }) => ({ queue, action: QueueAction.PAUSE })),
+  access(AlterQueue, ['DELETE TOPIC'], ({ name: queue }) => ({ queue, action: QueueAction.PURGE })),
+  access(ShareFetch, ['READ GROUP', 'READ TOPIC'], ({ name: groupId }) => ({
+    groupId,
+    memberId: 'worker',
+    shareSessionEpoch: -1,
+    maxWaitMs: 0,
+    minBytes: 0,
+    maxRecords: 0,
+    batchSize: 0,
+    topics: [],
+    forgottenTopicsData: [],
+    worker: { lockMs: 0, nextToken: 0, acceptsSuspect: false, held: [], failures: [] },
   })),
   access(ProbeBroker, ['CLUSTER_ACTION CLUSTER'], () => ({ padding: Buffer.alloc(1) })),
   access(DescribeRecordAges, ['DESCRIBE TOPIC'], ({ name: topic }) => ({

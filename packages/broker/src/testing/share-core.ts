@@ -12,10 +12,7 @@ import { SharePartitionCore, type AcquiredRecords, type AcquireRequest } from '.
 import type { StateUpdate } from '../share/core/state-changes.ts';
 import { WaitingLimit } from '../share/core/waiting-limit.ts';
 
-const defaults: SharePartitionConfig = {
-  ...groupConfigValues(testSettings().contextOf(emptyMetadataImage.configs), ''),
-  'share.deliver.at.timestamp': false,
-};
+const defaults = groupConfigValues(testSettings().contextOf(emptyMetadataImage.configs), '');
 
 export const withDeadLetters = { 'errors.deadletterqueue.topic.name': 'dlq.jobs' };
 
@@ -52,23 +49,10 @@ export class ShareCoreHarness {
     this.core.configure(this.config);
   }
 
-  /** Appends a batch with the given timestamps, or with that number of records. */
-  append(records: number | readonly number[], { isVisible = true } = {}): void {
-    const timestamps = typeof records === 'number' ? new Array<number>(records).fill(-1) : records;
-    const firstOffset = this.endOffset;
-    this.endOffset += timestamps.length;
-    this.log.push({
-      firstOffset,
-      lastOffset: this.endOffset - 1,
-      isVisible,
-      maxTimestamp: timestamps.reduce((a, b) => Math.max(a, b)),
-      inspectedBytes: 0,
-      *timestamps(from) {
-        for (let offset = from; offset < firstOffset + timestamps.length; offset++) {
-          yield { firstOffset: offset, lastOffset: offset, timestamp: timestamps[offset - firstOffset] ?? -1 };
-        }
-      },
-    });
+  /** Appends a batch with this number of records. */
+  append(count: number, { isVisible = true } = {}): void {
+    this.log.push({ firstOffset: this.endOffset, lastOffset: this.endOffset + count - 1, isVisible });
+    this.endOffset += count;
   }
 
   /** Reads once at the next offset, and returns the acquired records. */

@@ -34,6 +34,7 @@ import { allowAll, type Authorizer } from '@tidelog/security';
 import { dataPathHandlers } from '../api/data-path-handlers.ts';
 import { RemoteReads, type RemoteReadsDeps } from '../fetch/remote-reads.ts';
 import { RecordAges } from '../lag/describe-record-ages.ts';
+import { QueueManager } from '../queue/queue-manager.ts';
 import { Replicas } from '../replication/replicas.ts';
 import type { ReplicasDeps } from '../replication/replication-deps.ts';
 import type { RemoteStorage } from '../tiering/tiering-deps.ts';
@@ -125,6 +126,14 @@ export class TestBroker {
       replicas,
       remoteReads: this.remoteReads,
       recordAges: this.recordAges,
+      queues: new QueueManager({
+        world,
+        settings,
+        replicas,
+        remoteReads: this.remoteReads,
+        logger: silentLogger,
+        metrics: noMetrics,
+      }),
       transactions,
       verifier: new TransactionVerifier({ world, peers, image, here, settings }),
       metrics: noMetrics,

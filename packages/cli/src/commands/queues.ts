@@ -1,51 +1,110 @@
-/** `tidelog queues`: shows the job queues of `kafka.queue()`, and lists and redrives their dead jobs. */
-import { bytes, queueTopics, type DeadJob, type Kafka } from '@tidelog/client';
+/** `tidelog queues`: shows and manages the job queues of `kafka.queue()`. */
+import type { JobState, Kafka, Queue, QueueLimits, StoredJob } from '@tidelog/client';
 import { counted } from '@tidelog/core';
-import { allVisible, checkQueueExists, listQueues, readQueues } from '@tidelog/operations';
+import { existingQueue, readQueues } from '@tidelog/operations';
 import type { QueueSummary } from '@tidelog/operations/views';
+import { jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { examine } from '../doctor/examine.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { parseDate } from '../support/dates.ts';
 import { examples } from '../support/help-examples.ts';
-import { printJson, printNames, printNone, printTable } from '../support/output.ts';
+import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
 import { jsonBytes } from '../support/record-format.ts';
 
-interface ListFlags extends CommonFlags {
+/** The options of all subcommands. Each subcommand declares those that it reads. */
+interface Flags extends CommonFlags, QueueLimits {
   readonly names?: boolean;
-}
-
-interface DeadFlags extends CommonFlags {
-  readonly max: number;
-}
-
-interface RedriveFlags extends CommonFlags {
-  readonly all?: boolean;
+  readonly state: JobState;
   readonly max?: number;
-  readonly id: readonly string[];
+  readonly after?: string;
+  readonly all?: boolean;
+  readonly none?: boolean;
+  readonly id?: readonly string[];
+  readonly at?: number;
+  readonly name?: string;
+  readonly value: string;
+  readonly priority?: number;
+  readonly delayMs?: number;
+  readonly cron?: string;
+  readonly timeZone?: string;
+  readonly everyMs?: number;
 }
+
+/** Resolves with a confirmation, unless it has printed its own result. `id` is the second argument. */
+type Action = (queue: Queue<Buffer>, flags: Flags, id: string) => Promise<string | void>;
 
 const noQueues = 'There are no queues.';
 const shownCharacters = 80;
 
 export function addQueues(program: Command): void {
-  const queues = program.command('queues').description('show job queues, and list and redrive their dead jobs');
+  const queues = program.command('queues').description('show and manage job queues, their jobs and their schedules');
   withCommonOptions(queues.command('list').description('list queues with their job counts and workers'))
     .argument('[queues...]', 'queue names (default: all queues)')
     .option('--names', 'print only the names, one per line')
     .addHelpText('after', examples('queues list', 'queues list emails --json'))
-    .action((names: string[], flags: ListFlags) => withClient(flags, (kafka) => list(kafka, names, flags)));
-  withCommonOptions(queues.command('dead').description('list dead jobs with their errors, oldest first'))
-    .argument('<queue>', 'queue name')
-    .option('-n, --max <n>', 'list at most this many jobs', positiveNumber, 100)
-    .addHelpText('after', examples('queues dead emails', 'queues dead emails --max 1000 --json'))
-    .action((name: string, flags: DeadFlags) => withClient(flags, (kafka) => listDead(kafka, name, flags)));
-  withCommonOptions(queues.command('redrive').description('move dead jobs back to the queue and reset their attempts'))
-    .argument('<queue>', 'queue name')
+    .action((names: string[], flags: Flags) => withClient(flags, (kafka) => list(kafka, names, flags)));
+  const add = (example: string, description: string, action: Action): Command => {
+    const command = withCommonOptions(queues.command(example.split(' ')[0] ?? '').description(description));
+    command.argument('<queue>', 'queue name').addHelpText('after', examples(`queues ${example}`));
+    return command.action(async () => {
+      const [name = '', id = ''] = command.args;
+      const flags = command.opts<Flags>();
+      const done = await withClient(flags, async (kafka) => await action(await existingQueue(kafka, name), flags, id));
+      if (done !== undefined) printDone(done, flags);
+    });
+  };
+  const state = (states: readonly string[]): Option =>
+    new Option('--state <state>', 'the state of the jobs').choices(states);
+  add('describe emails', "show a queue's counts, limits and schedules", describe);
+  add('jobs emails --state dead', 'list jobs by due time, or dead jobs newest first', listJobs)
+    .addOption(state(jobStates).default('waiting'))
+    .option('-n, --max <n>', 'list at most this many jobs, up to 500', positiveNumber, 100)
+    .option('--after <position>', 'continue after the previous page');
+  withJobOptions(add(`add emails --value '{"to":"ada@example.com"}'`, 'add a job to an existing queue', addJob))
+    .option('--id <id>', 'a custom ID; nothing is added while an unfinished job has it', (id) => [id])
+    .option('--delay-ms <ms>', 'how long the job waits before it is due', positiveNumber);
+  add('get emails welcome-42', 'show a job with its value and stack trace', get).argument('<id>', 'job ID');
+  add('cancel emails welcome-42', 'remove a job in any state', cancel).argument('<id>', 'job ID');
+  add('reschedule emails welcome-42', 'change when a waiting or delayed job is due', reschedule)
+    .argument('<id>', 'job ID')
+    .option('--at <time>', 'the due time in ISO 8601 format (default: now)', timeOf);
+  add('redrive emails --all', 'run dead jobs again, with their attempts reset', redrive)
     .addOption(new Option('--all', 'redrive all dead jobs').conflicts(['max', 'id']))
     .addOption(new Option('-n, --max <n>', 'redrive the oldest n dead jobs').argParser(positiveNumber).conflicts('id'))
-    .option('--id <id>', 'redrive the job with this ID (repeatable)', collect, [])
-    .addHelpText('after', examples('queues redrive emails --all', 'queues redrive emails --max 10'))
-    .action(redrive);
+    .option('--id <id>', 'redrive the job with this ID (repeatable)', collect, []);
+  add('pause emails', 'stop all workers from starting jobs', (queue) =>
+    queue.pause().then(() => `Paused queue ${queue.name}.`),
+  );
+  add('resume emails', 'end a pause', (queue) => queue.resume().then(() => `Resumed queue ${queue.name}.`));
+  add('limit emails --concurrency 10 --rate 100/60000', 'replace the limits for all workers together', limit)
+    .option('--concurrency <n>', 'the most active jobs', positiveNumber)
+    .option('--rate <jobs/ms>', 'the most jobs that start in a window', rateOf)
+    .addOption(new Option('--none', 'remove all limits').conflicts(['concurrency', 'rate']));
+  withJobOptions(add('schedule emails ping --every-ms 60000', 'create or replace a schedule', schedule))
+    .argument('<id>', 'schedule ID')
+    .option('--cron <expression>', 'a cron expression, such as "0 9 * * MON"')
+    .option('--time-zone <zone>', 'the IANA time zone of --cron (default: UTC)')
+    .option('--every-ms <ms>', 'an interval instead of --cron', positiveNumber);
+  add('unschedule emails ping', 'remove a schedule', unschedule).argument('<id>', 'schedule ID');
+  add('purge emails --state dead', 'remove all jobs in a state', purge).addOption(
+    state(['waiting', 'delayed', 'dead']).makeOptionMandatory(),
+  );
+  add('delete emails', 'delete a queue with its jobs and schedules', (queue) =>
+    queue.delete().then(() => `Deleted queue ${queue.name}.`),
+  );
+}
+
+function withJobOptions(command: Command): Command {
+  return command
+    .option('--value <text>', "the job's serialized value", '{}')
+    .option('--name <name>', "the job's name")
+    .option('--priority <n>', 'from 1, which runs first, to 5 (default: 3)', positiveNumber);
+}
+
+function timeOf(text: string): number {
+  const time = parseDate(text);
+  if (Number.isNaN(time)) throw new InvalidArgumentError('Expected ISO 8601, for example 2027-01-01T09:00Z.');
+  return time;
 }
 
 function positiveNumber(text: string): number {
@@ -53,78 +112,143 @@ function positiveNumber(text: string): number {
   return Number(text);
 }
 
-async function list(kafka: Kafka, given: readonly string[], flags: ListFlags): Promise<void> {
-  for (const name of given) await checkQueueExists(kafka, name);
-  const names = given.length > 0 ? given : await listQueues(kafka, allVisible);
+function rateOf(text: string): QueueLimits['rate'] {
+  const [, max, perMs] = /^(\d+)\/(\d+)$/.exec(text) ?? [];
+  if (max === undefined) throw new InvalidArgumentError('Expected <jobs>/<milliseconds>, for example 100/60000.');
+  return { max: Number(max), perMs: Number(perMs) };
+}
+
+async function list(kafka: Kafka, given: readonly string[], flags: Flags): Promise<void> {
+  for (const name of given) await existingQueue(kafka, name);
+  const names = given.length > 0 ? given : await kafka.listQueues();
   if (flags.names === true) return flags.json === true ? printJson(names) : printNames(names, noQueues);
-  const { reports } = names.length === 0 ? { reports: [] } : await examine(flags);
-  const queues = await readQueues({ kafka, reports, visibility: allVisible }, names);
-  const figures = ['pending', 'running', 'delayed', 'dead', 'workers'] as const;
-  if (flags.json === true) {
-    return printJson(
-      queues.map((queue) => ({
-        name: queue.name,
-        ...Object.fromEntries(figures.map((key) => [key, queue[key] ?? null])),
-      })),
-    );
-  }
-  if (queues.length === 0) return printNone(noQueues);
+  const queues = await readQueues(kafka, names);
+  if (flags.json === true) printJson(queues.map(({ name, status = null }) => ({ name, status })));
+  else if (queues.length === 0) printNone(noQueues);
+  else printQueues(queues);
+}
+
+function printQueues(queues: readonly QueueSummary[]): void {
   printTable(queues, [
-    { title: 'QUEUE', value: ({ name }) => name },
-    ...figures.map((key) => ({
+    { title: 'QUEUE', value: ({ name, status }) => (status?.isPaused === true ? `${name} (paused)` : name) },
+    ...[...jobStates, 'workers' as const].map((key) => ({
       title: key.toUpperCase(),
-      value: (queue: QueueSummary) => queue[key] ?? 'unknown',
+      value: ({ status }: QueueSummary) => status?.[key] ?? 'unknown',
       right: true,
     })),
+    {
+      title: 'OLDEST-DUE',
+      value: ({ status }) => (status ? `${Math.round(status.oldestDueAgeMs / 1000)} s` : 'unknown'),
+      right: true,
+    },
   ]);
 }
 
-async function listDead(kafka: Kafka, name: string, flags: DeadFlags): Promise<void> {
-  await checkQueueExists(kafka, name);
-  const jobs: DeadJob<Buffer>[] = [];
-  for await (const job of kafka.queue(name, { value: bytes }).dead()) {
-    if (jobs.length < flags.max) jobs.push(job);
-    else {
-      console.error(`Showing the oldest ${counted(flags.max, 'dead job')}. Use --max to list more.`);
-      break;
-    }
+const describe: Action = async (queue, flags) => {
+  const summary = { name: queue.name, status: await queue.describe() };
+  if (flags.json === true) return printJson(summary);
+  printQueues([summary]);
+  const { limits, schedules = [] } = summary.status ?? {};
+  const rate = limits?.rate && `${limits.rate.max} per ${limits.rate.perMs} ms`;
+  console.log(`\nConcurrency limit: ${limits?.concurrency ?? 'none'}\nRate limit: ${rate ?? 'none'}\n`);
+  if (schedules.length === 0) return printNone('The queue has no schedules.');
+  return printTable(schedules, [
+    { title: 'SCHEDULE', value: ({ id }) => id },
+    {
+      title: 'REPEATS',
+      value: ({ cron, timeZone, everyMs }) => (cron ? `${cron} (${timeZone})` : `every ${everyMs} ms`),
+    },
+    { title: 'NEXT', value: ({ nextAt }) => timeText(nextAt) },
+  ]);
+};
+
+const listJobs: Action = async (queue, { state, max, after, json }) => {
+  const { jobs, next } = await queue.list({ state, limit: max, after });
+  if (json === true) printJson({ jobs: jobs.map(jsonOf), next: next ?? null });
+  else if (jobs.length === 0) printNone(`Queue ${queue.name} has no ${state} jobs.`);
+  else printJobs(jobs);
+  if (next !== undefined && json !== true) console.error(`For the next page, add --after ${next}`);
+};
+
+const addJob: Action = async (queue, { value, id, name, priority, delayMs, json }) => {
+  const added = await queue.add(Buffer.from(value), { id: id?.[0], name, priority, delayMs });
+  if (json === true) return printJson(added);
+  return added.isDuplicate ? `Added nothing: job ${added.id} is still unfinished.` : `Added job ${added.id}.`;
+};
+
+const get: Action = async (queue, flags, id) => {
+  const job = await queue.get(id);
+  if (job === undefined) throw new Error(`queue ${queue.name} has no job with ID ${id}; completed jobs are not stored`);
+  if (flags.json === true) return printJson(jsonOf(job));
+  printJobs([job]);
+  return console.log(`\n${String(job.bytes)}\n\n${job.stack ?? job.error ?? ''}`.trimEnd());
+};
+
+const cancel: Action = async (queue, _, id) => {
+  if (await queue.cancel(id)) return `Canceled job ${id}.`;
+  throw new Error(`queue ${queue.name} has no job with ID ${id}`);
+};
+
+const reschedule: Action = async (queue, { at }, id) => {
+  if (await queue.reschedule(id, { at })) return `Rescheduled job ${id}.`;
+  throw new Error(`queue ${queue.name} has no waiting or delayed job with ID ${id}`);
+};
+
+const redrive: Action = async (queue, { all, max, id: ids = [], json }) => {
+  if (all !== true && max === undefined && ids.length === 0) throw new Error('specify one of --all, --max and --id');
+  for (const id of ids) {
+    if ((await queue.get(id))?.state !== 'dead') throw new Error(`queue ${queue.name} has no dead job with ID ${id}`);
   }
-  if (flags.json === true) {
-    return printJson(
-      jobs.map(({ id, error, attempts, failedAt, partition, offset, bytes: value }) => {
-        return { id, error, attempts, failedAt, partition, offset, ...jsonBytes('value', value) };
-      }),
-    );
-  }
-  if (jobs.length === 0) return printNone(`Queue ${name} has no dead jobs.`);
+  const redriven = await queue.redrive(ids.length === 0 ? { max } : { ids });
+  return json === true
+    ? printJson({ redriven })
+    : `Moved ${counted(redriven, 'dead job')} back to queue ${queue.name}.`;
+};
+
+const limit: Action = async (queue, { concurrency, rate, none }) => {
+  if ((concurrency ?? rate ?? none) === undefined) throw new Error('specify --concurrency, --rate or --none');
+  await queue.setLimits({ concurrency, rate });
+  return `Replaced the limits of queue ${queue.name}.`;
+};
+
+const schedule: Action = async (queue, { value, name, priority, cron, timeZone, everyMs }, id) => {
+  await queue.schedule(id, Buffer.from(value), { name, priority, cron, timeZone, everyMs });
+  return `Saved schedule ${id}.`;
+};
+
+const unschedule: Action = async (queue, _, id) => {
+  if (await queue.unschedule(id)) return `Removed schedule ${id}.`;
+  throw new Error(`queue ${queue.name} has no schedule with ID ${id}`);
+};
+
+const purge: Action = async (queue, { state, json }) => {
+  const purged = await queue.purge({ states: [state as Exclude<JobState, 'active'>] });
+  return json === true ? printJson({ purged }) : `Removed ${counted(purged, `${state} job`)}.`;
+};
+
+function printJobs(jobs: readonly StoredJob<Buffer>[]): void {
   printTable(jobs, [
     { title: 'ID', value: ({ id }) => id },
-    { title: 'FAILED', value: ({ failedAt }) => new Date(failedAt).toJSON() ?? failedAt },
-    { title: 'ATTEMPTS', value: ({ attempts }) => attempts, right: true },
+    { title: 'NAME', value: ({ name }) => shortened(name) },
+    { title: 'STATE', value: ({ state }) => state },
+    {
+      title: jobs[0]?.state === 'dead' ? 'FAILED' : 'DUE',
+      value: ({ dueAt, failedAt }) => timeText(dueAt ?? failedAt),
+    },
+    { title: 'ATTEMPT', value: ({ attempt }) => attempt, right: true },
     { title: 'VALUE', value: (job) => shortened(job.bytes?.toString('utf8', 0, 4 * shownCharacters) ?? 'null') },
-    { title: 'ERROR', value: ({ error }) => error.split('\n')[0] ?? '' },
+    { title: 'ERROR', value: ({ error }) => error?.split('\n')[0] ?? '' },
   ]);
+}
+
+function jsonOf({ bytes, ...job }: StoredJob<Buffer>): object {
+  return { ...job, value: undefined, ...jsonBytes('value', bytes) };
+}
+
+function timeText(time: number | undefined): string {
+  return time === undefined ? 'never' : new Date(time).toISOString();
 }
 
 function shortened(text: string): string {
   return text.length > shownCharacters ? `${text.slice(0, shownCharacters)}...` : text;
-}
-
-async function redrive(name: string, flags: RedriveFlags): Promise<void> {
-  const { all, max, id: ids } = flags;
-  if (all !== true && max === undefined && ids.length === 0) throw new Error('specify one of --all, --max and --id');
-  const redriven = await withClient(flags, async (kafka) => {
-    await checkQueueExists(kafka, name);
-    const queue = kafka.queue(name, { value: bytes });
-    if (ids.length === 0) return await queue.redrive({ max });
-    // A job can be in the dead-letter topic twice. Redrive every entry, so that none of them remains listed.
-    const jobs: Pick<DeadJob<Buffer>, 'id' | 'partition' | 'offset'>[] = [];
-    for await (const { id, partition, offset } of queue.dead())
-      if (ids.includes(id)) jobs.push({ id, partition, offset });
-    const missing = ids.find((id) => !jobs.some((job) => job.id === id));
-    if (missing !== undefined) throw new Error(`queue ${name} has no dead job with ID ${missing}`);
-    return await queue.redrive({ jobs });
-  });
-  if (flags.json === true) printJson({ redriven });
-  else console.log(`Moved ${counted(redriven, 'job')} from ${queueTopics(name).dead} back to queue ${name}.`);
 }

@@ -96,21 +96,50 @@ test('each command selects only its own kind of group', async () => {
 
 test('queues lists the counts and the dead jobs of a queue, and redrives them', async () => {
   const queue = kafka.queue<string>('emails');
-  const [id] = await queue.add(['first', 'second']);
+  const { id } = await queue.add('first');
+  await queue.add('second');
   await queue.add('later', { delayMs: 3_600_000 });
   const worker = queue.work(({ value }) => Promise.reject(new UnrecoverableError(`cannot send ${value}`)));
   await cluster.waitForGroup('emails');
   await worker.close();
-  expect(await json('queues list')).toMatchObject([{ name: 'emails', pending: 0, delayed: 1, dead: 2, workers: 0 }]);
-  expect(await run('queues dead emails')).toMatch(new RegExp(`${id} .* 1 +"first" +.*cannot send first`));
+  expect(await json('queues list')).toMatchObject([
+    { name: 'emails', status: { waiting: 0, delayed: 1, dead: 2, workers: 0 } },
+  ]);
+  expect(await run('queues jobs emails --state dead')).toMatch(new RegExp(`${id} .* 1 +"first" +.*cannot send first`));
   await expect(run('queues redrive emails --id typo')).rejects.toThrow('has no dead job with ID typo');
   expect(await json(`queues redrive emails --id ${id}`)).toEqual({ redriven: 1 });
-  await expect.poll(() => json('queues dead emails'), { timeout: 30_000 }).toMatchObject([{ value: '"second"' }]);
-  await expect(run('queues dead orders')).rejects.toThrow('Cannot find topic orders.delayed of queue orders');
+  expect(await json('queues jobs emails --state dead')).toMatchObject({ jobs: [{ value: '"second"' }] });
+  await expect(run('queues pause orders')).rejects.toThrow('Cannot find queue orders');
+});
+
+test('queues changes the jobs, limits and schedules of a queue, and deletes it', async () => {
+  await kafka.queue<string>('reports').add(['a', 'b', 'c'], { id: (value) => value });
+  await run('queues pause reports');
+  await run('queues cancel reports a');
+  await run('queues reschedule reports b --at 2100-01-01T00:00:00Z');
+  await run('queues limit reports --rate 5/1000');
+  await run('queues schedule reports daily --every-ms 86400000');
+  expect(await json('queues purge reports --state waiting')).toEqual({ purged: 1 });
+  expect(await run('queues get reports b')).toMatch(/delayed +2100-01-01/);
+  expect(await run('queues describe reports')).toMatch(/\(paused\).*5 per 1000 ms.*daily +every/s);
+  await run('queues unschedule reports daily');
+  await run('queues resume reports');
+  expect(await json('queues describe reports')).toMatchObject({ status: { isPaused: false, schedules: [] } });
+  await run('queues delete reports');
+  await expect.poll(() => kafka.listQueues(), { timeout: 30_000 }).not.toContain('reports');
+});
+
+test('queues add adds a job once per ID', async () => {
+  const queue = kafka.queue('invoices');
+  await queue.setUp();
+  const add = 'queues add invoices --id a --value [1] --name send --priority 1 --delay-ms 3600000';
+  expect(await run(add)).toBe('Added job a.\n');
+  expect(await json(add)).toEqual({ id: 'a', isDuplicate: true });
+  expect(await queue.get('a')).toMatchObject({ value: [1], name: 'send', priority: 1, state: 'delayed' });
 });
 
 test('queues list shows counts that cannot be read as unknown', async () => {
   await kafka.queue('videos').add(1);
-  cluster.intercept({ api: 'DescribeShareGroupOffsets', group: 'videos', error: 'GROUP_AUTHORIZATION_FAILED' });
-  expect(await run('queues list videos')).toMatch(/videos +unknown +0 +unknown +unknown +0/);
+  cluster.intercept({ api: 'DescribeQueue', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  expect(await run('queues list videos')).toMatch(/videos( +unknown){6}/);
 });

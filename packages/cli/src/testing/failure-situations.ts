@@ -279,7 +279,7 @@ const clientSituations: readonly Situation[] = [
     name: 'a queue whose workers never started',
     inflict: async ({ kafka }) => void (await kafka.queue('emails').add(['a', 'b'])),
     expected: [
-      is('queue-without-workers', /Queue emails has 2 pending jobs and has had no workers/, /Start its workers/),
+      is('queue-without-workers', /Queue emails has 2 waiting jobs and has had no workers/, /Start its workers/),
     ],
   },
   {

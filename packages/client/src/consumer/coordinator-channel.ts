@@ -6,6 +6,7 @@ import type { Millis } from '@tidelog/core';
 import type { RequestFor } from '@tidelog/net';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
+import { codesOf, isTransient } from '../cluster/core/error-codes.ts';
 import { routeTo } from '../cluster/target.ts';
 import { isRetriableError, brokerError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata } from '../producer/transaction-manager.ts';
@@ -87,7 +88,8 @@ export class CoordinatorChannel {
     const waitMs = timeoutMs === undefined ? 0 : rebalanceWaitMs;
     const options = { purpose, requestTimeoutMs: timeoutMs, waitMs, signal };
     const onSuccess = (response: ResponseOf<A>): void => {
-      this.#lastResponseAt = cluster.world.clock.monotonic();
+      // An error such as NOT_COORDINATOR does not come from a working coordinator.
+      if (!codesOf(response).some(isTransient)) this.#lastResponseAt = cluster.world.clock.monotonic();
       onResponse(response);
     };
     cluster.requestOnce(routeTo.groupCoordinator(groupId), api, request, options).then(onSuccess, (error: unknown) => {

@@ -22,12 +22,13 @@ export type StartPosition = 'earliest' | 'latest' | Date | { readonly lastMs: Mi
 export type TopicSelector = string | RegExp | TypedTopic<unknown, unknown>;
 
 /** The message type for a topic selector: typed for a typed topic, bytes otherwise. */
-export type MessageOf<Choice> = Choice extends TypedTopic<infer Key, infer Value> ? Message<Key, Value> : Message;
+export type MessageOf<Choice> =
+  Choice extends TypedTopic<infer Key, infer Value, unknown, unknown> ? Message<Key, Value> : Message;
 
 /** The topic selectors whose messages have the type `M`. */
 export type SelectorOf<M> = TopicSelector &
   (
-    | (M extends Message<infer Key, infer Value> ? TypedTopic<Key, Value> : never)
+    | (M extends Message<infer Key, infer Value> ? TypedTopic<Key, Value, unknown, unknown> : never)
     | (Message extends M ? string | RegExp : never)
   );
 

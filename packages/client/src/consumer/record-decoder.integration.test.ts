@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { RequestEvent } from '../cluster/request-event.ts';
 import { InvalidRecordError, json, Kafka, string, topic, type Consumer, type Message, type Serde } from '../index.ts';
 import { committedOffset, filledTopic } from '../testing/filled-topic.ts';
-import { eventually, quickShareGroups, sharedTopic, skippingClient } from '../testing/share-groups.ts';
+import { eventually, isApacheKafka, quickShareGroups, sharedTopic, skippingClient } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster({ brokers: 1, settings: quickShareGroups });
@@ -194,7 +194,8 @@ test('a share consumer without autoRenew keeps its locks while a deserializer ha
   expect(outcomes).toEqual(['0#1', '1#1']);
 });
 
-test('a queue worker uses up no attempt in an outage, and dead-letters only the invalid job', async () => {
+test('a queue worker uses up no attempt in an outage, and dead-letters only the invalid job', async ({ skip }) => {
+  skip(isApacheKafka(shared));
   await using kafka = client();
   const value = new RemoteSerde();
   const queue = kafka.queue('jobs', { value, attempts: 1 });
@@ -209,14 +210,14 @@ test('a queue worker uses up no attempt in an outage, and dead-letters only the 
   await expect(dead.next()).rejects.toThrow('ECONNREFUSED');
 });
 
-test('restarting a queue worker during an outage does not take a job to the delivery limit', async () => {
+test('restarting a queue worker during an outage does not count against a job', async ({ skip }) => {
+  skip(isApacheKafka(shared));
   await using kafka = client();
   let failed = Promise.withResolvers<void>();
   const deserialize = () => (failed.resolve(), Promise.reject(new Error('connect ECONNREFUSED')));
   const queue = kafka.queue('restarts', { value: { ...string, deserialize } });
-  const id = await queue.add('valid');
-  await kafka.admin.alterConfig({ group: 'restarts' }, { 'share.delivery.count.limit': 3 });
-  for (let restarts = 0; restarts < 3; restarts++) {
+  const { id } = await queue.add('valid');
+  for (let restarts = 0; restarts < 5; restarts++) {
     failed = Promise.withResolvers();
     const worker = queue.work(() => undefined);
     await failed.promise;

@@ -103,7 +103,7 @@ export class ProduceSender {
     const now = world.clock.monotonic();
     const identity = this.#identity;
     const plan = accumulator.plan({ now, identity, leaderOf: (queue) => this.#leaderOf(queue) });
-    for (const batch of plan.expired) this.#fail(batch, this.#expired(batch));
+    for (const part of plan.expired) this.#fail(part.batch, this.#expired(part));
     for (const { queue, batch } of plan.orphaned) this.#fail(batch, removedPartitionError(queue));
     if (plan.expired.length + plan.orphaned.length > 0) this.#options.onSpaceFreed();
     for (const request of plan.requests) void this.#send(request);
@@ -319,11 +319,19 @@ export class ProduceSender {
     batch.fail(error);
   }
 
-  #expired({ failure }: Batch): KafkaError {
+  #expired({ queue, batch: { failure } }: Sendable): KafkaError {
     const { deliveryTimeoutMs } = this.#options;
-    const last = failure === undefined ? 'no leader was found for the partition' : failure.message;
+    const last = failure?.message ?? this.#whyUnsent(queue);
     const text = `Delivery timed out after ${deliveryTimeoutMs} ms (deliveryTimeoutMs); the batch may be in the log`;
     return new KafkaError('TIMED_OUT', `${text}: ${last}`, { cause: failure });
+  }
+
+  #whyUnsent({ topic, partition }: PartitionQueue): string {
+    const leader = this.#cluster.metadata.image.leaderOf(topic, partition);
+    if (leader === undefined) return `no leader was found for ${topic}-${partition}`;
+    if (this.#options.isIdempotent && this.#identity === undefined) return 'no broker has assigned a producer ID';
+    const waited = `it waited for earlier requests to broker ${leader.nodeId}, the leader of ${topic}-${partition}`;
+    return `${waited}. Check that broker and the client's quota, or raise batchBytes or deliveryTimeoutMs`;
   }
 }
 

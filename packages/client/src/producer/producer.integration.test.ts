@@ -6,6 +6,7 @@ import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { json, Kafka, string, routeTo, topic } from '../index.ts';
 import { readPartition, readValues } from '../testing/read-all.ts';
+import { eventually, skippingClient } from '../testing/share-groups.ts';
 import { Producer } from './producer.ts';
 
 let servers: TestCluster;
@@ -137,6 +138,19 @@ test('send times out with the broker address in the error when the cluster is un
   const producer = kafka.producer({ deliveryTimeoutMs: 300 });
   const sent = producer.send('nowhere', { value: 'x' });
   await expect(sent).rejects.toMatchObject({ code: 'TIMED_OUT', message: expect.stringContaining('127.0.0.1:1') });
+});
+
+test('a batch that expires while it waits for a slow leader names that leader', async () => {
+  await using kafka = skippingClient({ brokers: servers.bootstrap });
+  await createTopic(kafka, 'slow', 1);
+  const producer = kafka.producer({ batchBytes: 1024, closeTimeoutMs: 0 });
+  await producer.send('slow', { value: 'first' });
+  using slow = servers.intercept({ api: 'Produce', topic: 'slow', delayMs: 600_000 });
+  const sent = Array.from({ length: 20 }, () => producer.send('slow', { value: 'x'.repeat(1000) }).catch(String));
+  await eventually(() => expect(slow.requests).not.toEqual([]));
+  kafka.skip(121_000);
+  expect(await sent.at(-1)).toMatch(/waited for earlier requests to broker \d, the leader of slow-0/);
+  await expect(producer.close()).rejects.toThrow('closeTimeoutMs');
 });
 
 test('rejects invalid options and records with a message that states the valid values', async () => {

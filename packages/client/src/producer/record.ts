@@ -46,7 +46,7 @@ export type AnyTopic = string | TypedTopic<unknown, unknown>;
 
 /** The record type that `send` accepts for a topic. */
 export type RecordFor<Topic extends AnyTopic> =
-  Topic extends TypedTopic<infer Key, infer Value> ? TypedRecord<Key, Value> : PlainRecord;
+  Topic extends TypedTopic<unknown, unknown, infer Key, infer Value> ? TypedRecord<Key, Value> : PlainRecord;
 
 /** The location and timestamp of a delivered record. */
 export interface RecordMetadata {

@@ -1,6 +1,7 @@
 /** The options of queues, jobs and workers. */
-import type { Millis } from '@tidelog/core';
-import { checkAtLeast, checkInteger, checkOptions } from '../check-options.ts';
+import { topicNameProblem, type Millis } from '@tidelog/core';
+import { maxJobIdBytes } from '@tidelog/protocol';
+import { checkAtLeast, checkChoice, checkInteger, checkOptions } from '../check-options.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { HeadersInput, MessageHeaders } from '../message-headers.ts';
 import type { Transaction } from '../producer/transaction.ts';
@@ -10,12 +11,12 @@ import { checkDelay, isDelay, type Delay } from './core/due-time.ts';
 import type { JobBackoff } from './core/retry-policy.ts';
 
 /** Options for `kafka.queue()`. */
-export interface QueueOptions<Value = unknown> {
+export interface QueueOptions<Value = unknown, Input = Value> {
   /**
    * The serde for jobs. A Standard Schema stands for `json(schema)`.
    * @defaultValue `json()`
    */
-  readonly value?: Serde<Value> | StandardSchema<Value> | undefined;
+  readonly value?: Serde<Value, Input> | StandardSchema<Value, Input> | undefined;
   /**
    * How often this queue's workers run a failing job before it is dead, including the first run.
    * @defaultValue 5
@@ -27,41 +28,130 @@ export interface QueueOptions<Value = unknown> {
    */
   readonly backoff?: JobBackoff | undefined;
   /**
-   * The number of partitions of the job topic and the delayed topic, if they have to be created. Any number of workers
-   * can share a partition.
-   * @defaultValue 1
-   */
-  readonly partitions?: number | undefined;
-  /**
-   * The replication factor of the topics that have to be created.
+   * The replication factor of the queue's topic, if it has to be created.
    * @defaultValue The cluster's `default.replication.factor`.
    */
   readonly replicationFactor?: number | undefined;
 }
 
-/** Options for `Queue.add`. */
-export interface AddOptions extends Delay {
-  /** Overrides the workers' `attempts` for these jobs. */
+/** A waiting job is due, a delayed one is not, an active one is running, and a dead one has failed permanently. */
+export type JobState = 'waiting' | 'delayed' | 'active' | 'dead';
+
+/** The options that every asynchronous method of a queue accepts. */
+export interface QueueCallOptions {
+  /**
+   * The time limit, including retries, in milliseconds.
+   * @defaultValue The client's `timeoutMs`.
+   */
+  readonly timeoutMs?: Millis | undefined;
+  /** Stops waiting and retrying, and rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The properties of a job that `Queue.add` and `Queue.schedule` can set. */
+export interface JobOptions {
+  /** The kind of job, for a handler that runs several kinds. */
+  readonly name?: string | undefined;
+  /**
+   * From 1 to 5. A due job starts before all jobs with a larger number.
+   * @defaultValue 3
+   */
+  readonly priority?: number | undefined;
+  /** Overrides the workers' `attempts`. */
   readonly attempts?: number | undefined;
-  /** The application's own headers. They stay with the job through retries and in its dead letter. */
+  /** The application's own headers, at most 100. */
   readonly headers?: HeadersInput | undefined;
-  /** Adds the jobs in this transaction, so that they run only if it commits. Await `add` inside the transaction. */
+}
+
+/** Options for `Queue.add`. */
+export interface AddOptions<Input = unknown> extends JobOptions, Delay, QueueCallOptions {
+  /**
+   * A custom ID of at most 255 bytes, or a function that returns the ID for each value. Nothing is added while an
+   * unfinished job has the ID. A dead job with the ID is replaced.
+   * @defaultValue A unique ID.
+   */
+  readonly id?: string | ((value: Input) => string) | undefined;
+  /**
+   * Adds the jobs in this transaction, so that they run only if it commits. Await `add` inside the transaction. The
+   * producer must not compress, its `deliveryTimeoutMs` applies, and the jobs cannot have custom IDs.
+   */
   readonly transaction?: Transaction | undefined;
+}
+
+/** Options for `Queue.schedule`. Set either `cron` or `everyMs`. */
+export interface ScheduleOptions extends JobOptions, QueueCallOptions {
+  /** A cron expression with five fields, or six if the first is the second. */
+  readonly cron?: string | undefined;
+  /**
+   * The IANA time zone of `cron`.
+   * @defaultValue `'UTC'`
+   */
+  readonly timeZone?: string | undefined;
+  /** The interval in milliseconds, at least 1000. The first job is added after one interval. */
+  readonly everyMs?: Millis | undefined;
+}
+
+/** The limits that apply to all workers of a queue together. */
+export interface QueueLimits {
+  /** The most jobs that are active at the same time. */
+  readonly concurrency?: number | undefined;
+  /** At most `max` runs start in a window of `perMs` milliseconds. A window begins with its first run. */
+  readonly rate?: { readonly max: number; readonly perMs: Millis } | undefined;
+}
+
+/** Options for `Queue.list`. */
+export interface ListJobsOptions extends QueueCallOptions {
+  /** The state of the jobs to list. */
+  readonly state: JobState;
+  /**
+   * The most jobs in the page. The leader returns at most 500.
+   * @defaultValue 100
+   */
+  readonly limit?: number | undefined;
+  /** The `next` field of the previous page. */
+  readonly after?: string | undefined;
+}
+
+/** Options for `Queue.redrive`. */
+export interface RedriveOptions extends QueueCallOptions {
+  /**
+   * The most jobs to redrive, oldest first.
+   * @defaultValue No limit.
+   */
+  readonly max?: number | undefined;
+  /**
+   * The IDs of the jobs to redrive. Jobs that are not dead are skipped.
+   * @defaultValue All dead jobs.
+   */
+  readonly ids?: readonly string[] | undefined;
+}
+
+/** Options for `Queue.purge`. */
+export interface PurgeOptions extends QueueCallOptions {
+  /**
+   * The states of the jobs to remove.
+   * @defaultValue `['delayed', 'waiting']`
+   */
+  readonly states?: readonly Exclude<JobState, 'active'>[] | undefined;
 }
 
 /** One run of a job. */
 export interface Job<Value = unknown> {
   /** The ID that `add` returned. It is the same in every run, so it can serve as an idempotency key. */
   readonly id: string;
+  /** The name that was passed to `add`, or an empty string. */
+  readonly name: string;
+  /** When the job was added, in milliseconds since the Unix epoch. */
+  readonly createdAt: number;
   /** The deserialized value. */
   readonly value: Value;
   /** The number of this attempt, starting at 1. `RetryLater` and interrupted runs do not raise it. */
   readonly attempt: number;
-  /** The record's headers. */
+  /** The application's headers. */
   readonly headers: MessageHeaders;
   /**
    * Aborts when the handler should stop. The reason is a `KafkaError`: `TIMED_OUT` after `timeoutMs`, `CLOSED` after
-   * the `graceMs` of `close`, or the error with which the job's lock was lost.
+   * the `graceMs` of `close`, or `INVALID_RECORD_STATE` if the job was canceled or its lock has expired.
    */
   readonly signal: AbortSignal;
 }
@@ -82,10 +172,16 @@ export interface WorkerOptions<Value = unknown> {
    * @defaultValue No limit.
    */
   readonly timeoutMs?: Millis | undefined;
+  /**
+   * How long the worker's jobs stay locked after its last request, in milliseconds, from 1000 to 3600000. The worker
+   * renews the locks three times per duration. After a crash, its jobs run again when this time has passed.
+   * @defaultValue 30000
+   */
+  readonly lockMs?: Millis | undefined;
   /** Called when the broker has confirmed that a job is completed. */
   readonly onCompleted?: ((job: Job<Value>) => void) | undefined;
   /**
-   * Called after a failed attempt, once the retry or the dead letter is written. The job's `value` is undefined if it
+   * Called after a failed attempt, once the broker has confirmed it. The job's `value` is undefined if it
    * cannot be deserialized.
    * @defaultValue Logs a warning.
    */
@@ -100,11 +196,17 @@ export interface WorkerOptions<Value = unknown> {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-export function checkQueueOptions(options: QueueOptions): void {
-  const names = { value: true, attempts: true, backoff: true, partitions: true, replicationFactor: true } as const;
+export const callOptionNames = { timeoutMs: true, signal: true } as const;
+const jobOptionNames = { name: true, priority: true, attempts: true, headers: true, ...callOptionNames } as const;
+
+const invalid = (text: string): KafkaError => new KafkaError('INVALID_ARGUMENT', text);
+
+export function checkQueueOptions(name: unknown, options: QueueOptions): void {
+  const problem = typeof name === 'string' ? topicNameProblem(name) : 'expected a string';
+  if (problem !== undefined) throw invalid(`Invalid queue name "${String(name)}": ${problem}`);
+  const names = { value: true, attempts: true, backoff: true, replicationFactor: true } as const;
   checkOptions('queue', options, names);
   checkInteger('attempts', options.attempts, 1);
-  checkInteger('partitions', options.partitions, 1);
   checkInteger('replicationFactor', options.replicationFactor, 1);
   const { backoff = {} } = options;
   if (typeof backoff === 'function') return;
@@ -114,16 +216,51 @@ export function checkQueueOptions(options: QueueOptions): void {
   throw new KafkaError('INVALID_ARGUMENT', `Invalid backoff ${JSON.stringify(backoff)}: ${expected}`);
 }
 
-export function checkAddOptions(options: AddOptions): void {
-  checkOptions('job', options, { delayMs: true, at: true, attempts: true, headers: true, transaction: true });
+export function checkAddOptions<Input>(options: AddOptions<Input>, jobCount: number): void {
+  checkOptions('job', options, { id: true, delayMs: true, at: true, transaction: true, ...jobOptionNames });
   checkDelay(options);
-  checkInteger('attempts', options.attempts, 1);
+  checkJobOptions(options);
+  const { id, transaction } = options;
+  if (typeof id === 'string' && jobCount > 1) throw invalid('Several jobs cannot share an ID: pass a function as id');
+  if (id !== undefined && transaction !== undefined)
+    throw invalid('Jobs in a transaction cannot be deduplicated: omit either id or transaction');
+}
+
+export function checkScheduleOptions(options: ScheduleOptions): void {
+  checkOptions('schedule', options, { cron: true, timeZone: true, everyMs: true, ...jobOptionNames });
+  checkJobOptions(options);
+  const { cron, timeZone, everyMs } = options;
+  checkAtLeast('everyMs', everyMs, 1000);
+  if (everyMs === undefined ? cron === undefined : (cron ?? timeZone) !== undefined)
+    throw invalid('A schedule needs either cron, with an optional timeZone, or everyMs');
+}
+
+export function checkLimits(limits: QueueLimits): void {
+  checkOptions('limit', limits, { concurrency: true, rate: true });
+  checkInteger('concurrency', limits.concurrency, 1);
+  if (limits.rate === undefined) return;
+  checkOptions('rate', limits.rate, { max: true, perMs: true });
+  checkInteger('rate.max', limits.rate.max ?? 0, 1);
+  checkAtLeast('rate.perMs', limits.rate.perMs ?? 0, 1);
+}
+
+export function checkedJobId(id: unknown): string {
+  if (typeof id === 'string' && id !== '' && !id.startsWith('\0') && Buffer.byteLength(id) <= maxJobIdBytes) return id;
+  throw invalid(`Invalid ID ${String(id)}: expected a string of 1 to ${maxJobIdBytes} bytes without a leading NUL`);
+}
+
+function checkJobOptions({ name = '', attempts, priority, timeoutMs }: JobOptions & QueueCallOptions): void {
+  if (typeof name !== 'string') throw invalid(`Invalid job name ${String(name)}: expected a string`);
+  checkInteger('attempts', attempts, 1);
+  checkChoice('priority', priority, [1, 2, 3, 4, 5]);
+  checkAtLeast('timeoutMs', timeoutMs, 0);
 }
 
 export function checkWorkerOptions<Value>(handler: unknown, options: WorkerOptions<Value>): void {
   if (typeof handler !== 'function') throw new KafkaError('INVALID_ARGUMENT', 'work() requires a handler function');
   const names = { concurrency: true, timeoutMs: true, onCompleted: true, onFailed: true, onError: true } as const;
-  checkOptions('worker', options, names);
+  checkOptions('worker', options, { ...names, lockMs: true });
+  checkInteger('lockMs', options.lockMs, 1000);
   checkInteger('concurrency', options.concurrency, 1);
   checkAtLeast('timeoutMs', options.timeoutMs, 1);
 }

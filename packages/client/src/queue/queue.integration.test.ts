@@ -1,33 +1,34 @@
+import { connect } from 'node:net';
 import { must, silentLogger } from '@tidelog/core';
-import { expect, test, vi } from 'vitest';
-import { Consumer } from '../consumer/consumer.ts';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   json,
   Kafka,
-  queueNames,
   RetryLater,
   UnrecoverableError,
-  type DeadJob,
   type Job,
   type Queue,
   type QueueCounts,
-  type RequestEvent,
+  type StoredJob,
 } from '../index.ts';
-import { eventually, isApacheKafka, quickShareGroups, skippingClient } from '../testing/share-groups.ts';
-import { shareCluster } from '../testing/shared-cluster.ts';
-import { setUpQueue } from './queue-setup.ts';
+import { eventually } from '../testing/share-groups.ts';
 
-const shared = shareCluster({ settings: quickShareGroups });
+let servers: TestCluster;
+beforeAll(async () => void (servers = await createCluster()));
+afterAll(() => servers.close());
 
-const client = (): Kafka => new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
+const dayMs = 86_400_000;
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+const client = (): Kafka => new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
 const forever = (): Promise<never> => new Promise(() => undefined);
 
 async function untilCounts(queue: Pick<Queue, 'counts'>, counts: Partial<QueueCounts>): Promise<void> {
   await eventually(async () => expect(await queue.counts()).toEqual({ pending: 0, delayed: 0, dead: 0, ...counts }));
 }
 
-async function deadOf<Value>(queue: Queue<Value>): Promise<DeadJob<Value>[]> {
-  const jobs: DeadJob<Value>[] = [];
+async function deadOf<Value>(queue: Queue<Value>): Promise<StoredJob<Value>[]> {
+  const jobs: StoredJob<Value>[] = [];
   for await (const job of queue.dead()) jobs.push(job);
   return jobs;
 }
@@ -37,21 +38,21 @@ async function bury(queue: Queue<number>, values: number[]): Promise<string[]> {
   const ids = await queue.add(values, { attempts: 1 });
   await using _ = queue.work(({ value }) => Promise.reject(new Error(`no ${value}`)), { concurrency: values.length });
   await untilCounts(queue, { dead: values.length });
-  return ids;
+  return ids.map(({ id }) => id);
 }
 
 test.concurrent('runs the jobs that were added before the first worker, and reports each completion', async () => {
   await using kafka = client();
   const queue = kafka.queue('basic', { value: json<{ n: number }>() });
   expect(await queue.counts()).toEqual({ pending: 0, delayed: 0, dead: 0 });
-  expect(queueNames(await kafka.admin.listTopics())).not.toContain('basic');
+  expect(await kafka.listQueues()).not.toContain('basic');
   const ids = [await queue.add({ n: 0 }, { headers: { tenant: 'a' } }), ...(await queue.add([{ n: 1 }, { n: 2 }]))];
-  expect(queueNames(await kafka.admin.listTopics())).toContain('basic');
+  expect(await kafka.listQueues()).toContain('basic');
   await untilCounts(queue, { pending: 3 });
   const completed: Job<{ n: number }>[] = [];
   queue.work(() => undefined, { onCompleted: (job) => completed.push(job) });
-  await eventually(() => expect(completed).toMatchObject(ids.map((id, n) => ({ id, value: { n }, attempt: 1 }))));
-  expect([new Set(ids).size, completed[0]?.headers.get('tenant')]).toEqual([3, 'a']);
+  await eventually(() => expect(completed).toMatchObject(ids.map(({ id }, n) => ({ id, value: { n }, attempt: 1 }))));
+  expect([new Set(ids.map(({ id }) => id)).size, completed[0]?.headers.get('tenant')]).toEqual([3, 'a']);
   await untilCounts(queue, {});
 });
 
@@ -79,7 +80,7 @@ test.concurrent('retries a job under the same ID until it is dead, and RetryLate
   const delays: string[] = [];
   const backoff = (attempt: number, error: unknown): number => delays.push(`${attempt} ${String(error)}`);
   const queue = kafka.queue<string>('retries', { attempts: 3, backoff });
-  const id = await queue.add('job', { headers: { tenant: 'a' } });
+  const { id } = await queue.add('job', { headers: { tenant: 'a' } });
   const runs: string[] = [];
   const failures: boolean[] = [];
   const handler = (job: Job<string>): never => {
@@ -91,9 +92,9 @@ test.concurrent('retries a job under the same ID until it is dead, and RetryLate
   await untilCounts(queue, { dead: 1 });
   expect(runs).toEqual([1, 2, 2, 3].map((attempt) => `${id} ${attempt}`));
   expect(delays).toEqual(['1 Error: run 1', '2 Error: run 3']);
-  expect(failures).toEqual([false, false, true]);
+  await eventually(() => expect(failures).toEqual([false, false, true]));
   const [dead] = await deadOf(queue);
-  expect(dead).toMatchObject({ id, value: 'job', error: 'run 4', attempts: 3 });
+  expect(dead).toMatchObject({ id, value: 'job', error: 'run 4', attempt: 3 });
   expect(dead?.headers.get('tenant')).toBe('a');
 });
 
@@ -101,17 +102,20 @@ test.concurrent('a job is dead at once if it is unrecoverable or cannot be deser
   await using kafka = client();
   const queue = kafka.queue<string>('foreign');
   await queue.setUp();
-  await kafka.producer().send('foreign', [{ value: '"hopeless"' }, { value: '{' }, { value: null }]);
+  await kafka.producer().send(
+    'foreign',
+    ['"hopeless"', '{', ''].map((value, index) => ({ key: String(index), value })),
+  );
   const onFailed = (): never => {
     throw new Error('a listener must not affect the job');
   };
   queue.work(() => Promise.reject(new UnrecoverableError('no such address')), { onFailed });
   await untilCounts(queue, { dead: 3 });
-  const invalid = { value: undefined, attempts: 1, error: expect.stringContaining('Cannot deserialize') as string };
-  expect(await deadOf(queue)).toMatchObject([
-    { id: 'foreign-0-0', value: 'hopeless', error: 'no such address', attempts: 1 },
-    { id: 'foreign-0-1', bytes: Buffer.from('{'), ...invalid },
-    { id: 'foreign-0-2', bytes: null, ...invalid },
+  const invalid = { value: undefined, attempt: 1, error: expect.stringContaining('Cannot deserialize') as string };
+  expect((await deadOf(queue)).toReversed()).toMatchObject([
+    { id: '0', value: 'hopeless', error: 'no such address', attempt: 1 },
+    { id: '1', bytes: Buffer.from('{'), ...invalid },
+    { id: '2', bytes: Buffer.alloc(0), ...invalid },
   ]);
 });
 
@@ -129,29 +133,27 @@ test.concurrent('a redriven job is no longer dead, and runs again with its ID an
   await using kafka = client();
   const queue = kafka.queue<number>('redrive');
   const ids = await bury(queue, [0, 1, 2, 3]);
-  const jobs = (await deadOf(queue)).slice(1, 2);
-  expect([await queue.redrive({ jobs }), await queue.redrive({ jobs })]).toEqual([1, 0]);
+  const second = { ids: ids.slice(1, 2) };
+  expect([await queue.redrive(second), await queue.redrive(second)]).toEqual([1, 0]);
   expect(await queue.redrive({ max: 2 })).toBe(2);
-  // Apache Kafka's start offset stays before the finished jobs, so the two commit markers cannot be excluded.
-  const pending: unknown = isApacheKafka(shared) ? expect.toBeOneOf([3, 5]) : 3;
-  expect(await queue.counts()).toEqual({ pending, delayed: 0, dead: 1 });
+  expect(await queue.counts()).toEqual({ pending: 3, delayed: 0, dead: 1 });
   expect(await deadOf(queue)).toMatchObject([{ value: 3, error: 'no 3' }]);
   const runs: Job<number>[] = [];
   queue.work((job) => runs.push(job));
   await untilCounts(queue, { dead: 1 });
-  expect(runs).toMatchObject([1, 0, 2].map((value) => ({ id: ids[value], value, attempt: 1 })));
+  expect(runs.sort((a, b) => a.value - b.value)).toMatchObject(
+    [0, 1, 2].map((value) => ({ id: ids[value], value, attempt: 1 })),
+  );
 });
 
-test.concurrent('concurrent redrives from several clients copy each job once', async () => {
+test.concurrent('concurrent redrives from several clients count each job once', async () => {
   await using one = client();
   await using other = client();
   const queue = one.queue<number>('race');
   await bury(queue, [0, 1, 2, 3, 4]);
   const counts = await Promise.all([one, other, one].map((kafka) => kafka.queue('race').redrive()));
   expect(counts.reduce((sum, count) => sum + count)).toBe(5);
-  const copies: string[] = [];
-  for await (const { value } of one.consumer({ topics: ['race'], stopAtEnd: true })) copies.push(String(value));
-  expect(copies.slice(5).sort()).toEqual(['0', '1', '2', '3', '4']);
+  await untilCounts(queue, { pending: 5 });
 });
 
 test.concurrent('jobs that are added in a transaction run only if it commits', async () => {
@@ -196,157 +198,189 @@ test.concurrent('close waits for running jobs, then releases the rest without us
 
 test.concurrent.for(['worker', 'client'])('a handler may stop its %s, and its job is still completed', async (name) => {
   await using kafka = client();
+  await using observer = client();
   const queue = kafka.queue(`close-${name}`);
   await queue.add('stop');
   const handler = async (): Promise<void> => {
     await Promise.resolve();
     if (name === 'worker') worker.stop({ graceMs: Infinity });
     else kafka.stop();
-    await shared.kafka.admin.listTopics();
+    await observer.admin.listTopics();
   };
   const worker = queue.work(handler, { timeoutMs: 3_600_000 });
   await worker.closed;
-  await untilCounts(shared.kafka.queue(queue.name), {});
+  await untilCounts(observer.queue(queue.name), {});
 });
 
-test.concurrent('renews the lock of a running job, also while closing', async () => {
-  let renewals = 0;
-  const onCompleted = ({ request }: RequestEvent): void => {
-    if ((request as { isRenewAck?: boolean } | undefined)?.isRenewAck === true) renewals++;
-  };
-  await using kafka = skippingClient({ brokers: shared.servers.bootstrap, requestListener: { onCompleted } });
-  const queue = kafka.queue('renewal');
-  await kafka.admin.alterConfig({ group: 'renewal' }, { 'share.record.lock.duration.ms': 60_000 });
-  await queue.add('long');
-  const started = Promise.withResolvers<Job>();
-  const gate = Promise.withResolvers<void>();
-  const worker = queue.work((job) => (started.resolve(job), gate.promise));
-  const { signal } = await started.promise;
-  const closing = worker.close({ graceMs: Infinity });
-  for (const count of [1, 2, 3]) {
-    kafka.skip(21_000);
-    await eventually(() => expect(renewals).toBeGreaterThanOrEqual(count));
-  }
-  gate.resolve();
-  await closing;
-  expect(signal.aborted).toBe(false);
+test.concurrent('an ID adds nothing while its job is unfinished, and is free afterward', async () => {
+  await using kafka = client();
+  const queue = kafka.queue<string>('ids');
+  const added = await queue.add(['a', 'b', 'a'], { id: (value) => value, name: 'letter' });
+  expect(added.map(({ isDuplicate }) => isDuplicate)).toEqual([false, false, true]);
+  const seen: unknown[] = [];
+  const worker = queue.work(async ({ id, name }) => seen.push([name, await queue.add('again', { id })]));
   await untilCounts(queue, {});
-});
-
-test.concurrent('if the broker cannot delay, a worker holds early jobs and appends them on close', async () => {
-  await using kafka = client();
-  const config = isApacheKafka(shared) ? {} : { 'share.deliver.at.timestamp': false };
-  await kafka.admin.createTopics({ 'held.delayed': { config } });
-  const queue = kafka.queue<string>('held');
-  const runs: [string, boolean][] = [];
-  let at = Infinity;
-  const worker = queue.work(({ value }) => runs.push([value, Date.now() >= at]));
-  await worker.ready();
-  await queue.add('next month', { delayMs: 30 * 86_400_000 });
-  at = Date.now() + 200;
-  await queue.add('soon', { delayMs: 200 });
-  await eventually(() => expect(runs).toEqual([['soon', true]]));
   await worker.close();
-  await untilCounts(queue, { delayed: 1 });
-  const ends = await kafka.admin.listOffsets({ 'held.delayed': 'latest' });
-  expect(ends['held.delayed']?.[0]).toBeGreaterThanOrEqual(3);
+  expect(seen).toEqual(['a', 'b'].map((id) => ['letter', { id, isDuplicate: true }]));
+  expect(await queue.add('new', { id: 'a' })).toEqual({ id: 'a', isDuplicate: false });
 });
 
-test.concurrent('a delayed job does not run early if its topic loses share.deliver.at.timestamp', async ({ skip }) => {
-  skip(isApacheKafka(shared));
+test.concurrent('gets, lists, reschedules, cancels and purges jobs', async () => {
   await using kafka = client();
-  const queue = kafka.queue<string>('reconfigured');
+  const queue = kafka.queue<number>('managed');
+  for (const days of [3, 1, 2]) await queue.add(days, { id: `in ${days}`, delayMs: days * dayMs });
+  const first = await queue.list({ state: 'delayed', limit: 2 });
+  const second = await queue.list({ state: 'delayed', limit: 2, after: first.next });
+  expect([first, second]).toMatchObject([
+    { jobs: [{ value: 1 }, { value: 2 }] },
+    { jobs: [{ value: 3 }], next: undefined },
+  ]);
+  expect(first.jobs[0]?.dueAt).toBe(must(first.jobs[0]).createdAt + dayMs);
+  expect([await queue.reschedule('in 3'), await queue.cancel('in 1'), await queue.cancel('in 1')]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  expect([await queue.get('in 1'), await queue.get('in 3')]).toMatchObject([undefined, { state: 'waiting' }]);
+  await queue.add(range(1200));
+  expect(await queue.purge({ states: ['waiting'] })).toBe(1201);
+  await untilCounts(queue, { delayed: 1 });
+  await queue.delete();
+  await eventually(async () => expect(await queue.describe()).toBeUndefined());
+});
+
+test.concurrent('canceling an active job aborts its signal, and spares a new job with its ID', async () => {
+  await using kafka = client();
+  const queue = kafka.queue<string>('canceled');
+  await queue.add('old', { id: 'job' });
+  const aborted = Promise.withResolvers<AbortSignal>();
+  const handler = async ({ signal }: Job): Promise<void> => {
+    await queue.cancel('job');
+    await queue.add('new', { id: 'job', delayMs: dayMs });
+    aborted.resolve(signal);
+  };
+  const worker = queue.work(handler);
+  const signal = await aborted.promise;
+  await worker.close();
+  expect([signal.reason, await queue.get('job')]).toMatchObject([{ code: 'INVALID_RECORD_STATE' }, { value: 'new' }]);
+});
+
+test.concurrent('a resumed queue starts jobs by priority, within the concurrency limit of all workers', async () => {
+  await using kafka = client();
+  const queue = kafka.queue<number>('limited');
+  await queue.pause();
+  await queue.setLimits({ concurrency: 1 });
+  const runs: unknown[] = [];
+  const handler = async ({ value }: Job) => runs.push([value, (await queue.describe())?.active]);
+  for (const _ of range(2)) await queue.work(handler, { concurrency: 5 }).ready();
+  for (const priority of [5, 3, 1]) await queue.add(priority, { priority });
+  await queue.resume();
+  await untilCounts(queue, {});
+  expect(runs).toEqual([1, 3, 5].map((priority) => [priority, 1]));
+});
+
+test.concurrent('idle workers share a burst', async () => {
+  await using stack = new AsyncDisposableStack();
+  const queues = range(4).map(() => stack.use(client()).queue('burst'));
+  const gate = Promise.withResolvers<void>();
+  const started = new Set<Queue>();
+  for (const queue of queues) await queue.work(() => (started.add(queue), gate.promise)).ready();
+  await queues[0]?.add(range(4));
+  await eventually(() => expect(started.size).toBe(4));
+  gate.resolve();
+});
+
+test.concurrent('the queues of a client share their connections', async () => {
+  let sockets = 0;
+  const openStream = ({ host, port }: { host: string; port: number }, onOpen: () => void) => (
+    sockets++,
+    connect(port, host, onOpen)
+  );
+  await using kafka = new Kafka({ brokers: servers.bootstrap, openStream });
+  const queues = range(20).map((index) => kafka.queue(`tenant-${index}`));
+  await Promise.all(queues.map((queue) => queue.work(() => undefined).ready()));
+  await Promise.all(queues.map((queue) => queue.add('job').then(() => untilCounts(queue, {}))));
+  expect(sockets).toBeLessThanOrEqual(6);
+});
+
+test.concurrent('a job that inherits the headers of another inherits none of its state', async () => {
+  await using kafka = client();
+  const queue = kafka.queue<string>('inherited', { backoff: () => 0 });
+  await queue.add('parent', { name: 'invoice', attempts: 2, headers: { tenant: 'a' } });
   const runs: string[] = [];
-  const worker = queue.work(({ value }) => runs.push(value));
-  await worker.ready();
-  await kafka.admin.alterConfig({ topic: 'reconfigured.delayed' }, { 'share.deliver.at.timestamp': false });
-  await queue.add('next month', { delayMs: 30 * 86_400_000 });
-  await queue.add('soon', { delayMs: 20 });
-  await eventually(() => expect(runs).toContain('soon'));
-  await worker.close();
-  expect(runs).toEqual(['soon']);
-  await untilCounts(queue, { delayed: 1 });
-});
-
-test.concurrent('a delayed job that was delivered before its topic was set up does not run early', async ({ skip }) => {
-  skip(isApacheKafka(shared));
-  await using kafka = client();
-  const group = 'redelivered.delayed';
-  const queue = kafka.queue<string>('redelivered');
-  await kafka.admin.createTopics({ [group]: { config: { 'share.deliver.at.timestamp': false } } });
-  await queue.add('next month', { delayMs: 30 * 86_400_000 });
-  const consumer = kafka.shareConsumer({ group, topics: [group] });
-  for await (const _ of consumer) break;
-  await consumer.close();
-  await kafka.admin.alterConfig({ topic: group }, { 'share.deliver.at.timestamp': true });
-  const worker = queue.work(() => undefined);
-  await eventually(async () => {
-    expect((await kafka.admin.listShareGroupOffsets([group]))[group]?.[group]?.[0]?.startOffset).toBeGreaterThan(0);
+  queue.work(async ({ value, name, attempt, headers }) => {
+    if (value === 'parent' && attempt === 2) return await queue.add('child', { headers });
+    if (value === 'child') runs.push(`${name}${attempt} ${JSON.stringify(headers)}`);
+    throw new Error('failed');
   });
-  await worker.close();
-  expect(await kafka.admin.listOffsets({ redelivered: 'latest' })).toEqual({ redelivered: { 0: 0 } });
-});
-
-test.concurrent('a set-up that enables delays on an existing topic does not rely on them yet', async ({ skip }) => {
-  skip(isApacheKafka(shared));
-  await using kafka = client();
-  await kafka.admin.createTopics({ 'existing.delayed': {} });
-  const spec = { cluster: kafka.cluster, admin: kafka.admin, name: 'existing', partitions: 1, replicationFactor: 1 };
-  expect(await setUpQueue(spec, {})).toEqual({ brokerDelays: false });
-  await eventually(async () => expect(await setUpQueue(spec, {})).toEqual({ brokerDelays: true }));
-});
-
-test.concurrent('the broker dead-letters a job that is interrupted too often', async ({ skip }) => {
-  // Apache Kafka 4.4.0 leaves the job pending if a closed session ends its last delivery.
-  skip(isApacheKafka(shared));
-  await using kafka = client();
-  await kafka.admin.alterConfig({ group: 'killer' }, { 'share.delivery.count.limit': 2 });
-  const queue = kafka.queue<string>('killer');
-  const id = await queue.add('poison');
-  for (let run = 0; run < 2; run++) {
-    const worker = queue.work(() => (worker.stop({ graceMs: 0 }), forever()));
-    await worker.closed;
-  }
   await untilCounts(queue, { dead: 1 });
-  const error = expect.stringContaining('delivery count 2') as string;
-  expect(await deadOf(queue)).toMatchObject([{ id, value: 'poison', error }]);
+  expect(runs).toEqual([1, 2, 3, 4, 5].map((attempt) => `${attempt} {"tenant":"a"}`));
 });
 
-test.concurrent('add and a failing job recreate a deleted topic that they have written to before', async () => {
+test.concurrent('a job of the maximum size is retried, and is dead with its value and stack trace', async () => {
   await using kafka = client();
-  const queue = kafka.queue<number>('deleted', { attempts: 1 });
-  await queue.add(0, { delayMs: 30 * 86_400_000 });
-  await kafka.admin.deleteTopics(['deleted.delayed']);
-  await eventually(async () => expect(await kafka.admin.listTopics()).not.toContain('deleted.delayed'));
-  await queue.add(0, { delayMs: 30 * 86_400_000 });
-  queue.work(() => Promise.reject(new Error('no')));
-  await queue.add(1);
-  await untilCounts(queue, { delayed: 1, dead: 1 });
-  await kafka.admin.deleteTopics(['dlq.deleted']);
-  await eventually(async () => expect(await kafka.admin.listTopics()).not.toContain('dlq.deleted'));
-  await queue.add(2);
-  await eventually(async () => expect(await deadOf(queue)).toMatchObject([{ value: 2 }]));
-});
-
-test.concurrent('a job whose retry is too large is dead with its own error', async () => {
-  await using kafka = client();
-  await kafka.admin.createTopics({ 'large.delayed': { config: { 'max.message.bytes': 1000 } } });
-  const queue = kafka.queue<string>('large');
-  const id = await queue.add('x'.repeat(1000));
-  const outcomes: boolean[] = [];
-  queue.work(() => Promise.reject(new Error('no')), { onFailed: (_error, _job, { isDead }) => outcomes.push(isDead) });
-  await eventually(() => expect(outcomes).toEqual([true]));
+  const queue = kafka.queue<string>('large', { attempts: 2, backoff: () => 0 });
+  await expect(queue.add('x'.repeat(1_049_000))).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' });
+  await queue.add('x'.repeat(1_048_400));
+  queue.work(function renderGreeting({ value }) {
+    throw new Error(value);
+  });
   await untilCounts(queue, { dead: 1 });
-  const error = expect.stringMatching(/^no \(not retried: .*MESSAGE_TOO_LARGE/) as string;
-  expect(await deadOf(queue)).toMatchObject([{ id, attempts: 1, error }]);
+  const { value, attempt, stack } = must((await deadOf(queue))[0]);
+  expect([value?.length, attempt, stack]).toEqual([1_048_400, 2, expect.stringContaining('renderGreeting')]);
 });
 
-test.concurrent('a worker explains that a consumer group has the name of its queue', async () => {
+test.concurrent('a worker recreates its deleted queue', async () => {
   await using kafka = client();
-  const queue = kafka.queue('taken');
+  const queue = kafka.queue('deleted');
+  const ran = Promise.withResolvers<Job>();
+  await queue.work(ran.resolve).ready();
+  await queue.delete();
+  await eventually(async () => expect(await queue.describe()).toMatchObject({ workers: 1 }));
   await queue.add('job');
-  await kafka.admin.alterConsumerGroupOffsets('taken', { taken: 'earliest' });
-  await expect(queue.work(forever).closed).rejects.toThrow('A group of another type has this ID');
+  expect(await ran.promise).toMatchObject({ value: 'job' });
+});
+
+test.concurrent('an ordinary topic is neither used nor deleted as a queue', async () => {
+  await using kafka = client();
+  await kafka.admin.createTopics({ taken: {} });
+  await expect(kafka.queue('taken').work(forever).closed).rejects.toThrow('not created with job.queue.enable');
+  await kafka.queue('taken').delete();
+  expect(await kafka.admin.listTopics()).toContain('taken');
+});
+
+test.concurrent('rejects the records and topic changes that could corrupt a queue', async () => {
+  await using kafka = client();
+  await kafka.queue('guarded').add('job', { id: 'taken' });
+  const invalid = { code: 'INVALID_RECORD' };
+  for (const record of [{ key: '\0q' }, { key: 'taken' }, { key: 'tombstone', value: null }, { key: null }])
+    await expect(kafka.producer().send('guarded', { value: '1', ...record })).rejects.toMatchObject(invalid);
+  await expect(kafka.producer({ idempotent: false }).send('guarded', { key: 'a', value: '1' })).rejects.toMatchObject(
+    invalid,
+  );
+  for (const config of [{ 'cleanup.policy': 'compact,delete' }, { 'job.queue.enable': false }])
+    await expect(kafka.admin.alterConfig({ topic: 'guarded' }, config)).rejects.toThrow('INVALID_CONFIG');
+  await expect(kafka.admin.createPartitions({ guarded: 2 })).rejects.toThrow('INVALID_PARTITIONS');
+  await expect(kafka.admin.deleteRecords({ guarded: { 0: 1 } })).rejects.toThrow('POLICY_VIOLATION');
+});
+
+test.concurrent('a standard share consumer completes, retries, rejects and releases jobs', async () => {
+  await using kafka = client();
+  const queue = kafka.queue<string>('standard');
+  await queue.add('later', { delayMs: dayMs });
+  await queue.add(['accept', 'release', 'reject'], { id: (value) => value });
+  const options = { group: 'standard', topics: ['standard'], acknowledgement: 'explicit' } as const;
+  const first = kafka.shareConsumer(options);
+  for await (const _ of first) break;
+  await first.close();
+  const seen: string[] = [];
+  void kafka.shareConsumer(options).run(async (message) => {
+    seen.push(`${String(message.key)} ${message.deliveryCount}`);
+    await message.renew();
+    await message[String(message.key) as 'accept']();
+  });
+  await untilCounts(queue, { delayed: 1, dead: 2 });
+  expect(seen.sort()).toEqual(['accept 2', 'reject 2', 'release 2', 'release 3', 'release 4', 'release 5']);
 });
 
 test.concurrent('adds the holes of an array as null, and rejects a value that JSON cannot represent', async () => {
@@ -359,69 +393,50 @@ test.concurrent('adds the holes of an array as null, and rejects a value that JS
   await eventually(() => expect(values).toEqual([null, 'second']));
 });
 
-test('a worker is unhealthy while it cannot write a dead letter, and then continues', async ({ skip }) => {
-  skip(isApacheKafka(shared));
+test('a worker is unhealthy while it is denied, and then continues', async () => {
   await using kafka = client();
-  const queue = kafka.queue('blocked', { attempts: 1 });
+  const queue = kafka.queue('blocked');
+  const worker = queue.work(() => undefined);
+  await worker.ready();
+  using denial = servers.intercept({ api: 'ShareFetch', error: 'TOPIC_AUTHORIZATION_FAILED' });
   await queue.add('job');
-  using denial = shared.servers.intercept({
-    api: 'Produce',
-    topic: 'dlq.blocked',
-    error: 'TOPIC_AUTHORIZATION_FAILED',
-  });
-  const worker = queue.work(() => Promise.reject(new Error('no')));
-  await eventually(() => expect(worker.health().problems.join()).toMatch(/dlq\.blocked.*TOPIC_AUTHORIZATION_FAILED/));
+  await eventually(() => expect(worker.health().problems.join()).toContain('TOPIC_AUTHORIZATION_FAILED'));
   denial.remove();
-  await untilCounts(queue, { dead: 1 });
+  await untilCounts(queue, {});
   expect(worker.health().problems).toEqual([]);
 });
 
-test('delayed jobs and retries wait for the clock of the broker', async ({ skip }) => {
-  skip(isApacheKafka(shared));
+test('lost responses cause no false duplicate, no second run and no interruption', async () => {
   await using kafka = client();
-  const queue = kafka.queue<string>('later', { backoff: { baseMs: 3_600_000 } });
-  await queue.add('tomorrow', { delayMs: 86_400_000 });
-  await queue.add('flaky');
-  const runs: string[] = [];
-  queue.work(({ value, attempt }) => {
-    if (runs.push(`${value} ${attempt}`) === 1) throw new Error('flaky');
-  });
-  await untilCounts(queue, { delayed: 2 });
-  await shared.servers.clock.advance({ hours: 2 });
-  await eventually(() => expect(runs).toEqual(['flaky 1', 'flaky 2']));
-  await untilCounts(queue, { delayed: 1 });
-  await shared.servers.clock.advance({ days: 1 });
-  await eventually(() => expect(runs).toEqual(['flaky 1', 'flaky 2', 'tomorrow 1']));
+  const queue = kafka.queue<string>('lossy');
+  await queue.pause();
+  await queue.add('old', { id: 'old' });
+  const runs: unknown[] = [];
+  await queue.work(async ({ id }) => runs.push([id, (await queue.get(id))?.interruptions])).ready();
+  using add = servers.intercept({ api: 'AddJobs', times: 1, disconnect: 'after' });
+  const added = await queue.add(['old', 'new'], { id: (value) => value });
+  expect([add.requests.length, ...added.map(({ isDuplicate }) => isDuplicate)]).toEqual([1, true, false]);
+  using _fetch = servers.intercept({ api: 'ShareFetch', times: 2, disconnect: 'after' });
+  await queue.resume();
+  await untilCounts(queue, {});
+  expect(runs).toEqual(['old', 'new'].map((id) => [id, 0]));
 });
 
-test('a redrive whose commit is not confirmed finds out how many jobs it has copied', async ({ skip }) => {
-  skip(isApacheKafka(shared));
+test('a missing permission stops a new worker with the command that grants it', async () => {
   await using kafka = client();
-  const queue = kafka.queue<number>('unconfirmed');
-  await bury(queue, [0, 1, 2]);
-  using _lost = shared.servers.intercept({ api: 'EndTxn', times: 1, disconnect: 'after' });
-  using fenced = shared.servers.intercept({ api: 'EndTxn', times: 1, error: 'PRODUCER_FENCED' });
-  expect(await queue.redrive({ max: 2 })).toBe(2);
-  expect(fenced.requests).toHaveLength(1);
-  expect(await queue.counts()).toEqual({ pending: 2, delayed: 0, dead: 1 });
-});
-
-test('a missing permission stops the worker with the commands that grant it', async ({ skip }) => {
-  skip(isApacheKafka(shared));
-  await using kafka = client();
-  using _ = shared.servers.intercept({ api: 'CreateTopics', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  using _ = servers.intercept({ api: 'CreateTopics', error: 'TOPIC_AUTHORIZATION_FAILED' });
   const errors: unknown[] = [];
   const worker = kafka.queue('denied').work(() => undefined, { onError: (error) => errors.push(error) });
-  await expect(worker.ready()).rejects.toThrow(/tidelog acls create .* --topic dlq\.denied/);
+  await expect(worker.ready()).rejects.toThrow(/tidelog acls create .* --topic denied/);
   await expect(worker.closed).rejects.toBe(errors[0]);
   expect(worker.health().isHealthy).toBe(false);
 });
 
-test('counts advises the Describe permission if the group is denied', async ({ skip }) => {
-  skip(isApacheKafka(shared));
-  await using kafka = client();
-  using _ = shared.servers.intercept({ api: 'DescribeShareGroupOffsets', error: 'GROUP_AUTHORIZATION_FAILED' });
-  await expect(kafka.queue('hidden').counts()).rejects.toThrow('Describe to inspect it');
+test('a timeout or a signal ends an add while no broker is reachable', async () => {
+  await using kafka = new Kafka({ brokers: '127.0.0.1:1', logger: silentLogger, timeoutMs: 3_600_000 });
+  const queue = kafka.queue('unreachable');
+  await expect(queue.add('job', { timeoutMs: 20 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+  await expect(queue.add('job', { signal: AbortSignal.timeout(20) })).rejects.toMatchObject({ name: 'TimeoutError' });
 });
 
 test('a worker closes while no broker is reachable', async () => {
@@ -432,10 +447,9 @@ test('a worker closes while no broker is reachable', async () => {
 });
 
 test('rejects invalid names, options and delays', async () => {
-  const { kafka } = shared;
+  await using kafka = client();
   const invalid = expect.objectContaining({ code: 'INVALID_ARGUMENT' }) as Error;
-  for (const name of ['', 'a:b', 'a.delayed', 'dlq.a', 'a'.repeat(245)])
-    expect(() => kafka.queue(name)).toThrow(invalid);
+  for (const name of ['', 'a:b', 'a'.repeat(250)]) expect(() => kafka.queue(name)).toThrow(invalid);
   for (const options of [{ attempts: 0 }, { backoff: 5 }, { backoff: { baseMs: NaN } }, { backoff: { delay: 1 } }]) {
     expect(() => kafka.queue('a', options as never)).toThrow(invalid);
   }
@@ -446,18 +460,4 @@ test('rejects invalid names, options and delays', async () => {
     await expect(queue.add('job', options as never)).rejects.toThrow(invalid);
     expect(() => new RetryLater(options as never)).toThrow(invalid);
   }
-});
-
-test('counting the jobs reads only a few partitions at a time', async () => {
-  await using kafka = client();
-  await kafka.admin.createTopics({ wide: { partitions: 6 } });
-  await kafka.producer().send(
-    'wide',
-    Array.from({ length: 6 }, (_, partition) => ({ partition, value: '1' })),
-  );
-  using opened = vi.spyOn(Consumer.prototype, 'batches');
-  using closed = vi.spyOn(Consumer.prototype, 'close');
-  expect(await kafka.queue('wide').counts()).toMatchObject({ pending: 6 });
-  const [firstClose = 0] = closed.mock.invocationCallOrder;
-  expect(opened.mock.invocationCallOrder.filter((order) => order < firstClose)).toHaveLength(4);
 });

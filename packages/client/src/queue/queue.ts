@@ -1,73 +1,62 @@
 /** The public job queue API. */
-import type { AdminOptions } from '../admin/items.ts';
-import { checkInteger, checkOptions } from '../check-options.ts';
-import { hasCode, KafkaError } from '../kafka-error.ts';
-import { headerPairs, type MessageHeaders } from '../message-headers.ts';
-import { serialize, type PlainRecord } from '../producer/record.ts';
-import type { Transaction } from '../producer/transaction.ts';
+import { Chunks, must } from '@tidelog/core';
+import {
+  AddJobs,
+  AlterQueue,
+  buildBatch,
+  DescribeQueue,
+  jobHeaderOf,
+  jobStates,
+  ListJobs,
+  maxJobsPerRequest,
+  QueueAction,
+  type RequestInputOf,
+} from '@tidelog/protocol';
+import { checkChoice, checkInteger, checkOptions } from '../check-options.ts';
+import { KafkaError } from '../kafka-error.ts';
+import { serialize, type Bytes } from '../producer/record.ts';
 import { isInvalidRecord } from '../serde/invalid-record.ts';
 import { json } from '../serde/serde.ts';
 import { topic, type TypedTopic } from '../serde/topic.ts';
-import { dueTimeOf } from './core/due-time.ts';
-import { deadReasonOf, jobHeaders, jobStateOf, type HeaderPairs } from './core/job-headers.ts';
-import { checkQueueName, queueTopics, type QueueTopics } from './core/names.ts';
-import type { OffsetRange } from './core/offset-ranges.ts';
+import { traceJobs } from '../telemetry/tracing.ts';
+import { checkDelay, wireDelayOf, type Delay } from './core/due-time.ts';
 import type { RetryPolicy } from './core/retry-policy.ts';
-import { DeadJobs, type RedriveOptions } from './dead-jobs.ts';
+import { applicationHeadersOf, recordHeadersOf, requestsOf, toBytes, withRecords } from './job-records.ts';
 import {
+  callOptionNames,
   checkAddOptions,
+  checkedJobId,
+  checkLimits,
   checkQueueOptions,
+  checkScheduleOptions,
   checkWorkerOptions,
   type AddOptions,
   type JobHandler,
+  type ListJobsOptions,
+  type PurgeOptions,
+  type QueueCallOptions,
+  type QueueLimits,
   type QueueOptions,
+  type RedriveOptions,
+  type ScheduleOptions,
   type WorkerOptions,
 } from './options.ts';
 import type { QueueClient } from './queue-client.ts';
-import { setUpQueue, type QueueSpec } from './queue-setup.ts';
-import { extentOf, readRanges } from './topic-ranges.ts';
+import { isMissingQueue, QueueLeader } from './queue-leader.ts';
+import type { AddedJob, JobPage, QueueCounts, QueueDescription, StoredJob } from './results.ts';
 import { Worker } from './worker.ts';
 
-/** The result of `Queue.counts`. */
-export interface QueueCounts {
-  /**
-   * The jobs that are waiting or running. In a backlog of more than 1,000, or while workers are busy, each transaction
-   * that added jobs can count as one more until a worker reaches it.
-   */
-  readonly pending: number;
-  /** The delayed jobs and retries that have not been moved to the job topic yet. Running workers move them when due. */
-  readonly delayed: number;
-  /** The dead jobs that have not been redriven. */
-  readonly dead: number;
-}
-
-/** A job in the dead letters. */
-export interface DeadJob<Value = unknown> {
-  /** The job's ID. */
-  readonly id: string;
-  /** The deserialized value, or undefined if its bytes are invalid. */
-  readonly value: Value | undefined;
-  /** The serialized value. */
-  readonly bytes: Buffer | null;
-  /** The message of the last error, or the broker's reason if the job was interrupted too often. */
-  readonly error: string;
-  /** The number of the last attempt. */
-  readonly attempts: number;
-  /** When the dead letter was written, in milliseconds since the Unix epoch. */
-  readonly failedAt: number;
-  /** The dead letter's headers. */
-  readonly headers: MessageHeaders;
-  /** The dead letter's partition. */
-  readonly partition: number;
-  /** The dead letter's offset. */
-  readonly offset: number;
-}
+type Alteration = Omit<RequestInputOf<typeof AlterQueue>, 'queue'>;
 
 /**
- * A job queue on a share group. Create one with `kafka.queue()`. The object holds no resources of its own.
+ * A job queue. Create one with `kafka.queue()`. The object holds no resources of its own.
  *
- * Every job runs at least once, in no particular order, and ends up either completed or dead. The first `add` or `work`
- * creates the queue's topics and configures its share groups.
+ * Every job that is not canceled runs at least once, and ends up either completed or dead. `add`, `work`, `schedule`,
+ * `pause` and `setLimits` create a missing queue, and the other methods treat it as empty.
+ *
+ * Every method can fail with a `KafkaError`: `INVALID_ARGUMENT`, `TOPIC_AUTHORIZATION_FAILED`, `INVALID_CONFIG` if an
+ * ordinary topic has the queue's name, `UNSUPPORTED_VERSION` on Apache Kafka, or `TIMED_OUT`. After `TIMED_OUT` or an
+ * aborted signal, the change may still take effect.
  *
  * @example
  * ```ts
@@ -76,177 +65,312 @@ export interface DeadJob<Value = unknown> {
  * await using worker = emails.work(({ value, signal }) => send(value, signal), { concurrency: 20 });
  * ```
  */
-export class Queue<Value = unknown> {
-  /** The queue's name, which is also the name of its job topic and share group. */
+export class Queue<Value = unknown, Input = Value> {
+  /** The queue's name, which is also the name of its topic. */
   readonly name: string;
   readonly #client: QueueClient;
-  readonly #spec: QueueSpec;
-  readonly #topics: QueueTopics;
-  readonly #typed: TypedTopic<unknown, Value>;
+  readonly #leader: QueueLeader;
+  readonly #typed: TypedTopic<unknown, Value, unknown, unknown>;
   readonly #policy: RetryPolicy;
 
   /** @internal */
-  constructor(client: QueueClient, name: string, options: QueueOptions<Value>) {
-    checkQueueName(name);
-    checkQueueOptions(options);
-    const { value = json<Value>(), attempts = 5, backoff = {}, partitions = 1, replicationFactor } = options;
+  constructor(client: QueueClient, name: string, options: QueueOptions<Value, Input>) {
+    checkQueueOptions(name, options);
+    const { value = json<Value, Input>(), attempts = 5, backoff = {}, replicationFactor } = options;
     this.name = name;
     this.#client = client;
-    this.#spec = { cluster: client.cluster, admin: client.admin, name, partitions, replicationFactor };
-    this.#topics = queueTopics(name);
+    this.#leader = new QueueLeader(client, name, replicationFactor);
     this.#typed = topic(name, { value });
     this.#policy = { attempts, backoff };
   }
 
   /**
-   * Adds several jobs and resolves with their IDs. An array always means several jobs, so wrap a job whose value is an
-   * array in another one. If a value cannot be serialized, no job is added. Otherwise the call is atomic only in a
-   * transaction.
+   * Adds several jobs. An array always means several jobs, so wrap a job whose value is an array in another one. If a
+   * value cannot be serialized, no job is added. Otherwise the call is atomic only in a transaction.
    */
-  add(values: readonly Value[], options?: AddOptions): Promise<string[]>;
+  add(values: readonly Input[], options?: AddOptions<Input>): Promise<AddedJob[]>;
   /**
-   * Adds a job. Resolves with its ID when all in-sync replicas have it.
+   * Adds a job, unless an unfinished job has its ID. Resolves when all in-sync replicas have it.
    *
-   * @throws {KafkaError} `INVALID_ARGUMENT` for an invalid option, an error of {@link setUp} if the queue does not
-   *   exist, or an error of `Producer.send`. After `TIMED_OUT`, the job may have been added.
+   * @throws {KafkaError} `MESSAGE_TOO_LARGE`, or `POLICY_VIOLATION` if the queue is full.
    * @example
    * ```ts
-   * await emails.add(reminder, { at: new Date('2027-01-01T09:00Z'), attempts: 3 });
+   * const { isDuplicate } = await emails.add(reminder, { id: 'reminder-42', at: new Date('2027-01-01T09:00Z') });
    * ```
    */
-  add(value: Value, options?: AddOptions): Promise<string>;
-  async add(given: Value | readonly Value[], options: AddOptions = {}): Promise<string | string[]> {
-    checkAddOptions(options);
-    const { attempts, transaction } = options;
-    const client = this.#client;
-    const timestamp = dueTimeOf(options, client.cluster.world.clock.wall());
-    const common: HeaderPairs = [...headerPairs(options.headers ?? [])];
-    if (attempts !== undefined) common.push([jobHeaders.maxAttempts, String(attempts)]);
-    const values: readonly unknown[] = Array.isArray(given) ? given : [given];
-    const started = Array.from(values, (value) => serialize(this.#typed, 'value', value));
-    const serialized = started.some((bytes) => bytes instanceof Promise)
-      ? await Promise.all(started.map((bytes) => Promise.resolve(bytes)))
-      : (started as PlainRecord['value'][]);
-    const ids = serialized.map(() => client.nextJobId());
-    const records = serialized.map((value, index): PlainRecord => {
-      return { value, timestamp, headers: [...common, [jobHeaders.id, ids[index] ?? null]] };
-    });
-    const target = timestamp === undefined ? this.#topics.jobs : this.#topics.delayed;
-    try {
-      await this.#send(target, records, transaction);
-    } catch (error) {
-      if (!hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
-      // The topic is missing or has fewer partitions now, so set up the queue again and retry. A transaction cannot
-      // continue after a failed record, so it gets the error instead.
-      client.forget(this.name);
-      if (transaction !== undefined) throw error;
-      await this.#send(target, records, undefined);
-    }
-    return Array.isArray(given) ? ids : (ids[0] ?? '');
+  add(value: Input, options?: AddOptions<Input>): Promise<AddedJob>;
+  async add(given: Input | readonly Input[], options: AddOptions<Input> = {}): Promise<AddedJob | AddedJob[]> {
+    const values = (Array.isArray(given) ? Array.from(given) : [given]) as Input[];
+    checkAddOptions(options, values.length);
+    const adding = this.#add(values, options);
+    this.#client.adding.add(adding);
+    const added = await adding.finally(() => this.#client.adding.delete(adding));
+    return Array.isArray(given) ? added : must(added[0]);
   }
 
   /**
    * Starts a worker that calls the handler for each job. A job whose handler throws is retried after the queue's
    * backoff, and is dead after its last attempt. See also `RetryLater` and `UnrecoverableError`.
-   *
-   * @throws {KafkaError} `INVALID_ARGUMENT` if an option is unknown or invalid.
    */
   work(handler: JobHandler<Value>, options: WorkerOptions<Value> = {}): Worker {
     checkWorkerOptions(handler, options);
-    const { cluster, workers, recreator } = this.#client;
+    const { cluster, workers, idle } = this.#client;
     const host = {
       cluster,
-      topics: this.#topics,
-      serde: this.#typed.value,
+      idle,
+      leader: this.#leader,
+      topic: this.#typed,
       policy: this.#policy,
-      setUp: () => this.#client.setUp(this.#spec),
-      awaitWrite: (target: string, write: Promise<unknown>) => recreator.during(this.#spec, target, write),
+      handler: handler as JobHandler<unknown>,
       onClosed: () => void workers.delete(worker),
     };
-    const worker: Worker = new Worker(host, handler as JobHandler<unknown>, options as WorkerOptions);
+    const worker: Worker = new Worker(host, options as WorkerOptions);
     workers.add(worker);
     return worker;
   }
 
-  /**
-   * Creates the queue's topics and configures its share groups, where that has not been done. Call it from a deployment
-   * script if the application itself must not have the Create and AlterConfigs permissions.
-   *
-   * @throws {KafkaError} `UNSUPPORTED_VERSION` if the cluster has no share groups; `TOPIC_AUTHORIZATION_FAILED` or
-   *   `GROUP_AUTHORIZATION_FAILED`, with the commands that grant the permissions; or an error of `Admin.createTopics`.
-   */
-  async setUp(options: AdminOptions = {}): Promise<void> {
-    await setUpQueue(this.#spec, options);
+  /** Creates the queue if it is missing. Call it from a deployment script if the application must not create topics. */
+  async setUp(options: QueueCallOptions = {}): Promise<void> {
+    await this.#leader.send(DescribeQueue, { queue: this.name }, { ...options, create: true });
+  }
+
+  /** Returns the queue's counts, limits and schedules, or undefined if the queue does not exist. */
+  async describe(options: QueueCallOptions = {}): Promise<QueueDescription | undefined> {
+    const response = await this.#leader.send(DescribeQueue, { queue: this.name }, options).catch(ignoreMissing);
+    if (!response?.status) return undefined;
+    const { concurrency, rateMax: max, rateWindowMs: perMs } = response.status.limits;
+    const limits = { concurrency: concurrency || undefined, rate: max === 0 ? undefined : { max, perMs } };
+    const schedules = response.status.schedules.map(({ id, cron, timeZone, everyMs, nextAt }) => ({
+      id,
+      cron: cron || undefined,
+      timeZone: timeZone || undefined,
+      everyMs: everyMs || undefined,
+      nextAt: nextAt < 0 ? undefined : nextAt,
+    }));
+    return { ...response.status, limits, schedules };
+  }
+
+  /** Counts the jobs. {@link describe} has more detail. */
+  async counts(options: QueueCallOptions = {}): Promise<QueueCounts> {
+    const { waiting = 0, active = 0, delayed = 0, dead = 0 } = (await this.describe(options)) ?? {};
+    return { pending: waiting + active, delayed, dead };
+  }
+
+  /** Returns the job with this ID, or undefined if it is completed, canceled or unknown. */
+  async get(id: string, options: QueueCallOptions = {}): Promise<StoredJob<Value> | undefined> {
+    return (await this.#page({ queue: this.name, id: checkedJobId(id) }, options)).jobs[0];
   }
 
   /**
-   * Counts the jobs by state. The counts are read separately, so a job that is changing state can be counted twice or
-   * not at all. This method does not create the queue; one that does not exist is empty.
+   * Returns a page of the jobs in one state: dead jobs newest first, and others by due time.
    *
-   * @throws {KafkaError} `TIMED_OUT`, `TOPIC_AUTHORIZATION_FAILED` or `GROUP_AUTHORIZATION_FAILED`.
-   */
-  async counts(options: AdminOptions = {}): Promise<QueueCounts> {
-    const backlogOf = (name: string) => countBacklog(this.#spec, name, options);
-    const counts = [
-      backlogOf(this.#topics.jobs),
-      backlogOf(this.#topics.delayed),
-      this.#dead().count(options),
-    ] as const;
-    const [pending, delayed, dead] = await Promise.all(counts);
-    return { pending, delayed, dead };
-  }
-
-  /**
-   * Iterates over the jobs that are dead when the loop starts, oldest first. Reading them does not change them.
-   *
-   * @throws {KafkaError} `TIMED_OUT`, `REQUEST_TIMED_OUT` or `TOPIC_AUTHORIZATION_FAILED`.
-   * @throws The error of a deserializer that has failed temporarily.
    * @example
    * ```ts
-   * for await (const { id, error } of emails.dead()) console.log(id, error);
+   * const { jobs, next } = await emails.list({ state: 'delayed', limit: 20 });
    * ```
    */
-  async *dead(options: AdminOptions = {}): AsyncGenerator<DeadJob<Value>, void, undefined> {
-    for await (const letter of this.#dead().list(options)) {
-      const { value: bytes, timestamp: failedAt, headers, partition, offset } = letter;
-      const { id, attempt: attempts } = jobStateOf(letter);
-      const value = await this.#tryDeserialize(bytes);
-      yield { id, value, bytes, error: deadReasonOf(letter), attempts, failedAt, headers, partition, offset };
-    }
+  async list(options: ListJobsOptions): Promise<JobPage<Value>> {
+    checkOptions('list', options, { state: true, limit: true, after: true, ...callOptionNames });
+    const { state, limit = 100, after } = options;
+    checkChoice('state', state ?? '', jobStates);
+    checkInteger('limit', limit, 1);
+    if (after !== undefined && !/^\d{1,16}-\d{1,15}$/.test(after))
+      throw new KafkaError('INVALID_ARGUMENT', `Invalid after "${after}": expected the next field of a page`);
+    const [afterTime = -1, afterOffset = -1] = after?.split('-').map(Number) ?? [];
+    const request = { queue: this.name, state: jobStates.indexOf(state), limit, afterTime, afterOffset };
+    return await this.#page(request, options);
   }
 
   /**
-   * Moves dead jobs back into the queue, with their IDs and with their attempts reset. Resolves with their number. A
-   * redriven job is no longer dead, and concurrent or repeated calls never redrive it twice, so a failed call can be
-   * repeated.
+   * Iterates over all pages of dead jobs, newest first.
    *
-   * @throws {KafkaError} `INVALID_ARGUMENT`, `TIMED_OUT`, `TOPIC_AUTHORIZATION_FAILED` or
-   *   `TRANSACTIONAL_ID_AUTHORIZATION_FAILED`. Some jobs may have been redriven.
    * @example
    * ```ts
-   * await emails.redrive({ max: 100 });
-   * for await (const job of emails.dead()) if (job.error.includes('quota')) await emails.redrive({ jobs: [job] });
+   * for await (const { id, error, stack } of emails.dead()) console.log(id, error, stack);
    * ```
    */
+  async *dead(options: QueueCallOptions = {}): AsyncGenerator<StoredJob<Value>, void, undefined> {
+    let after: string | undefined;
+    do {
+      const page = await this.list({ ...options, state: 'dead', limit: maxJobsPerRequest, after });
+      yield* page.jobs;
+      after = page.next;
+    } while (after !== undefined);
+  }
+
+  /**
+   * Removes a job in any state. Resolves with false if there is no such job. If the job is active, its signal aborts
+   * within a third of the worker's `lockMs`.
+   */
+  async cancel(id: string, options: QueueCallOptions = {}): Promise<boolean> {
+    return (await this.#alter({ action: QueueAction.CANCEL, ids: [checkedJobId(id)] }, options)) > 0;
+  }
+
+  /** Sets when a waiting or delayed job is due, by default now. Resolves with false for any other job. */
+  async reschedule(id: string, options: Delay & QueueCallOptions = {}): Promise<boolean> {
+    checkOptions('reschedule', options, { delayMs: true, at: true, ...callOptionNames });
+    checkDelay(options);
+    const alteration = { action: QueueAction.RESCHEDULE, ids: [checkedJobId(id)], ...wireDelayOf(options) };
+    return (await this.#alter(alteration, options)) > 0;
+  }
+
+  /** Makes dead jobs wait again, with their attempts reset. Resolves with their number. */
   async redrive(options: RedriveOptions = {}): Promise<number> {
-    checkOptions('redrive', options, { max: true, jobs: true, timeoutMs: true, signal: true });
-    if (options.max !== Infinity) checkInteger('max', options.max, 0);
-    return await this.#client.serializeRedrive(this.name, () => this.#dead().redrive(options));
+    checkOptions('redrive', options, { max: true, ids: true, ...callOptionNames });
+    const { max = Infinity, ids } = options;
+    if (max !== Infinity) checkInteger('max', max, 0);
+    const action = QueueAction.REDRIVE;
+    if (ids === undefined)
+      return await this.#alterOldest({ action }, Math.min(max, (await this.counts(options)).dead), options);
+    let count = 0;
+    for (const rest = ids.map(checkedJobId); rest.length > 0 && count < max;) {
+      count += await this.#alter({ action, ids: rest.splice(0, Math.min(max - count, maxJobsPerRequest)) }, options);
+    }
+    return count;
   }
 
-  async #send(target: string, records: readonly PlainRecord[], transaction: Transaction | undefined): Promise<void> {
-    const settingUp = this.#client.prepare(this.#spec);
-    if (settingUp !== undefined) await settingUp;
-    const { producer, recreator } = this.#client;
-    const write =
-      transaction === undefined
-        ? producer.send(target, records)
-        : Promise.all(records.map((record) => transaction.send(target, record)));
-    await recreator.during(this.#spec, target, write);
+  /** Removes the jobs in the given states, and resolves with their number. Active jobs and schedules stay. */
+  async purge(options: PurgeOptions = {}): Promise<number> {
+    checkOptions('purge', options, { states: true, ...callOptionNames });
+    const { states = ['delayed', 'waiting'] } = options;
+    for (const state of states) checkChoice('state', state, ['waiting', 'delayed', 'dead']);
+    let count = 0;
+    for (const state of states) {
+      const max = (await this.describe(options))?.[state] ?? 0;
+      count += await this.#alterOldest({ action: QueueAction.PURGE, state: jobStates.indexOf(state) }, max, options);
+    }
+    return count;
   }
 
-  #dead(): DeadJobs {
-    return new DeadJobs(this.#spec);
+  /** Stops all workers from starting jobs. Active jobs continue, and jobs can still be added. */
+  async pause(options: QueueCallOptions = {}): Promise<void> {
+    await this.#alter({ action: QueueAction.PAUSE }, { ...options, create: true });
+  }
+
+  /** Ends a {@link pause}. */
+  async resume(options: QueueCallOptions = {}): Promise<void> {
+    await this.#alter({ action: QueueAction.RESUME }, options);
+  }
+
+  /** Replaces the limits that apply to all workers together. An omitted limit is removed. */
+  async setLimits(given: QueueLimits, options: QueueCallOptions = {}): Promise<void> {
+    checkLimits(given);
+    const { concurrency = 0, rate } = given;
+    const limits = { concurrency, rateMax: rate?.max ?? 0, rateWindowMs: rate?.perMs ?? 0 };
+    await this.#alter({ action: QueueAction.SET_LIMITS, limits }, { ...options, create: true });
+  }
+
+  /**
+   * Creates or replaces a schedule, which adds a job with the ID `<id>:<time>` at each occurrence. Any number of
+   * processes may declare the same schedule. Occurrences that the cluster has missed are combined into one job.
+   *
+   * @throws {KafkaError} `INVALID_REQUEST` for an invalid cron expression or time zone, or a job above 16 KiB;
+   *   `POLICY_VIOLATION` if the queue is full or has 1,000 schedules.
+   * @example
+   * ```ts
+   * await emails.schedule('digest', digest, { cron: '0 9 * * MON', timeZone: 'Europe/Berlin' });
+   * ```
+   */
+  async schedule(id: string, value: Input, options: ScheduleOptions): Promise<void> {
+    checkScheduleOptions(options);
+    const { cron = '', timeZone = cron && 'UTC', everyMs = 0 } = options;
+    const key = Buffer.from(checkedJobId(id));
+    const bytes = toBytes(await serialize(this.#typed, 'value', value));
+    const template = buildBatch({ records: [{ key, value: bytes, timestamp: 0, headers: recordHeadersOf(options) }] });
+    const schedule = { id, cron, timeZone, everyMs, template };
+    await this.#alter({ action: QueueAction.SCHEDULE, schedule }, { ...options, create: true });
+  }
+
+  /** Removes a schedule, but not the jobs that it has added. Resolves with false if there is no such schedule. */
+  async unschedule(id: string, options: QueueCallOptions = {}): Promise<boolean> {
+    return (await this.#alter({ action: QueueAction.UNSCHEDULE, ids: [checkedJobId(id)] }, options)) > 0;
+  }
+
+  /** Deletes the queue with all its jobs, schedules and limits. A running worker creates it again, empty. */
+  async delete(options: QueueCallOptions = {}): Promise<void> {
+    await this.#leader.delete(options);
+  }
+
+  async #add(values: readonly Input[], options: AddOptions<Input>): Promise<AddedJob[]> {
+    const { id, transaction, signal } = options;
+    const { name: queue } = this;
+    const deadline = this.#client.cluster.retryDeadline(options);
+    const idOf = (value: Input): string => checkedJobId(typeof id === 'function' ? id(value) : id);
+    const ids = values.map((value) => (id === undefined ? this.#client.nextJobId() : idOf(value)));
+    const started = values.map((value) => serialize(this.#typed, 'value', value));
+    const serialized = started.some((bytes) => bytes instanceof Promise)
+      ? await deadline.until(Promise.all(started.map((bytes) => Promise.resolve(bytes))))
+      : (started as Bytes[]);
+    const addId = id === undefined ? 0 : this.#client.cluster.world.random.next();
+    const own = recordHeadersOf(options, addId);
+    const seen = new Set<string>();
+    const added = ids.map((one) => ({ id: one, isDuplicate: id !== undefined && seen.size === seen.add(one).size }));
+    if (transaction !== undefined) {
+      await this.setUp(options);
+      const headers = own.map(({ key, value }) => [key, value] as const);
+      const sent = serialized.map((value, index) => transaction.send(queue, { key: ids[index], value, headers }));
+      await deadline.until(Promise.all(sent));
+      return added;
+    }
+    await traceJobs(queue, async (traced) => {
+      const headers = [...own, ...recordHeadersOf({ headers: traced })];
+      const all = serialized.map((value, index) => {
+        return { key: Buffer.from(must(ids[index])), value: toBytes(value), timestamp: 0, headers };
+      });
+      let first = 0;
+      for (const records of requestsOf(all)) {
+        const requestId = 1 + Math.floor(this.#client.cluster.world.random.next() * 2 ** 52);
+        const request = { queue, requestId, records: Chunks.of(buildBatch({ records })), isRetry: false };
+        const onRetry = (): void => void (request.isRetry = id !== undefined);
+        const how = { signal, onRetry, timeoutMs: deadline.remainingMs, purpose: 'queue add', create: true };
+        const { duplicates } = await this.#leader.send(AddJobs, request, how);
+        // A generated ID is a duplicate only of this call's own earlier request.
+        for (const index of id === undefined ? [] : duplicates) must(added[first + index]).isDuplicate = true;
+        first += records.length;
+      }
+    });
+    return added;
+  }
+
+  async #alter(alteration: Alteration, options: QueueCallOptions & { readonly create?: boolean }): Promise<number> {
+    const request = { queue: this.name, ...alteration };
+    return (await this.#leader.send(AlterQueue, request, options).catch(ignoreMissing))?.count ?? 0;
+  }
+
+  /** `max` is finite, so that the call ends even if new jobs keep entering the state. */
+  async #alterOldest(alteration: Alteration, max: number, options: QueueCallOptions): Promise<number> {
+    let total = 0;
+    for (let count = -1; count !== 0 && total < max; total += count) {
+      count = await this.#alter({ ...alteration, maxJobs: max - total }, options);
+    }
+    return total;
+  }
+
+  async #page(request: RequestInputOf<typeof ListJobs>, options: QueueCallOptions): Promise<JobPage<Value>> {
+    const response = await this.#leader.send(ListJobs, request, options).catch(ignoreMissing);
+    const jobs: StoredJob<Value>[] = [];
+    for (const [job, record] of response === undefined ? [] : withRecords(response)) {
+      const state = must(jobStates[job.state]);
+      const { name, priority } = jobHeaderOf(record.headers);
+      jobs.push({
+        id: String(record.key),
+        name,
+        state,
+        value: await this.#tryDeserialize(record.value),
+        bytes: record.value,
+        headers: applicationHeadersOf(record),
+        priority,
+        attempt: job.attempt,
+        interruptions: job.interruptions,
+        createdAt: record.timestamp,
+        dueAt: state === 'dead' ? undefined : job.time,
+        failedAt: state === 'dead' ? job.time : undefined,
+        error: job.error || undefined,
+        stack: job.stack || undefined,
+      });
+    }
+    const last = response?.hasMore === true ? response.jobs.at(-1) : undefined;
+    return { jobs, next: last && `${last.time}-${last.offset}` };
   }
 
   async #tryDeserialize(bytes: Buffer | null): Promise<Value | undefined> {
@@ -256,51 +380,12 @@ export class Queue<Value = unknown> {
       how = 'rejected';
       return await value;
     } catch (error) {
-      // The job's `error` already reports why its value is invalid.
       if (isInvalidRecord(error, how)) return undefined;
       throw error;
     }
   }
 }
 
-/** The longest backlog that is read to exclude transaction markers and uncommitted records from the count. */
-const maxReadOffsets = 1000;
-/** An exact count is not worth decompressing a larger batch, because the console counts many queues at once. */
-const maxCountedBatchBytes = 2 * 1024 * 1024;
-/** Each read holds at least one batch in memory, and a queue can have thousands of partitions. */
-const maxConcurrentReads = 4;
-
-/**
- * Counts the unfinished jobs of a topic from the lag of the share group with the topic's name. A missing topic has
- * none.
- */
-async function countBacklog({ cluster, admin }: QueueSpec, topic: string, options: AdminOptions): Promise<number> {
-  const offsets = (await admin.listShareGroupOffsets([topic], options))[topic]?.[topic] ?? {};
-  const extent = await extentOf(admin, topic, options);
-  const countOf = async (partition: number, [logStart, end]: OffsetRange): Promise<number> => {
-    const { startOffset = logStart, lag = end - startOffset, error } = offsets[partition] ?? {};
-    if (error !== undefined)
-      throw new KafkaError(error, `Cannot read the lag of partition ${topic}-${partition}: ${error}`);
-    const start = Math.max(startOffset, logStart);
-    // Reading the records shows which offsets hold jobs, but not which jobs are finished. It therefore gives an exact
-    // count only if no offset in the range is finished.
-    const estimate = Math.min(lag, end - start);
-    if (lag < end - start || end - start > maxReadOffsets) return estimate;
-    const source = { topic, partition, maxDecompressedBytes: maxCountedBatchBytes };
-    let count = 0;
-    try {
-      for await (const _ of readRanges(cluster, source, [[start, end]], options)) count++;
-    } catch (error) {
-      if (error instanceof KafkaError && error.code === 'CORRUPT_MESSAGE') return estimate;
-      throw error;
-    }
-    return count;
-  };
-  const remaining = (extent?.partitions ?? []).entries();
-  const counts = Array.from({ length: maxConcurrentReads }, async () => {
-    let sum = 0;
-    for (const [partition, range] of remaining) sum += await countOf(partition, range);
-    return sum;
-  });
-  return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
+function ignoreMissing(error: unknown): undefined {
+  if (!isMissingQueue(error)) throw error;
 }

@@ -1,52 +1,37 @@
-/** A queue worker: one share consumer runs jobs, and a second one moves delayed jobs to the job topic when due. */
-import { setMaxListeners } from 'node:events';
-import { RateLimitedLog, sleep, type Millis } from '@tidelog/core';
-import type { Cluster } from '../cluster/cluster.ts';
-import { untilAborted } from '../cluster/retry-deadline.ts';
-import type { ConsumerHealth } from '../consumer/health.ts';
+/** A queue worker. It has one ShareFetch request in flight, which reports outcomes, renews locks and acquires jobs. */
+import { Deadlines, randomUuid, RateLimitedLog, type Deadline, type Millis, type Uuid } from '@tidelog/core';
+import { DescribeQueue, jobIsolation, JobOutcome, maxJobsPerRequest } from '@tidelog/protocol';
+import { RetryBackoff } from '../cluster/core/backoff.ts';
+import { awaitClosed } from '../consumer/close-warning.ts';
+import { unresponsiveAfterMs, type ConsumerHealth } from '../consumer/health.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
-import type { Serde } from '../serde/serde.ts';
-import type { CloseOptions } from '../share/options.ts';
-import { ShareConsumer } from '../share/share-consumer.ts';
-import type { AcquiredMessage } from '../share/share-message.ts';
+import { checkCloseOptions, type CloseOptions } from '../share/options.ts';
 import { errorText } from './core/error-text.ts';
-import type { QueueTopics } from './core/names.ts';
-import type { RetryPolicy } from './core/retry-policy.ts';
-import { JobForwarder, type JobForwarderOptions } from './job-forwarder.ts';
-import { JobRunner } from './job-runner.ts';
-import type { JobHandler, WorkerOptions } from './options.ts';
-import { leaderDelays, type QueueFeatures } from './queue-setup.ts';
+import { probationMs, type IsolatedWorker } from './core/suspect-isolation.ts';
+import type { IdleWorker, IdleWorkers } from './idle-workers.ts';
+import { controllerOf, JobRunner, type Delivery, type JobRunnerOptions, type RunResult } from './job-runner.ts';
+import type { WorkerOptions } from './options.ts';
+import { isMissingQueue, type QueueLeader } from './queue-leader.ts';
+import { fetchJobs, type FetchedJobs } from './worker-fetch.ts';
 
-/** @internal The parts of a queue that a worker uses. */
-export interface WorkerHost<Value> {
-  readonly cluster: Cluster;
-  readonly topics: QueueTopics;
-  readonly serde: Serde<Value>;
-  readonly policy: RetryPolicy;
-  readonly setUp: () => Promise<QueueFeatures>;
-  readonly awaitWrite: JobForwarderOptions['awaitWrite'];
+interface WorkerHost extends Pick<JobRunnerOptions, 'cluster' | 'topic' | 'policy' | 'handler'> {
+  readonly leader: QueueLeader;
+  readonly idle: IdleWorkers;
   readonly onClosed: () => void;
 }
 
-/** How many due jobs a worker moves at once. */
-const maxMovedJobs = 100;
-/** How many early jobs a worker holds at once. It is the default of share.partition.max.record.locks. */
-const maxHeldJobs = 2000;
-/**
- * Apache Kafka delivers delayed jobs immediately. A worker holds such a job for at most this long and then appends it
- * again, so that it does not block later jobs.
- */
-const maxHoldMs: Millis = 30_000;
-/** A job that is at most this early by the worker's clock is held instead of being checked with its leader. */
-const clockToleranceMs: Millis = 50;
-const setUpRetryMs: Millis = 1000;
+const defaultLockMs: Millis = 30_000;
+const defaultGraceMs: Millis = 30_000;
+/** The time limit for reporting the last outcomes and releasing the unfinished jobs. */
+const leaveTimeoutMs: Millis = 5000;
+const minRequestTimeoutMs: Millis = 2000;
 
 /**
  * Runs the jobs of a queue until it is closed. Create one with `queue.work()`.
  *
- * The worker renews the locks of running jobs, and retries network errors and broker failures indefinitely. It never
- * causes an unhandled rejection. To end the process when it stops because of an error, await {@link closed}.
+ * The worker renews the locks of running jobs and keeps them across reconnections and leader changes. Once it has
+ * reached its queue, it retries every error indefinitely; see {@link health}. It never causes an unhandled rejection.
  *
  * @example
  * ```ts
@@ -56,53 +41,71 @@ const setUpRetryMs: Millis = 1000;
  * ```
  */
 export class Worker implements AsyncDisposable {
+  readonly #host: WorkerHost;
+  readonly #options: WorkerOptions;
+  readonly #id: Uuid;
+  readonly #runner: JobRunner;
+  readonly #log: RateLimitedLog;
+  readonly #backoff: RetryBackoff;
+  readonly #deadlines: Deadlines;
+  readonly #idle: IdleWorker & IsolatedWorker;
+  readonly #ready = Promise.withResolvers<void>();
+  readonly #closed = Promise.withResolvers<void>();
+  /** The jobs that are locked for this worker, by token. A job stays here until its outcome is confirmed. */
+  readonly #held = new Map<number, Delivery>();
+  /** The jobs whose handlers occupy a slot, even if their locks are lost. */
+  readonly #running = new Set<Delivery>();
+  /** The outcomes that the leader has not confirmed. */
+  readonly #results: RunResult[] = [];
+  #state: 'starting' | 'working' | 'draining' | 'leaving' | 'closed' = 'starting';
+  #suspect: Delivery | undefined;
+  /** Set while an exclusive suspect waits for the other jobs to end. At that time, it starts anyway. */
+  #suspectStartsAt: Millis | undefined;
+  #probation: Deadline | undefined;
+  #nextToken = 0;
+  #hasJobs = true;
+  #hasSuspects = false;
+  #isThrottled = false;
+  /** True if the leader needs the list of held jobs, to renew their locks or to release the others. */
+  #mustReport = false;
+  /** True while a request is scheduled, in flight or backing off. */
+  #isBusy = false;
+  /** When the first request since the last success was sent, and the latest error. */
+  #pending: { readonly since: Millis; error?: unknown } | undefined;
+  #fatalError: unknown;
   /**
-   * Resolves when the worker has closed. Rejects with the `KafkaError` that stopped it, such as `UNSUPPORTED_VERSION`
-   * if the cluster has no share groups, `GROUP_MAX_SIZE_REACHED`, or an authentication or authorization error.
+   * Resolves when the worker has closed. Rejects with the `KafkaError` that kept it from starting, such as
+   * `UNSUPPORTED_VERSION` on Apache Kafka, or an authentication or authorization error.
    */
-  readonly closed: Promise<void>;
-  readonly #host: WorkerHost<unknown>;
-  readonly #onError: (error: unknown) => void;
-  readonly #jobs: ShareConsumer<AcquiredMessage>;
-  readonly #delayed: ShareConsumer<AcquiredMessage>;
-  readonly #forwarder: JobForwarder;
-  readonly #runner: JobRunner<unknown>;
-  readonly #stopping = new AbortController();
-  readonly #assigned = Promise.withResolvers<void>();
-  /** The error that has stopped the worker or is delaying its set-up. */
-  #problem: string | undefined;
+  readonly closed: Promise<void> = this.#closed.promise;
 
   /** @internal */
-  constructor(host: WorkerHost<unknown>, handler: JobHandler<unknown>, options: WorkerOptions) {
-    const { cluster, topics, awaitWrite } = host;
-    const log = new RateLimitedLog(cluster.world, cluster.logger);
-    const {
-      onError = (err) => log.write('warn', 'error', { queue: topics.jobs, err }, 'queue worker error'),
-      onFailed = (err, { id, attempt }, { isDead }) => {
-        const text = isDead ? 'job failed and was moved to the dead letters' : 'job failed and will be retried';
-        log.write('warn', text, { queue: topics.jobs, id, attempt, err }, text);
-      },
-    } = options;
+  constructor(host: WorkerHost, options: WorkerOptions) {
+    const { world, logger, backoff } = host.cluster;
     this.#host = host;
-    this.#onError = (error) => notify(cluster.logger, 'onError', () => onError(error));
-    const consumerOf = (name: string, onAssigned?: () => void): ShareConsumer<AcquiredMessage> => {
-      const listeners = { onAssigned, onAcknowledgeFailed: this.#onError };
-      return new ShareConsumer(cluster, { group: name, topics: [name], acknowledgement: 'explicit', ...listeners });
+    this.#options = options;
+    this.#id = randomUuid(world.random);
+    this.#runner = new JobRunner({ ...host, timeoutMs: options.timeoutMs, isStopping: () => this.#isStopping });
+    this.#log = new RateLimitedLog(world, logger);
+    this.#backoff = new RetryBackoff(world.random, backoff);
+    this.#deadlines = new Deadlines(world);
+    const wake = (hasSuspects: boolean): void => {
+      [this.#hasJobs, this.#hasSuspects] = [true, hasSuspects];
+      this.#schedule();
     };
-    this.#jobs = consumerOf(topics.jobs, () => this.#assigned.resolve());
-    this.#delayed = consumerOf(topics.delayed);
-    const forwarder = new JobForwarder({ cluster, deadTopic: topics.dead, awaitWrite, onError: this.#onError });
-    this.#forwarder = forwarder;
-    const listeners = { onFailed, onError: this.#onError };
-    const stopping = this.#stopping.signal;
-    this.#runner = new JobRunner({ ...options, ...host, ...listeners, handler, forwarder, stopping });
-    setMaxListeners(0, this.#stopping.signal);
-    this.closed = this.#run(options.concurrency);
+    this.#idle = {
+      queue: host.leader.name,
+      wake,
+      runningJobs: () => this.#running.size,
+      onChanged: () => this.#reportSoon(),
+    };
+    host.idle.isolation.workers.add(this.#idle);
     this.closed.catch(() => undefined);
+    this.#renewPeriodically();
   }
 
   /**
-   * Resolves when the queue is set up and the worker has joined its share group. Awaiting it is optional.
+   * Resolves when the queue exists and the worker has reached its leader. Awaiting it is optional.
    *
    * @throws {KafkaError} The error of {@link closed}, or `CLOSED` if the worker is closed first.
    */
@@ -110,14 +113,22 @@ export class Worker implements AsyncDisposable {
     const closed = this.closed.then(() => {
       throw new KafkaError('CLOSED', 'The worker was closed before it was ready');
     });
-    await Promise.race([this.#assigned.promise, closed]);
+    await Promise.race([this.#ready.promise, closed]);
   }
 
-  /** Reports problems that keep the worker from making progress, for use in a health check. Sends no request. */
+  /**
+   * Reports problems that keep the worker from making progress, for use in a health check: a non-retriable error, 10
+   * seconds without a successful request, or a failing deserializer. Sends no request.
+   */
   health(): ConsumerHealth {
-    const reported = [this.#jobs, this.#delayed].flatMap((consumer) => consumer.health().problems);
-    reported.push(...this.#runner.problems, ...this.#forwarder.problems());
-    const problems = this.#problem === undefined ? [...new Set(reported)] : [this.#problem];
+    const { problems } = this.#runner;
+    const now = this.#host.cluster.world.clock.monotonic();
+    const { since = now, error } = this.#pending ?? {};
+    if (this.#fatalError !== undefined) problems.push(`The worker has stopped: ${errorText(this.#fatalError)}`);
+    else if (now - since > unresponsiveAfterMs || (error !== undefined && !isRetriableError(error))) {
+      const seconds = Math.round((now - since) / 1000);
+      problems.push(`Cannot acquire or finish jobs for ${seconds} s: ${errorText(error ?? 'no response')}`);
+    }
     return { isHealthy: problems.length === 0, problems };
   }
 
@@ -125,15 +136,18 @@ export class Worker implements AsyncDisposable {
    * Starts closing the worker and returns immediately. Use it in a handler.
    *
    * The worker stops taking jobs and waits up to `graceMs` for the running ones. It then aborts their signals and
-   * releases them to other workers, which uses up no attempt. Leaving the group takes at most 5 more seconds. A second
-   * call can shorten the wait.
+   * releases them to other workers, which does not count against them and takes at most 5 more seconds. A second call
+   * can shorten the wait.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
    */
   stop(options: CloseOptions = {}): void {
-    this.#jobs.stop(options);
-    this.#delayed.stop(options);
-    this.#stopping.abort();
+    checkCloseOptions(options);
+    const { graceMs = this.#isStopping ? Infinity : defaultGraceMs } = options;
+    if (this.#state === 'starting') return this.#finish();
+    if (this.#state === 'working') this.#state = 'draining';
+    if (this.#running.size === 0) this.#leave();
+    else if (graceMs < Infinity) this.#deadlines.after(graceMs, () => this.#leave());
   }
 
   /**
@@ -144,8 +158,8 @@ export class Worker implements AsyncDisposable {
    */
   async close(options: CloseOptions = {}): Promise<void> {
     this.stop(options);
-    await this.#jobs.close();
-    await this.closed.catch(() => undefined);
+    const hasRunningHandler = (): boolean => this.#running.size > 0;
+    await awaitClosed(this.#host.cluster, this.closeQuietly(), { group: this.#idle.queue, hasRunningHandler });
   }
 
   /** @internal Like {@link close}, but does not warn about running handlers. For callers that are not a handler. */
@@ -159,71 +173,237 @@ export class Worker implements AsyncDisposable {
     return this.close();
   }
 
-  async #run(concurrency: number | undefined): Promise<void> {
+  get #isStopping(): boolean {
+    return this.#state !== 'starting' && this.#state !== 'working';
+  }
+
+  get #lockMs(): Millis {
+    return this.#options.lockMs ?? defaultLockMs;
+  }
+
+  /** A starting worker acquires nothing, so it can close without reaching a broker. */
+  get #freeSlots(): number {
+    if (this.#state !== 'working' || this.#isThrottled || this.#host.idle.isolation.isExclusive) return 0;
+    return Math.min((this.#options.concurrency ?? 1) - this.#running.size, maxJobsPerRequest);
+  }
+
+  /** An idle worker reports too, so that the leader can count the workers. */
+  #renewPeriodically(): void {
+    this.#reportSoon();
+    this.#deadlines.after(this.#lockMs / 3, () => this.#renewPeriodically());
+  }
+
+  #reportSoon(): void {
+    this.#mustReport = true;
+    this.#schedule();
+  }
+
+  /** Sends the next request at the end of this event loop iteration, so that its outcomes travel together. */
+  #schedule(): void {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    this.#host.cluster.world.timers.endOfTurn(() => void this.#step());
+  }
+
+  async #step(): Promise<void> {
+    if (this.#state === 'closed') return;
+    const { idle } = this.#host;
+    const hasSlots = this.#freeSlots > 0;
+    const acceptsSuspect = hasSlots && this.#hasSuspects && idle.isolation.claim(this.#idle);
+    if (!this.#mustReport && this.#results.length === 0 && !acceptsSuspect && !(hasSlots && this.#hasJobs)) {
+      this.#isBusy = false;
+      if (this.#state === 'leaving') this.#finish();
+      else if (hasSlots) idle.add(this.#idle);
+      return;
+    }
+    idle.remove(this.#idle);
     try {
-      const { brokerDelays } = await this.#setUp();
-      await Promise.all([
-        this.#jobs.run((message) => this.#runner.run(message), { concurrency }),
-        this.#delayed.run((message) => this.#move(message, brokerDelays), {
-          concurrency: brokerDelays ? maxMovedJobs : maxHeldJobs,
-        }),
-      ]);
+      await this.#exchange(acceptsSuspect);
     } catch (error) {
-      if (error === this.#stopping.signal.reason) return;
-      this.#problem = `The worker has stopped: ${errorText(error)}`;
-      this.#onError(error);
-      throw error;
+      await this.#recover(error);
+    }
+    this.#isBusy = false;
+    this.#schedule();
+  }
+
+  async #exchange(acceptsSuspect: boolean): Promise<void> {
+    const { cluster, leader, idle } = this.#host;
+    const outcomes = this.#results.slice(0, maxJobsPerRequest).map(({ report }) => report);
+    const hadSuspect = this.#suspect !== undefined;
+    const request = {
+      workerId: this.#id,
+      // A lock duration of 0 unregisters the worker.
+      lockMs: this.#state === 'leaving' && outcomes.length === this.#results.length ? 0 : this.#lockMs,
+      nextToken: this.#nextToken,
+      maxJobs: this.#freeSlots,
+      acceptsSuspect,
+      isAlone: hadSuspect ? idle.isolation.isAlone(this.#idle) : idle.isolation.workers.size === 1,
+      held: this.#held,
+      outcomes,
+    };
+    this.#nextToken += request.maxJobs;
+    this.#mustReport = false;
+    this.#pending ??= { since: cluster.world.clock.monotonic() };
+    // A renewal that gets no response must leave time for another one.
+    const requestTimeoutMs = Math.min(cluster.requestTimeoutMs, Math.max(this.#lockMs / 3, minRequestTimeoutMs));
+    try {
+      // Apache Kafka would ignore the worker's tagged field instead of rejecting it.
+      if (this.#state === 'starting')
+        await leader.sendOnce(DescribeQueue, { queue: leader.name }, { requestTimeoutMs });
+      const response = await fetchJobs(leader, request, requestTimeoutMs);
+      this.#onResponse(response, this.#results.splice(0, outcomes.length));
+      this.#startSuspect(request);
     } finally {
-      this.stop();
-      await Promise.all([this.#jobs.closeQuietly(), this.#delayed.closeQuietly()]);
-      this.#runner.close();
-      await this.#forwarder.close();
-      this.#host.onClosed();
+      if (!hadSuspect && this.#suspect === undefined) idle.isolation.release(this.#idle);
     }
   }
 
-  async #setUp(): Promise<QueueFeatures> {
-    const { signal } = this.#stopping;
-    for (;;) {
-      try {
-        const result = await untilAborted(this.#host.setUp(), signal);
-        this.#problem = undefined;
-        return result;
-      } catch (error) {
-        signal.throwIfAborted();
-        // The replication factor is invalid while brokers are down, which is as temporary as a retriable error.
-        const isTemporary = hasCode(error, 'INVALID_REPLICATION_FACTOR');
-        if (!isTemporary && !isRetriableError(error)) throw error;
-        this.#problem = `Cannot set up the queue: ${errorText(error)}`;
-        this.#onError(error);
-        await sleep(this.#host.cluster.world, setUpRetryMs, signal);
-      }
-    }
+  #onResponse(response: FetchedJobs, results: readonly RunResult[]): void {
+    // After a failed request, an outcome whose lock is gone has most likely been applied by that request.
+    const rejected = new Set(this.#pending?.error === undefined ? response.lost : []);
+    this.#pending = undefined;
+    this.#backoff.reset();
+    if (this.#state === 'starting') this.#state = 'working';
+    this.#ready.resolve();
+    ({ hasJobs: this.#hasJobs, hasSuspects: this.#hasSuspects } = response);
+    for (const result of results) if (!rejected.has(result.report.token)) this.#onConfirmed(result);
+    for (const token of response.lost) this.#onLost(token);
+    if (response.quotaDelayMs > 0) this.#throttle(response.quotaDelayMs);
+    for (const delivery of response.deliveries) this.#onDelivered(delivery);
   }
 
-  /**
-   * Moves a due job to the job topic, or appends an early one to the delayed topic again.
-   *
-   * A job that is early by the worker's clock is due only if its leader delays delivery. That is checked each time,
-   * because the topic may have been recreated or reconfigured since the set-up.
-   */
-  async #move(message: AcquiredMessage, brokerDelays: boolean): Promise<void> {
-    const { cluster, topics } = this.#host;
-    const { timestamp, headers } = message;
-    const { signal } = this.#stopping;
-    const { clock } = cluster.world;
-    const needsCheck = brokerDelays && timestamp - clock.wall() > clockToleranceMs;
-    const receivedAt = clock.monotonic();
-    const isLeaderDelaying = needsCheck && (await leaderDelays(cluster, message, signal));
-    // The leader checks the timestamp only before the first delivery, so a redelivered job is appended again.
-    const isDueOnLeader = isLeaderDelaying && message.deliveryCount === 1;
-    const isEarly = (): boolean => !isDueOnLeader && clock.wall() < timestamp;
-    const holdUntil = receivedAt + (isLeaderDelaying ? 0 : maxHoldMs);
-    while (isEarly() && clock.monotonic() < holdUntil && !signal.aborted) {
-      const waitMs = Math.ceil(Math.min(timestamp - clock.wall(), holdUntil - clock.monotonic()));
-      await sleep(cluster.world, waitMs, signal).catch(() => undefined);
+  #onDelivered(delivery: Delivery): void {
+    const { isolation } = this.#host.idle;
+    if (this.#isStopping || isolation.isExclusive) {
+      // The next request does not list the job, which releases it.
+      this.#mustReport = true;
+      return;
     }
-    const destination = isEarly() ? { topic: topics.delayed, timestamp } : { topic: topics.jobs };
-    await this.#forwarder.forward(message, { ...destination, headers });
+    this.#held.set(delivery.token, delivery);
+    this.#running.add(delivery);
+    if (delivery.interruptions < jobIsolation.suspect) return this.#start(delivery);
+    this.#suspect = delivery;
+    isolation.onAcquired(delivery.interruptions);
+    this.#mustReport = true;
+    this.#suspectStartsAt = isolation.isExclusive ? this.#host.cluster.world.clock.monotonic() + this.#lockMs : 0;
+  }
+
+  /** An exclusive suspect starts once the leader knows that it is alone, or after waiting for `lockMs`. */
+  #startSuspect({ isAlone }: { readonly isAlone: boolean }): void {
+    const suspect = this.#suspect;
+    if (suspect === undefined || this.#suspectStartsAt === undefined) return;
+    if (!(isAlone && this.#held.size <= 1) && this.#host.cluster.world.clock.monotonic() < this.#suspectStartsAt)
+      return;
+    this.#suspectStartsAt = undefined;
+    this.#probation = this.#deadlines.after(probationMs(suspect.interruptions, this.#lockMs), () =>
+      this.#endProbation(),
+    );
+    this.#start(suspect);
+  }
+
+  /** The next request releases the slot, so that the leader learns first that the job is no longer alone. */
+  #endProbation(): void {
+    this.#deadlines.cancel(this.#probation);
+    this.#suspect = undefined;
+    this.#reportSoon();
+  }
+
+  #start(delivery: Delivery): void {
+    void this.#runner.run(delivery).then((result) => this.#onRun(delivery, result));
+  }
+
+  #throttle(delayMs: Millis): void {
+    this.#isThrottled = true;
+    this.#deadlines.after(delayMs, () => {
+      this.#isThrottled = false;
+      this.#schedule();
+    });
+  }
+
+  #onRun(delivery: Delivery, result: RunResult): void {
+    this.#running.delete(delivery);
+    if (this.#held.has(delivery.token)) this.#results.push(result);
+    if (this.#suspect === delivery) this.#endProbation();
+    this.#host.idle.isolation.onJobEnded();
+    if (this.#running.size === 0) this.#leave();
+    this.#schedule();
+  }
+
+  #onConfirmed({ job, error, report: { token, outcome } }: RunResult): void {
+    if (!this.#held.delete(token)) return;
+    const { logger } = this.#host.cluster;
+    const { onCompleted, onFailed } = this.#options;
+    if (outcome === JobOutcome.COMPLETE && onCompleted) notify(logger, 'onCompleted', () => onCompleted(job));
+    const isDead = outcome === JobOutcome.DEAD;
+    if (!isDead && outcome !== JobOutcome.RETRY) return;
+    if (onFailed !== undefined) return notify(logger, 'onFailed', () => onFailed(error, job, { isDead }));
+    const text = isDead ? 'job failed and is dead' : 'job failed and will be retried';
+    this.#log.write('warn', text, { queue: this.#idle.queue, id: job.id, attempt: job.attempt, err: error }, text);
+  }
+
+  #onLost(token: number): void {
+    const delivery = this.#held.get(token);
+    if (delivery === undefined) return;
+    this.#held.delete(token);
+    const text = `Job ${String(delivery.record.key)} was canceled, or its lock expired after ${this.#lockMs} ms`;
+    const advice = 'If a handler blocks the event loop, move that work to a thread or raise lockMs';
+    const error = new KafkaError('INVALID_RECORD_STATE', `${text}. ${advice}`);
+    controllerOf(delivery).abort(error);
+    this.#report(error);
+  }
+
+  /** Creates a missing queue, or waits for the backoff. */
+  async #recover(failure: unknown): Promise<void> {
+    this.#mustReport = true;
+    const isFirstFailure = this.#pending?.error === undefined;
+    let error = failure;
+    if (isMissingQueue(failure)) {
+      if (this.#state === 'leaving') return this.#finish();
+      if (!this.#isStopping) await this.#host.leader.create().catch((cause: unknown) => (error = cause));
+    }
+    if (this.#state === 'closed' || this.#pending === undefined) return;
+    this.#pending.error = error;
+    if (!this.health().isHealthy) this.#report(error);
+    // The replication factor is invalid while brokers are down.
+    const isTemporary = isRetriableError(error) || hasCode(error, 'INVALID_REPLICATION_FACTOR');
+    if (hasCode(error, 'CLOSED') || (this.#state === 'starting' && !isTemporary)) return this.#finish(error);
+    if (!isFirstFailure) await this.#deadlines.wait(this.#backoff.next());
+  }
+
+  #report(err: unknown): void {
+    const { onError } = this.#options;
+    if (onError !== undefined) notify(this.#host.cluster.logger, 'onError', () => onError(err));
+    else this.#log.write('warn', 'error', { queue: this.#idle.queue, err }, 'queue worker error');
+  }
+
+  /** Ends the grace period of a draining worker. */
+  #leave(): void {
+    if (this.#state !== 'draining') return;
+    this.#state = 'leaving';
+    const error = new KafkaError('CLOSED', 'The worker was closed, so the job will run again');
+    for (const delivery of this.#running) {
+      this.#held.delete(delivery.token);
+      controllerOf(delivery).abort(error);
+    }
+    this.#reportSoon();
+    this.#deadlines.after(leaveTimeoutMs, () => {
+      const text = `The worker closed before ${this.#held.size} outcomes were confirmed. Those jobs may run again`;
+      if (this.#held.size > 0) this.#report(new KafkaError('TIMED_OUT', text));
+      this.#finish();
+    });
+  }
+
+  #finish(error?: unknown): void {
+    this.#state = 'closed';
+    this.#fatalError = error;
+    this.#pending = undefined;
+    this.#deadlines.close();
+    this.#runner.close();
+    this.#host.idle.remove(this.#idle);
+    this.#host.idle.isolation.workers.delete(this.#idle);
+    this.#host.idle.isolation.release(this.#idle);
+    this.#host.onClosed();
+    if (error === undefined) this.#closed.resolve();
+    else this.#closed.reject(error);
   }
 }

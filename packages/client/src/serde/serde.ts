@@ -11,10 +11,13 @@ export interface SerdeContext {
   readonly part: 'key' | 'value';
 }
 
-/** A serializer and deserializer for keys or values. Either may be asynchronous; record order is still preserved. */
-export interface Serde<T> {
+/**
+ * A serializer and deserializer for keys or values. Either may be asynchronous; record order is still preserved.
+ * Consumers receive `T`, and producers pass `Input`. The two differ for a schema with defaults or transformations.
+ */
+export interface Serde<T, Input = T> {
   /** Converts a value to bytes. Returning `null` produces a null key or a tombstone. */
-  serialize(value: T, context: SerdeContext): Buffer | null | Promise<Buffer | null>;
+  serialize(value: Input, context: SerdeContext): Buffer | null | Promise<Buffer | null>;
   /**
    * Converts bytes to a value. To report invalid bytes, throw synchronously or reject with an `InvalidRecordError`. Any
    * other rejection, and any error with `retriable: true`, is a temporary failure: the consumer retries the record
@@ -56,14 +59,14 @@ export const bytes: Serde<Buffer> = {
  * const orders = topic('orders', { value: json(z.object({ item: z.string(), amount: z.number().positive() })) });
  * ```
  */
-export function json<T = unknown>(validator?: StandardSchema<T>): Serde<T>;
+export function json<T = unknown, Input = T>(validator?: StandardSchema<T, Input>): Serde<T, Input>;
 /**
  * Creates a serde for JSON that passes each parsed value through `validate`, both when producing and consuming. An
  * asynchronous function must reject with `InvalidRecordError` for an invalid value, because other rejections are
  * retried.
  */
 export function json<T>(validate: (value: unknown) => T | Promise<T>): Serde<T>;
-export function json<T>(validator?: StandardSchema<T> | ((value: unknown) => T | Promise<T>)): Serde<T> {
+export function json<T>(validator?: StandardSchema<T, unknown> | ((value: unknown) => T | Promise<T>)): Serde<T> {
   const format = (value: T): string => {
     const text = JSON.stringify(value) as string | undefined;
     if (text === undefined) throw new TypeError(`Cannot serialize a value of type ${typeof value} as JSON`);
@@ -105,7 +108,7 @@ export const double: Serde<number> = fixed(
 );
 
 /** Wraps a serde to allow `null`, for records without a key and for tombstones. */
-export function nullable<T>(serde: Serde<T>): Serde<T | null> {
+export function nullable<T, Input = T>(serde: Serde<T, Input>): Serde<T | null, Input | null> {
   const deserialize: Deserialize<T | null> = (bytes, context) => {
     return bytes === null ? null : serde.deserialize(bytes, context);
   };

@@ -1,7 +1,11 @@
 import { runInNewContext } from 'node:vm';
 import { expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
-import { json, type Serde } from './serde.ts';
+import type { MessageOf } from '../consumer/options.ts';
+import { Kafka } from '../kafka.ts';
+import type { RecordFor } from '../producer/record.ts';
+import type { Queue } from '../queue/queue.ts';
+import { json, nullable, type Serde } from './serde.ts';
 import { topic } from './topic.ts';
 
 const context = { topic: 'orders', part: 'value' } as const;
@@ -10,7 +14,7 @@ const valid = { amount: 1, at: new Date(0) };
 
 test('a Standard Schema types a topic and validates in both directions', async () => {
   const { value: serde } = topic('orders', { value: order });
-  expectTypeOf(serde).toEqualTypeOf<Serde<{ amount: number; at: Date }>>();
+  expectTypeOf(serde).toEqualTypeOf<Serde<{ amount: number; at: Date }, { amount: number; at: unknown }>>();
   expect(serde.deserialize(await serde.serialize(valid, context), context)).toEqual(valid);
   expect(() => serde.serialize({ ...valid, amount: -1 }, context)).toThrow('does not match the schema: amount: ');
   expect(() => serde.deserialize(Buffer.from('{}'), context)).toThrow('does not match the schema');
@@ -33,4 +37,15 @@ test('a validation function checks the JSON that the producer would write', () =
   const serde = json((value) => z.object({ at: z.date() }).parse(value));
   // JSON turns the date into a string, which no consumer would accept.
   expect(() => serde.serialize({ at: new Date(0) }, context)).toThrow('expected date');
+});
+
+test("producers and queues take a schema's input type, and consumers receive its output type", async () => {
+  const value = z.string().transform((text) => text.length);
+  const lengths = topic('lengths', { key: nullable(json(value)), value });
+  expectTypeOf<RecordFor<typeof lengths>['key']>().toEqualTypeOf<string | null | undefined>();
+  expectTypeOf<RecordFor<typeof lengths>['value']>().toEqualTypeOf<string>();
+  expectTypeOf<MessageOf<typeof lengths>['value']>().toEqualTypeOf<number>();
+  expect(lengths.value.deserialize(await lengths.value.serialize('abc', context), context)).toBe(3);
+  await using kafka = new Kafka('localhost:9092');
+  expectTypeOf(kafka.queue('lengths', { value })).toEqualTypeOf<Queue<number, string>>();
 });

@@ -10,20 +10,23 @@ interface Issue {
 type Result<Output> = { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
 
 /** A validator that implements Standard Schema, such as a Zod, Valibot or ArkType schema. */
-export interface StandardSchema<Output> {
+export interface StandardSchema<Output, Input = Output> {
   /** The properties that the specification defines. */
   readonly '~standard': {
     readonly version: 1;
     readonly validate: (value: unknown) => Result<Output> | Promise<Result<Output>>;
+    readonly types?: { readonly input: Input } | undefined;
   };
 }
 
-export function isStandardSchema<T>(value: StandardSchema<T> | object): value is StandardSchema<T> {
+export function isStandardSchema<T>(value: StandardSchema<T, unknown> | object): value is StandardSchema<T, unknown> {
   return '~standard' in value;
 }
 
 /** Returns a function that returns the schema's output, or throws an InvalidRecordError with the issues as `cause`. */
-export function validatorOf<T>({ '~standard': standard }: StandardSchema<T>): (value: unknown) => T | Promise<T> {
+export function validatorOf<T>({
+  '~standard': standard,
+}: StandardSchema<T, unknown>): (value: unknown) => T | Promise<T> {
   return (value) => {
     const result = adoptThenable(standard.validate(value));
     return result instanceof Promise ? result.then(outputOf) : outputOf(result);

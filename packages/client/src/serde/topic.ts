@@ -4,27 +4,27 @@ import { bytes, json, nullable, type Serde } from './serde.ts';
 import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
 /** A topic name with its serdes. It determines the key and value types of `send` and of consumed messages. */
-export interface TypedTopic<Key, Value> {
+export interface TypedTopic<Key, Value, KeyInput = Key, ValueInput = Value> {
   /** The topic name. */
   readonly name: string;
   /** The serde for keys. */
-  readonly key: Serde<Key>;
+  readonly key: Serde<Key, KeyInput>;
   /** The serde for values. */
-  readonly value: Serde<Value>;
+  readonly value: Serde<Value, ValueInput>;
 }
 
 /** The serdes passed to {@link topic}. A Standard Schema stands for `json(schema)`. */
-export interface TopicSerdes<Key, Value> {
+export interface TopicSerdes<Key, Value, KeyInput = Key, ValueInput = Value> {
   /**
    * The serde for keys.
    * @defaultValue `nullable(bytes)`
    */
-  readonly key?: Serde<Key> | StandardSchema<Key>;
+  readonly key?: Serde<Key, KeyInput> | StandardSchema<Key, KeyInput>;
   /**
    * The serde for values.
    * @defaultValue `nullable(bytes)`
    */
-  readonly value?: Serde<Value> | StandardSchema<Value>;
+  readonly value?: Serde<Value, ValueInput> | StandardSchema<Value, ValueInput>;
 }
 
 /**
@@ -35,15 +35,15 @@ export interface TopicSerdes<Key, Value> {
  * const orders = topic('orders', { key: string, value: json<Order>() });
  * ```
  */
-export function topic<Key = Buffer | null, Value = Buffer | null>(
+export function topic<Key = Buffer | null, Value = Buffer | null, KeyInput = Key, ValueInput = Value>(
   name: string,
-  serdes: TopicSerdes<Key, Value> = {},
-): TypedTopic<Key, Value> {
+  serdes: TopicSerdes<Key, Value, KeyInput, ValueInput> = {},
+): TypedTopic<Key, Value, KeyInput, ValueInput> {
   checkOptions('topic()', serdes, { key: true, value: true });
   return { name, key: serdeOf(serdes.key), value: serdeOf(serdes.value) };
 }
 
-function serdeOf<T>(given: Serde<T> | StandardSchema<T> | undefined): Serde<T> {
-  if (given === undefined) return nullable(bytes) as Serde<T>;
+function serdeOf<T, Input>(given: Serde<T, Input> | StandardSchema<T, Input> | undefined): Serde<T, Input> {
+  if (given === undefined) return nullable(bytes) as Serde<T, unknown>;
   return isStandardSchema<T>(given) ? json(given) : given;
 }

@@ -11,7 +11,7 @@ export type ShareTopic = string | TypedTopic<unknown, unknown>;
 
 /** The message type for a topic: typed for a typed topic, bytes otherwise. */
 export type ShareMessageOf<Choice> =
-  Choice extends TypedTopic<infer Key, infer Value> ? ShareMessage<Key, Value> : ShareMessage;
+  Choice extends TypedTopic<infer Key, infer Value, unknown, unknown> ? ShareMessage<Key, Value> : ShareMessage;
 
 /**
  * Options for `kafka.shareConsumer()`. The starting position, isolation level, lock duration and delivery limit are

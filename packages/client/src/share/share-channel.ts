@@ -3,6 +3,7 @@ import type { Millis, Uuid } from '@tidelog/core';
 import { ShareAcknowledge, ShareFetch } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
+import { unresponsiveAfterMs } from '../consumer/health.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Acknowledgements, AcknowledgeType } from './core/acknowledgements.ts';
 import type { FetchQuota } from './core/fetch-quotas.ts';
@@ -36,6 +37,8 @@ export class ShareChannel {
   readonly #purpose: string;
   /** One promise per set of acknowledgements, instead of one per record. */
   readonly #outcomes = new Map<Acknowledgements, PromiseWithResolvers<void>>();
+  /** When the oldest request since the last successful response was sent, and the latest error. */
+  #stall: { readonly since: Millis; readonly error?: KafkaError } | undefined;
 
   constructor(host: ShareChannelHost, nodeId: number) {
     this.#host = host;
@@ -71,14 +74,25 @@ export class ShareChannel {
     return outcome.promise;
   }
 
+  /** Describes the failure if the member needs this broker and has had no successful response for a while. */
+  problem(now: Millis): string | undefined {
+    const { since = now, error } = this.#stall ?? {};
+    if (now - since <= unresponsiveAfterMs + this.#host.maxFetchWaitMs) return undefined;
+    const seconds = Math.round((now - since) / 1000);
+    return `Cannot fetch from broker ${this.#nodeId} for ${seconds} s: ${error?.message ?? 'no response'}`;
+  }
+
   /** Sends the session's next request, if it has one. */
   sendNext(quota: FetchQuota | undefined): void {
     const { session } = this;
     const request = session.nextRequest(quota);
-    if (request === undefined) return;
     const { clock } = this.#host.cluster.world;
+    if (!session.isOpen && session.candidate(clock.monotonic()) === undefined) this.#stall = undefined;
+    if (request === undefined) return;
+    this.#stall ??= { since: clock.monotonic() };
     const complete = (change: (out: SessionEffect[]) => void): void => {
-      this.update(change);
+      const error = this.update(change).find((effect) => effect.kind === 'report')?.error;
+      this.#stall = error && { since: this.#stall?.since ?? clock.monotonic(), error };
       this.#host.wake();
     };
     this.#send(request).then(
@@ -90,11 +104,12 @@ export class ShareChannel {
     );
   }
 
-  /** Applies a change to the session and performs the resulting effects. */
-  update(change: (out: SessionEffect[]) => void): void {
+  /** Applies a change to the session and performs the resulting effects, which it also returns. */
+  update(change: (out: SessionEffect[]) => void): readonly SessionEffect[] {
     const out: SessionEffect[] = [];
     change(out);
     for (const effect of out) this.#perform(effect);
+    return out;
   }
 
   #send({ epoch, fetch, partitions, forgotten }: ShareRequest): Promise<ShareResponse> {

@@ -167,6 +167,24 @@ test('a lost response fails the acknowledgement, and the consumer continues in a
   expect((await take(consumer, 2)).map(describe).sort()).toEqual(['0#2', '1#2']);
 });
 
+test.for([
+  { api: 'ShareFetch', error: 'SHARE_SESSION_LIMIT_REACHED', problem: /Cannot fetch .*SHARE_SESSION_LIMIT_REACHED/ },
+  { api: 'ShareGroupHeartbeat', error: 'COORDINATOR_LOAD_IN_PROGRESS', problem: /the coordinator of group/ },
+] as const)('is unhealthy while $api keeps failing, and then recovers', async ({ api, error, problem }, { skip }) => {
+  skip(isApacheKafka(shared));
+  await using kafka = skippingClient({ brokers: shared.servers.bootstrap, retryBackoffMs: 1 });
+  const consumer = kafka.shareConsumer(await sharedTopic(kafka, api, { count: 1 }));
+  using failing = shared.servers.intercept({ api, error });
+  void consumer.run(() => undefined);
+  await eventually(() => expect(failing.requests).not.toEqual([]));
+  kafka.skip(11_000);
+  const before = failing.requests.length;
+  await eventually(() => expect(failing.requests.length).toBeGreaterThan(before + 1));
+  expect(consumer.health().problems.join()).toMatch(problem);
+  failing.remove();
+  await eventually(() => expect(consumer.health().problems).toEqual([]));
+});
+
 test('reports a cluster without share groups', async ({ skip }) => {
   skip(isApacheKafka(shared));
   using _ = shared.servers.intercept({ api: 'ShareGroupHeartbeat', error: 'UNSUPPORTED_VERSION' });

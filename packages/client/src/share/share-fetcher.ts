@@ -2,6 +2,7 @@
 import { RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
 import { emptyAssignment, pairsOf, type Assignment } from '../consumer/core/assignment.ts';
 import { RetryBackoff } from '../cluster/core/backoff.ts';
+import { unresponsiveAfterMs } from '../consumer/health.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { planFetches } from './core/fetch-quotas.ts';
 import type { TopicIdPartition } from './core/partition-locks.ts';
@@ -33,6 +34,7 @@ export class ShareFetcher {
   #assignment = emptyAssignment;
   /** When to refresh the metadata next. It is finite while an assigned partition has no known leader. */
   #refreshAt: Millis = Infinity;
+  #leaderlessSince: Millis = Infinity;
   #timer: Timer | undefined;
   #timerAt: Millis = Infinity;
   #isScheduled = false;
@@ -51,6 +53,14 @@ export class ShareFetcher {
     return this.#assignment;
   }
 
+  /** Describes the leaders from which the member has been unable to fetch for a while. */
+  problems(now: Millis): string[] {
+    const problems = [...this.#channels.values()].flatMap((channel) => channel.problem(now) ?? []);
+    const leaderlessMs = now - this.#leaderlessSince;
+    if (leaderlessMs <= unresponsiveAfterMs) return problems;
+    return [...problems, `An assigned partition has had no leader for ${Math.round(leaderlessMs / 1000)} s`];
+  }
+
   /** Sets the assignment. Call it without an argument after a metadata update. */
   route(assignment: Assignment = this.#assignment): void {
     const { metadata, world } = this.#options.cluster;
@@ -67,9 +77,9 @@ export class ShareFetcher {
     }
     for (const [nodeId, { session }] of this.#channels) session.assign(byLeader.get(nodeId) ?? []);
     if (known.length === routes.length) {
-      this.#refreshAt = Infinity;
+      this.#refreshAt = this.#leaderlessSince = Infinity;
       this.#refreshBackoff.reset();
-    } else if (this.#refreshAt === Infinity) this.#refreshAt = world.clock.monotonic();
+    } else if (this.#refreshAt === Infinity) this.#refreshAt = this.#leaderlessSince = world.clock.monotonic();
     this.wake();
   }
 

@@ -56,14 +56,15 @@ export class ShareMember {
   health(failure: unknown, overdue: readonly string[]): ConsumerHealth {
     const { cluster, groupId: id } = this.#options;
     const session = this.#session;
+    const now = cluster.world.clock.monotonic();
     return healthOf({
-      now: cluster.world.clock.monotonic(),
+      now,
       failure,
       group: session && { id, lastResponseAt: session.lastResponseAt },
       searchingSince: session === undefined ? this.#startedAt : undefined,
       missing: this.#missingTopics(),
       buffers: [],
-      overdue,
+      overdue: [...this.fetcher.problems(now), ...overdue],
     });
   }
 
@@ -150,7 +151,7 @@ function otherGroupType(groupId: string, cause: unknown): KafkaError {
   return new KafkaError('GROUP_ID_NOT_FOUND', `${text}. ${advice}`, { cause });
 }
 
-export function noShareGroups(cause?: unknown): KafkaError {
+function noShareGroups(cause: unknown): KafkaError {
   const needs = 'They require Tidelog or Apache Kafka 4.2 or later, with the feature share.version at 1 or higher';
   const text = `The cluster does not support share groups. ${needs} (tidelog features, kafka-features)`;
   return new KafkaError('UNSUPPORTED_VERSION', text, { cause });

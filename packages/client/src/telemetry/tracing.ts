@@ -78,6 +78,13 @@ export function traceProduce(
   produceChannel.traceSync(() => accept(traced, event.headers), event);
 }
 
+/** Traces one call of `Queue.add`. `add` must give the headers to each of its jobs. */
+export function traceJobs(topic: string, add: (headers: ProduceEvent['headers']) => Promise<void>): Promise<void> {
+  if (!produceChannel.hasSubscribers) return add({});
+  const event: ProduceEvent = { topic, partition: 0, headers: {} };
+  return produceChannel.tracePromise(() => add(event.headers), event);
+}
+
 /** Calls a handler, publishing to `tidelog:process` if the channel has subscribers. */
 export function callHandler<Input extends Message<unknown, unknown> | MessageBatch<Message<unknown, unknown>>>(
   call: HandlerCall,

@@ -423,8 +423,10 @@ test('the authorization table covers every route', async () => {
     'POST /topics/:topic/resend',
     // See queue-routes.integration.test.ts.
     'GET /queues',
-    'GET /queues/:queue/dead',
-    'POST /queues/:queue/redrive',
+    'GET /queues/:queue/jobs',
+    ...['jobs', 'schedule', 'redrive', 'cancel', 'reschedule', 'unschedule', 'pause', 'limits', 'purge'].map(
+      (action) => `POST /queues/:queue/${action}`,
+    ),
   ];
   const known = new Set([...table.map(({ route }) => route), ...testedAbove]);
   expect(served.filter((route) => !route.startsWith('HEAD') && !known.has(route))).toEqual([]);

@@ -5,7 +5,7 @@ import type { AclImage } from '@tidelog/metadata';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import type { DeadJobPage } from '../api/queues.ts';
+import type { JobPage } from '../api/queues.ts';
 import { adminOptions } from '../testing/admin-options.ts';
 import { openAdmin, type AdminEndpoint } from './admin-endpoint.ts';
 
@@ -67,75 +67,71 @@ function send(path: string, body?: object): Promise<Response> {
 const read = async (path: string, body?: object): Promise<unknown> => await (await send(path, body)).json();
 const eventually = (path: string) => expect.poll(() => read(path), { timeout: 60_000 });
 
-test('a queue has its job counts, except those that the user may not describe', async () => {
-  const visible = { name: 'emails', pending: 1, running: 1, delayed: 1, workers: 1 };
-  await eventually('/queues').toEqual([{ ...visible, dead: 2 }]);
-  denied = 'DESCRIBE TOPIC dlq.emails';
-  expect(await read('/queues/emails')).toEqual(visible);
-  denied = 'DESCRIBE GROUP emails';
+test('a queue is listed with its job counts if the user may describe it', async () => {
+  const status = { waiting: 1, active: 1, delayed: 1, dead: 2, workers: 1 };
+  await eventually('/queues').toMatchObject([{ name: 'emails', status }]);
+  denied = 'DESCRIBE TOPIC emails';
   expect(await read('/queues')).toEqual([]);
-  expect(await read('/queues/emails')).toEqual({ name: 'emails', delayed: 1, dead: 2 });
 });
 
 test('the group routes report the lag and members of a share group, and reset its offsets', async () => {
-  const offsets = [{ topic: 'emails', committed: 2, end: 4, lag: 2 }];
-  await eventually('/groups/emails').toMatchObject({ type: 'share', lag: 2, members: [{}], offsets });
-  expect(await read('/groups')).toContainEqual(expect.objectContaining({ groupId: 'emails', type: 'share', lag: 2 }));
-  await kafka.admin.alterShareGroupOffsets('audit', { emails: 'earliest' });
-  expect(await read('/groups/audit/offsets', { to: 'latest', dryRun: false })).toMatchObject([{ before: 0, after: 4 }]);
+  await kafka.admin.createTopics({ images: { partitions: 1 } });
+  await kafka.producer().send('images', [{ value: 'a' }, { value: 'b' }]);
+  for (const group of ['resizer', 'audit']) await kafka.admin.alterShareGroupOffsets(group, { images: 'earliest' });
+  void kafka.shareConsumer({ group: 'resizer', topics: ['images'] }).run(({ offset }) => offset && finished.promise);
+  const offsets = [{ topic: 'images', committed: 1, end: 2, lag: 1 }];
+  await eventually('/groups/resizer').toMatchObject({ type: 'share', lag: 1, members: [{}], offsets });
+  expect(await read('/groups')).toContainEqual(expect.objectContaining({ groupId: 'resizer', type: 'share', lag: 1 }));
+  expect(await read('/groups/audit/offsets', { to: 'latest', dryRun: false })).toMatchObject([{ before: 0, after: 2 }]);
   expect(await read('/groups/audit')).toMatchObject({ lag: 0 });
 });
 
 test.each([
-  ['READ TOPIC emails', '/queues/emails/dead', undefined],
-  ['READ TOPIC dlq.emails', '/queues/emails/dead', undefined],
-  ['WRITE TOPIC emails', '/queues/emails/redrive', { max: 1 }],
-  ['READ TOPIC dlq.emails', '/queues/emails/redrive', { max: 1 }],
-  ['CREATE TOPIC emails.redriven', '/queues/emails/redrive', { max: 1 }],
-  ['WRITE TRANSACTIONAL_ID emails.redrive', '/queues/emails/redrive', { max: 1 }],
-  ['WRITE TOPIC emails.redriven', '/queues/emails/redrive', { max: 1 }],
-])('%s is required for %s', async (permission, path, body) => {
-  denied = permission;
-  expect((await send(path, body)).status).toBe(403);
+  ['READ', 'jobs', undefined],
+  ['WRITE', 'jobs', { value: '1' }],
+  ['WRITE', 'schedule', { id: 'a', value: '1', everyMs: 1000 }],
+  ['WRITE', 'redrive', { max: 1 }],
+  ['WRITE', 'cancel', { id: 'a' }],
+  ['WRITE', 'reschedule', { id: 'a' }],
+  ['WRITE', 'unschedule', { id: 'a' }],
+  ['ALTER', 'pause', { isPaused: true }],
+  ['ALTER', 'limits', {}],
+  ['DELETE', 'purge', { state: 'dead' }],
+])('%s on the topic is required for %s', async (operation, action, body) => {
+  denied = `${operation} TOPIC emails`;
+  expect((await send(`/queues/emails/${action}`, body)).status).toBe(403);
 });
 
 test('a redrive needs a bounded selection of an existing queue', async () => {
-  for (const body of [{}, { max: 1001 }, { jobs: [] }])
+  for (const body of [{}, { max: 1001 }, { ids: [] }])
     expect((await send('/queues/emails/redrive', body)).status).toBe(400);
   expect((await send('/queues/typo/redrive', { max: 1 })).status).toBe(404);
 });
 
-test('dead jobs have their errors and values, and a job is redriven only once', async () => {
-  const page = (await read('/queues/emails/dead?limit=1')) as DeadJobPage;
-  const first = { error: expect.stringContaining('cannot send bad 1'), attempts: 1, value: { text: '"bad 1"' } };
-  expect(page).toMatchObject({ topic: 'dlq.emails', jobs: [first], isComplete: false });
-  const jobs = page.jobs.map(({ partition, offset }) => ({ partition, offset }));
-  expect(await read('/queues/emails/redrive', { jobs })).toEqual({ redriven: 1 });
-  expect(await read('/queues/emails/redrive', { jobs })).toEqual({ redriven: 0 });
-  await eventually('/queues/emails/dead').toMatchObject({ jobs: [{ value: { text: '"bad 2"' } }], isComplete: true });
+test('dead jobs are paged newest first with their stack traces, and the actions change them', async () => {
+  const { jobs, next } = (await read('/queues/emails/jobs?state=dead&limit=1')) as JobPage;
+  const stack: unknown = expect.stringContaining('at handler');
+  expect(jobs).toMatchObject([{ error: 'cannot send bad 2', stack, value: { text: '"bad 2"' } }]);
+  expect(await read(`/queues/emails/jobs?state=dead&after=${next}`)).toMatchObject({
+    jobs: [{ error: 'cannot send bad 1' }],
+  });
+  const id = jobs[0]?.id;
+  for (const count of [1, 0]) expect(await read('/queues/emails/redrive', { ids: [id] })).toEqual({ count });
+  await send('/queues/emails/reschedule', { id, at: 1e13 });
+  expect(await read(`/queues/emails/jobs?id=${id}`)).toMatchObject({ jobs: [{ state: 'delayed', dueAt: 1e13 }] });
+  const actions = { cancel: { id }, purge: { state: 'dead' }, pause: { isPaused: true }, limits: { concurrency: 2 } };
+  for (const [action, body] of Object.entries(actions)) await send(`/queues/emails/${action}`, body);
+  const status = { delayed: 1, dead: 0, isPaused: true, limits: { concurrency: 2 } };
+  expect(await read('/queues/emails')).toMatchObject({ status });
 });
 
-test('records that no redrive has written do not break the list of queues', async () => {
-  await kafka.queue('hostile').setUp();
-  await kafka.admin.createTopics({ 'hostile.redriven': { partitions: 1 } });
-  const producer = kafka.producer();
-  for (const value of [`{"commitId":[${'{},'.repeat(100_000)}{}]}`, '{', 'null'])
-    await producer.send('hostile.redriven', { value });
-  await eventually('/queues').toContainEqual(expect.objectContaining({ name: 'hostile', dead: 0 }));
+test.each(['cancel', 'reschedule', 'unschedule'])('%s fails for an unknown ID', async (action) => {
+  expect((await send(`/queues/emails/${action}`, { id: 'typo' })).status).toBe(404);
 });
 
-test('the jobs in a huge batch are counted by their offsets', async () => {
-  const producer = kafka.producer({ compression: 'zstd', maxRequestBytes: 8_000_000 });
-  await producer.send('hostile', { value: ' '.repeat(4_000_000) });
-  await eventually('/queues/hostile').toMatchObject({ pending: 1 });
-});
-
-test('a queue whose redriven topic has a huge batch has unknown counts, and the others are unaffected', async () => {
-  await kafka
-    .producer({ compression: 'zstd', maxRequestBytes: 8_000_000 })
-    .send('hostile.redriven', { value: ' '.repeat(4_000_000) });
-  await eventually('/queues').toEqual([
-    expect.objectContaining({ name: 'emails', dead: 1 }),
-    { name: 'hostile', running: 0, workers: 0 },
-  ]);
+test('a duplicate job and an invalid schedule are rejected', async () => {
+  for (const status of [201, 409])
+    expect((await send('/queues/emails/jobs', { id: 'once', value: '1' })).status).toBe(status);
+  for (const repeat of [{}, { cron: 'daily' }, { cron: '0 9 * * *', timeZone: 'Berlin' }, { everyMs: 1 }])
+    expect((await send('/queues/emails/schedule', { id: 'a', value: '1', ...repeat })).status).toBe(400);
 });

@@ -1,32 +1,35 @@
-/** Admin API routes for job queues and their dead jobs. A route's declared permission applies to the queue's topic. */
-import { bytes, KafkaError, queueTopics, type DeadJob } from '@tidelog/client';
-import { checkQueueExists, listQueues, readQueues } from '@tidelog/operations';
-import { QueueSummary } from '@tidelog/operations/views';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { Type } from 'typebox';
-import { DeadJobPage, DeadJobQuery, Redrive, Redriven, type DeadJobView } from '../api/queues.ts';
+/** Admin API routes for job queues. A route's declared permission applies to the queue's topic. */
+import { KafkaError, type Queue, type StoredJob } from '@tidelog/client';
+import { existingQueue, readQueues } from '@tidelog/operations';
+import { QueueLimitsView, QueueSummary, type Shape } from '@tidelog/operations/views';
+import type { FastifyInstance } from 'fastify';
+import { Type, type TObject } from 'typebox';
+import {
+  ById,
+  Changed,
+  JobPage,
+  JobQuery,
+  NewJob,
+  NewSchedule,
+  Pause,
+  Purge,
+  Redrive,
+  Reschedule,
+  type JobView,
+} from '../api/queues.ts';
 import { payloadOf } from '../records/record-view.ts';
-import { sendProblem } from './replies.ts';
-import { describe, type AdminContext } from './route.ts';
+import { describe, emptyResponse, type AdminContext } from './route.ts';
 
 interface OfQueue {
   Params: { queue: string };
 }
 
-/** A list shows only the start of each job. The record routes return all of it. */
+/** How much of a value a list and a lookup by ID return. */
 const previewBytes = 2000;
+const detailBytes = 256 * 1024;
 
 export function addQueueRoutes(app: FastifyInstance, context: AdminContext): void {
-  const { kafka, health, viewerOf } = context;
-  const read = async (request: FastifyRequest, names: readonly string[]): Promise<QueueSummary[]> => {
-    if (names.length === 0) return [];
-    const { reports } = (await health.read()).examination;
-    return await readQueues({ kafka, reports, visibility: viewerOf(request) }, names);
-  };
-  const readOne = async (request: FastifyRequest, name: string): Promise<QueueSummary | undefined> => {
-    await checkQueueExists(kafka, name);
-    return (await read(request, [name]))[0];
-  };
+  const { kafka, viewerOf, limited } = context;
   app.get(
     '/queues',
     describe({
@@ -34,78 +37,113 @@ export function addQueueRoutes(app: FastifyInstance, context: AdminContext): voi
       needs: 'nothing',
       response: Type.Array(QueueSummary),
     }),
-    (request) => listQueues(kafka, viewerOf(request)).then((names) => read(request, names)),
+    (request) => {
+      const isVisible = (name: string): boolean => viewerOf(request).canDescribe('TOPIC', name);
+      return kafka.listQueues().then((names) => readQueues(kafka, names.filter(isVisible)));
+    },
   );
   app.get<OfQueue>(
     '/queues/:queue',
-    describe({ summary: 'Get the job counts of a queue', needs: 'DESCRIBE TOPIC', response: QueueSummary }),
-    (request) => readOne(request, request.params.queue),
-  );
-  addDeadJobsRoute(app, context);
-  addRedriveRoute(app, context);
-}
-
-function addDeadJobsRoute(app: FastifyInstance, { kafka, viewerOf, limited }: AdminContext): void {
-  app.get<OfQueue & { Querystring: DeadJobQuery }>(
-    '/queues/:queue/dead',
     describe({
-      summary: 'List the oldest dead jobs of a queue with their errors',
-      needs: 'READ TOPIC',
-      query: DeadJobQuery,
-      response: DeadJobPage,
+      summary: "Get a queue's counts, limits and schedules",
+      needs: 'DESCRIBE TOPIC',
+      response: QueueSummary,
     }),
-    async (request, reply) => {
-      const { queue } = request.params;
-      const topic = queueTopics(queue).dead;
-      const rejection = viewerOf(request).reject({ operation: 'READ', on: 'TOPIC' }, topic);
-      if (rejection !== undefined) return sendProblem(reply, rejection);
-      await checkQueueExists(kafka, queue);
-      return await limited(reply, async (signal): Promise<DeadJobPage> => {
-        const jobs: DeadJobView[] = [];
-        for await (const job of kafka.queue(queue, { value: bytes }).dead({ signal })) {
-          if (jobs.length === request.query.limit) return { topic, jobs, isComplete: false };
-          jobs.push(deadJobView(job));
+    async ({ params }) => (await readQueues(kafka, [(await existingQueue(kafka, params.queue)).name]))[0],
+  );
+  app.get<OfQueue & { Querystring: JobQuery }>(
+    '/queues/:queue/jobs',
+    describe({ summary: 'List or find the jobs of a queue', needs: 'READ TOPIC', query: JobQuery, response: JobPage }),
+    async ({ params, query: { id, state, limit, after } }, reply) => {
+      const queue = await existingQueue(kafka, params.queue);
+      return await limited(reply, async (signal): Promise<JobPage> => {
+        if (id !== undefined) {
+          const job = await queue.get(id, { signal });
+          return { jobs: job === undefined ? [] : [{ ...jobView(job, detailBytes), headers: headersOf(job) }] };
         }
-        return { topic, jobs, isComplete: true };
+        const { jobs, next } = await queue.list({ state, limit, after, signal });
+        return { jobs: jobs.map((job) => jobView(job, previewBytes)), next };
       });
     },
   );
+  addCreationRoutes(app, context);
+  addActionRoutes(app, context);
 }
 
-function deadJobView({ id, error, attempts, failedAt, partition, offset, bytes: value }: DeadJob<Buffer>): DeadJobView {
-  const texts = { id: id.slice(0, previewBytes), error: error.slice(0, previewBytes) };
-  return { ...texts, attempts, failedAt, partition, offset, value: payloadOf(value, previewBytes) };
-}
-
-function addRedriveRoute(app: FastifyInstance, { kafka, viewerOf, limited }: AdminContext): void {
-  app.post<OfQueue & { Body: Redrive }>(
-    '/queues/:queue/redrive',
-    describe({
-      summary: 'Move dead jobs back to their queue and reset their attempts',
-      needs: 'WRITE TOPIC',
-      audit: 'body',
-      body: Redrive,
-      response: Redriven,
-    }),
-    async (request, reply) => {
-      const { params, body } = request;
-      const { dead, redriven: log } = queueTopics(params.queue);
-      const viewer = viewerOf(request);
-      const rejection =
-        viewer.reject({ operation: 'READ', on: 'TOPIC' }, dead) ??
-        viewer.reject({ operation: 'WRITE', on: 'TOPIC' }, log) ??
-        viewer.reject({ operation: 'WRITE', on: 'TRANSACTIONAL_ID' }, `${params.queue}.redrive`);
-      if (rejection !== undefined) return sendProblem(reply, rejection);
-      if ((body.max === undefined) === (body.jobs === undefined)) {
-        throw new KafkaError('INVALID_REQUEST', 'Specify either "max" or "jobs"');
-      }
-      await checkQueueExists(kafka, params.queue);
-      // The first redrive of a queue creates this topic.
-      await kafka.cluster.metadata.refresh([log]);
-      const isMissing = kafka.cluster.metadata.topic(log) === undefined;
-      const denial = isMissing ? viewer.reject({ operation: 'CREATE', on: 'TOPIC' }, log) : undefined;
-      if (denial !== undefined) return sendProblem(reply, denial);
-      return { redriven: await limited(reply, () => kafka.queue(params.queue, { value: bytes }).redrive(body)) };
+/** The bodies of these requests contain a job's value, so the write log omits them. */
+function addCreationRoutes(app: FastifyInstance, { kafka }: AdminContext): void {
+  app.post<OfQueue & { Body: NewJob }>(
+    '/queues/:queue/jobs',
+    describe({ summary: 'Add a job', needs: 'WRITE TOPIC', body: NewJob, response: ById, status: 201 }),
+    async ({ params, body: { value, ...options } }, reply) => {
+      const queue = await existingQueue(kafka, params.queue);
+      const { id, isDuplicate } = await queue.add(Buffer.from(value), options);
+      if (isDuplicate) throw new KafkaError('DUPLICATE_RESOURCE', `An unfinished job already has the ID ${id}`);
+      return await reply.code(201).send({ id });
     },
   );
+  app.post<OfQueue & { Body: NewSchedule }>(
+    '/queues/:queue/schedule',
+    describe({
+      summary: 'Create or replace a schedule',
+      needs: 'WRITE TOPIC',
+      body: NewSchedule,
+      response: emptyResponse,
+    }),
+    async ({ params, body: { id, value, ...options } }) => {
+      const queue = await existingQueue(kafka, params.queue);
+      await queue.schedule(id, Buffer.from(value), options);
+      return {};
+    },
+  );
+}
+
+function addActionRoutes(app: FastifyInstance, { kafka }: AdminContext): void {
+  const add = <Body extends TObject>(
+    action: string,
+    route: { summary: string; needs: `${'WRITE' | 'ALTER' | 'DELETE'} TOPIC`; body: Body },
+    run: (queue: Queue<Buffer>, body: Shape<Body>) => Promise<number | void>,
+  ): void => {
+    const options = describe({ ...route, audit: 'body', response: Changed });
+    app.post<OfQueue>(`/queues/:queue/${action}`, options, async ({ params, body }) => {
+      const count = await run(await existingQueue(kafka, params.queue), body as Shape<Body>);
+      return count === undefined ? {} : { count };
+    });
+  };
+  add('redrive', { summary: 'Run dead jobs again', needs: 'WRITE TOPIC', body: Redrive }, (queue, body) => {
+    if ((body.max === undefined) !== (body.ids === undefined)) return queue.redrive(body);
+    throw new KafkaError('INVALID_REQUEST', 'Specify either "max" or "ids"');
+  });
+  add('cancel', { summary: 'Remove a job', needs: 'WRITE TOPIC', body: ById }, (queue, { id }) =>
+    mustExist(`job with ID ${id}`, queue.cancel(id)),
+  );
+  add('reschedule', { summary: "Change a job's due time", needs: 'WRITE TOPIC', body: Reschedule }, (queue, body) =>
+    mustExist(`waiting or delayed job with ID ${body.id}`, queue.reschedule(body.id, { at: body.at })),
+  );
+  add('unschedule', { summary: 'Remove a schedule', needs: 'WRITE TOPIC', body: ById }, (queue, { id }) =>
+    mustExist(`schedule with ID ${id}`, queue.unschedule(id)),
+  );
+  add('pause', { summary: 'Pause or resume a queue', needs: 'ALTER TOPIC', body: Pause }, (queue, { isPaused }) =>
+    isPaused ? queue.pause() : queue.resume(),
+  );
+  add('limits', { summary: "Replace a queue's limits", needs: 'ALTER TOPIC', body: QueueLimitsView }, (queue, body) =>
+    queue.setLimits(body),
+  );
+  add('purge', { summary: 'Remove all jobs in a state', needs: 'DELETE TOPIC', body: Purge }, (queue, { state }) =>
+    queue.purge({ states: [state] }),
+  );
+}
+
+async function mustExist(target: string, wasFound: Promise<boolean>): Promise<void> {
+  if (!(await wasFound)) throw new KafkaError('RESOURCE_NOT_FOUND', `The queue has no ${target}`);
+}
+
+function headersOf({ headers }: StoredJob): NonNullable<JobView['headers']> {
+  return Array.from(headers, ([name, value]) => [name.slice(0, previewBytes), payloadOf(value, previewBytes)]);
+}
+
+function jobView(job: StoredJob<Buffer>, maxBytes: number): JobView {
+  const { id, state, priority, attempt, interruptions, createdAt, dueAt, failedAt, error, stack } = job;
+  const shortened = { name: job.name.slice(0, previewBytes), value: payloadOf(job.bytes, maxBytes) };
+  return { id, state, priority, attempt, interruptions, createdAt, dueAt, failedAt, error, stack, ...shortened };
 }

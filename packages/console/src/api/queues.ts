@@ -1,46 +1,80 @@
-/** The admin API's schemas for the dead jobs of a queue. */
+/** The admin API's schemas for the jobs of a queue. */
 import { count, orNull, time, type Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
 import { maxRedriven } from '../core/queue-text.ts';
 import { Payload } from './records.ts';
 
-const position = { partition: count(), offset: count('The offset in the dead-letter topic') };
+const closed = { additionalProperties: false };
+/** IDs are not path segments, because they can contain any character. */
+const id = Type.String({ minLength: 1, maxLength: 255 });
+const states = ['waiting', 'active', 'delayed', 'dead'] as const;
 
-export const DeadJobQuery = Type.Object({ limit: Type.Integer({ minimum: 1, maximum: 500, default: 50 }) });
-export type DeadJobQuery = Shape<typeof DeadJobQuery>;
+export const JobQuery = Type.Object({
+  state: Type.Enum(states, { default: 'waiting' }),
+  limit: Type.Integer({ minimum: 1, maximum: 500, default: 50 }),
+  after: Type.Optional(Type.String({ description: 'The `next` field of the previous page' })),
+  id: Type.Optional(Type.String({ description: 'Returns only this job, in any state and with more of its value' })),
+});
+export type JobQuery = Shape<typeof JobQuery>;
 
-const DeadJobView = Type.Object({
-  ...position,
+const JobView = Type.Object({
   id: Type.String(),
-  error: Type.String({ description: 'The error of the last attempt. Long errors are truncated' }),
-  attempts: count(),
-  failedAt: time('The time of the last failure'),
+  name: Type.String(),
+  state: Type.Enum(states),
+  priority: count(),
+  attempt: count(),
+  interruptions: count('How often the lock has expired during this attempt'),
+  createdAt: time('When the job was added'),
+  dueAt: Type.Optional(time('When the job is or was due')),
+  failedAt: Type.Optional(time('When the job died')),
+  error: Type.Optional(Type.String()),
+  stack: Type.Optional(Type.String()),
   value: orNull(Payload),
+  headers: Type.Optional(
+    Type.Array(Type.Tuple([Type.String(), orNull(Payload)]), { description: 'Only in a lookup by ID' }),
+  ),
 });
-export type DeadJobView = Shape<typeof DeadJobView>;
+export type JobView = Shape<typeof JobView>;
 
-export const DeadJobPage = Type.Object({
-  topic: Type.String({ description: 'The dead-letter topic, which has the complete records' }),
-  jobs: Type.Array(DeadJobView, { description: 'Oldest first' }),
-  isComplete: Type.Boolean({ description: 'False if the queue has more dead jobs than the limit' }),
+export const JobPage = Type.Object({
+  jobs: Type.Array(JobView, { description: 'Dead jobs newest first, and others by due time' }),
+  next: Type.Optional(Type.String({ description: 'Absent on the last page' })),
 });
-export type DeadJobPage = Shape<typeof DeadJobPage>;
+export type JobPage = Shape<typeof JobPage>;
 
 export const Redrive = Type.Object(
   {
     max: Type.Optional(
       Type.Integer({ minimum: 1, maximum: maxRedriven, description: 'Redrives this many of the oldest dead jobs' }),
     ),
-    jobs: Type.Optional(
-      Type.Array(Type.Object(position, { additionalProperties: false }), {
-        minItems: 1,
-        maxItems: maxRedriven,
-        description: 'Redrives these dead jobs',
-      }),
-    ),
+    ids: Type.Optional(Type.Array(id, { minItems: 1, maxItems: maxRedriven, description: 'Redrives these dead jobs' })),
   },
-  { additionalProperties: false, description: 'Requires either max or jobs' },
+  { ...closed, description: 'Requires either max or ids' },
 );
-export type Redrive = Shape<typeof Redrive>;
 
-export const Redriven = Type.Object({ redriven: count('The number of jobs that were moved back to the queue') });
+const jobFields = {
+  value: Type.String({ description: 'The serialized value, usually JSON' }),
+  name: Type.Optional(Type.String()),
+  priority: Type.Optional(Type.Integer({ minimum: 1, maximum: 5 })),
+};
+export const NewJob = Type.Object({ ...jobFields, id: Type.Optional(id), delayMs: Type.Optional(count()) }, closed);
+export type NewJob = Shape<typeof NewJob>;
+export const NewSchedule = Type.Object(
+  {
+    ...jobFields,
+    id,
+    cron: Type.Optional(Type.String()),
+    timeZone: Type.Optional(Type.String()),
+    everyMs: Type.Optional(count()),
+  },
+  { ...closed, description: 'Requires either cron or everyMs' },
+);
+export type NewSchedule = Shape<typeof NewSchedule>;
+
+export const ById = Type.Object({ id }, closed);
+export const Reschedule = Type.Object({ id, at: Type.Optional(time('The due time, by default now')) }, closed);
+export const Pause = Type.Object({ isPaused: Type.Boolean() }, closed);
+export const Purge = Type.Object({ state: Type.Enum(['waiting', 'delayed', 'dead']) }, closed);
+export const Changed = Type.Object({
+  count: Type.Optional(count('The number of jobs that were changed')),
+});

@@ -1,6 +1,6 @@
 /** Summarizes the state of job queues in one sentence. */
 import type { QueueSummary } from '@tidelog/operations/views';
-import { countOf, countText } from './format.ts';
+import { countOf, countText, durationText } from './format.ts';
 
 /** The most jobs that one request redrives, because the console runs inside the broker. */
 export const maxRedriven = 1000;
@@ -12,30 +12,22 @@ export interface QueueState {
   readonly text: string;
 }
 
-/** Returns the most important fact about a queue. A queue with an unknown figure is never reported as healthy. */
-export function queueState({ name, pending, running, delayed, dead, workers }: QueueSummary): QueueState {
-  if (workers === 0 && pending !== undefined && pending > 0) {
-    return {
-      tone: 'warn',
-      label: 'no workers',
-      text: `${name} has ${countOf(pending, 'pending job')} and no workers.`,
-    };
-  }
-  if (dead !== undefined && dead > 0) {
-    return { tone: 'warn', label: 'dead jobs', text: `${name} has ${countOf(dead, 'dead job')}.` };
-  }
-  if (pending === undefined || delayed === undefined || dead === undefined || workers === undefined) {
-    const reason = 'A partition is unavailable, or you are not authorized to describe it.';
-    return { tone: 'quiet', label: 'unknown', text: `The state of ${name} is not fully known. ${reason}` };
-  }
-  if (workers === 0) return { tone: 'quiet', label: 'no workers', text: `${name} has no pending jobs and no workers.` };
-  const isIdle = pending === 0 && (running ?? 0) === 0;
-  const jobs = countOf(pending + (running ?? 0), 'unfinished job');
-  return {
-    tone: 'good',
-    label: isIdle ? 'idle' : 'working',
-    text: `${name} has ${jobs} and ${countOf(workers, 'worker')}.`,
-  };
+/** The age at which the health model reports `queue-overdue`. */
+const overdueMs = 300_000;
+
+/** Returns the most important fact about a queue. A queue with an unknown status is never reported as healthy. */
+export function queueState({ name, status }: QueueSummary): QueueState {
+  const state = (tone: QueueState['tone'], label: string, text: string) => ({ tone, label, text: `${name} ${text}.` });
+  if (status === undefined) return state('quiet', 'unknown', 'has no leader, or its leader is still loading it');
+  const { waiting, active, dead, workers, isPaused, oldestDueAgeMs } = status;
+  const jobs = countOf(waiting, 'waiting job');
+  if (isPaused) return state('warn', 'paused', `is paused and has ${jobs}`);
+  if (workers === 0 && waiting > 0) return state('warn', 'no workers', `has ${jobs} and no workers`);
+  if (oldestDueAgeMs >= overdueMs)
+    return state('warn', 'overdue', `has ${jobs}, and the oldest has been due for ${durationText(oldestDueAgeMs)}`);
+  if (dead > 0) return state('warn', 'dead jobs', `has ${countOf(dead, 'dead job')}`);
+  if (workers === 0) return state('quiet', 'no workers', 'has no waiting jobs and no workers');
+  return state('good', waiting + active === 0 ? 'idle' : 'working', `has ${jobs} and ${countOf(workers, 'worker')}`);
 }
 
 /** Returns the state of the queue that needs attention most, or a general statement if none does. */
@@ -45,9 +37,14 @@ export function verdictOnQueues(queues: readonly QueueSummary[]): Omit<QueueStat
     ...states.filter(({ tone }) => tone === 'warn'),
     ...states.filter(({ label }) => label === 'unknown'),
   ];
-  if (first === undefined) return { tone: 'good', text: 'No queue has dead jobs, or pending jobs without workers.' };
+  if (first === undefined) return { tone: 'good', text: 'No queue has dead or overdue jobs.' };
   const more = others.length === 0 ? '' : ` ${countOf(others.length, 'other queue')} may need attention too.`;
   return { tone: first.tone, text: `${first.text}${more}` };
 }
 
 export const figureText = (value: number | undefined): string => (value === undefined ? 'unknown' : countText(value));
+
+export function oldestDueText(status: QueueSummary['status']): string {
+  if (status === undefined) return 'unknown';
+  return status.waiting === 0 ? 'none' : durationText(status.oldestDueAgeMs);
+}

@@ -19,6 +19,7 @@ import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
 import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
+import { checkQueueConfig } from './job-queue-rules.ts';
 import { checkTiering, isTieredByDefault, planTieringDisabled, tieringKey } from './tiering-rules.ts';
 import { checkConfigPolicy } from './topic-policy.ts';
 import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
@@ -80,6 +81,7 @@ export function planConfigChanges(
   const rejected =
     checkElr(context, resource, current, next) ??
     context.budget.validate(() => catchConfigError(() => validate(context, resource, next))) ??
+    (topic && checkQueueConfig(topic)) ??
     (topic && checkTiering(context, topic)) ??
     checkConfigPolicy(context, { resourceType, resourceName, texts: next, isNew: false }) ??
     context.budget.takeConfigs(resource, { current, next });

@@ -7,7 +7,7 @@
  * A log has one owner at a time. The owner sets the observer, and must order truncations with its own appends.
  */
 import { DiskError, type Chunks, type Uuid } from '@tidelog/core';
-import { ErrorCode } from '@tidelog/protocol';
+import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import type { ExpiryClock } from '../core/expiry-clock.ts';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
 import type { LogConfig } from '../core/log-config.ts';
@@ -218,6 +218,11 @@ export class PartitionLog {
 
   activeProducers(): ProducerState[] {
     return this.#state.producers.describe();
+  }
+
+  /** Returns true if the batch is an idempotent producer's retry of one that the log has. */
+  isDuplicate(header: BatchHeader): boolean {
+    return this.#state.producers.duplicateOf(header) !== undefined;
   }
 
   /** The number of producers in the producer state. */

@@ -1,15 +1,40 @@
 /** Schemas of the job queue views. */
 import { Type } from 'typebox';
-import { count, type Shape } from './shape.ts';
+import { count, time, type Shape } from './shape.ts';
 
-const figure = (description: string) => Type.Optional(count(`${description}. Absent if it is unknown`));
+const positive = Type.Integer({ minimum: 1, maximum: 0x7fff_ffff });
 
-export const QueueSummary = Type.Object({
-  name: Type.String(),
-  pending: figure('The jobs that wait for a worker. If `running` is absent, the running jobs are included'),
-  running: figure('The jobs that a worker has acquired'),
-  delayed: figure('The jobs that wait for their due time or for a retry'),
-  dead: figure('The dead letters that have not been redriven'),
-  workers: figure("The members of the queue's share group"),
-});
+export const QueueLimitsView = Type.Object(
+  {
+    concurrency: Type.Optional(positive),
+    rate: Type.Optional(Type.Object({ max: positive, perMs: Type.Integer({ minimum: 1 }) })),
+  },
+  { additionalProperties: false, description: 'The limits for all workers together' },
+);
+
+const QueueStatus = Type.Object(
+  {
+    waiting: count('The due jobs that wait for a worker'),
+    active: count('The running jobs'),
+    delayed: count('The jobs that wait for their due time or for a retry'),
+    dead: count('The jobs that have failed permanently'),
+    workers: count(),
+    oldestDueAgeMs: count('How long the oldest waiting job has been due'),
+    isPaused: Type.Boolean(),
+    limits: QueueLimitsView,
+    schedules: Type.Array(
+      Type.Object({
+        id: Type.String(),
+        cron: Type.Optional(Type.String()),
+        timeZone: Type.Optional(Type.String()),
+        everyMs: Type.Optional(count()),
+        nextAt: Type.Optional(time('The next occurrence')),
+      }),
+    ),
+  },
+  { description: "Absent if the queue's leader is unavailable or loading" },
+);
+export type QueueStatus = Shape<typeof QueueStatus>;
+
+export const QueueSummary = Type.Object({ name: Type.String(), status: Type.Optional(QueueStatus) });
 export type QueueSummary = Shape<typeof QueueSummary>;

@@ -7,6 +7,7 @@ import { AlterRemotePointers } from './alter-remote-pointers.ts';
 import { BackupRound, PromoteCluster, RestoreTopic } from './backup.ts';
 import { DescribeNode } from './describe-node.ts';
 import { DescribeRecordAges } from './describe-record-ages.ts';
+import { jobQueueApis } from './job-queues.ts';
 import { ProbeBroker } from './probe-broker.ts';
 
 /** All APIs of Kafka 4.4, sorted by API key. Keys 4 to 7 belonged to the ZooKeeper controller and were removed. */
@@ -26,7 +27,7 @@ const privateApis: readonly Api[] = [
 ];
 
 const byKey = new Map<number, Api>();
-for (const api of [...apis, ...privateApis]) {
+for (const api of [...apis, ...privateApis, ...jobQueueApis]) {
   assert(!byKey.has(api.key), () => `duplicate API key ${api.key}`);
   byKey.set(api.key, api);
 }

@@ -4,7 +4,7 @@ import { array, boolean, bytes, int16, int32, int64, int8, string } from '../sch
 
 /** Sent by a broker after each step of a round. The active controller responds when the next step may begin. */
 export const BackupRound = api('BackupRound', {
-  key: 1010,
+  key: 1004,
   versions: [0, 0],
   flexibleSince: 0,
 
@@ -35,7 +35,7 @@ export const BackupRound = api('BackupRound', {
 
 /** Makes a restored or replaced cluster the owner of its bucket. */
 export const PromoteCluster = api('PromoteCluster', {
-  key: 1011,
+  key: 1005,
   versions: [0, 0],
   flexibleSince: 0,
 
@@ -45,7 +45,7 @@ export const PromoteCluster = api('PromoteCluster', {
 
 /** Creates the topic `newName` with the records and offsets that the topic `name` has in a checkpoint. */
 export const RestoreTopic = api('RestoreTopic', {
-  key: 1012,
+  key: 1006,
   versions: [0, 0],
   flexibleSince: 0,
 

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 const dashboard = new URL('../../../../deploy/grafana/dashboards/share-groups.json', import.meta.url);
 
-test("a queue's lag and workers are exported, and so is every other metric of its dashboard", async () => {
+test("an overdue queue and a share group's lag are exported, like every other metric of their dashboard", async () => {
   const [port] = await freePorts(1);
   const address = `http://127.0.0.1:${port}`;
   await using cluster = await createCluster({ settings: { 'http.listeners': address, 'health.stall.ms': 300 } });
@@ -15,11 +15,30 @@ test("a queue's lag and workers are exported, and so is every other metric of it
   const metrics = () => expect.poll(scrape, { timeout: 60_000 });
   const queue = kafka.queue<string>('emails');
   await queue.add(['a', 'b']);
-  await metrics().toContain('tidelog_share_group_lag{group="emails",topic="emails"} 2');
-  await using _ = queue.work(() => undefined);
-  await metrics().toContain('tidelog_share_group_lag{group="emails",topic="emails"} 0');
-  await metrics().toContain('tidelog_share_group_members{group="emails"} 1');
+  await queue.setLimits({ rate: { max: 1, perMs: 3_600_000 } });
+  queue.work(() => undefined);
+  await metrics().toContain('tidelog_queue_jobs{queue="emails",state="waiting"} 1');
+  await cluster.clock.advance({ minutes: 6 });
+  await metrics().toMatch(/tidelog_health_findings\{.*cause="queue-overdue".*\} 1/);
+  await kafka.producer().send('images', [{ value: 'a' }, { value: 'b' }]);
+  await kafka.admin.alterShareGroupOffsets('resizer', { images: 'earliest' });
+  await metrics().toContain('tidelog_share_group_lag{group="resizer",topic="images"} 2');
+  void kafka.shareConsumer({ group: 'resizer', topics: ['images'] }).run(() => undefined);
+  await metrics().toContain('tidelog_share_group_lag{group="resizer",topic="images"} 0');
+  await metrics().toContain('tidelog_share_group_members{group="resizer"} 1');
   const text = await scrape();
   const names = readFileSync(dashboard, 'utf8').match(/\b(tidelog|kafka)_\w+(?=\{)/g) ?? [];
   expect(names.filter((name) => !text.includes(`\n${name}{`))).toEqual([]);
+});
+
+test('a full queue is reported, although it uses only half of the limit', async () => {
+  const [port] = await freePorts(1);
+  const address = `http://127.0.0.1:${port}`;
+  const settings = { 'http.listeners': address, 'health.stall.ms': 300, 'max.state.bytes': 'job_queues:2000000' };
+  await using cluster = await createCluster({ settings });
+  await using kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
+  const jobs = Array.from({ length: 20_000 }, () => 1);
+  await expect(kafka.queue('reminders').add(jobs, { delayMs: 86_400_000 })).rejects.toThrow('the queue is full');
+  const scrape = async (): Promise<string> => await (await fetch(`${address}/metrics`)).text();
+  await expect.poll(scrape).toMatch(/tidelog_health_findings\{.*cause="limit-nearly-reached".*\} 1/);
 });

@@ -1,10 +1,10 @@
-/** Observes the share groups and share-partitions of a broker, and measures how long their problems have lasted. */
+/** Observes the share groups and job queues of a broker, and measures how long their problems have lasted. */
 import type { Broker } from '@tidelog/broker';
 import type { Clock, Millis } from '@tidelog/core';
 import {
   maxReportedItems,
-  queueTopics,
   type NodeReport,
+  type QueueReport,
   type SharePartitionReport,
   type UnattendedShareGroup,
 } from '@tidelog/operations';
@@ -23,15 +23,28 @@ export class ShareObserver {
     this.#clock = clock;
   }
 
-  observe(): Pick<NodeReport, 'sharePartitions' | 'unattendedShareGroups'> {
+  observe(): Pick<NodeReport, 'sharePartitions' | 'unattendedShareGroups' | 'queues'> {
     this.#problems.nextRound();
     // If a list is truncated, keep the entries that need attention most.
     const partitions = this.#partitions().toSorted((a, b) => b.archiving - a.archiving);
-    const groups = this.#unattendedGroups().toSorted((a, b) => Number(b.isQueue) - Number(a.isQueue));
+    const groups = this.#unattendedGroups().toSorted((a, b) => b.lag - a.lag);
     return {
       sharePartitions: partitions.slice(0, maxReportedItems),
       unattendedShareGroups: groups.slice(0, maxReportedItems),
+      queues: this.#queues().slice(0, maxReportedItems),
     };
+  }
+
+  #queues(): QueueReport[] {
+    const { queues } = this.#broker;
+    const backlogged = queues.stats().filter(({ waiting, isPaused }) => waiting > 0 && !isPaused);
+    backlogged.sort((a, b) => b.oldestDueAgeMs - a.oldestDueAgeMs);
+    return [
+      ...queues.unloaded().map((queue) => ({ queue, unloadedMs: this.#lastedMs(`load ${queue}`) })),
+      ...backlogged.map(({ queue, waiting, oldestDueAgeMs, workers }) => {
+        return { queue, waiting, oldestDueAgeMs, unattendedMs: workers > 0 ? -1 : this.#lastedMs(`queue ${queue}`) };
+      }),
+    ];
   }
 
   #partitions(): SharePartitionReport[] {
@@ -46,13 +59,10 @@ export class ShareObserver {
   }
 
   #unattendedGroups(): UnattendedShareGroup[] {
-    const { queues } = this.#lags;
-    // Ignore the groups of the delayed topics, because their lag includes jobs that are not due yet.
-    const delayed = new Set(Array.from(queues, (name) => queueTopics(name).delayed));
     return this.#lags.latest().flatMap(({ groupId, members, topics }) => {
       const lag = [...topics.values()].reduce((sum, one) => sum + one, 0);
-      if (members > 0 || lag === 0 || delayed.has(groupId)) return [];
-      return [{ groupId, lag, isQueue: queues.has(groupId), unattendedMs: this.#lastedMs(`group ${groupId}`) }];
+      if (members > 0 || lag === 0) return [];
+      return [{ groupId, lag, unattendedMs: this.#lastedMs(`group ${groupId}`) }];
     });
   }
 

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, must, SeededRandom } from '@tidelog/core';
 import {
   apis,
+  jobQueueApis,
   ApiVersions,
   buildBatch,
   CreateTopics,
@@ -48,7 +49,7 @@ export class SocketWalks {
     this.#port = options.port;
     this.#seed = options.seed;
     this.#topicId = options.topicId;
-    this.#apis = apis.filter(({ name }) => !excludedApis.has(name));
+    this.#apis = [...apis, ...jobQueueApis].filter(({ name }) => !excludedApis.has(name));
   }
 
   static async over(port: number, seed: number): Promise<SocketWalks> {

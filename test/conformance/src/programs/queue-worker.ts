@@ -15,13 +15,14 @@ export interface TestJob {
 const [bootstrap = '', name = '', file = ''] = process.argv.slice(2);
 const queue = new Kafka(bootstrap).queue<TestJob>(name, { attempts: 3, backoff: { baseMs: 100 } });
 const worker = queue.work(
-  async ({ value: { number, behavior, notBefore }, attempt }) => {
+  async ({ value: { number, behavior, notBefore }, attempt, id, createdAt }) => {
+    if (number < 0) return appendFileSync(`${file}.scheduled`, `${id} ${createdAt}\n`);
     const isEarly = Date.now() < notBefore;
     if (behavior === 'killsWorker') process.kill(process.pid, 'SIGKILL');
     await sleep(number % 20);
     if (behavior === 'failsAlways' || (behavior === 'failsOnce' && attempt === 1)) throw new Error(behavior);
     appendFileSync(file, `${String(isEarly ? 'early' : number).padStart(6)}\n`);
   },
-  { concurrency: 50, onFailed: () => undefined },
+  { concurrency: 50, lockMs: 5000, onFailed: () => undefined },
 );
 await worker.closed;

@@ -7,7 +7,7 @@ import { randomUuid, type SeededRandom } from '@tidelog/core';
 import type { InitialVoters } from '@tidelog/server';
 import { groupProperties, pickGroups, type GroupKind } from '../groups/group-settings.ts';
 import { tieringProperties } from '../tiering/tiering-settings.ts';
-import { shareProperties } from '../share/share-settings.ts';
+import { queueName, shareProperties } from '../share/share-settings.ts';
 import {
   pickTransactions,
   tableTopic,
@@ -125,7 +125,7 @@ export interface Retention {
 }
 
 export function isCompactedTopic(topic: string): boolean {
-  return topic.startsWith('__') || topic === tableTopic;
+  return topic.startsWith('__') || topic === tableTopic || topic === queueName;
 }
 
 export function retentionOf(topic: string, { retentionBytes, machineFaults }: ClusterSettings): Retention {

@@ -3,7 +3,14 @@ import { RetryLater, UnrecoverableError, type Job, type Queue, type Transaction 
 import type { Application } from '../workload/application.ts';
 import { SimulatedCrash } from '../workload/slot.ts';
 import type { JobHistory, SimJob } from './oracle/job-history.ts';
-import { jobAttempts, lockDurationMs, longestDelayMs, queueName } from './share-settings.ts';
+import {
+  jobAttempts,
+  lockDurationMs,
+  longestDelayMs,
+  queueName,
+  reminderDelayMs,
+  scheduleId,
+} from './share-settings.ts';
 import { inTransaction, type LoadOptions } from './tasks.ts';
 
 /** The behaviors other than success, with their probabilities. */
@@ -18,7 +25,7 @@ const behaviors: readonly (readonly [SimJob['behavior'], number])[] = [
 
 export function queueOf({ kafka }: Application, replicationFactor?: number): Queue<SimJob> {
   const backoff = { baseMs: 300, maxMs: 2000 };
-  return kafka.queue<SimJob>(queueName, { attempts: jobAttempts, backoff, partitions: 2, replicationFactor });
+  return kafka.queue<SimJob>(queueName, { attempts: jobAttempts, backoff, replicationFactor });
 }
 
 export async function addJobs(options: LoadOptions, history: JobHistory): Promise<void> {
@@ -26,17 +33,27 @@ export async function addJobs(options: LoadOptions, history: JobHistory): Promis
   const { kafka, random } = application;
   const queue = queueOf(application);
   const producer = kafka.producer({ transactionalId: 'job-adder', transactionTimeoutMs: 8000 });
+  const periodic = { name: scheduleId, behavior: 'succeeds', addedAt: 0, delayMs: 0 } as const;
+  await queue.schedule(scheduleId, periodic, { everyMs: 3000 });
   for (let count = 0; !isStopped(); count++) {
     await application.sleep(1500 * random.next());
     const behavior = behaviors.find(([, probability]) => random.next() < probability)?.[0] ?? 'succeeds';
     const delayMs = random.next() < 0.3 ? random.below(longestDelayMs) : 0;
     const job = { name: `${application.name}/${count}`, behavior, delayMs, addedAt: Math.floor(application.now) - 1 };
     const add = (transaction: Transaction | undefined, prefix: string): Promise<unknown> =>
-      queue.add({ ...job, name: prefix + job.name }, { delayMs, transaction });
+      queue.add({ ...job, name: prefix + job.name }, { delayMs, transaction, priority: 1 + random.below(5) });
     const draw = usesTransactions ? random.next() : 1;
     if (draw < 0.3) await inTransaction(producer, draw < 0.1, add);
     else await add(undefined, '');
     if (draw >= 0.1) history.onAdded(job);
+    if (count % 3 > 0) continue;
+    const reminder = { ...job, name: `reminder ${job.name}`, delayMs: reminderDelayMs };
+    const remind = () => queue.add(reminder, { id: reminder.name, delayMs: reminderDelayMs });
+    await remind();
+    await application.sleep(1000 * random.next());
+    history.onAddedAgain(reminder, await remind());
+    if (random.next() < 0.5) history.onAdded(reminder);
+    else await queue.cancel(reminder.name).then(() => history.onCanceled(reminder));
   }
 }
 
@@ -44,9 +61,10 @@ export async function addJobs(options: LoadOptions, history: JobHistory): Promis
 export async function runJobs(application: Application, history: JobHistory): Promise<void> {
   const { random } = application;
   const crash = Promise.withResolvers<never>();
-  const handle = async ({ value: job, attempt }: Job<SimJob>): Promise<void> => {
+  const handle = async (run: Job<SimJob>): Promise<void> => {
+    const { value: job, attempt } = run;
     const { behavior } = job;
-    history.onStarted(job, attempt);
+    history.onStarted(run);
     await application.sleep(behavior === 'slow' ? 1.5 * lockDurationMs : 200 * random.next() ** 3);
     if (behavior === 'crashes') {
       crash.reject(new SimulatedCrash(`${job.name} crashed the worker`));
@@ -59,7 +77,10 @@ export async function runJobs(application: Application, history: JobHistory): Pr
   };
   const work = async (): Promise<void> => {
     for (;;) {
-      const worker = queueOf(application).work(handle, { concurrency: 1 + random.below(6) });
+      const worker = queueOf(application).work(handle, {
+        concurrency: 1 + random.below(6),
+        lockMs: lockDurationMs * (1 + random.below(3)),
+      });
       await Promise.race([worker.closed, application.sleep(60_000 * random.next())]);
       await worker.close({ graceMs: random.below(2000) });
     }

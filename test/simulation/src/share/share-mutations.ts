@@ -1,7 +1,8 @@
 /** Share group bugs that are injected on purpose (mutations), at least one for each invariant. */
-import { DeliveryPolicy, SharePartitionCore, StateChanges } from '@tidelog/broker';
+import { DeliveryPolicy, QueueCore, SharePartitionCore, StateChanges } from '@tidelog/broker';
 import { DeliveryState } from '@tidelog/coordinator';
-import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
+import { JobOutcome } from '@tidelog/protocol';
+import { faultsNamed, together, wrap, type Mutation } from '../mutating.ts';
 
 interface ShareBug extends Omit<Mutation, 'faults' | 'settings'> {
   /** The names of the faults to inject. */
@@ -57,13 +58,81 @@ export const shareMutations: readonly Mutation[] = [
       }),
   }),
   shareMutation({
-    name: 'a delayed record becomes due 100 ms early',
+    name: 'a delayed job becomes due 100 ms early',
     breaks: ['early delivery'],
     under: [],
     apply: () =>
-      wrap(SharePartitionCore.prototype, 'onTime', (original) => {
-        return function onTime(this: SharePartitionCore, now) {
-          return original.call(this, { ...now, wall: now.wall + 100 });
+      wrap(QueueCore.prototype, 'promote', (original) => {
+        return function promote(this: QueueCore, wall) {
+          return original.call(this, wall + 100);
+        };
+      }),
+  }),
+  shareMutation({
+    name: 'a queue releases no due job while others are delayed',
+    breaks: ['due job held up'],
+    under: [],
+    faultMs: 8000,
+    long: true,
+    apply: () =>
+      together(
+        wrap(QueueCore.prototype, 'nextReleaseAt', () => () => Infinity),
+        wrap(QueueCore.prototype, 'promote', (original) => {
+          return function promote(this: QueueCore, wall) {
+            if (this.status(wall).delayed === 1) original.call(this, wall);
+          };
+        }),
+      ),
+  }),
+  shareMutation({
+    name: 'a queue deletes a job instead of retrying it',
+    breaks: ['job lost'],
+    under: [],
+    faultMs: 15_000,
+    long: true,
+    apply: () =>
+      wrap(QueueCore.prototype, 'report', (original) => {
+        return function report(this: QueueCore, request, decision) {
+          const outcomes = request.outcomes.map(({ token }) => ({ token, outcome: JobOutcome.COMPLETE }));
+          return original.call(this, { ...request, outcomes }, decision);
+        };
+      }),
+  }),
+  shareMutation({
+    name: 'a new leader of a queue ignores the locks in its log',
+    breaks: ['live worker lost a job'],
+    under: ['kill'],
+    long: true,
+    apply: () =>
+      wrap(QueueCore.prototype, 'replay', (original) => {
+        return function replay(this: QueueCore, record, wall) {
+          if (!String(record.key()).startsWith('\0j')) original.call(this, record, wall);
+        };
+      }),
+  }),
+  shareMutation({
+    name: 'a queue adds an ID that is unfinished',
+    breaks: ['duplicate job'],
+    under: [],
+    apply: () => wrap(QueueCore.prototype, 'isUnfinished', () => () => false),
+  }),
+  shareMutation({
+    name: 'a queue confirms a cancellation and keeps the job',
+    breaks: ['canceled job kept'],
+    under: [],
+    faultMs: 8000,
+    long: true,
+    apply: () => wrap(QueueCore.prototype, 'cancel', () => () => true),
+  }),
+  shareMutation({
+    name: 'a new leader of a queue ignores the progress of a schedule',
+    breaks: ['occurrence repeated'],
+    under: ['kill'],
+    long: true,
+    apply: () =>
+      wrap(QueueCore.prototype, 'replay', (original) => {
+        return function replay(this: QueueCore, record, wall) {
+          if (this.schedules.size === 0 || !String(record.key()).startsWith('\0s')) original.call(this, record, wall);
         };
       }),
   }),

@@ -3,15 +3,16 @@ import type { Millis } from '@tidelog/core';
 
 export const shareStateTopic = '__share_group_state';
 
-/** The topic that the share consumers read. Its records are delivered at their timestamps. */
+/** The topic that the share consumers read. */
 export const tasksTopic = 'tasks';
 export const tasksGroup = 'task-runners';
 export const deadTasksTopic = 'dlq.tasks';
 export const taskDeliveryLimit = 4;
 
 export const queueName = 'mail';
-/** The share.delivery.count.limit that a queue sets for its groups. */
-export const queueDeliveryLimit = 10;
+export const scheduleId = 'periodic';
+/** Longer than any run and any clock error. */
+export const reminderDelayMs: Millis = 1e13;
 export const jobAttempts = 3;
 
 export const lockDurationMs: Millis = 3000;

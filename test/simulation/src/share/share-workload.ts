@@ -2,20 +2,32 @@
  * The share group workload, which uses `@tidelog/client`. Share consumers read the tasks topic, and workers run the
  * jobs of a queue. All applications crash, pause and lose their connections like those of the transactional workload.
  */
-import { KafkaError, queueTopics } from '@tidelog/client';
+import { KafkaError } from '@tidelog/client';
 import { must, type SeededRandom } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { Violation } from '../violation.ts';
 import { Admin } from '../workload/admin.ts';
 import { Application } from '../workload/application.ts';
 import { SimClient } from '../workload/sim-client.ts';
 import { injectApplicationFaults, Slot } from '../workload/slot.ts';
 import { addJobs, queueOf, runJobs } from './jobs.ts';
 import { DeliveryHistory } from './oracle/delivery-history.ts';
+import { entryOf } from './oracle/entry-of.ts';
 import { checkTasks } from './oracle/finished-tasks.ts';
 import { JobHistory } from './oracle/job-history.ts';
 import { LockWatch } from './oracle/lock-watch.ts';
 import { ShareExchanges } from './oracle/share-exchange.ts';
-import { deadTasksTopic, queueName, taskDeliveryLimit, tasksGroup, tasksTopic } from './share-settings.ts';
+import { watchWorkerLocks } from './oracle/worker-locks.ts';
+import {
+  deadTasksTopic,
+  longestDelayMs,
+  queueName,
+  reminderDelayMs,
+  scheduleId,
+  taskDeliveryLimit,
+  tasksGroup,
+  tasksTopic,
+} from './share-settings.ts';
 import { consumeTasks, produceTasks, type LoadOptions } from './tasks.ts';
 
 /** The first host number. It is chosen not to overlap with those of the other workloads. */
@@ -23,7 +35,6 @@ const firstApplication = 5000;
 const consumers = 2;
 const workers = 2;
 const retryMs = 1000;
-const { jobs: jobsTopic, delayed: delayedTopic, dead: deadJobsTopic } = queueTopics(queueName);
 
 export class ShareWorkload {
   readonly #cluster: SimCluster;
@@ -34,7 +45,10 @@ export class ShareWorkload {
   readonly #operator: Application;
   readonly #producers: Slot[];
   readonly #slots: Slot[];
-  readonly #deadJobs = new Set<string>();
+  /** The names of the dead jobs and reminders at the end of the run. */
+  readonly #storedJobs = new Set<string>();
+  /** When the operator first saw each delay, by job ID and due time. */
+  readonly #delayedSince = new Map<string, number>();
   #applications = firstApplication;
   #isStopped = false;
   #stopFaults: (() => void) | undefined;
@@ -46,8 +60,7 @@ export class ShareWorkload {
     this.#random = random;
     this.#deliveries = new DeliveryHistory(cluster);
     this.#jobs = new JobHistory(cluster);
-    const topics = [tasksTopic, jobsTopic, delayedTopic];
-    this.#exchanges = new ShareExchanges(cluster, topics, [new LockWatch(), this.#deliveries]);
+    this.#exchanges = new ShareExchanges(cluster, [tasksTopic], [new LockWatch(), this.#deliveries]);
     this.#operator = new Application({
       cluster,
       random: random.fork(),
@@ -109,34 +122,56 @@ export class ShareWorkload {
 
   /** Returns a function that reports whether the groups have finished all records, and the dead jobs have been read. */
   drain(): () => boolean {
-    let previous = '';
     return this.#repeatUntil(async () => {
-      const { admin } = this.#operator.kafka;
-      const groups = await admin.listShareGroupOffsets([tasksGroup, jobsTopic, delayedTopic]);
+      const isProduced = this.#producers.every(({ isDone }) => isDone);
+      const groups = await this.#operator.kafka.admin.listShareGroupOffsets([tasksGroup]);
       const partitions = Object.values(groups).flatMap((group) => Object.values(group).flatMap(Object.values));
-      previous = this.#lags;
       this.#lags = JSON.stringify(groups);
-      // The groups are not read atomically, and a job moves between two of them. Two equal results exclude a move.
-      const isDrained = partitions.length === 6 && partitions.every(({ lag }) => lag === 0) && previous === this.#lags;
-      if (!isDrained || !this.#producers.every(({ isDone }) => isDone)) return false;
-      for await (const { value } of queueOf(this.#operator).dead()) this.#deadJobs.add(must(value).name);
-      return true;
+      if (!isProduced) return false;
+      return (await this.#drainQueue()) && partitions.length === 2 && partitions.every(({ lag }) => lag === 0);
     });
   }
 
   async check(): Promise<void> {
     await checkTasks(this.#cluster, this.#deliveries);
-    this.#jobs.check(this.#deadJobs);
+    this.#jobs.check(this.#storedJobs);
   }
 
   describe(): string {
     return `share groups: ${this.#lags}; ${this.#slots.map((slot) => slot.describe()).join(', ')}`;
   }
 
+  /** Returns true if only reminders and dead jobs are left. */
+  async #drainQueue(): Promise<boolean> {
+    const queue = queueOf(this.#operator);
+    await queue.unschedule(scheduleId);
+    const { jobs } = await queue.list({ state: 'delayed', limit: 500 });
+    const status = must(await queue.describe());
+    this.#lags += `; queue: ${JSON.stringify(status)}`;
+    const reminders = jobs.filter(({ value }) => value?.delayMs === reminderDelayMs);
+    for (const { id, dueAt } of jobs.filter((job) => !reminders.includes(job))) {
+      const { now } = this.#operator;
+      if (now - entryOf(this.#delayedSince, `${id} ${dueAt}`, () => now) < longestDelayMs + 5000) continue;
+      if (status.waiting === 0 && status.oldestDueAgeMs > 2000) throw new Violation('due job held up', id);
+      // The job is not due, because the leader that computed its due time had a clock that was ahead.
+      if (status.oldestDueAgeMs > 0) continue;
+      this.#jobs.onRescheduled(id);
+      await queue.reschedule(id);
+    }
+    if (status.waiting + status.active + status.delayed > reminders.length) return false;
+    // The jobs of a transaction are indexed only after its markers.
+    const { admin } = this.#operator.kafka;
+    const { leaderId } = must((await admin.describeTopics([queueName]))[queueName]?.partitions[0]);
+    const [stats] = this.#cluster.nodes.find(({ id }) => id === leaderId)?.node?.broker?.broker.queues.stats() ?? [];
+    if (stats?.isCaughtUp !== true || stats.waiting + stats.active + stats.delayed > reminders.length) return false;
+    for (const { id } of reminders) this.#storedJobs.add(id);
+    for await (const { value } of queue.dead()) this.#storedJobs.add(must(value).name);
+    return true;
+  }
+
   async #configure(): Promise<boolean> {
     const { admin } = this.#operator.kafka;
     const { replicationFactor, minInsyncReplicas } = this.#cluster.settings;
-    await admin.alterConfig({ topic: tasksTopic }, { 'share.deliver.at.timestamp': true });
     await admin.alterConfig({ topic: deadTasksTopic }, { 'errors.deadletterqueue.group.enable': true });
     await admin.alterConfig(
       { group: tasksGroup },
@@ -150,13 +185,14 @@ export class ShareWorkload {
       },
     );
     await queueOf(this.#operator, replicationFactor).setUp();
-    // Like the other workloads' topics, the queue's topics allow for wall clocks that are wrong by days.
+    // Like the other workloads' topics, the queue's topic allows for wall clocks that are wrong by days.
     const configs = {
       'min.insync.replicas': minInsyncReplicas,
-      'retention.ms': -1,
+      // Compaction runs during the faults.
+      'segment.ms': 10_000,
       'message.timestamp.after.max.ms': 1e12,
     };
-    for (const topic of [jobsTopic, delayedTopic, deadJobsTopic]) await admin.alterConfig({ topic }, configs);
+    await admin.alterConfig({ topic: queueName }, configs);
     return true;
   }
 
@@ -185,7 +221,9 @@ export class ShareWorkload {
       name,
       nextNumber: () => this.#applications++,
       program: (application) => {
-        application.requestListener = this.#exchanges;
+        application.requestListener = name.startsWith('worker')
+          ? watchWorkerLocks(this.#cluster, (nodeId) => this.#jobs.onFetch(nodeId))
+          : this.#exchanges;
         return program(application);
       },
     });

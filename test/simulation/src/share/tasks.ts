@@ -2,7 +2,7 @@
 import type { Producer, ShareMessage, Transaction } from '@tidelog/client';
 import type { Application } from '../workload/application.ts';
 import { abortedPrefix } from './oracle/delivery-history.ts';
-import { lockDurationMs, longestDelayMs, tasksGroup, tasksTopic } from './share-settings.ts';
+import { lockDurationMs, tasksGroup, tasksTopic } from './share-settings.ts';
 
 export interface LoadOptions {
   readonly application: Application;
@@ -13,7 +13,7 @@ export interface LoadOptions {
 
 const abort = new Error('aborted deliberately');
 
-/** Writes small batches that mix due and delayed records. A few records make every consumer fail. */
+/** Writes small batches. A few records make every consumer fail. */
 export async function produceTasks({ application, usesTransactions, isStopped }: LoadOptions): Promise<void> {
   const { kafka, random, name } = application;
   const isTransactional = usesTransactions && random.next() < 0.5;
@@ -25,8 +25,7 @@ export async function produceTasks({ application, usesTransactions, isStopped }:
   const send = (to: Pick<Transaction, 'send'>, prefix: string): Promise<unknown> => {
     const records = Array.from({ length: 1 + random.below(4) }, () => {
       const value = `${prefix}${random.next() < 0.05 ? 'poison' : 'task'} ${name}/${count++}`;
-      const delayMs = random.next() < 0.3 ? random.below(longestDelayMs) : 0;
-      return { value, timestamp: kafka.cluster.world.clock.wall() + delayMs };
+      return { value };
     });
     return Promise.all(records.map((record) => to.send(tasksTopic, record)));
   };

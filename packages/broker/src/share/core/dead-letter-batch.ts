@@ -60,26 +60,24 @@ export class DeadLetterBatch {
 
   /** The batch to pass to `build` in compressed form, if its only dead letter is too large without compression. */
   get toCompress(): BatchInput | undefined {
-    if (this.#oversized === undefined) return undefined;
+    if (this.#oversized === undefined || this.#bytes - batchHeaderLength > this.#options.maxDecompressedBytes)
+      return undefined;
     const { codec = 'none' } = this.#oversized;
     return { records: this.#letters, codec: codec === 'none' ? 'gzip' : codec };
   }
 
-  /**
-   * Returns false if the batch is full. The first dead letter is always added, but without the copy of its record if
-   * the copy does not fit.
-   */
+  /** Returns false if the batch is full. The first dead letter is always added. */
   add(failed: FailedRecord): boolean {
-    const { maxBytes, maxDecompressedBytes } = this.#options;
+    const { maxBytes } = this.#options;
     const { original } = failed;
     const isCopy = typeof original === 'object';
-    if (isCopy && original.headerCount > maxHeaders) return this.add(this.#withoutRecord(failed));
+    if (isCopy && original.headerCount > maxHeaders)
+      return this.add({ ...failed, original: `it has more than ${maxHeaders} headers` });
     const letter = this.#letterOf(failed);
     const bytes = this.#bytes + maxSizeOfRecord(letter);
     if (this.#letters.length > 0 && bytes > Math.min(maxBytes, preferredBytes)) return false;
     // `bytes` is an upper bound, so a dead letter near the limit needs its exact size.
     if (isCopy && bytes > maxBytes && (bytes > 2 * maxBytes || buildBatch({ records: [letter] }).length > maxBytes)) {
-      if (maxSizeOfRecord(letter) > maxDecompressedBytes) return this.add(this.#withoutRecord(failed));
       this.#oversized = failed;
     }
     if (typeof original === 'string') this.#omitted++;
@@ -89,20 +87,19 @@ export class DeadLetterBatch {
     return true;
   }
 
-  /** Returns the batch to write, and can be called only once. `compressed` is the encoded form of `toCompress`. */
-  build(compressed?: Buffer): Buffer {
+  /**
+   * Returns the batch to write, or the reason why it does not fit. It can be called only once. `compressed` is the
+   * encoded form of `toCompress`.
+   */
+  build(compressed?: Buffer): Buffer | string {
     // Release the records, which keep their whole decompressed batch in memory while the write is in flight.
     const records = this.#letters.splice(0);
     const oversized = this.#oversized;
     this.#oversized = undefined;
     if (oversized === undefined) return buildBatch({ records });
     if (compressed !== undefined && compressed.length <= this.#options.maxBytes) return compressed;
-    this.#omitted = 1;
-    return buildBatch({ records: [this.#letterOf(this.#withoutRecord(oversized))] });
-  }
-
-  #withoutRecord(failed: FailedRecord): FailedRecord {
-    return { ...failed, original: `it exceeds the dead-letter topic's max.message.bytes (${this.#options.maxBytes})` };
+    const limit = `the dead-letter topic's max.message.bytes (${this.#options.maxBytes})`;
+    return `the dead letter for offset ${oversized.offset} exceeds ${limit}. Raise that setting`;
   }
 
   #letterOf({ offset, deliveryCount, original }: FailedRecord): RecordInput {

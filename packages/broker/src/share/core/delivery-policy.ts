@@ -1,12 +1,12 @@
 /** The rules that decide when, how often and with which other records a record is delivered to a share group. */
-import type { GroupConfigValues, TopicConfigValues } from '@tidelog/config';
+import type { GroupConfigValues } from '@tidelog/config';
 import { DeliveryState } from '@tidelog/coordinator';
 import type { Millis, Random } from '@tidelog/core';
 import { AcknowledgeType } from './acknowledgements.ts';
 import type { RecordRange } from './record-ranges.ts';
 
-/** The settings of the group and the topic that apply to a share-partition. */
-export type SharePartitionConfig = GroupConfigValues & Pick<TopicConfigValues, 'share.deliver.at.timestamp'>;
+/** The settings of the group that apply to a share-partition. */
+export type SharePartitionConfig = GroupConfigValues;
 
 export function isReadCommitted(config: SharePartitionConfig): boolean {
   return config['share.isolation.level'] === 'read_committed';
@@ -22,11 +22,6 @@ export class DeliveryPolicy {
   constructor(config: SharePartitionConfig, random: Random) {
     this.config = config;
     this.#random = random;
-  }
-
-  /** Returns true if a record with this timestamp must not be delivered yet. */
-  isEarly(timestamp: Millis, wallNow: Millis): boolean {
-    return this.config['share.deliver.at.timestamp'] && timestamp > wallNow;
   }
 
   isExhausted(deliveryCount: number): boolean {

@@ -1,27 +1,12 @@
-/**
- * Decides what a share-partition reads from the log, and sorts the records that it has read into finished, delayed and
- * available ones. Only a batch whose largest timestamp is in the future is inspected record by record, and a delayed
- * record is not read again until it is due.
- */
+/** Decides what a share-partition reads from the log, and sorts it into finished and available records. */
 import { DeliveryState } from '@tidelog/coordinator';
-import type { Millis } from '@tidelog/core';
-import type { DeliveryPolicy } from './delivery-policy.ts';
 import type { OffsetRange } from './range-list.ts';
-import { changed, type RecordRanges } from './record-ranges.ts';
+import type { RecordRanges } from './record-ranges.ts';
 import type { StateChanges } from './state-changes.ts';
-
-export interface TimestampedRange extends OffsetRange {
-  readonly timestamp: Millis;
-}
 
 export interface LogBatch extends OffsetRange {
   /** False for a control batch, an empty batch and, with read_committed, a batch of an aborted transaction. */
   readonly isVisible: boolean;
-  readonly maxTimestamp: Millis;
-  /** The number of bytes that `timestamps` has decompressed or scanned. */
-  readonly inspectedBytes: number;
-  /** Returns the records from the offset on, in order. Adjacent records with the same timestamp form one range. */
-  timestamps(fromOffset: number): Iterable<TimestampedRange>;
 }
 
 /**
@@ -29,16 +14,10 @@ export interface LogBatch extends OffsetRange {
  */
 export type WaitingCapacity = (count: number) => number;
 
-/** The number of delayed ranges that one read may create, so that it does not block the event loop. */
-const maxDelaysPerRead = 1024;
-/** For the same reason, a read inspects no further batch after this many bytes of records. */
-const maxInspectedBytesPerRead = 1024 * 1024;
-
 export class LogScan {
   readonly #ranges: RecordRanges;
   readonly #changes: StateChanges;
   readonly #capacity: WaitingCapacity;
-  #delaysLeft = 0;
 
   constructor(ranges: RecordRanges, changes: StateChanges, capacity: WaitingCapacity) {
     this.#capacity = capacity;
@@ -75,19 +54,13 @@ export class LogScan {
   }
 
   /** Applies the result of a read at `offset`. `batches` must be consecutive in the log. */
-  onRead(offset: number, batches: readonly LogBatch[], policy: DeliveryPolicy, wallNow: Millis): void {
-    this.#delaysLeft = maxDelaysPerRead;
-    let bytesLeft = maxInspectedBytesPerRead;
+  onRead(offset: number, batches: readonly LogBatch[]): void {
     let end = offset;
-    let stoppedAt = this.isReadAheadStopped ? offset : Infinity;
+    const stoppedAt = this.isReadAheadStopped ? offset : Infinity;
     for (const batch of batches) {
       // Compaction has removed the batches in between.
       if (batch.firstOffset > end) this.archive(end, batch.firstOffset - 1);
       if (!batch.isVisible) this.archive(batch.firstOffset, batch.lastOffset);
-      else if (stoppedAt === Infinity && policy.isEarly(batch.maxTimestamp, wallNow)) {
-        stoppedAt = bytesLeft > 0 ? this.#delayEarlyRecords(batch, policy, wallNow) : batch.firstOffset;
-        bytesLeft -= batch.inspectedBytes;
-      }
       end = batch.lastOffset + 1;
     }
     const { unread, available } = this.#ranges;
@@ -96,28 +69,10 @@ export class LogScan {
 
   /** Finishes the records between the inclusive bounds that are neither locked nor archiving. */
   archive(firstOffset: number, lastOffset: number): void {
-    const { unread, available, delayed, backingOff } = this.#ranges;
-    for (const ranges of [unread, available, delayed, backingOff]) {
+    const { unread, available, backingOff } = this.#ranges;
+    for (const ranges of [unread, available, backingOff]) {
       for (const range of ranges.take(firstOffset, lastOffset)) this.#changes.onDecided(range, DeliveryState.ARCHIVED);
     }
-  }
-
-  /** Returns the offset at which a limit stopped the inspection, or Infinity if it is complete. */
-  #delayEarlyRecords(batch: LogBatch, policy: DeliveryPolicy, wallNow: Millis): number {
-    const { unread, delayed } = this.#ranges;
-    const from = unread.nextOffset(batch.firstOffset);
-    if (from > batch.lastOffset) return Infinity;
-    for (const { firstOffset, lastOffset, timestamp } of batch.timestamps(from)) {
-      if (!policy.isEarly(timestamp, wallNow)) continue;
-      if (this.#delaysLeft <= 0) return firstOffset;
-      const end = Math.min(lastOffset + 1, firstOffset + this.#freeCapacity());
-      for (const range of unread.take(firstOffset, end - 1)) {
-        delayed.add(changed(range, { deadline: timestamp }));
-        this.#delaysLeft--;
-      }
-      if (end <= lastOffset) return end;
-    }
-    return Infinity;
   }
 
   #freeCapacity(): number {

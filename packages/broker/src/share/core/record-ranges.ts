@@ -9,13 +9,12 @@ import { RangeList, type OffsetRange } from './range-list.ts';
 /**
  * - `unread`: this leader has not read the records yet. The last range of this state has no end.
  * - `available`: a member can acquire the records.
- * - `delayed`: the records' timestamp is in the future.
  * - `backingOff`: a delivery has failed, and the records wait for the next one.
  * - `acquired`: a member holds the lock.
  * - `acknowledging`: the member has acknowledged the records, and the result is being persisted.
  * - `archiving`: the records must be written to the dead-letter topic.
  */
-const rangeStates = ['unread', 'available', 'delayed', 'backingOff', 'acquired', 'acknowledging', 'archiving'] as const;
+const rangeStates = ['unread', 'available', 'backingOff', 'acquired', 'acknowledging', 'archiving'] as const;
 export type RangeState = (typeof rangeStates)[number];
 
 /** The last offset of the unread range at the end of the log. */
@@ -142,14 +141,13 @@ class TimedRangeSet extends RangeSet {
 export class RecordRanges implements Record<RangeState, RangeSet> {
   readonly unread = new RangeSet();
   readonly available = new RangeSet();
-  readonly delayed = new TimedRangeSet();
   readonly backingOff = new TimedRangeSet();
   readonly acquired = new TimedRangeSet();
   readonly acknowledging = new RangeSet();
   readonly archiving = new RangeSet();
 
   get waitingCount(): number {
-    return this.delayed.count + this.backingOff.count;
+    return this.backingOff.count;
   }
 
   /** Returns the lowest unfinished offset that is at least `from`. */

@@ -205,28 +205,14 @@ test('offsets that compaction has removed are archived, so that the start offset
   expect(harness.stored).toEqual({ startOffset: 20, stateBatches: [] });
 });
 
-describe('delayed records', () => {
-  test('reading ahead stops at the limit of waiting records, and resumes when some are due', () => {
-    const { harness, fetch } = partitionWith([], { 'share.deliver.at.timestamp': true });
-    for (let first = 0; first < maxWaitingRecords + 3000; first += 3000) {
-      harness.append(Array.from({ length: 3000 }, (_, index) => dayMs + first + index));
-    }
-    while (!harness.core.scan.isReadAheadStopped) expect(fetch()).toBe('');
-    expect([harness.core.ranges.waitingCount, harness.core.scan.nextOffset(0)]).toEqual([maxWaitingRecords, Infinity]);
-    harness.advance(dayMs + 9);
-    expect(fetch()).toBe('0-9#1');
-    expect([harness.core.ranges.waitingCount, harness.core.ranges.unread.nextOffset()]).toEqual([
-      maxWaitingRecords,
-      maxWaitingRecords + 10,
-    ]);
-  });
-
-  test('turning off share.deliver.at.timestamp makes them available', () => {
-    const { harness, fetch } = partitionWith([], { 'share.deliver.at.timestamp': true });
-    harness.append([dayMs, 0]);
-    expect(fetch()).toBe('1-1#1');
-    harness.configure({ 'share.deliver.at.timestamp': false });
-    harness.advance(0);
-    expect(fetch()).toBe('0-0#1');
-  });
+test('reading ahead stops at the limit of waiting records, and resumes when they are due', () => {
+  const { harness, fetch } = partitionWith([], { 'share.retry.backoff.ms': 1000 });
+  for (let first = 0; first < maxWaitingRecords; first += 100) {
+    harness.append(100);
+    fetch();
+    harness.acknowledge(acknowledgement('RELEASE', first, first + 99));
+  }
+  expect([harness.core.ranges.waitingCount, harness.core.scan.nextOffset(0)]).toEqual([maxWaitingRecords, Infinity]);
+  harness.advance(dayMs);
+  expect(harness.core.scan.nextOffset(maxWaitingRecords)).toBe(maxWaitingRecords);
 });

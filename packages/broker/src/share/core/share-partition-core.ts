@@ -5,7 +5,7 @@
  *    unread ──▶ available ──▶ acquired ◀──▶ acknowledging ──▶ finished
  *       │           ▲            │               │               ▲
  *       └──────▶ waiting ◀───────┴───────────────┴─▶ archiving ──┘
- *          (delayed or backing off)
+ *             (backing off)
  *
  * An acknowledgement takes effect only when it has been persisted. The leader's own decisions take effect immediately.
  * An acquisition is never persisted, so a new leader delivers acquired records again.
@@ -19,7 +19,7 @@ import { ceilingIndex, lengthOf, type OffsetRange } from './range-list.ts';
 import { changed, maxOffset, newRange, RecordRanges, type RecordRange } from './record-ranges.ts';
 import { StateChanges } from './state-changes.ts';
 
-/** Locks expire by the monotonic clock, and delays end by the wall clock. */
+/** Locks expire by the monotonic clock, and backoffs end by the wall clock. */
 export interface Now {
   readonly monotonic: Millis;
   readonly wall: Millis;
@@ -93,7 +93,7 @@ export class SharePartitionCore {
     let next = Math.min(state.startOffset, maxOffset);
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of state.stateBatches) {
       if (lastOffset < next || lastOffset >= maxOffset) continue;
-      // The records between persisted batches were acquired or delayed on the previous leader.
+      // The records between persisted batches were acquired on the previous leader.
       if (firstOffset > next) this.ranges.unread.add(newRange(next, firstOffset - 1));
       const range = newRange(Math.max(next, firstOffset), lastOffset, deliveryCount);
       this.#enter(range, deliveryState, now);
@@ -131,7 +131,7 @@ export class SharePartitionCore {
     const { memberId, offset, batches } = request;
     const policy = this.#policy;
     const { available } = this.ranges;
-    this.scan.onRead(offset, batches, policy, now.wall);
+    this.scan.onRead(offset, batches);
     const acquired: AcquiredRecords[] = [];
     let upTo = batches.at(-1)?.lastOffset ?? -1;
     let wanted = request.maxRecords;
@@ -221,14 +221,14 @@ export class SharePartitionCore {
 
   /** Expires locks and makes due records available. Returns the number of expired locks. */
   onTime(now: Now): number {
-    const { acquired, delayed, backingOff, available } = this.ranges;
+    const { acquired, backingOff, available } = this.ranges;
     let expired = 0;
     for (let range = acquired.takeDue(now.monotonic); range !== undefined; range = acquired.takeDue(now.monotonic)) {
       expired += lengthOf(range);
       this.#release(range, now);
     }
     for (let left = maxDuePerStep; left > 0; left--) {
-      const range = backingOff.takeDue(this.#backoffTime(now)) ?? delayed.takeDue(this.#delayTime(now));
+      const range = backingOff.takeDue(this.#backoffTime(now));
       if (range === undefined) break;
       available.add(range);
     }
@@ -237,12 +237,8 @@ export class SharePartitionCore {
 
   /** Returns the time until `onTime` has work to do, or Infinity. */
   timeUntilDeadline(now: Now): Millis {
-    const { acquired, delayed, backingOff } = this.ranges;
-    return Math.min(
-      acquired.nextDeadline - now.monotonic,
-      backingOff.nextDeadline - this.#backoffTime(now),
-      delayed.nextDeadline - this.#delayTime(now),
-    );
+    const { acquired, backingOff } = this.ranges;
+    return Math.min(acquired.nextDeadline - now.monotonic, backingOff.nextDeadline - this.#backoffTime(now));
   }
 
   /**
@@ -307,11 +303,6 @@ export class SharePartitionCore {
   #backoffTime({ monotonic, wall }: Now): Millis {
     this.#wallLeadMs = Math.max(this.#wallLeadMs, wall - monotonic);
     return monotonic + this.#wallLeadMs;
-  }
-
-  /** All delayed records are due once share.deliver.at.timestamp has been turned off. */
-  #delayTime({ wall }: Now): Millis {
-    return this.#policy.config['share.deliver.at.timestamp'] ? wall : Number.MAX_VALUE;
   }
 }
 

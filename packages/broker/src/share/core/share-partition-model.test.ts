@@ -10,7 +10,6 @@ import type { StateUpdate } from './state-changes.ts';
 
 interface ModelRecord {
   readonly offset: number;
-  readonly dueAt: number;
   /** False for an aborted record, and once compaction or retention has deleted the record. */
   isDeliverable: boolean;
   /** The count of the last delivery by the current leader. */
@@ -42,7 +41,7 @@ class Model {
       'share.partition.max.record.locks': maxLocks,
       'share.delivery.count.limit': deliveryLimit,
     };
-    const delays = { 'share.deliver.at.timestamp': true, 'share.retry.backoff.ms': (seed % 2) * 100 };
+    const delays = { 'share.retry.backoff.ms': (seed % 2) * 100 };
     this.#harness = new ShareCoreHarness({ ...withDeadLetters, ...limits, ...delays });
   }
 
@@ -89,13 +88,11 @@ class Model {
 
   #append(): void {
     const isVisible = this.#random.below(6) > 0;
-    const timestamps = Array.from({ length: 1 + this.#random.below(12) }, () => {
-      return this.#harness.now.wall + (this.#random.below(4) === 0 ? this.#random.below(5000) : 0);
-    });
-    this.#harness.append(timestamps, { isVisible });
-    for (const dueAt of timestamps) {
+    const count = 1 + this.#random.below(12);
+    this.#harness.append(count, { isVisible });
+    for (let left = count; left > 0; left--) {
       const state = { deliveryCount: 0, lock: undefined, pending: undefined, isConfirmed: false, isHandled: false };
-      this.records.push({ offset: this.records.length, dueAt, isDeliverable: isVisible, ...state });
+      this.records.push({ offset: this.records.length, isDeliverable: isVisible, ...state });
     }
   }
 
@@ -114,7 +111,7 @@ class Model {
     for (const { firstOffset, lastOffset, deliveryCount } of acquired) {
       for (const record of this.records.slice(firstOffset, lastOffset + 1)) {
         const isFree = this.#holderOf(record) === undefined && record.pending === undefined;
-        const isAllowed = isFree && record.isDeliverable && !record.isConfirmed && record.dueAt <= now.wall;
+        const isAllowed = isFree && record.isDeliverable && !record.isConfirmed;
         const isCounted = record.deliveryCount === 0 || deliveryCount === record.deliveryCount + 1;
         if (!isAllowed || !isCounted || deliveryCount > deliveryLimit)
           expect.fail(`delivered ${JSON.stringify(record)}`);

@@ -120,6 +120,14 @@ test('a fenced member loses its partitions and rejoins with epoch 0', () => {
   expect(harness.wait()).toBe('heartbeat@0 owns() wants(a)');
 });
 
+test('a member rejoins a deleted group, and stops only if the join is rejected too', () => {
+  const harness = joined();
+  harness.wait();
+  expect(harness.rejected(ErrorCode.GROUP_ID_NOT_FOUND)).toBe('lose a:0,1');
+  expect(harness.wait()).toBe('heartbeat@0 owns() wants(a)');
+  expect(harness.rejected(ErrorCode.GROUP_ID_NOT_FOUND)).toMatch(/^end/);
+});
+
 test('a member defers an assignment until it has resolved the topic ID to a name', () => {
   const harness = new Harness();
   harness.step({ kind: 'subscribed', topics: ['a'] });

@@ -211,7 +211,10 @@ export class ConsumerMember {
 
   #onError(errorCode: number, now: Millis, out: Out): void {
     this.#sendsFullState = true;
-    switch (errorCode) {
+    // A member whose group was deleted creates it again by rejoining. For a joining member, the same error code means
+    // that the group has another type.
+    const isGroupDeleted = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && this.#epoch !== joinEpoch;
+    switch (isGroupDeleted ? ErrorCode.UNKNOWN_MEMBER_ID : errorCode) {
       case ErrorCode.UNKNOWN_MEMBER_ID:
       case ErrorCode.FENCED_MEMBER_EPOCH:
         this.#epoch = joinEpoch;

@@ -36,7 +36,7 @@ export interface Plan {
   /** Batches that must be compressed before they are sent. Call `seal` on each, then plan again. */
   readonly toCompress: readonly Batch[];
   /** Batches whose delivery timeout has expired. */
-  readonly expired: readonly Batch[];
+  readonly expired: readonly Sendable[];
   /** Batches whose topic was recreated without their partition. */
   readonly orphaned: readonly Sendable[];
   /** Topics that need a metadata refresh, because a partition's leader is unknown or has just failed. */
@@ -132,13 +132,13 @@ export class Accumulator {
     const { now, leaderOf } = context;
     const drafts = new Map<number, Draft>();
     const toCompress: Batch[] = [];
-    const expired: Batch[] = [];
+    const expired: Sendable[] = [];
     const orphaned: Sendable[] = [];
     const toRefresh = new Set<string>();
     let wakeAt = Infinity;
     for (const queue of this.#active) {
       if (queue.isRemoved) for (const batch of queue.expire(() => true)) orphaned.push({ queue, batch });
-      for (const batch of queue.expire((one) => this.#deadlineOf(one) <= now)) expired.push(batch);
+      for (const batch of queue.expire((one) => this.#deadlineOf(one) <= now)) expired.push({ queue, batch });
       const { head } = queue;
       if (head === undefined) continue;
       wakeAt = Math.min(wakeAt, this.#deadlineOf(head));
@@ -161,7 +161,7 @@ export class Accumulator {
         this.#draft(drafts, nodeId, { queue, batch: head });
       }
     }
-    for (const batch of expired) this.#release(batch);
+    for (const { batch } of expired) this.#release(batch);
     for (const { batch } of orphaned) this.#release(batch);
     const requests = [...drafts].map(([nodeId, { parts }]) => this.#send(nodeId, parts, context.identity));
     this.#forgetEmpty();

@@ -1,4 +1,4 @@
-/** Validates a delay and converts it to the timestamp of a delayed job. */
+/** Validates a delay and converts it to its wire format. */
 import type { Millis } from '@tidelog/core';
 import { KafkaError } from '../../kafka-error.ts';
 
@@ -27,8 +27,7 @@ export function checkDelay({ delayMs, at }: Delay): void {
     throw invalid(`Invalid at ${String(at)}: expected a valid Date, or milliseconds since the Unix epoch`);
 }
 
-/** Returns the due time in whole milliseconds since the Unix epoch, or undefined if the job is due now. */
-export function dueTimeOf({ delayMs = 0, at }: Delay, now: Millis): Millis | undefined {
-  const due = at === undefined ? now + delayMs : Number(at);
-  return due > now ? Math.ceil(due) : undefined;
+/** Returns both fields in whole milliseconds, with 0 for the one that is not set. */
+export function wireDelayOf({ delayMs = 0, at = 0 }: Delay): { readonly delayMs: Millis; readonly at: Millis } {
+  return { delayMs: Math.ceil(delayMs), at: Math.max(0, Math.ceil(Number(at))) };
 }

@@ -1,5 +1,6 @@
 /** Error messages are truncated to this length, because they can quote the whole job. */
 const maxLength = 1000;
+const maxStackLength = 4000;
 /** How many nested causes are described. A chain of causes can be circular. */
 const maxCauses = 3;
 
@@ -10,6 +11,22 @@ export function errorText(error: unknown): string {
   } catch {
     return 'an object that cannot be converted to text';
   }
+}
+
+/** Returns the stack traces of an error and its causes, or an empty string if it has none. Never throws. */
+export function errorStack(error: unknown): string {
+  const stacks: string[] = [];
+  try {
+    for (let next = error; stacks.length <= maxCauses; next = causeOf(next)) {
+      if (typeof next !== 'object' || next === null || !('stack' in next) || typeof next.stack !== 'string') break;
+      // A long message must not displace the frames.
+      const framesAt = Math.max(0, next.stack.indexOf('\n    at '));
+      stacks.push(next.stack.slice(0, Math.min(framesAt, maxLength)) + next.stack.slice(framesAt));
+    }
+  } catch {
+    stacks.push('an object whose stack cannot be read');
+  }
+  return stacks.join('\nCaused by: ').slice(0, maxStackLength);
 }
 
 /** The message of some errors, such as "fetch failed", is useless without their cause. */

@@ -27,7 +27,7 @@ export class RetryLater extends Error {
 }
 
 /**
- * Thrown by a handler to move the job to the dead letters without further attempts.
+ * Thrown by a handler to make the job dead without further attempts.
  *
  * @example
  * ```ts

@@ -23,13 +23,13 @@ interface ActionDialogProps {
   readonly title?: string;
   readonly submitLabel: string;
   /** `danger` and `row` are small buttons for table rows. */
-  readonly kind: 'primary' | 'row' | 'danger';
+  readonly kind: 'primary' | 'plain' | 'row' | 'danger';
   /** Returns the change for the current field values, or undefined while they are incomplete. */
   readonly change: (field: Fields) => Change | undefined;
   readonly children: ComponentChildren | ((field: Fields) => ComponentChildren);
 }
 
-const buttonClasses = { primary: 'primary', row: 'small', danger: 'small danger' };
+const buttonClasses = { primary: 'primary', plain: '', row: 'small', danger: 'small danger' };
 
 export function ActionDialog(props: ActionDialogProps): JSX.Element {
   const { label, title = label, kind } = props;

@@ -50,7 +50,7 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
             {isMoving && <ResetOffsets group={data} />}
             <LagHistory groupId={groupId} />
             <Offsets group={data} />
-            {data.members.length > 0 && <Members group={data} noun="member" />}
+            {data.members.length > 0 && <Members group={data} />}
             <footer>
               <Command text={`${terms.command} describe --group ${shellWord(groupId)}`} />
               <ConfirmByName
@@ -171,10 +171,10 @@ function nameOf({ clientId, memberId }: GroupMemberView, all: readonly GroupMemb
 
 const protocols: Readonly<Record<string, string>> = { classic: 'Classic', consumer: 'Consumer', share: 'Share' };
 
-export function Members({ group: { members, assignor, type }, noun }: { group: GroupView; noun: string }): JSX.Element {
+function Members({ group: { members, assignor, type } }: { group: GroupView }): JSX.Element {
   return (
     <section class="part">
-      <h2>{countOf(members.length, noun)}</h2>
+      <h2>{countOf(members.length, 'member')}</h2>
       <table>
         <thead>
           <tr>

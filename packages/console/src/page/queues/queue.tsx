@@ -1,47 +1,76 @@
-/** The page of one job queue: its counts, its dead jobs and its workers. */
-import type { GroupView, QueueSummary } from '@tidelog/operations/views';
+/** The page of one job queue: its counts, limits, jobs and schedules. */
+import type { QueueStatus, QueueSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { figureText, queueState } from '../../core/queue-text.ts';
+import { countText, durationText } from '../../core/format.ts';
+import { oldestDueText, queueState } from '../../core/queue-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
-import { linkTo } from '../app/route.ts';
+import { goTo, linkTo, type Route } from '../app/route.ts';
+import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
 import { Command } from '../components/command.tsx';
+import { ConfirmByName } from '../components/confirm-by-name.tsx';
+import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
-import { pathOf } from '../data/api-client.ts';
+import { Tabs } from '../components/tabs.tsx';
+import { fetchJson, pathOf } from '../data/api-client.ts';
+import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
-import { Members } from '../groups/group.tsx';
-import { Findings } from '../health/findings.tsx';
-import { useFindings } from '../health/use-findings.ts';
-import { DeadJobs } from './dead-jobs.tsx';
+import { changeOf, Jobs, relativeText } from './jobs.tsx';
+import { NewJob, NewSchedule } from './new-job.tsx';
 
-export const figures = [
-  ['pending', 'Pending'],
-  ['running', 'Running'],
+const states = [
+  ['waiting', 'Waiting'],
+  ['active', 'Active'],
   ['delayed', 'Delayed'],
   ['dead', 'Dead'],
-  ['workers', 'Workers'],
 ] as const;
+export const figures = [...states, ['workers', 'Workers']] as const;
+const tabs = { ...Object.fromEntries(states), schedules: 'Schedules' };
 
-export function Queue({ name }: { name: string }): JSX.Element {
+interface OfQueue {
+  readonly queue: string;
+  readonly status: QueueStatus;
+}
+
+export function Queue({ name, route }: { name: string; route: Route }): JSX.Element {
   const queue = useResource<QueueSummary>(pathOf('queues', name), { everyMs: 3000 });
-  // The summary below already reports a lack of workers.
-  const findings = useFindings()?.filter(({ group, cause }) => group === name && cause !== 'queue-without-workers');
+  const tab = route.parts[2] ?? 'waiting';
+  const state = states.find(([key]) => key === tab)?.[0];
   return (
     <>
       <header class="bar">
         <h1>
           <a href={linkTo(['queues'])}>Queues</a> <span class="mono">{name}</span>
         </h1>
+        <div class="fields">
+          {queue.data?.status && <QueueActions queue={name} status={queue.data.status} />}
+          {queue.data && <DeleteQueue queue={name} />}
+        </div>
       </header>
-      <Findings findings={findings} />
       <Loaded resource={queue}>
         {(data) => (
           <>
-            <Figures queue={data} />
-            <DeadJobs queue={name} count={data.dead} />
-            {data.workers !== undefined && data.workers > 0 && <Workers name={name} />}
+            <p class="summary before">
+              <State tone={queueState(data).tone}>{queueState(data).text}</State>
+            </p>
+            {data.status && (
+              <>
+                <Figures status={data.status} />
+                <Tabs label="Jobs and schedules" base={['queues', name]} tabs={tabs} current={tab} />
+                {state ? (
+                  <Jobs queue={name} status={data.status} state={state} route={route} />
+                ) : (
+                  <section>
+                    <div class="tools">
+                      <NewSchedule queue={name} />
+                    </div>
+                    <Schedules queue={name} status={data.status} />
+                  </section>
+                )}
+              </>
+            )}
             <footer>
-              <Command text={`queues list ${shellWord(name)}`} />
+              <Command text={`queues describe ${shellWord(name)}`} />
               <a href={linkTo(['topics', name])}>Show the topic</a>
             </footer>
           </>
@@ -51,29 +80,106 @@ export function Queue({ name }: { name: string }): JSX.Element {
   );
 }
 
-function Figures({ queue }: { queue: QueueSummary }): JSX.Element {
-  const { tone, text } = queueState(queue);
+function Figures({ status }: Pick<OfQueue, 'status'>): JSX.Element {
+  const { concurrency, rate } = status.limits;
+  const shown = [
+    ...figures.map(([key, title]) => [title, countText(status[key])]),
+    ['Oldest due', oldestDueText(status)],
+    ...(concurrency ? [['Concurrency limit', countText(concurrency)]] : []),
+    ...(rate ? [[`Limit per ${durationText(rate.perMs)}`, countText(rate.max)]] : []),
+  ];
+  return (
+    <dl class="figures before">
+      {shown.map(([title, text]) => (
+        <div key={title}>
+          <dt>{title}</dt>
+          <dd>{text}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+function QueueActions({ queue, status: { isPaused, limits } }: OfQueue): JSX.Element {
+  const pause = isPaused ? 'Resume' : 'Pause';
+  const limit = (field: Fields): Change => {
+    const concurrency = Number(field('concurrency')) || undefined;
+    const rate = field('max') === '' ? undefined : { max: Number(field('max')), perMs: Number(field('perMs')) };
+    const flags = [concurrency && `--concurrency ${concurrency}`, rate && `--rate ${rate.max}/${rate.perMs}`];
+    return changeOf(queue, 'limits', { concurrency, rate }, ['limit', flags.join(' ').trim() || '--none']);
+  };
   return (
     <>
-      <p class="summary before">
-        <State tone={tone}>{text}</State>
-      </p>
-      <dl class="figures">
-        {figures.map(([key, title]) => (
-          <div key={key}>
-            <dt>{title}</dt>
-            <dd class={queue[key] === undefined ? 'quiet' : ''}>{figureText(queue[key])}</dd>
-          </div>
-        ))}
-      </dl>
-      {queue.running === undefined && queue.pending !== undefined && (
-        <p class="quiet after">The pending jobs include the running ones, because a broker did not report them.</p>
-      )}
+      <NewJob queue={queue} />
+      <ActionDialog
+        kind="plain"
+        label={pause}
+        submitLabel={`${pause} queue`}
+        change={() => changeOf(queue, 'pause', { isPaused: !isPaused }, [pause.toLowerCase()])}
+      >
+        <p>While a queue is paused, its workers start no jobs. Active jobs continue, and jobs can still be added.</p>
+      </ActionDialog>
+      <ActionDialog kind="plain" label="Limits" submitLabel="Save limits" change={limit}>
+        <p>The limits apply to all workers together. An empty field means no limit.</p>
+        <label class="field">
+          Active jobs <input type="number" min="1" name="concurrency" defaultValue={limits.concurrency} />
+        </label>
+        <label class="field">
+          Jobs per window <input type="number" min="1" name="max" defaultValue={limits.rate?.max} />
+        </label>
+        <label class="field">
+          Window in milliseconds{' '}
+          <input type="number" min="1" name="perMs" defaultValue={limits.rate?.perMs ?? 1000} required />
+        </label>
+      </ActionDialog>
     </>
   );
 }
 
-function Workers({ name }: { name: string }): JSX.Element {
-  const group = useResource<GroupView>(pathOf('groups', name));
-  return <Loaded resource={group}>{(data) => <Members group={data} noun="worker" />}</Loaded>;
+function DeleteQueue({ queue }: Pick<OfQueue, 'queue'>): JSX.Element {
+  const deletion = useAction<void, unknown>(
+    () => fetchJson(pathOf('topics', queue), { method: 'DELETE' }),
+    () => goTo(['queues']),
+  );
+  return (
+    <ConfirmByName label="Delete queue" name={queue} command={`queues delete ${shellWord(queue)}`} action={deletion}>
+      All jobs and schedules are removed permanently. A running worker creates the queue again, empty.
+    </ConfirmByName>
+  );
+}
+
+function Schedules({ queue, status: { schedules } }: OfQueue): JSX.Element {
+  if (schedules.length === 0)
+    return (
+      <Empty
+        title="No schedules. Create one with queue.schedule(), or:"
+        command={`queues schedule ${shellWord(queue)} ping --every-ms 60000`}
+      />
+    );
+  return (
+    <ul class="jobs">
+      {schedules.map(({ id, cron, timeZone, everyMs = 0, nextAt }) => (
+        <li key={id}>
+          <div>
+            <p class="mono">{id}</p>
+            <p class="quiet">
+              {cron ? `${cron} (${timeZone})` : `Every ${durationText(everyMs)}`}. Next job:{' '}
+              {nextAt === undefined ? 'never' : relativeText(nextAt)}.
+            </p>
+          </div>
+          <div class="fields">
+            <ActionDialog
+              kind="danger"
+              label="Remove"
+              title={`Remove schedule ${id}`}
+              submitLabel="Remove schedule"
+              change={() => changeOf(queue, 'unschedule', { id }, ['unschedule', shellWord(id)])}
+            >
+              <p>The schedule adds no more jobs, unless an application declares it again.</p>
+            </ActionDialog>
+          </div>
+        </li>
+      ))}
+    </ul>
+  );
 }

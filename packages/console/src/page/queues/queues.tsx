@@ -1,7 +1,7 @@
 /** The queues page: the job queues with their counts, and the share groups that do not belong to a queue. */
 import type { GroupSummary, QueueSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { figureText, queueState, verdictOnQueues } from '../../core/queue-text.ts';
+import { figureText, oldestDueText, queueState, verdictOnQueues } from '../../core/queue-text.ts';
 import { linkTo, type Route } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
@@ -15,7 +15,7 @@ import { figures, Queue } from './queue.tsx';
 
 export function Queues({ route }: { route: Route }): JSX.Element {
   const [, name] = route.parts;
-  return name === undefined ? <QueueList /> : <Queue name={name} />;
+  return name === undefined ? <QueueList /> : <Queue name={name} route={route} />;
 }
 
 function QueueList(): JSX.Element {
@@ -62,6 +62,7 @@ function QueueTable({ queues }: { queues: readonly QueueSummary[] }): JSX.Elemen
                 {title}
               </th>
             ))}
+            <th class="number">Oldest due</th>
           </tr>
         </thead>
         <tbody>
@@ -76,10 +77,13 @@ function QueueTable({ queues }: { queues: readonly QueueSummary[] }): JSX.Elemen
                   <State tone={tone}>{label}</State>
                 </td>
                 {figures.map(([key, title]) => (
-                  <td key={key} class={queue[key] === undefined ? 'number quiet' : 'number'} data-label={title}>
-                    {figureText(queue[key])}
+                  <td key={key} class={queue.status === undefined ? 'number quiet' : 'number'} data-label={title}>
+                    {figureText(queue.status?.[key])}
                   </td>
                 ))}
+                <td class="number" data-label="Oldest due">
+                  {oldestDueText(queue.status)}
+                </td>
               </tr>
             );
           })}
@@ -91,7 +95,7 @@ function QueueTable({ queues }: { queues: readonly QueueSummary[] }): JSX.Elemen
 
 function ShareGroups({ queues }: { queues: readonly QueueSummary[] }): JSX.Element {
   const groups = useResource<GroupSummary[]>('/groups');
-  const ofQueues = new Set(queues.flatMap(({ name }) => [name, `${name}.delayed`]));
+  const ofQueues = new Set(queues.map(({ name }) => name));
   return (
     <section class="part">
       <h2>{queues.length === 0 ? 'Share groups' : 'Other share groups'}</h2>

@@ -133,7 +133,7 @@ interface JsonViewProps {
   readonly openLevels: number;
 }
 
-function JsonView({ tree, name, openLevels }: JsonViewProps): JSX.Element {
+export function JsonView({ tree, name, openLevels }: JsonViewProps): JSX.Element {
   const label = name !== undefined && <span class="quiet">{name}: </span>;
   if (tree.kind === 'text' || tree.kind === 'other') {
     return (

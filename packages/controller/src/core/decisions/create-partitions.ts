@@ -5,6 +5,7 @@
 import type { MetadataRecord, PartitionRecord, TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type CreatePartitions, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
+import { checkQueuePartitions } from '../job-queue-rules.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
 import { maxPartitionsPerRequest } from '../metadata-limits.ts';
@@ -81,6 +82,8 @@ function addPartitions(
     const detail = `Cannot add partitions to ${name}: coordinators depend on its partition count (${existing}).`;
     return rejection(ErrorCode.INVALID_PARTITIONS, detail);
   }
+  const ofQueue = checkQueuePartitions(context.image.configs.topic(name), count);
+  if (ofQueue !== undefined) return ofQueue;
   const added = count - existing;
   if (assignments !== null && assignments.length !== added) {
     const detail = `Attempted to add ${added} partition(s), but ${assignments.length} assignment(s) were specified.`;

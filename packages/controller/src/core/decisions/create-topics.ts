@@ -17,6 +17,7 @@ import { checkListElements, maxPartitionsPerRequest } from '../metadata-limits.t
 import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
+import { checkQueueConfig, checkQueuePartitions } from '../job-queue-rules.ts';
 import { checkTiering, isTieredByDefault, tieringKey } from '../tiering-rules.ts';
 import { topicDefaults, type DefaultsContext } from '../topic-defaults.ts';
 import { checkTopicName, TopicCollisions } from '../topic-names.ts';
@@ -110,6 +111,8 @@ function createTopic(context: DecisionContext, topic: CreatableTopic, clusterPar
   const configs = Array.from(texts, ([key, value]) => ({ name: key, value }));
   const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name };
   const failure =
+    checkQueueConfig(change) ??
+    checkQueuePartitions(texts, partitions.length) ??
     checkTiering(context, change) ??
     checkReplicationPolicy(context, name, partitions[0]?.replicas.length ?? 0) ??
     checkPartitionPolicy(context, name, {

@@ -244,6 +244,13 @@ export const causes = {
     advice: 'Start its workers, or check their logs. "tidelog queues list" shows the job counts.',
     isSensitive: true,
   },
+  'queue-overdue': {
+    severity: 'warning',
+    summary: 'A job queue does not start its due jobs in time',
+    advice:
+      'Check its workers and limits with "tidelog queues describe". If it is loading, check the log of its leader.',
+    isSensitive: true,
+  },
   'limit-nearly-reached': {
     severity: 'warning',
     summary: 'A node uses at least 80% of a limit',

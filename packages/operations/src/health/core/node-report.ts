@@ -41,6 +41,8 @@ export interface NodeReport {
   readonly sharePartitions?: readonly SharePartitionReport[] | undefined;
   /** The share groups that this broker coordinates and that have lag but no members. */
   readonly unattendedShareGroups?: readonly UnattendedShareGroup[] | undefined;
+  /** The job queues that this broker leads and that are not loaded, or have waiting jobs and are not paused. */
+  readonly queues?: readonly QueueReport[] | undefined;
   readonly throttledClients: readonly ThrottledClient[];
   readonly certificates: readonly { readonly listener: string; readonly expiresInMs: number }[];
   /** The limits that are nearly or fully used. */
@@ -255,10 +257,14 @@ export interface SharePartitionReport {
   readonly deadLetterFailure?: { readonly reason: string; readonly failingMs: number } | undefined;
 }
 
+export type QueueReport = { readonly queue: string } & (
+  | { readonly unloadedMs: number }
+  /** `unattendedMs` is the time for which the queue has had waiting jobs and no workers, or -1. */
+  | { readonly waiting: number; readonly oldestDueAgeMs: number; readonly unattendedMs: number }
+);
+
 export interface UnattendedShareGroup {
   readonly groupId: string;
-  /** True if the group runs the jobs of the queue of the same name. */
-  readonly isQueue: boolean;
   readonly lag: number;
   /** The time for which the group has had lag and no members. */
   readonly unattendedMs: number;

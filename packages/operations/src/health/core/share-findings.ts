@@ -2,8 +2,10 @@
 import { counted } from '@tidelog/core';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
-import type { NodeReport, SharePartitionReport, UnattendedShareGroup } from './node-report.ts';
+import type { NodeReport, QueueReport, SharePartitionReport, UnattendedShareGroup } from './node-report.ts';
 import { duration, someOf } from './phrases.ts';
+
+const overdueMs = 300_000;
 
 export function shareFindings(reports: readonly NodeReport[]): Finding[] {
   const failing = reports.flatMap(({ sharePartitions = [], stallMs }) =>
@@ -18,6 +20,7 @@ export function shareFindings(reports: readonly NodeReport[]): Finding[] {
       ([group, partitions]) => deadLetterFinding(group, partitions),
     ),
     ...unattended.map(unattendedFinding),
+    ...reports.flatMap(({ queues = [], stallMs }) => queues.flatMap((queue) => queueFindings(queue, stallMs))),
   ];
 }
 
@@ -32,15 +35,23 @@ function deadLetterFinding(group: string, partitions: readonly SharePartitionRep
   return finding('dead-letters-failing', problem, { group });
 }
 
-function unattendedFinding({ groupId: group, isQueue, lag, unattendedMs }: UnattendedShareGroup): Finding {
-  if (!isQueue) {
-    return finding(
-      'group-without-members',
-      `Share group ${group} has no members and a lag of ${counted(lag, 'record')}.`,
-      { group },
-    );
+function unattendedFinding({ groupId: group, lag }: UnattendedShareGroup): Finding {
+  const problem = `Share group ${group} has no members and a lag of ${counted(lag, 'record')}.`;
+  return finding('group-without-members', problem, { group });
+}
+
+function queueFindings(report: QueueReport, stallMs: number): Finding[] {
+  const { queue: group } = report;
+  if ('unloadedMs' in report) {
+    const problem = `Queue ${group} runs no jobs: its leader has been loading it for ${duration(report.unloadedMs)}.`;
+    return report.unloadedMs < stallMs / 3 ? [] : [finding('queue-overdue', problem, { group })];
   }
-  const since = duration(unattendedMs);
-  const problem = `Queue ${group} has ${counted(lag, 'pending job')} and has had no workers for ${since}.`;
-  return finding('queue-without-workers', problem, { group });
+  const { waiting, oldestDueAgeMs, unattendedMs } = report;
+  const jobs = `Queue ${group} has ${counted(waiting, 'waiting job')}`;
+  if (unattendedMs >= stallMs)
+    return [
+      finding('queue-without-workers', `${jobs} and has had no workers for ${duration(unattendedMs)}.`, { group }),
+    ];
+  if (oldestDueAgeMs < overdueMs) return [];
+  return [finding('queue-overdue', `${jobs}, and the oldest has been due for ${duration(oldestDueAgeMs)}.`, { group })];
 }

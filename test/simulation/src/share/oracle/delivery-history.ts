@@ -3,13 +3,12 @@
  *
  *  - A record whose accept or reject was confirmed is never delivered again.
  *  - The delivery count never exceeds the group's limit, and a confirmed release is counted.
- *  - A record is not delivered before its timestamp, on a topic with share.deliver.at.timestamp.
  *  - Every record is eventually accepted or written to the dead-letter topic.
  */
 import type { Millis } from '@tidelog/core';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { Violation } from '../../violation.ts';
-import { queueDeliveryLimit, queueName, taskDeliveryLimit, tasksGroup } from '../share-settings.ts';
+import { taskDeliveryLimit } from '../share-settings.ts';
 import { entryOf } from './entry-of.ts';
 import {
   leaderEpochOn,
@@ -66,7 +65,7 @@ export class DeliveryHistory implements ShareObserver {
     }
     for (const delivery of exchange.deliveries) {
       this.#checkRedelivery(exchange, delivery);
-      this.#checkDelivery(exchange, delivery);
+      this.#checkDelivery(delivery);
       this.#historyOf(delivery.key).deliveryCounts.set(memberId, delivery.deliveryCount);
     }
   }
@@ -100,17 +99,13 @@ export class DeliveryHistory implements ShareObserver {
     }
   }
 
-  #checkDelivery({ groupId, node }: ShareExchange, { topic, key, deliveryCount, record }: Delivery): void {
-    const limit = groupId === tasksGroup ? taskDeliveryLimit : queueDeliveryLimit;
+  #checkDelivery({ key, deliveryCount, record }: Delivery): void {
+    const limit = taskDeliveryLimit;
     if (deliveryCount < 1 || deliveryCount > limit) {
       throw new Violation('delivery count', `${key} has delivery count ${deliveryCount}, expected 1 to ${limit}`);
     }
     if (record === undefined) return;
     if (record.value.includes(abortedPrefix)) throw new Violation('aborted record delivered', key);
-    // Only the first delivery is checked, because the next leader's clock may be slower.
-    if (topic === queueName || deliveryCount > 1) return;
-    const earlyMs = record.timestamp - this.#cluster.clocks.highestWallOf(node);
-    if (earlyMs > 0) throw new Violation('early delivery', `node ${node.id} delivered ${key} ${earlyMs} ms early`);
   }
 
   #historyOf(key: string): RecordHistory {

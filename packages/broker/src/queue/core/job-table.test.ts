@@ -1,0 +1,28 @@
+import { SeededRandom } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { JobTable } from './job-table.ts';
+
+test('finds and orders jobs like a map and a sort, through growth, moves and reuse', () => {
+  const random = new SeededRandom(1);
+  const table = new JobTable(7);
+  const model = new Map<string, { row: number; list: number; time: number; offset: number }>();
+  for (let offset = 0; offset < 30_000; offset++) {
+    const number = random.below(6000);
+    const id = String(number).padEnd(number % 256, 'x');
+    const [known, list, time] = [model.get(id), random.below(2), random.below(500)];
+    if (table.find(Buffer.from(id)) !== (known?.row ?? 0)) expect.unreachable(`wrong row for ${id}`);
+    if (known === undefined)
+      model.set(id, { row: table.insert(Buffer.from(id), offset, list, time), list, time, offset });
+    else if (random.next() < 0.5) table.move(Object.assign(known, { list, time }).row, list, time);
+    else if (model.delete(id)) table.remove(known.row);
+  }
+  const drained: string[] = [];
+  for (const list of [0, 1]) {
+    for (let row = table.first(list); row !== 0; row = table.first(list)) {
+      drained.push(table.idOf(row, Buffer.alloc(0)).toString());
+      table.remove(row);
+    }
+  }
+  const sorted = [...model].sort(([, a], [, b]) => a.list - b.list || a.time - b.time || a.offset - b.offset);
+  expect([drained, table.usedBytes]).toEqual([sorted.map(([id]) => id), 0]);
+});

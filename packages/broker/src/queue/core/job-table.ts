@@ -1,0 +1,335 @@
+/**
+ * The jobs of one queue, in typed arrays outside the JavaScript heap. A job is a row number. It is found by ID through
+ * a hash table, and is in one list, which is a binary heap by time and offset. Everything grows in small steps, so that
+ * no insertion blocks the event loop.
+ */
+import { assert } from '@tidelog/core';
+
+const pageBits = 10;
+const pageSize = 1 << pageBits;
+/** The memory of a row, including its hash bucket and its heap entry, but not its ID. */
+const rowBytes = 56;
+const wordsPerRow = 12;
+const idsPerPage = 256;
+
+/** The pages of rows, in two views. A row's fields are adjacent, so that visiting a row misses the CPU cache once. */
+interface RowPages {
+  readonly words: Int32Array[];
+  readonly floats: Float64Array[];
+}
+
+/** A field of every row, in some bits of one 32-bit word. */
+class IntField {
+  readonly #pages: readonly Int32Array[];
+  readonly #word: number;
+  readonly #shift: number;
+  readonly #mask: number;
+
+  constructor({ words }: RowPages, word: number, { shift, bits } = { shift: 0, bits: 32 }) {
+    this.#pages = words;
+    this.#word = word;
+    this.#shift = shift;
+    this.#mask = ((2 ** bits - 1) << shift) | 0;
+  }
+
+  get(row: number): number {
+    const page = this.#pages[row >>> pageBits] as Int32Array;
+    return ((page[(row & (pageSize - 1)) * wordsPerRow + this.#word] as number) & this.#mask) >> this.#shift;
+  }
+
+  set(row: number, value: number): void {
+    const page = this.#pages[row >>> pageBits] as Int32Array;
+    const at = (row & (pageSize - 1)) * wordsPerRow + this.#word;
+    page[at] = ((page[at] as number) & ~this.#mask) | ((value << this.#shift) & this.#mask);
+  }
+}
+
+/** A field of every row, in two words. */
+class FloatField {
+  readonly #pages: readonly Float64Array[];
+  readonly #word: number;
+
+  constructor({ floats }: RowPages, word: number) {
+    this.#pages = floats;
+    this.#word = word;
+  }
+
+  get(row: number): number {
+    return (this.#pages[row >>> pageBits] as Float64Array)[
+      ((row & (pageSize - 1)) * wordsPerRow + this.#word) >> 1
+    ] as number;
+  }
+
+  set(row: number, value: number): void {
+    (this.#pages[row >>> pageBits] as Float64Array)[((row & (pageSize - 1)) * wordsPerRow + this.#word) >> 1] = value;
+  }
+}
+
+/** An array of row numbers that allocates its pages on demand. */
+class RowArray {
+  readonly #pages: Int32Array[] = [];
+
+  get(index: number): number {
+    return this.#pages[index >>> pageBits]?.[index & (pageSize - 1)] ?? 0;
+  }
+
+  set(index: number, row: number): void {
+    (this.#pages[index >>> pageBits] ??= new Int32Array(pageSize))[index & (pageSize - 1)] = row;
+  }
+
+  /** Frees a page if two are unused beyond `length`. */
+  trim(length: number): void {
+    if (this.#pages.length > (length >>> pageBits) + 2) this.#pages.pop();
+  }
+}
+
+/** Stores IDs in cells of one size. A free cell holds the number of the next free one. */
+interface IdSlab {
+  readonly pages: Buffer[];
+  cells: number;
+  free: number;
+}
+
+interface Heap {
+  readonly rows: RowArray;
+  size: number;
+}
+
+const cellBytesOf = (idLength: number): number => (idLength + 3) & ~3;
+
+export const indexBytesOf = (idLength: number): number => rowBytes + cellBytesOf(idLength);
+
+/** Row numbers start at 1, and 0 means no row. */
+export class JobTable {
+  readonly #seed: number;
+  readonly #rows: RowPages = { words: [], floats: [] };
+  readonly #offset = new FloatField(this.#rows, 0);
+  readonly #time = new FloatField(this.#rows, 2);
+  readonly #list = new IntField(this.#rows, 11, { shift: 0, bits: 4 });
+  readonly #position = new IntField(this.#rows, 6);
+  /** 0 for a free row. */
+  readonly #idLength = new IntField(this.#rows, 11, { shift: 4, bits: 8 });
+  readonly #idCell = new IntField(this.#rows, 7);
+  /** The next row in the same bucket, or the next free row. */
+  readonly #next = new IntField(this.#rows, 8);
+  readonly #hash = new IntField(this.#rows, 9);
+  readonly #buckets = new RowArray();
+  readonly #slabs: IdSlab[] = [];
+  readonly #heaps: Heap[] = [];
+  #lastRow = 0;
+  #freeRow = 0;
+  #usedBytes = 0;
+  #allocatedBytes = 0;
+  /** The offset of the job's state record, or 0 if it has none. */
+  readonly stateOffset: FloatField = new FloatField(this.#rows, 4);
+  readonly attempt: IntField = new IntField(this.#rows, 10);
+  readonly interruptions: IntField = new IntField(this.#rows, 11, { shift: 12, bits: 7 });
+  readonly strikes: IntField = new IntField(this.#rows, 11, { shift: 27, bits: 1 });
+  readonly priority: IntField = new IntField(this.#rows, 11, { shift: 19, bits: 3 });
+  /** The job's record is smaller than 2 to the power of this number. */
+  readonly sizeBits: IntField = new IntField(this.#rows, 11, { shift: 22, bits: 5 });
+
+  /** The seed must be random, so that clients cannot choose IDs that share a bucket. */
+  constructor(seed: number) {
+    this.#seed = seed;
+  }
+
+  get lastRow(): number {
+    return this.#lastRow;
+  }
+
+  get usedBytes(): number {
+    return this.#usedBytes;
+  }
+
+  /** Includes the free rows and cells, which later jobs reuse. */
+  get allocatedBytes(): number {
+    return this.#allocatedBytes;
+  }
+
+  offsetOf(row: number): number {
+    return this.#offset.get(row);
+  }
+
+  timeOf(row: number): number {
+    return this.#time.get(row);
+  }
+
+  /** Returns -1 for a free row. */
+  listOf(row: number): number {
+    return row === 0 || row > this.#lastRow || this.#idLength.get(row) === 0 ? -1 : this.#list.get(row);
+  }
+
+  /** Returns a copy of the ID, after `prefix`. */
+  idOf(row: number, prefix: Uint8Array): Buffer {
+    const [page, start, length] = [this.#idPage(row), this.#idStart(row), this.#idLength.get(row)];
+    const id = Buffer.allocUnsafe(prefix.length + length);
+    id.set(prefix);
+    for (let index = 0; index < length; index++) id[prefix.length + index] = page[start + index] as number;
+    return id;
+  }
+
+  sizeOf(list: number): number {
+    return this.#heaps[list]?.size ?? 0;
+  }
+
+  /** Returns the row with the earliest time. */
+  first(list: number): number {
+    return this.sizeOf(list) === 0 ? 0 : this.#heap(list).rows.get(0);
+  }
+
+  #hashOf(id: Uint8Array): number {
+    let hash = this.#seed | 0;
+    for (let at = id.length - 1; at >= 0; at--) {
+      hash = Math.imul(hash ^ (id[at] as number), 0x2c1b3c6d);
+      hash ^= hash >>> 15;
+    }
+    return hash;
+  }
+
+  find(id: Uint8Array): number {
+    const hash = this.#hashOf(id);
+    for (let row = this.#buckets.get(this.#bucketOf(hash)); row !== 0; row = this.#next.get(row)) {
+      if (this.#hash.get(row) !== hash || this.#idLength.get(row) !== id.length) continue;
+      const page = this.#idPage(row);
+      const start = this.#idStart(row);
+      let index = id.length - 1;
+      while (index >= 0 && page[start + index] === id[index]) index--;
+      if (index < 0) return row;
+    }
+    return 0;
+  }
+
+  /** Adds a job whose ID is not in the table. The caller sets the public fields. */
+  insert(id: Uint8Array, offset: number, list: number, time: number): number {
+    assert(id.length >= 1 && id.length <= 0xff, 'a job ID must have 1 to 255 bytes');
+    const row = this.#freeRow || this.#grow();
+    this.#freeRow = this.#next.get(row);
+    this.#storeId(row, id);
+    this.#hash.set(row, this.#hashOf(id));
+    this.#link(row);
+    this.#offset.set(row, offset);
+    this.#enter(row, list, time);
+    this.#usedBytes += indexBytesOf(id.length);
+    return row;
+  }
+
+  move(row: number, list: number, time: number): void {
+    this.#leave(row);
+    this.#enter(row, list, time);
+  }
+
+  remove(row: number): void {
+    this.#leave(row);
+    const bucket = this.#bucketOf(this.#hash.get(row));
+    let previous = this.#buckets.get(bucket);
+    if (previous === row) this.#buckets.set(bucket, this.#next.get(row));
+    else {
+      while (this.#next.get(previous) !== row) previous = this.#next.get(previous);
+      this.#next.set(previous, this.#next.get(row));
+    }
+    const slab = this.#slabOf(row);
+    this.#idPage(row).writeInt32LE(slab.free, this.#idStart(row));
+    slab.free = this.#idCell.get(row);
+    this.#usedBytes -= indexBytesOf(this.#idLength.get(row));
+    this.#idLength.set(row, 0);
+    this.#next.set(row, this.#freeRow);
+    this.#freeRow = row;
+  }
+
+  /** Adds a row and a bucket, which takes over some rows of one older bucket (linear hashing). */
+  #grow(): number {
+    const added = ++this.#lastRow;
+    if (added >>> pageBits === this.#rows.words.length) {
+      const page = new Int32Array(pageSize * wordsPerRow);
+      this.#rows.words.push(page);
+      this.#rows.floats.push(new Float64Array(page.buffer));
+    }
+    const split = added - (1 << (31 - Math.clz32(added)));
+    let row = this.#buckets.get(split);
+    this.#buckets.set(split, 0);
+    while (row !== 0) {
+      const next = this.#next.get(row);
+      this.#link(row);
+      row = next;
+    }
+    this.#allocatedBytes += rowBytes;
+    return added;
+  }
+
+  #link(row: number): void {
+    const bucket = this.#bucketOf(this.#hash.get(row));
+    this.#next.set(row, this.#buckets.get(bucket));
+    this.#buckets.set(bucket, row);
+  }
+
+  #bucketOf(hash: number): number {
+    const mask = (1 << (32 - Math.clz32(this.#lastRow))) - 1;
+    return (hash & mask) > this.#lastRow ? hash & (mask >>> 1) : hash & mask;
+  }
+
+  #storeId(row: number, id: Uint8Array): void {
+    this.#idLength.set(row, id.length);
+    const slab = this.#slabOf(row);
+    if (slab.free < 0 && slab.cells % idsPerPage === 0) {
+      const page = Buffer.alloc(idsPerPage * cellBytesOf(id.length));
+      slab.pages.push(page);
+      this.#allocatedBytes += page.length;
+    }
+    this.#idCell.set(row, slab.free < 0 ? slab.cells++ : slab.free);
+    if (slab.free >= 0) slab.free = this.#idPage(row).readInt32LE(this.#idStart(row));
+    this.#idPage(row).set(id, this.#idStart(row));
+  }
+
+  #slabOf(row: number): IdSlab {
+    return (this.#slabs[cellBytesOf(this.#idLength.get(row)) >>> 2] ??= { pages: [], cells: 0, free: -1 });
+  }
+
+  #idPage(row: number): Buffer {
+    return this.#slabOf(row).pages[Math.floor(this.#idCell.get(row) / idsPerPage)] as Buffer;
+  }
+
+  #idStart(row: number): number {
+    return (this.#idCell.get(row) % idsPerPage) * cellBytesOf(this.#idLength.get(row));
+  }
+
+  #heap(list: number): Heap {
+    return (this.#heaps[list] ??= { rows: new RowArray(), size: 0 });
+  }
+
+  #enter(row: number, list: number, time: number): void {
+    this.#list.set(row, list);
+    this.#time.set(row, time);
+    const heap = this.#heap(list);
+    this.#settle(heap, row, heap.size++);
+  }
+
+  #leave(row: number): void {
+    assert(this.listOf(row) >= 0, 'the job has been removed');
+    const heap = this.#heap(this.#list.get(row));
+    const last = heap.rows.get(--heap.size);
+    if (last !== row) this.#settle(heap, last, this.#position.get(row));
+    heap.rows.trim(heap.size);
+  }
+
+  /** Fills the vacant position `at` of a heap with a row, and restores the heap's order. */
+  #settle({ rows, size }: Heap, row: number, vacant: number): void {
+    for (let at = vacant; ;) {
+      let to = (at - 1) >> 1;
+      if (at === 0 || at > vacant || !this.#isBefore(row, rows.get(to))) {
+        to = 2 * at + 1;
+        if (to + 1 < size && this.#isBefore(rows.get(to + 1), rows.get(to))) to++;
+        if (to >= size || !this.#isBefore(rows.get(to), row)) to = at;
+      }
+      const placed = to === at ? row : rows.get(to);
+      rows.set(at, placed);
+      this.#position.set(placed, at);
+      if (to === at) return;
+      at = to;
+    }
+  }
+
+  #isBefore(one: number, other: number): boolean {
+    return (this.timeOf(one) - this.timeOf(other) || this.offsetOf(one) - this.offsetOf(other)) < 0;
+  }
+}

@@ -1,0 +1,145 @@
+import { Chunks, must } from '@tidelog/core';
+import { buildBatch, JobOutcome, recordCursor } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { QueueCore, type AcquiredJob, type AcquireRequest } from './queue-core.ts';
+import { Decision, type JobRecord } from './queue-records.ts';
+
+const lockMs = 30_000;
+const jobOf = (id: string): JobRecord => ({ key: Buffer.from(id), value: Buffer.from('1'), timestamp: 0, headers: [] });
+
+/** A queue with its log. */
+class Scenario {
+  readonly #log: JobRecord[] = [];
+  #nextToken = 0;
+  core = new QueueCore(1);
+  now = 0;
+
+  constructor(...ids: string[]) {
+    for (const id of ids) this.decide((decision) => this.core.add(jobOf(id), decision));
+  }
+
+  decide<Result>(decide: (decision: Decision) => Result): Result {
+    const decision = new Decision(this.#log.length, this.now, this.now);
+    const result = decide(decision);
+    for (const record of decision.batches.flat()) this.#log.push({ headers: [], ...record } as JobRecord);
+    return result;
+  }
+
+  fetch(fields: Partial<AcquireRequest> = {}): AcquiredJob[] {
+    const nextToken = (this.#nextToken += 10);
+    const request = {
+      workerId: 'w',
+      lockMs,
+      nextToken,
+      maxJobs: 10,
+      acceptsSuspect: true,
+      isAlone: true,
+      held: [],
+      outcomes: [],
+      ...fields,
+    };
+    this.decide((decision) => this.core.report(request, decision));
+    return this.decide((decision) => this.core.acquire(request, Infinity, decision));
+  }
+
+  wait(ms: number): void {
+    this.now += ms;
+    this.decide((decision) => this.core.expireLocks(decision));
+    this.decide((decision) => this.core.fireSchedules(decision));
+  }
+
+  /** Replays the compacted log on a new leader. */
+  failOver(): void {
+    this.core = new QueueCore(2);
+    for (const [offset, record] of this.#log.entries()) {
+      const isLatest = this.#log.findLast(({ key }) => key.equals(record.key)) === record;
+      const cursor = recordCursor(Chunks.of(buildBatch({ baseOffset: offset, records: [record] })));
+      if (isLatest && record.value !== null && cursor.next()) this.core.replay(cursor, this.now);
+    }
+    this.core.restartLocks(this.now);
+  }
+
+  schedule(cron: string, timeZone: string): void {
+    const definition = { id: 's', cron, timeZone, everyMs: 0, template: buildBatch({ records: [jobOf('s')] }) };
+    this.decide((decision) => this.core.schedules.declare(definition, decision));
+  }
+
+  get status(): unknown {
+    return this.core.status(this.now);
+  }
+}
+
+test('a new leader keeps the locks and the rate window, and restarts the lock duration', () => {
+  const queue = new Scenario('a', 'b');
+  queue.decide((decision) => queue.core.configure({ rateMax: 1, rateWindowMs: 100_000 }, decision));
+  const { token } = must(queue.fetch()[0]);
+  queue.now += 2 * lockMs;
+  queue.failOver();
+  queue.wait(lockMs - 1);
+  expect(queue.fetch({ held: [token], outcomes: [{ token, outcome: JobOutcome.COMPLETE }] })).toEqual([]);
+  queue.failOver();
+  queue.wait(lockMs);
+  expect(queue.fetch()).toMatchObject([{ offset: 1 }]);
+});
+
+test('a delayed request neither repeats its outcome nor releases a later delivery', () => {
+  const queue = new Scenario('a');
+  const { token } = must(queue.fetch()[0]);
+  const retry = { nextToken: 20, held: [token], outcomes: [{ token, outcome: JobOutcome.RETRY }] };
+  expect([queue.fetch(retry), queue.fetch(retry)]).toMatchObject([[{ attempt: 2 }], []]);
+  expect(queue.core.get(Buffer.from('a'))).toMatchObject({ state: 'active', attempt: 2 });
+});
+
+test('only interruptions of a job that runs alone can make it dead', () => {
+  const queue = new Scenario('a', 'b');
+  for (let crash = 0; crash < 30; crash++) {
+    queue.fetch({ held: queue.fetch().map(({ token }) => token) });
+    queue.wait(lockMs);
+  }
+  expect(queue.status).toMatchObject({ waiting: 2, dead: 0 });
+  expect(queue.fetch({ acceptsSuspect: false })).toEqual([]);
+  for (const isAlone of [false, false, true, true]) {
+    expect(queue.status).toMatchObject({ dead: 0 });
+    expect(queue.fetch({ isAlone })).toMatchObject([{ attempt: 1 }]);
+    queue.wait(lockMs);
+    queue.failOver();
+  }
+  expect(queue.status).toMatchObject({ waiting: 1, dead: 1 });
+});
+
+test('a job whose record is unreadable is dead', () => {
+  const queue = new Scenario('a', 'b');
+  const [job] = queue.fetch();
+  queue.decide((decision) => queue.core.onUnreadable(must(job), decision));
+  expect(queue.status).toMatchObject({ active: 1, dead: 1 });
+});
+
+test.for([
+  ['30 2 * * *', '2027-03-27T00:00Z', ['03-27T01:30', '03-28T01:00', '03-29T00:30']],
+  ['30 2 * * *', '2027-10-30T00:00Z', ['10-30T00:30', '10-31T00:30', '11-01T01:30']],
+  ['*/30 * * * *', '2027-10-31T00:10Z', ['10-31T00:30', '10-31T01:00', '10-31T01:30']],
+  ['*/30 * * * *', '2027-10-31T01:10Z', ['10-31T01:30', '10-31T02:00', '10-31T02:30']],
+] as const)(
+  '"%s" from %s fires once per occurrence across daylight saving time and failovers',
+  ([cron, from, times]) => {
+    const queue = new Scenario();
+    queue.now = Date.parse(from);
+    const fired = times.map(() => {
+      queue.schedule(cron, 'Europe/Berlin');
+      queue.wait(queue.core.schedules.nextAt - queue.now);
+      queue.failOver();
+      queue.wait(0);
+      return new Date(queue.now).toISOString().slice(5, 16);
+    });
+    expect([fired, queue.status]).toMatchObject([times, { waiting: 3 }]);
+  },
+);
+
+test.for([
+  ['0 0 30 2 *', 'UTC'],
+  ['0 0 1 * +5L', 'UTC'],
+  ['often', 'UTC'],
+  ['* * * * *', 'Mars/Olympus'],
+] as const)('rejects the schedule "%s" in %s', ([cron, timeZone]) => {
+  expect(() => new Scenario().schedule(cron, timeZone)).toThrow('invalid schedule');
+});

@@ -1,0 +1,659 @@
+/**
+ * The state machine of one job queue on its leader. See docs/design/queues.md.
+ *
+ * Each decision changes the state immediately and adds its records to a `Decision`. The caller must not reveal the
+ * result before they are committed, and must discard the state if they are not. A method that throws a ProtocolError
+ * has changed nothing.
+ */
+import type { Millis } from '@tidelog/core';
+import {
+  jobHeaderOf,
+  jobIsolation,
+  JobOutcome,
+  maxSizeOfRecord,
+  type EncodeOf,
+  type jobStates,
+  jobTimingOf,
+  type JobReport,
+  type JobTiming,
+  type RecordCursor,
+  type ValueOf,
+} from '@tidelog/protocol';
+import { AcknowledgeType, type Acknowledgement } from '../../share/core/acknowledgements.ts';
+import type { DeliveryPolicy } from '../../share/core/delivery-policy.ts';
+import { AddReceipts } from './add-receipts.ts';
+import { JobTable } from './job-table.ts';
+import {
+  decodeValue,
+  dueTimeOf,
+  JobStateValue,
+  keyPrefixes,
+  SettingsValue,
+  type Decision,
+  type JobRecord,
+} from './queue-records.ts';
+import { scheduleBytes, Schedules } from './schedules.ts';
+
+export type JobState = (typeof jobStates)[number];
+type StateChange = EncodeOf<typeof JobStateValue>;
+type Settings = ValueOf<typeof SettingsValue>;
+
+/** See `workerRequestFields`. */
+export interface AcquireRequest {
+  readonly workerId: string;
+  readonly lockMs: Millis;
+  readonly nextToken: number;
+  readonly maxJobs: number;
+  readonly acceptsSuspect: boolean;
+  readonly isAlone: boolean;
+  readonly held: readonly number[];
+  readonly outcomes: readonly JobReport[];
+}
+
+/** A standard share consumer, and the settings of its group. */
+export interface MemberRules {
+  readonly memberId: string;
+  readonly policy: DeliveryPolicy;
+}
+
+export interface JobView {
+  readonly id: Buffer;
+  readonly state: JobState;
+  readonly offset: number;
+  readonly stateOffset: number;
+  readonly time: Millis;
+  readonly attempt: number;
+  readonly interruptions: number;
+  /** An upper bound on the size of the job's record. */
+  readonly maxBytes: number;
+}
+
+export interface AcquiredJob extends Pick<JobView, 'offset' | 'attempt' | 'interruptions' | 'maxBytes'> {
+  readonly token: number;
+  readonly row: number;
+}
+
+export interface QueueStatus extends Record<JobState, number> {
+  readonly oldestDueAgeMs: Millis;
+  readonly workers: number;
+  readonly isPaused: boolean;
+}
+
+interface TakeLimits extends Pick<AcquireRequest, 'maxJobs' | 'acceptsSuspect'> {
+  readonly maxBytes: number;
+}
+
+interface WorkerLocks {
+  /** The rows of the worker's jobs, by token. */
+  readonly rows: Map<number, number>;
+  lockMs: Millis;
+  expiresAt: Millis;
+  isAlone: boolean;
+}
+
+/** As in Kafka, each lock of a member expires on its own, and a new leader does not know it. */
+interface MemberLock extends MemberRules {
+  /** 0 once the job is canceled. The member can still acknowledge it, or its other acknowledgements would fail too. */
+  row: number;
+  expiresAt: Millis;
+}
+
+/** Lists 1 to 5 hold the waiting jobs of each priority. */
+const List = { SUSPECT: 0, DELAYED: 6, ACTIVE: 7, DEAD: 8 } as const;
+const priorityLists = [1, 2, 3, 4, 5];
+const listsOf: Record<JobState, readonly number[]> = {
+  waiting: [List.SUSPECT, ...priorityLists],
+  delayed: [List.DELAYED],
+  active: [List.ACTIVE],
+  dead: [List.DEAD],
+};
+
+/** What a reserved ID counts toward the broker's budget. It is generous, because reservations are on the heap. */
+export const reservationBytes = 2048;
+export const maxActiveJobs = 10_000;
+/** Beyond this number, workers are tracked only while they hold jobs. */
+const maxIdleWorkers = 1000;
+const maxInterruptions = 5;
+const maxErrorLength = 1200;
+const maxStackLength = 4000;
+/** These limits keep one step from blocking the event loop. */
+const maxJobsPerStep = 1000;
+const maxSchedulesPerStep = 2;
+const maxScannedPerStep = 4096;
+/** An empty table of this size is replaced, to free its memory. */
+const minReclaimedBytes = 256 * 1024;
+
+export class QueueCore {
+  readonly #seed: number;
+  readonly #workers = new Map<string, WorkerLocks>();
+  /** The locks of workers, by row. */
+  readonly #locks = new Map<number, { readonly worker: WorkerLocks; readonly token: number }>();
+  /** By the offset of the job. */
+  readonly #memberLocks = new Map<number, MemberLock>();
+  #jobs: JobTable;
+  #settings: Settings = {
+    isPaused: false,
+    concurrency: 0,
+    rateMax: 0,
+    rateWindowMs: 0,
+    windowStart: 0,
+    windowCount: 0,
+  };
+  /** The IDs of the producers' records that are not indexed yet, as Latin-1 text, with their ascending offsets. */
+  readonly #reserved = new Map<string, number>();
+  readonly receipts = new AddReceipts();
+  readonly schedules = new Schedules();
+
+  constructor(seed: number) {
+    this.#seed = seed;
+    this.#jobs = new JobTable(seed);
+  }
+
+  get settings(): Readonly<Settings> {
+    return this.#settings;
+  }
+
+  get usedBytes(): number {
+    return this.#jobs.usedBytes + this.#otherBytes;
+  }
+
+  get allocatedBytes(): number {
+    return this.#jobs.allocatedBytes + this.receipts.bytes + this.#otherBytes;
+  }
+
+  get #otherBytes(): number {
+    return this.schedules.size * scheduleBytes + this.#reserved.size * reservationBytes;
+  }
+
+  /** Applies a record from the log. After the last one, call `restartLocks`. */
+  replay(record: RecordCursor, wall: Millis): void {
+    const { offset, timestamp } = record;
+    const key = record.key();
+    if (key === null) return;
+    if (key[0] !== 0) {
+      if (record.valueLength < 0) return this.#forget(key);
+      return this.#index(key, { offset, timestamp, size: record.end - record.start }, jobTimingOf(record), wall);
+    }
+    const value = record.value();
+    const id = key.subarray(keyPrefixes.state.length);
+    if (key[1] === keyPrefixes.schedule[1]) this.schedules.replay(id.toString(), value);
+    if (value === null) return;
+    if (key[1] === keyPrefixes.receipt[1]) this.receipts.replay(Number(id.toString()), value, offset);
+    if (key[1] === keyPrefixes.settings[1]) this.#settings = decodeValue(SettingsValue, value);
+    const row = key[1] === keyPrefixes.state[1] ? this.#jobs.find(id) : 0;
+    if (row === 0) return;
+    const state = decodeValue(JobStateValue, value);
+    // A job that was due stays due, even if the previous leader's clock was ahead.
+    if (state.time <= timestamp) state.time = Math.min(state.time, Math.floor(wall));
+    this.#apply(row, state, offset, wall);
+  }
+
+  /** Gives every lock its full duration, after a time in which the workers could not renew them. */
+  restartLocks(monotonic: Millis): void {
+    for (const [id, worker] of this.#workers) {
+      if (worker.rows.size > 0) worker.expiresAt = monotonic + worker.lockMs;
+      else if (worker.expiresAt <= monotonic) this.#workers.delete(id);
+    }
+  }
+
+  /** Lets the duration of a worker's locks start at the given monotonic time. */
+  restartLocksOf(workerId: string, monotonic: Millis): void {
+    const worker = this.#workers.get(workerId);
+    if (worker !== undefined) worker.expiresAt = monotonic + worker.lockMs;
+  }
+
+  /** The offset of the first reserved record, or Infinity. */
+  get firstReservedOffset(): number {
+    return this.#reserved.values().next().value ?? Infinity;
+  }
+
+  /**
+   * Reserves the ID of a producer's record until the last stable offset passes it. No other job can have the ID
+   * meanwhile, because that job's tombstone would delete the record.
+   */
+  reserve(id: Buffer, offset: number): void {
+    this.#reserved.set(id.toString('latin1'), offset);
+  }
+
+  isReserved(id: Buffer): boolean {
+    return this.#reserved.size > 0 && this.#reserved.has(id.toString('latin1'));
+  }
+
+  releaseReservations(endOffset: number): void {
+    for (const [id, offset] of this.#reserved) {
+      if (offset >= endOffset) return;
+      this.#reserved.delete(id);
+    }
+  }
+
+  isUnfinished(id: Buffer): boolean {
+    const row = this.#jobs.find(id);
+    return row !== 0 && this.#jobs.listOf(row) !== List.DEAD;
+  }
+
+  /** Returns false if the job is a duplicate. */
+  add({ key, value, headers }: JobRecord, decision: Decision): boolean {
+    if (this.isUnfinished(key)) return false;
+    const job = { key, value, headers, timestamp: decision.wall };
+    this.#put(job, decision.write(job), decision.wall);
+    return true;
+  }
+
+  /** Applies a worker's outcomes, renews its locks and releases the jobs that it omits. Returns its lost tokens. */
+  report({ workerId, lockMs, nextToken, isAlone, held, outcomes }: AcquireRequest, decision: Decision): number[] {
+    const worker = this.#workerOf(workerId);
+    const lost = held.filter((token) => !worker.rows.has(token));
+    for (const outcome of outcomes) {
+      const row = worker.rows.get(outcome.token);
+      if (row !== undefined) this.#finish(row, outcome, decision);
+    }
+    const listed = new Set(held);
+    // A delayed request knows nothing about the jobs that later requests have acquired.
+    for (const [token, row] of worker.rows)
+      if (token < nextToken && !listed.has(token)) this.#change(row, {}, decision);
+    Object.assign(worker, { lockMs, expiresAt: decision.monotonic + lockMs, isAlone });
+    if (worker.rows.size === 0 && (lockMs === 0 || this.#workers.size > maxIdleWorkers)) this.#workers.delete(workerId);
+    return lost;
+  }
+
+  /** Locks jobs for a worker. Their records exceed `maxBytes` by at most one job. */
+  acquire(request: AcquireRequest, maxBytes: number, decision: Decision): AcquiredJob[] {
+    const { workerId, lockMs, nextToken, maxJobs, acceptsSuspect } = request;
+    const isStale = [...(this.#workers.get(workerId)?.rows.keys() ?? [])].some((token) => token >= nextToken);
+    if (lockMs === 0 || isStale) return [];
+    const acquired = this.#take({ maxJobs, maxBytes, acceptsSuspect }, decision, (row, index) => {
+      this.#change(row, { workerId, token: nextToken + index, lockMs }, decision);
+      return nextToken + index;
+    });
+    if (acquired.length > 0) this.#workerOf(workerId).expiresAt = decision.monotonic + lockMs;
+    return acquired;
+  }
+
+  acquireAsMember(rules: MemberRules, limits: Omit<TakeLimits, 'acceptsSuspect'>, decision: Decision): AcquiredJob[] {
+    const { config } = rules.policy;
+    const expiresAt = decision.monotonic + config['share.record.lock.duration.ms'];
+    // This entry only makes the member count as a worker.
+    if (this.#workers.size < maxIdleWorkers) this.#workerOf(rules.memberId).expiresAt = expiresAt;
+    const acquired = this.#take({ ...limits, acceptsSuspect: true }, decision, (row) => {
+      this.#jobs.move(row, List.ACTIVE, this.#jobs.timeOf(row));
+      this.#memberLocks.set(this.#jobs.offsetOf(row), { ...rules, row, expiresAt });
+      return 0;
+    });
+    // A replaced leader cannot commit this record, so it cannot deliver jobs that were finished elsewhere.
+    if (acquired.length > 0) this.configure({}, decision);
+    return acquired;
+  }
+
+  /** Applies all of a member's acknowledgements, or returns false if it does not hold one of the jobs. */
+  acknowledge({ memberId, policy }: MemberRules, ranges: readonly Acknowledgement[], decision: Decision): boolean {
+    const locks: [offset: number, type: number, lock: MemberLock][] = [];
+    for (const { firstOffset, lastOffset, type } of ranges) {
+      if (type === AcknowledgeType.RENEW && !policy.config['share.renew.acknowledge.enable']) return false;
+      for (let offset = firstOffset; offset <= lastOffset; offset++) {
+        const lock = this.#memberLocks.get(offset);
+        if (lock?.memberId !== memberId) return false;
+        locks.push([offset, type, lock]);
+      }
+    }
+    for (const [offset, type, lock] of locks) {
+      lock.expiresAt = decision.monotonic + policy.config['share.record.lock.duration.ms'];
+      if (type === AcknowledgeType.RENEW) continue;
+      this.#memberLocks.delete(offset);
+      if (lock.row !== 0) this.#finishAsMember(lock.row, type, policy, decision);
+    }
+    return true;
+  }
+
+  /** Lets the next `expireLocks` release the jobs of a member whose session has ended. */
+  onSessionClosed(memberId: string): void {
+    for (const lock of this.#memberLocks.values()) if (lock.memberId === memberId) lock.expiresAt = -Infinity;
+    if (this.#workers.get(memberId)?.rows.size === 0) this.#workers.delete(memberId);
+  }
+
+  /** Makes a job dead whose record is corrupt, so that it does not block the others. */
+  onUnreadable({ row, offset }: AcquiredJob, decision: Decision): void {
+    if (this.#jobs.listOf(row) !== List.ACTIVE || this.#jobs.offsetOf(row) !== offset) return;
+    this.#memberLocks.delete(offset);
+    const error = `The leader cannot read the job's record at offset ${offset}. Redrive it once the log is repaired`;
+    this.#finish(row, { outcome: JobOutcome.DEAD, error }, decision);
+  }
+
+  /** Returns how many ordinary jobs and suspects workers could acquire now. */
+  available(wall: Millis): { readonly jobs: number; readonly suspects: number } {
+    const capacity = this.#capacity(wall);
+    const suspects = Math.min(capacity, this.#jobs.sizeOf(List.SUSPECT));
+    return { jobs: Math.min(capacity, this.#count(priorityLists)), suspects };
+  }
+
+  cancel(id: Buffer, decision: Decision): boolean {
+    const row = this.#jobs.find(id);
+    if (row !== 0) this.#delete(row, decision);
+    return row !== 0;
+  }
+
+  reschedule(id: Buffer, time: Millis, decision: Decision): boolean {
+    const row = this.#jobs.find(id);
+    if (row === 0 || this.#jobs.listOf(row) > List.DELAYED) return false;
+    this.#change(row, { time }, decision);
+    return true;
+  }
+
+  redrive(id: Buffer, decision: Decision): boolean {
+    const row = this.#jobs.find(id);
+    if (this.#jobs.listOf(row) !== List.DEAD) return false;
+    this.#change(row, { time: decision.wall, attempt: 1, interruptions: 0 }, decision);
+    return true;
+  }
+
+  configure(change: Partial<Settings>, decision: Decision): void {
+    this.#settings = { ...this.#settings, ...change };
+    decision.write(decision.record(keyPrefixes.settings, SettingsValue.encode(this.#settings, 0)));
+  }
+
+  /** Makes due jobs wait. This needs no record, because a job's time determines it. */
+  promote(wall: Millis): void {
+    const jobs = this.#jobs;
+    for (let left = maxJobsPerStep; left > 0 && this.#firstTime(List.DELAYED) <= wall; left--) {
+      const row = jobs.first(List.DELAYED);
+      jobs.move(row, this.#waitingListOf(row), jobs.timeOf(row));
+    }
+  }
+
+  fireSchedules(decision: Decision): void {
+    for (let left = maxSchedulesPerStep; left > 0 && this.schedules.nextAt <= decision.wall; left--) {
+      const { job, renewal } = this.schedules.fire(decision);
+      if (this.isUnfinished(job.key) || this.isReserved(job.key)) decision.write(renewal);
+      else this.#put(job, decision.write(job, renewal), decision.wall);
+    }
+  }
+
+  /** Returns the number of jobs that were interrupted. */
+  expireLocks(decision: Decision): number {
+    let count = 0;
+    for (const [offset, { row, expiresAt, policy }] of this.#memberLocks) {
+      if (expiresAt > decision.monotonic || count === maxJobsPerStep) continue;
+      count++;
+      this.#memberLocks.delete(offset);
+      if (row !== 0)
+        this.#interrupt(row, { isDead: policy.isExhausted(this.#deliveryCountOf(row)), strikes: 0 }, decision);
+    }
+    for (const [id, worker] of this.#workers) {
+      if (worker.expiresAt > decision.monotonic) continue;
+      worker.isAlone &&= worker.rows.size === 1;
+      for (const row of worker.rows.values()) {
+        if (count === maxJobsPerStep) return count;
+        count++;
+        const isRepeated = this.#jobs.strikes.get(row) > 0 && this.#jobs.interruptions.get(row) + 1 >= maxInterruptions;
+        this.#interrupt(row, { isDead: worker.isAlone && isRepeated, strikes: Number(worker.isAlone) }, decision);
+      }
+      this.#workers.delete(id);
+    }
+    return count;
+  }
+
+  /** Returns the wall time at which the next delayed job is due or the rate window ends. */
+  nextReleaseAt(wall: Millis): Millis {
+    const { windowStart, rateWindowMs } = this.#settings;
+    return Math.min(
+      this.#firstTime(List.DELAYED),
+      this.#startedInWindow(wall) > 0 ? windowStart + rateWindowMs : Infinity,
+    );
+  }
+
+  status(wall: Millis): QueueStatus {
+    const oldest = Math.min(...[...listsOf.waiting, List.DELAYED].map((list) => this.#firstTime(list)));
+    return {
+      waiting: this.#count(listsOf.waiting),
+      delayed: this.#count(listsOf.delayed),
+      active: this.#count(listsOf.active),
+      dead: this.#count(listsOf.dead),
+      oldestDueAgeMs: Math.max(0, Math.floor(wall - oldest)),
+      workers: this.#workers.size,
+      isPaused: this.#settings.isPaused,
+    };
+  }
+
+  get(id: Buffer): JobView | undefined {
+    const row = this.#jobs.find(id);
+    return row === 0 ? undefined : this.#viewOf(row);
+  }
+
+  oldestId(state: JobState): Buffer | undefined {
+    const lists = listsOf[state].filter((list) => this.#jobs.sizeOf(list) > 0);
+    const row = this.#first(lists.sort((one, other) => this.#firstTime(one) - this.#firstTime(other)));
+    return row === 0 ? undefined : this.#jobs.idOf(row, keyPrefixes.job);
+  }
+
+  /** Scans all rows for the first jobs after a position. The queue may change whenever the generator yields. */
+  *list(state: JobState, limit: number, after?: Pick<JobView, 'time' | 'offset'>): Generator<undefined, JobView[]> {
+    const lists = listsOf[state];
+    if (this.#count(lists) === 0) return [];
+    const sign = state === 'dead' ? -1 : 1;
+    const compare = (time: number, offset: number, to: Pick<JobView, 'time' | 'offset'>): number =>
+      sign * (time - to.time || offset - to.offset);
+    const best = (views: JobView[]) => views.sort((one, other) => compare(one.time, one.offset, other)).slice(0, limit);
+    let found: JobView[] = [];
+    let last: JobView | undefined;
+    for (let row = 1; row <= this.#jobs.lastRow; row++) {
+      if (row % maxScannedPerStep === 0) yield;
+      if (!lists.includes(this.#jobs.listOf(row))) continue;
+      const time = this.#jobs.timeOf(row);
+      const offset = this.#jobs.offsetOf(row);
+      if ((after && compare(time, offset, after) <= 0) || (last && compare(time, offset, last) > 0)) continue;
+      if (found.push(this.#viewOf(row)) < 2 * limit) continue;
+      found = best(found);
+      last = found.at(-1);
+    }
+    return best(found);
+  }
+
+  #interrupt(row: number, { isDead, strikes }: { isDead: boolean; strikes: number }, decision: Decision): void {
+    const interruptions = Math.min(this.#jobs.interruptions.get(row) + 1, 0x7f);
+    const error = `The job was interrupted ${interruptions} times: it crashes its worker or blocks the event loop`;
+    if (isDead) return this.#change(row, { interruptions, isDead, error, time: decision.wall }, decision);
+    // The suspect that started last is the likeliest cause, so it runs first next time.
+    const latest = interruptions > jobIsolation.suspect ? Math.max(0, this.#firstTime(List.SUSPECT) - 1) : Infinity;
+    const time = Math.min(this.#jobs.timeOf(row), decision.wall, latest);
+    this.#change(row, { interruptions, strikes, time }, decision);
+  }
+
+  #deliveryCountOf(row: number): number {
+    return this.#jobs.attempt.get(row) + this.#jobs.interruptions.get(row);
+  }
+
+  #finishAsMember(row: number, type: number, policy: DeliveryPolicy, decision: Decision): void {
+    if (type === AcknowledgeType.ACCEPT) return this.#delete(row, decision);
+    const count = Math.min(this.#deliveryCountOf(row), 0x7fff);
+    const isReleased = type === AcknowledgeType.RELEASE;
+    const error = `A share consumer ${isReleased ? 'released' : 'rejected'} the job in delivery ${count}`;
+    if (!isReleased || policy.isExhausted(count))
+      return this.#finish(row, { outcome: JobOutcome.DEAD, error }, decision);
+    const backoffMs = policy.backoffMs(count);
+    const time = backoffMs === 0 ? Math.min(this.#jobs.timeOf(row), decision.wall) : decision.wall + backoffMs;
+    this.#change(row, { time, attempt: count + 1, interruptions: 0, error }, decision);
+  }
+
+  /** Takes the next jobs within the queue's limits. `lock` returns the job's token. */
+  #take(limits: TakeLimits, decision: Decision, lock: (row: number, index: number) => number): AcquiredJob[] {
+    const jobs = this.#jobs;
+    const acquired: AcquiredJob[] = [];
+    const count = Math.min(limits.maxJobs, this.#capacity(decision.wall));
+    for (let bytes = 0; acquired.length < count && bytes < limits.maxBytes;) {
+      const row = this.#first(limits.acceptsSuspect && acquired.length === 0 ? listsOf.waiting : priorityLists);
+      if (row === 0) break;
+      const token = lock(row, acquired.length);
+      const interruptions = jobs.interruptions.get(row);
+      const maxBytes = 1 << jobs.sizeBits.get(row);
+      acquired.push({
+        row,
+        token,
+        offset: jobs.offsetOf(row),
+        attempt: jobs.attempt.get(row),
+        interruptions,
+        maxBytes,
+      });
+      bytes += maxBytes;
+      if (interruptions >= jobIsolation.suspect) break;
+    }
+    if (acquired.length > 0 && this.#settings.rateMax > 0) {
+      const started = this.#startedInWindow(decision.wall);
+      const windowStart = started === 0 ? decision.wall : this.#settings.windowStart;
+      this.configure({ windowStart, windowCount: started + acquired.length }, decision);
+    }
+    return acquired;
+  }
+
+  #finish(row: number, report: Omit<JobReport, 'token'>, decision: Decision): void {
+    if (report.outcome === JobOutcome.COMPLETE) return this.#delete(row, decision);
+    const next = { time: dueTimeOf(report, decision.wall), interruptions: 0 };
+    const { error = '', stack = '' } = report;
+    const failure = { error: error.slice(0, maxErrorLength), stack: stack.slice(0, maxStackLength) };
+    const attempt = Math.min(this.#jobs.attempt.get(row) + 1, 0x7fff_ffff);
+    switch (report.outcome) {
+      case JobOutcome.RETRY:
+        return this.#change(row, { ...next, ...failure, attempt }, decision);
+      case JobOutcome.POSTPONE:
+        return this.#change(row, next, decision);
+      case JobOutcome.DEAD:
+        return this.#change(row, { ...failure, isDead: true, time: decision.wall }, decision);
+      default:
+        return this.#change(row, {}, decision);
+    }
+  }
+
+  #put(job: JobRecord, offset: number, wall: Millis): void {
+    this.#index(
+      job.key,
+      { offset, timestamp: job.timestamp, size: maxSizeOfRecord(job) },
+      jobHeaderOf(job.headers),
+      wall,
+    );
+  }
+
+  #forget(id: Buffer): void {
+    const row = this.#jobs.find(id);
+    if (row !== 0) this.#remove(row);
+  }
+
+  #index(id: Buffer, record: Record<'offset' | 'timestamp' | 'size', number>, header: JobTiming, wall: Millis): void {
+    this.#forget(id);
+    const jobs = this.#jobs;
+    // A job without a delay is due even if the clock that stamped it was ahead.
+    const time = dueTimeOf(
+      header,
+      header.delayMs > 0 ? record.timestamp : Math.min(record.timestamp, Math.floor(wall)),
+    );
+    const row = jobs.insert(id, record.offset, time > wall ? List.DELAYED : header.priority, time);
+    jobs.priority.set(row, header.priority);
+    jobs.sizeBits.set(row, 32 - Math.clz32(record.size));
+    jobs.stateOffset.set(row, 0);
+    jobs.attempt.set(row, 1);
+    jobs.strikes.set(row, 0);
+    jobs.interruptions.set(row, 0);
+  }
+
+  /** Writes a job's state. Unless the change sets them, the job has no lock, error or delay. */
+  #change(row: number, change: Partial<StateChange>, decision: Decision): void {
+    const jobs = this.#jobs;
+    const state = {
+      time: Math.min(jobs.timeOf(row), decision.wall),
+      attempt: jobs.attempt.get(row),
+      interruptions: jobs.interruptions.get(row),
+      strikes: jobs.strikes.get(row),
+      ...change,
+    };
+    const record = decision.record(jobs.idOf(row, keyPrefixes.state), JobStateValue.encode(state, 0));
+    this.#apply(row, state, decision.write(record), decision.wall);
+  }
+
+  #apply(row: number, state: StateChange, offset: number, wall: Millis): void {
+    const { time, isDead = false, workerId, token = 0, lockMs = 0 } = state;
+    const jobs = this.#jobs;
+    this.#unlock(row);
+    jobs.stateOffset.set(row, offset);
+    jobs.attempt.set(row, state.attempt);
+    jobs.interruptions.set(row, state.interruptions);
+    jobs.strikes.set(row, state.strikes);
+    if (isDead) return jobs.move(row, List.DEAD, time);
+    if (workerId === undefined || lockMs === 0)
+      return jobs.move(row, time > wall ? List.DELAYED : this.#waitingListOf(row), time);
+    const worker = this.#workerOf(workerId);
+    worker.lockMs = lockMs;
+    worker.rows.set(token, row);
+    this.#locks.set(row, { worker, token });
+    jobs.move(row, List.ACTIVE, time);
+  }
+
+  /** Always deletes the state record too, because a replaced job with the same ID may have left one. */
+  #delete(row: number, decision: Decision): void {
+    const stateKey = this.#jobs.idOf(row, keyPrefixes.state);
+    decision.write(decision.record(stateKey.subarray(keyPrefixes.state.length), null), decision.record(stateKey, null));
+    this.#remove(row);
+  }
+
+  #remove(row: number): void {
+    this.#unlock(row);
+    this.#jobs.remove(row);
+    if (this.#jobs.usedBytes === 0 && this.#jobs.allocatedBytes > minReclaimedBytes)
+      this.#jobs = new JobTable(this.#seed);
+  }
+
+  #unlock(row: number): void {
+    const lock = this.#locks.get(row);
+    lock?.worker.rows.delete(lock.token);
+    this.#locks.delete(row);
+    const memberLock = this.#memberLocks.size === 0 ? undefined : this.#memberLocks.get(this.#jobs.offsetOf(row));
+    if (memberLock !== undefined) memberLock.row = 0;
+  }
+
+  #workerOf(id: string): WorkerLocks {
+    let worker = this.#workers.get(id);
+    if (worker === undefined)
+      this.#workers.set(id, (worker = { rows: new Map(), lockMs: 0, expiresAt: -Infinity, isAlone: false }));
+    return worker;
+  }
+
+  /** Returns how many more jobs may start now. */
+  #capacity(wall: Millis): number {
+    const { isPaused, concurrency, rateMax } = this.#settings;
+    const free = Math.min(concurrency || Infinity, maxActiveJobs) - this.#locks.size - this.#memberLocks.size;
+    return isPaused ? 0 : Math.max(0, Math.min(free, (rateMax || Infinity) - this.#startedInWindow(wall)));
+  }
+
+  /** A window also ends if the clock steps back by its length. */
+  #startedInWindow(wall: Millis): number {
+    const { windowStart, windowCount, rateWindowMs } = this.#settings;
+    return Math.abs(wall - windowStart) < rateWindowMs ? windowCount : 0;
+  }
+
+  #waitingListOf(row: number): number {
+    return this.#jobs.interruptions.get(row) >= jobIsolation.suspect ? List.SUSPECT : this.#jobs.priority.get(row);
+  }
+
+  #first(lists: readonly number[]): number {
+    for (const list of lists) if (this.#jobs.sizeOf(list) > 0) return this.#jobs.first(list);
+    return 0;
+  }
+
+  #firstTime(list: number): Millis {
+    return this.#jobs.sizeOf(list) === 0 ? Infinity : this.#jobs.timeOf(this.#jobs.first(list));
+  }
+
+  #count(lists: readonly number[]): number {
+    return lists.reduce((sum, list) => sum + this.#jobs.sizeOf(list), 0);
+  }
+
+  #viewOf(row: number): JobView {
+    const jobs = this.#jobs;
+    return {
+      id: jobs.idOf(row, keyPrefixes.job),
+      state: (['delayed', 'active', 'dead'] as const)[jobs.listOf(row) - List.DELAYED] ?? 'waiting',
+      offset: jobs.offsetOf(row),
+      stateOffset: jobs.stateOffset.get(row),
+      time: jobs.timeOf(row),
+      attempt: jobs.attempt.get(row),
+      interruptions: jobs.interruptions.get(row),
+      maxBytes: 1 << jobs.sizeBits.get(row),
+    };
+  }
+}

@@ -1,0 +1,163 @@
+/** The records in the log of a queue (docs/design/queues.md), and the validation of those that clients send. */
+import { Chunks, type Millis } from '@tidelog/core';
+import {
+  array,
+  batchHeaderLength,
+  boolean,
+  bytes,
+  data,
+  ErrorCode,
+  int32,
+  int64,
+  int8,
+  jobHeaderOf,
+  jobPriorities,
+  maxJobIdBytes,
+  maxSizeOfRecord,
+  ProtocolError,
+  queueLimitFields,
+  readBatchHeader,
+  recordCursor,
+  BatchRecord,
+  scheduleFields,
+  string,
+  type Message,
+  type RecordHeader,
+  type RecordInput,
+} from '@tidelog/protocol';
+
+/** A job ID cannot start with a NUL byte, so it never collides with another key. */
+export const keyPrefixes = {
+  job: Buffer.alloc(0),
+  state: Buffer.from('\0j'),
+  schedule: Buffer.from('\0s'),
+  receipt: Buffer.from('\0r'),
+  settings: Buffer.from('\0q'),
+};
+
+/** The values have no version number. They evolve through tagged fields. */
+const format = { versions: [0, 0], flexibleSince: 0 } as const;
+
+export const JobStateValue = data('JobStateValue', {
+  ...format,
+  fields: {
+    isDead: boolean({ default: false }),
+    // When the job is due, or when it died.
+    time: int64(),
+    attempt: int32(),
+    interruptions: int8(),
+    // 1 if the job was alone in its process when it was last interrupted.
+    strikes: int8(),
+    // The lock of an active job. `lockMs` is 0 in other states.
+    workerId: string({ default: '' }),
+    token: int64({ default: 0 }),
+    lockMs: int32({ default: 0 }),
+    error: string({ default: '' }),
+    stack: string({ default: '' }),
+  },
+});
+
+export const ScheduleValue = data('ScheduleValue', {
+  ...format,
+  fields: { ...scheduleFields, template: bytes(), nextAt: int64() },
+});
+
+export const ReceiptValue = data('ReceiptValue', {
+  ...format,
+  fields: { requestId: int64(), duplicates: array(int32()) },
+});
+
+export const SettingsValue = data('SettingsValue', {
+  ...format,
+  fields: { isPaused: boolean(), ...queueLimitFields, windowStart: int64(), windowCount: int32() },
+});
+
+export const decodeValue = <Value>(type: Message<Value>, value: Buffer): Value => type.decode(Chunks.of(value), 0);
+
+export interface JobRecord {
+  readonly key: Buffer;
+  readonly value: Buffer | null;
+  readonly timestamp: Millis;
+  readonly headers: readonly RecordHeader[];
+}
+
+/** The latest time that a `Date` can hold. */
+export const maxTime: Millis = 8.64e15;
+/** The application's 100 headers, the job header and tracing headers. */
+const maxHeaders = 110;
+/** Bounds the time to validate one batch. */
+const maxHeadersPerBatch = 20_000;
+/** Reading a job reads its whole batch, so batches are small. */
+const targetBatchBytes = 16 * 1024;
+
+export function dueTimeOf({ at, delayMs }: { readonly at?: Millis; readonly delayMs?: Millis }, from: Millis): Millis {
+  // A time in the past must not move a job ahead of others, or make the queue appear overdue.
+  return Math.min(Math.ceil(Math.max(0, at || 0, from + Math.max(0, delayMs || 0))), maxTime);
+}
+
+/** Returns the job records of a client's batch. Throws a ProtocolError if one of them is invalid. */
+export function parseJobs(batch: Chunks, limits: { readonly maxJobs: number; readonly maxBytes: number }): JobRecord[] {
+  const invalid = (detail: string): ProtocolError => new ProtocolError(ErrorCode.INVALID_RECORD, detail);
+  const header = readBatchHeader(batch);
+  if (header?.codec !== 'none') throw invalid('a job queue requires an uncompressed batch');
+  if (header.recordCount > limits.maxJobs) throw invalid(`a batch can have at most ${limits.maxJobs} jobs`);
+  const jobs: JobRecord[] = [];
+  let headerCount = 0;
+  for (const cursor = recordCursor(batch, header); cursor.next();) {
+    headerCount += cursor.headerCount;
+    if (cursor.headerCount > maxHeaders || headerCount > maxHeadersPerBatch)
+      throw invalid(`a job can have at most ${maxHeaders} headers, and a batch ${maxHeadersPerBatch}`);
+    const { key, value, timestamp, headers } = new BatchRecord(cursor);
+    if (key === null || !key[0] || key.length > maxJobIdBytes)
+      throw invalid(`the key of a job is its ID, which must have 1 to ${maxJobIdBytes} bytes and no leading NUL`);
+    if (value === null) throw invalid('the value of a job must not be null');
+    const { priority } = jobHeaderOf(headers);
+    if (priority < jobPriorities.highest || priority > jobPriorities.lowest)
+      throw invalid(`the priority is ${priority}, but must be from 1 to 5`);
+    const job = { key, value, timestamp, headers };
+    const size = batchHeaderLength + maxSizeOfRecord(job);
+    if (size > limits.maxBytes)
+      throw new ProtocolError(
+        ErrorCode.MESSAGE_TOO_LARGE,
+        `a job has ${size} bytes, above the limit of ${limits.maxBytes}`,
+      );
+    jobs.push(job);
+  }
+  return jobs;
+}
+
+/** One decision of a queue: its time, and the records that must be appended at the log end before any others. */
+export class Decision {
+  #nextOffset: number;
+  #batchBytes = Infinity;
+  readonly batches: RecordInput[][] = [];
+  /** Jobs are due by the wall clock. */
+  readonly wall: Millis;
+  /** Locks expire by the monotonic clock. */
+  readonly monotonic: Millis;
+
+  constructor(nextOffset: number, wall: Millis, monotonic: Millis) {
+    this.#nextOffset = nextOffset;
+    this.wall = Math.floor(wall);
+    this.monotonic = monotonic;
+  }
+
+  /** Adds records to one batch, so that a failure keeps all of them or none. Returns the offset of the first. */
+  write(...records: RecordInput[]): number {
+    let size = 0;
+    for (const record of records) size += maxSizeOfRecord(record);
+    if (this.#batchBytes + size > targetBatchBytes) {
+      this.batches.push([]);
+      this.#batchBytes = 0;
+    }
+    this.batches.at(-1)?.push(...records);
+    this.#batchBytes += size;
+    this.#nextOffset += records.length;
+    return this.#nextOffset - records.length;
+  }
+
+  /** Creates a record, or a tombstone if `value` is null. */
+  record(key: Buffer, value: Chunks | null): RecordInput {
+    return { key, value: value?.toBuffer() ?? null, timestamp: this.wall };
+  }
+}

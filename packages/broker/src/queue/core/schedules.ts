@@ -1,0 +1,122 @@
+/** The cron and interval schedules of one queue. */
+import { Chunks, DeadlineQueue, errorMessage, must, type DeadlineEntry, type Millis } from '@tidelog/core';
+import { ErrorCode, ProtocolError, type RecordInput, type ValueOf } from '@tidelog/protocol';
+import { Cron } from 'croner';
+import {
+  decodeValue,
+  keyPrefixes,
+  maxTime,
+  parseJobs,
+  ScheduleValue,
+  type Decision,
+  type JobRecord,
+} from './queue-records.ts';
+
+type Schedule = ValueOf<typeof ScheduleValue>;
+type Definition = Omit<Schedule, 'nextAt'>;
+
+const maxSchedules = 1000;
+const maxTemplateBytes = 16 * 1024;
+/** Leaves space for the time in the IDs of the schedule's jobs. */
+const maxTextBytes = 200;
+/** The longest time between two leap days. */
+const searchedYears = 8;
+const minIntervalMs: Millis = 1000;
+/** What a schedule counts toward the broker's budget. It is generous, so that the budget also bounds their CPU use. */
+export const scheduleBytes: number = 64 * 1024;
+
+const invalid = (detail: string): ProtocolError => new ProtocolError(ErrorCode.INVALID_REQUEST, detail);
+
+export class Schedules {
+  readonly #byId = new Map<string, DeadlineEntry<Schedule>>();
+  readonly #byTime = new DeadlineQueue<Schedule>();
+
+  get size(): number {
+    return this.#byId.size;
+  }
+
+  get nextAt(): Millis {
+    return this.#byTime.nextDeadline();
+  }
+
+  has(id: string): boolean {
+    return this.#byId.has(id);
+  }
+
+  list(): Schedule[] {
+    return Array.from(this.#byId.values(), ({ value }) => value).sort((one, other) => (one.id < other.id ? -1 : 1));
+  }
+
+  replay(id: string, value: Buffer | null): void {
+    this.#set(id, value === null ? undefined : decodeValue(ScheduleValue, value));
+  }
+
+  /** A schedule whose times are unchanged keeps its next occurrence. Throws a ProtocolError if it is invalid. */
+  declare(definition: Definition, decision: Decision): void {
+    const { id, cron, timeZone, everyMs, template } = definition;
+    if (!id.codePointAt(0) || [id, cron, timeZone].some((text) => Buffer.byteLength(text) > maxTextBytes))
+      throw invalid(`a schedule needs an ID, and its ID and cron expression can have at most ${maxTextBytes} bytes`);
+    if (cron === '' ? everyMs < minIntervalMs : everyMs !== 0 || timeZone === '')
+      throw invalid(`a schedule needs a cron expression and time zone, or an interval of at least ${minIntervalMs} ms`);
+    if (template.length > maxTemplateBytes || jobOf(definition) === undefined)
+      throw invalid(`a schedule needs one job of at most ${maxTemplateBytes} bytes`);
+    const old = this.#byId.get(id)?.value;
+    if (old === undefined && this.size >= maxSchedules)
+      throw new ProtocolError(ErrorCode.POLICY_VIOLATION, `a queue can have at most ${maxSchedules} schedules`);
+    const isSame = old?.cron === cron && old.timeZone === timeZone && old.everyMs === everyMs;
+    const nextAt = isSame ? old.nextAt : nextOccurrence({ ...definition, nextAt: decision.wall }, decision.wall);
+    if (typeof nextAt === 'string') throw invalid(`invalid schedule "${cron || everyMs}": ${nextAt}`);
+    decision.write(this.#change(id, { ...definition, nextAt }, decision));
+  }
+
+  remove(id: string, decision: Decision): boolean {
+    if (!this.has(id)) return false;
+    decision.write(this.#change(id, undefined, decision));
+    return true;
+  }
+
+  /** Advances the earliest due schedule past now. The caller must write both records in one batch. */
+  fire(decision: Decision): { readonly job: JobRecord; readonly renewal: RecordInput } {
+    const schedule = must(this.#byTime.popDue(decision.wall));
+    const key = Buffer.from(`${schedule.id}:${schedule.nextAt}`);
+    const next = nextOccurrence(schedule, decision.wall);
+    const renewal = this.#change(schedule.id, { ...schedule, nextAt: typeof next === 'string' ? -1 : next }, decision);
+    return { job: { ...must(jobOf(schedule)), key, timestamp: decision.wall }, renewal };
+  }
+
+  #change(id: string, schedule: Schedule | undefined, decision: Decision): RecordInput {
+    this.#set(id, schedule);
+    const key = Buffer.concat([keyPrefixes.schedule, Buffer.from(id)]);
+    return decision.record(key, schedule === undefined ? null : ScheduleValue.encode(schedule, 0));
+  }
+
+  #set(id: string, schedule: Schedule | undefined): void {
+    const old = this.#byId.get(id);
+    if (old !== undefined) this.#byTime.remove(old);
+    if (schedule === undefined) return void this.#byId.delete(id);
+    // The template must not retain the request or the log read that it came from.
+    const copy = { ...schedule, template: Buffer.from(schedule.template) };
+    this.#byId.set(id, this.#byTime.add(copy, schedule.nextAt < 0 ? Infinity : schedule.nextAt));
+  }
+}
+
+function jobOf({ template }: Definition): JobRecord | undefined {
+  return parseJobs(Chunks.of(template), { maxJobs: 1, maxBytes: Infinity })[0];
+}
+
+/** Returns the first occurrence after `now`, or the reason why there is none. */
+function nextOccurrence({ cron, timeZone, everyMs, nextAt }: Schedule, now: Millis): Millis | string {
+  if (cron === '') return Math.min(nextAt + everyMs * (Math.floor((now - nextAt) / everyMs) + 1), maxTime);
+  const fields = cron.trim().split(/\s+/);
+  if (fields.length === 5) fields.unshift('0');
+  if (fields.length !== 6 || /[+:]/.test(cron)) return 'expected five or six cron fields, as in "0 9 * * MON"';
+  // Without a range of years, the search for an impossible date would block the event loop.
+  const year = new Date(now).getUTCFullYear();
+  try {
+    const pattern = new Cron(`${fields.join(' ')} ${year - 1}-${year + searchedYears}`, { timezone: timeZone });
+    const next = pattern.nextRun(new Date(now))?.getTime() ?? now;
+    return next > now ? next : `it has no occurrence in the next ${searchedYears} years`;
+  } catch (error) {
+    return errorMessage(error);
+  }
+}

@@ -1,0 +1,281 @@
+/** Handles the requests of job queues (docs/design/queues.md). */
+import { Chunks, type Millis } from '@tidelog/core';
+import { bind, handler, type BoundHandler, type RequestContext } from '@tidelog/net';
+import {
+  AddJobs,
+  AlterQueue,
+  AwaitJobs,
+  buildBatch,
+  DescribeQueue,
+  ErrorCode,
+  jobHeaderOf,
+  jobStates,
+  ListJobs,
+  ListQueues,
+  maxJobsPerRequest,
+  ProtocolError,
+  QueueAction,
+  type Api,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
+import { indexBytesOf } from './core/job-table.ts';
+import type { JobState } from './core/queue-core.ts';
+import {
+  decodeValue,
+  dueTimeOf,
+  JobStateValue,
+  maxTime,
+  parseJobs,
+  ReceiptValue,
+  type Decision,
+  type JobRecord,
+} from './core/queue-records.ts';
+import { scheduleBytes } from './core/schedules.ts';
+import { isJobQueue } from './queue-manager.ts';
+import type { JobWaiter, QueuePartition } from './queue-partition.ts';
+import {
+  awaitJobs,
+  checkRange,
+  find,
+  invalid,
+  maxResponseBytes,
+  open,
+  rejection,
+  type Operation,
+  type QueueRequestDeps,
+} from './queue-request.ts';
+
+interface Deps extends QueueRequestDeps {
+  /** The parked AwaitJobs request of each connection. */
+  readonly waiters: Map<number, JobWaiter>;
+}
+
+/** A handler rejects its request by throwing a ProtocolError. */
+type Handle<A extends Api> = (
+  deps: Deps,
+  request: RequestOf<A>,
+  context: RequestContext,
+) => Promise<ResponseInputOf<A>>;
+
+/** An upper bound on a job's error and stack trace. */
+const maxStateBytes = 16 * 1024;
+const maxAwaitMs: Millis = 60_000;
+const maxAwaitedQueues = 5000;
+
+export function queueHandlers(parts: QueueRequestDeps): BoundHandler[] {
+  const deps = { ...parts, waiters: new Map<number, JobWaiter>() };
+  const route = <A extends Api>(api: A, handle: Handle<A>, empty: ResponseInputOf<A> & object): BoundHandler => {
+    const respond: Handle<A> = (_, request, context) =>
+      handle(deps, request, context).catch((error: unknown) => ({ ...empty, ...rejection(deps, error, context) }));
+    // A connection gets one scan of an index at a time.
+    return bind(handler(api, [0, 0], respond, { pipelined: api.key !== ListJobs.key }), deps);
+  };
+  return [
+    route(AddJobs, handleAddJobs, { duplicates: [] }),
+    route(AwaitJobs, handleAwaitJobs, { queues: [] }),
+    route(ListJobs, handleListJobs, { jobs: [] }),
+    route(ListQueues, handleListQueues, { queues: [] }),
+    route(DescribeQueue, handleDescribeQueue, {}),
+    route(AlterQueue, handleAlterQueue, {}),
+  ];
+}
+
+const handleAddJobs: Handle<typeof AddJobs> = async (deps, { queue: name, requestId, records, isRetry }, context) => {
+  const queue = await open(deps, context, name, 'WRITE');
+  checkRange('requestId', requestId, 2 ** 52);
+  charge(deps, context, 'producer_byte_rate', records.byteLength);
+  const jobs = parseJobs(records, { maxJobs: maxJobsPerRequest, maxBytes: queue.maxJobBytes });
+  const receiptOffset = queue.core.receipts.find(requestId);
+  let duplicates = receiptOffset === undefined ? addJobs(queue, jobs, requestId) : [];
+  const counts = deps.replicas.topicMetrics.of(name);
+  counts.messagesIn += jobs.length - duplicates.length;
+  counts.bytesIn += records.byteLength;
+  const offsets = isRetry ? jobs.map(({ key }) => queue.core.get(key)?.offset) : [];
+  await queue.committed();
+  const [receipt] = receiptOffset === undefined ? [] : await queue.log.lookUp([receiptOffset]);
+  if (receipt?.value) duplicates = [...decodeValue(ReceiptValue, receipt.value).duplicates];
+  // A failover can keep some jobs of the first attempt without its receipt.
+  const ofOthers: number[] = [];
+  for (const index of duplicates) {
+    const offset = offsets[index];
+    const [stored] = offset === undefined ? [] : await queue.log.lookUp([offset]);
+    if (!stored || jobHeaderOf(stored.headers).addId !== jobHeaderOf(jobs[index]?.headers ?? []).addId)
+      ofOthers.push(index);
+  }
+  return { duplicates: ofOthers };
+};
+
+/** Returns the indexes of the duplicates. */
+function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], requestId: number): number[] {
+  const { core } = queue;
+  if (jobs.some(({ key }) => core.isReserved(key)))
+    throw new ProtocolError(ErrorCode.CONCURRENT_TRANSACTIONS, 'an uncommitted record has the ID of a job');
+  const bytes = jobs.reduce((sum, { key }) => sum + (core.isUnfinished(key) ? 0 : indexBytesOf(key.length)), 0);
+  if (bytes > 0) queue.checkCapacity(bytes);
+  const add = (decision: Decision): number[] => {
+    const duplicates = jobs.flatMap((job, index) => (core.add(job, decision) ? [] : index));
+    core.receipts.write(requestId, duplicates, decision);
+    return duplicates;
+  };
+  return queue.decide(add, { confirm: true });
+}
+
+const handleAwaitJobs: Handle<typeof AwaitJobs> = async (
+  deps,
+  { queues: names, acceptsSuspect, maxWaitMs },
+  context,
+) => {
+  const { waiters, world } = deps;
+  waiters.get(context.connectionId)?.wake();
+  checkRange('the number of queues', names.length, maxAwaitedQueues);
+  const queues: QueuePartition[] = [];
+  const failed: ResponseInputOf<typeof AwaitJobs>['queues'][number][] = [];
+  for (const name of new Set(names)) {
+    const queue = find(deps, context, name, 'READ');
+    if ('errorCode' in queue) failed.push({ queue: name, ...queue });
+    else queues.push(queue);
+  }
+  const ready = () =>
+    queues.flatMap(({ core, replica, isLoaded }) => {
+      const { jobs, suspects } = core.available(world.clock.wall());
+      const isReady = !isLoaded || jobs > 0 || (acceptsSuspect && suspects > 0);
+      return isReady ? { queue: replica.topic, hasSuspects: suspects > 0 } : [];
+    });
+  if (failed.length === 0 && ready().length === 0) {
+    const waiter = awaitJobs(deps, queues, { acceptsSuspect, maxWaitMs: Math.min(maxWaitMs, maxAwaitMs) });
+    waiters.set(context.connectionId, waiter);
+    context.onClose(waiter.wake);
+    await waiter.woken;
+    if (waiters.get(context.connectionId) === waiter) waiters.delete(context.connectionId);
+  }
+  return { queues: [...failed, ...ready()] };
+};
+
+const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) => {
+  const { id, afterTime: time, afterOffset: offset } = request;
+  const queue = await open(deps, context, request.queue, 'READ');
+  const limit = Math.max(1, Math.min(request.limit, maxJobsPerRequest));
+  const found =
+    id === null
+      ? await context.inSteps(queue.core.list(stateOf(request), limit + 1, offset < 0 ? undefined : { time, offset }))
+      : [queue.core.get(Buffer.from(id)) ?? []].flat();
+  let bytesLeft = context.reserveResponse(maxResponseBytes);
+  const page = found
+    .slice(0, limit)
+    .filter((job, index) => (bytesLeft -= job.maxBytes + (job.stateOffset && maxStateBytes)) >= 0 || index === 0);
+  await queue.committed();
+  const readable = await queue.log.lookUp(page.map((job) => job.offset));
+  const all = page.map((job, index) => readable[index] ?? { key: job.id, value: null, timestamp: -1 });
+  const records = all.length === 0 ? null : Chunks.of(buildBatch({ records: all }));
+  const jobs = [];
+  let bytes = records?.byteLength ?? 0;
+  for (const job of page) {
+    const [stored] = job.stateOffset === 0 ? [] : await queue.log.lookUp([job.stateOffset]);
+    const { error = '', stack = '' } = stored?.value ? decodeValue(JobStateValue, stored.value) : {};
+    jobs.push({ ...job, state: jobStates.indexOf(job.state), error, stack });
+    bytes += error.length + stack.length;
+  }
+  charge(deps, context, 'consumer_byte_rate', bytes);
+  return { jobs, records, hasMore: page.length < found.length };
+};
+
+const handleListQueues: Handle<typeof ListQueues> = async ({ replicas: { image }, authorizer }, _, context) => {
+  function* list(): Generator<undefined, string[]> {
+    const names: string[] = [];
+    for (const { name } of image.topics) {
+      if (isJobQueue(image, name) && authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name }))
+        names.push(name);
+      yield;
+    }
+    return names;
+  }
+  return { queues: await context.inSteps(list()) };
+};
+
+const handleDescribeQueue: Handle<typeof DescribeQueue> = async (deps, request, context) => {
+  const queue = await open(deps, context, request.queue, 'DESCRIBE');
+  const { core } = queue;
+  const status = { ...core.status(deps.world.clock.wall()), limits: core.settings, schedules: core.schedules.list() };
+  await queue.committed();
+  return { status };
+};
+
+/** The actions that need another permission than Write. */
+const operations: Readonly<Record<number, Operation>> = {
+  [QueueAction.PURGE]: 'DELETE',
+  [QueueAction.PAUSE]: 'ALTER',
+  [QueueAction.RESUME]: 'ALTER',
+  [QueueAction.SET_LIMITS]: 'ALTER',
+};
+
+const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, context) => {
+  const { ids, schedule } = request;
+  const queue = await open(deps, context, request.queue, operations[request.action] ?? 'WRITE');
+  checkRange('the number of IDs', ids?.length ?? 0, maxJobsPerRequest);
+  const bytes = (ids ?? []).reduce((sum, id) => sum + indexBytesOf(id.length), schedule?.template.length ?? 0);
+  charge(deps, context, 'producer_byte_rate', bytes);
+  const count = queue.decide((decision) => alter(queue, request, decision), { confirm: true });
+  await queue.committed();
+  return { count };
+};
+
+function alter(queue: QueuePartition, request: RequestOf<typeof AlterQueue>, decision: Decision): number {
+  const { core } = queue;
+  const { action, ids, limits, schedule } = request;
+  const named = (change: (id: Buffer) => boolean): number => (ids ?? []).filter((id) => change(Buffer.from(id))).length;
+  const oldest = (state: JobState, change: (id: Buffer) => boolean): number => {
+    for (let count = 0; ; count++) {
+      const id = count < Math.min(request.maxJobs, maxJobsPerRequest) ? core.oldestId(state) : undefined;
+      if (id === undefined || !change(id)) return count;
+    }
+  };
+  const redrive = (id: Buffer): boolean => core.redrive(id, decision);
+  switch (action) {
+    case QueueAction.CANCEL:
+      return named((id) => core.cancel(id, decision));
+    case QueueAction.RESCHEDULE:
+      return named((id) => core.reschedule(id, dueTimeOf(request, decision.wall), decision));
+    case QueueAction.REDRIVE:
+      return ids === null ? oldest('dead', redrive) : named(redrive);
+    case QueueAction.PURGE:
+      return oldest(stateOf(request), (id) => core.cancel(id, decision));
+    case QueueAction.PAUSE:
+    case QueueAction.RESUME:
+      core.configure({ isPaused: action === QueueAction.PAUSE }, decision);
+      return 0;
+    case QueueAction.SET_LIMITS:
+      if (limits === null) throw invalid('the request has no limits');
+      for (const name of ['concurrency', 'rateMax', 'rateWindowMs'] as const) checkRange(name, limits[name], maxTime);
+      core.configure(limits, decision);
+      return 0;
+    case QueueAction.SCHEDULE:
+      if (schedule === null) throw invalid('the request has no schedule');
+      checkRange('everyMs', schedule.everyMs, maxTime);
+      if (!core.schedules.has(schedule.id)) queue.checkCapacity(scheduleBytes);
+      core.schedules.declare(schedule, decision);
+      return 1;
+    case QueueAction.UNSCHEDULE:
+      return named((id) => core.schedules.remove(id.toString(), decision));
+    default:
+      throw invalid(`unknown action ${action}`);
+  }
+}
+
+/** Rejects the request if the client is over its quota already, for example through other connections. */
+function charge(
+  { quotas }: Deps,
+  context: RequestContext,
+  quota: 'producer_byte_rate' | 'consumer_byte_rate',
+  bytes: number,
+): void {
+  const delayMs = quotas.admissionDelayMs(quota, context);
+  context.throttle(delayMs || quotas.charge(quota, context, bytes));
+  if (delayMs > 0) throw new ProtocolError(ErrorCode.THROTTLING_QUOTA_EXCEEDED, `the client has exceeded its ${quota}`);
+}
+
+function stateOf({ state }: { readonly state: number }): JobState {
+  const name = jobStates[state];
+  if (name === undefined) throw invalid(`unknown job state ${state}`);
+  return name;
+}

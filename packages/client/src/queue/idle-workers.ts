@@ -1,0 +1,87 @@
+/** Waits for jobs on behalf of all idle workers of a client, with one long poll per broker. */
+import { sleep, type Millis } from '@tidelog/core';
+import { AwaitJobs, ErrorCode } from '@tidelog/protocol';
+import type { Cluster } from '../cluster/cluster.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
+import { SuspectIsolation } from './core/suspect-isolation.ts';
+
+export interface IdleWorker {
+  readonly queue: string;
+  /** Called once if the queue has jobs or the wait has failed. The worker's own request then reveals any error. */
+  readonly wake: (hasSuspects: boolean) => void;
+}
+
+const purpose = 'queue await';
+const maxWaitMs: Millis = 5000;
+
+export class IdleWorkers {
+  readonly #cluster: Cluster;
+  readonly #idle = new Set<IdleWorker>();
+  /** The queues of the latest poll in flight, by broker. */
+  readonly #polls = new Map<number, ReadonlySet<string>>();
+  #isScheduled = false;
+  /** Once its slot is free, new polls must wait for suspects too. */
+  readonly isolation: SuspectIsolation = new SuspectIsolation(() => {
+    this.#polls.clear();
+    this.#schedule();
+  });
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  add(worker: IdleWorker): void {
+    if (this.#idle.has(worker)) return;
+    this.#idle.add(worker);
+    this.#schedule();
+  }
+
+  remove(worker: IdleWorker): void {
+    this.#idle.delete(worker);
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#cluster.world.timers.endOfTurn(() => {
+      this.#isScheduled = false;
+      const { image } = this.#cluster.metadata;
+      const byLeader = Map.groupBy(this.#idle, ({ queue }) => image.leaderOf(queue, 0)?.nodeId);
+      for (const [nodeId, workers] of byLeader) {
+        const queues = workers.map(({ queue }) => queue);
+        if (nodeId === undefined) this.#wake(new Set(queues), false);
+        else if (queues.some((queue) => this.#polls.get(nodeId)?.has(queue) !== true)) void this.#poll(nodeId, queues);
+      }
+    });
+  }
+
+  async #poll(nodeId: number, names: readonly string[]): Promise<void> {
+    const cluster = this.#cluster;
+    const queues = new Set(names);
+    this.#polls.set(nodeId, queues);
+    const request = { queues: [...queues], acceptsSuspect: this.isolation.isFree, maxWaitMs };
+    const routedPartitions = () => request.queues.map((topic) => ({ topic, partition: 0 }));
+    const options = { purpose, waitMs: maxWaitMs, requestTimeoutMs: 2 * maxWaitMs, routedPartitions };
+    try {
+      const response = await cluster.requestOnce(routeTo.broker(nodeId), AwaitJobs, request, options);
+      throwIfError('Cannot wait for jobs', response.errorCode, response.errorMessage);
+      for (const { queue, errorCode, hasSuspects } of response.queues) {
+        if (errorCode !== ErrorCode.NONE) cluster.invalidate(routeTo.leader(queue, 0));
+        this.#wake(new Set([queue]), hasSuspects);
+      }
+    } catch (err) {
+      cluster.logger.debug({ nodeId, err }, 'waiting for jobs failed; retrying');
+      if (!cluster.isClosed) await sleep(cluster.world, cluster.backoff.baseMs);
+      this.#wake(queues, false);
+    }
+    if (this.#polls.get(nodeId) === queues) this.#polls.delete(nodeId);
+    this.#schedule();
+  }
+
+  #wake(queues: ReadonlySet<string>, hasSuspects: boolean): void {
+    for (const worker of this.#idle) {
+      if (queues.has(worker.queue) && this.#idle.delete(worker)) worker.wake(hasSuspects);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+/** Converts between jobs and the records that carry them. */
+import { must, type Chunks } from '@tidelog/core';
+import {
+  BatchRecord,
+  encodeJobHeader,
+  jobHeaderName,
+  jobPriorities,
+  maxJobsPerRequest,
+  maxSizeOfRecord,
+  recordCursor,
+  type RecordInput,
+} from '@tidelog/protocol';
+import { headerPairs, MessageHeaders, noHeaders } from '../message-headers.ts';
+import type { Bytes } from '../producer/record.ts';
+import { wireDelayOf, type Delay } from './core/due-time.ts';
+import type { JobOptions } from './options.ts';
+
+const maxRequestBytes = 512 * 1024;
+
+export const toBytes = (value: Bytes): Uint8Array | null => (typeof value === 'string' ? Buffer.from(value) : value);
+
+/** Returns the application's headers, followed by the job header unless all its fields have their defaults. */
+export function recordHeadersOf(options: JobOptions & Delay, addId = 0): { key: string; value: Uint8Array | null }[] {
+  const { name = '', priority = jobPriorities.normal, attempts = 0, headers = [] } = options;
+  const own = headerPairs(headers).filter(([key]) => key !== jobHeaderName);
+  const all = own.map(([key, value]) => ({ key, value: toBytes(value) }));
+  const delay = wireDelayOf(options);
+  if (name === '' && priority === jobPriorities.normal && addId + attempts + delay.at + delay.delayMs === 0) return all;
+  return [...all, { key: jobHeaderName, value: encodeJobHeader({ name, priority, attempts, addId, ...delay }) }];
+}
+
+export function applicationHeadersOf(record: BatchRecord): MessageHeaders {
+  const headers = record.headers.filter(({ key }) => key.toString() !== jobHeaderName);
+  return headers.length === 0 ? noHeaders : new MessageHeaders({ headerCount: headers.length, headers });
+}
+
+/** Splits records into the contents of successive requests. */
+export function* requestsOf(records: readonly RecordInput[]): Generator<RecordInput[]> {
+  let [start, bytes] = [0, 0];
+  for (const [index, record] of records.entries()) {
+    bytes += maxSizeOfRecord(record);
+    if (bytes < maxRequestBytes && index + 1 < Math.min(start + maxJobsPerRequest, records.length)) continue;
+    yield records.slice(start, index + 1);
+    [start, bytes] = [index + 1, 0];
+  }
+}
+
+/** Pairs each job of a response with its record. */
+export function withRecords<Entry extends { readonly offset: number }>(response: {
+  readonly jobs: readonly Entry[];
+  readonly records: Chunks | null;
+}): [Entry, BatchRecord][] {
+  if (response.jobs.length === 0) return [];
+  const cursor = recordCursor(must(response.records ?? undefined));
+  return response.jobs.map((job) => {
+    cursor.next();
+    cursor.offset = job.offset;
+    return [job, new BatchRecord(cursor)];
+  });
+}

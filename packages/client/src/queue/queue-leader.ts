@@ -1,0 +1,129 @@
+/** Sends requests to the leader of a queue, and creates the queue if it is missing. */
+import type { RequestFor } from '@tidelog/net';
+import { ErrorCode, ListQueues, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import type { Admin } from '../admin/admin.ts';
+import { settle } from '../admin/items.ts';
+import type { Cluster, RequestOnceOptions } from '../cluster/cluster.ts';
+import { within } from '../cluster/retry-deadline.ts';
+import { routeTo } from '../cluster/target.ts';
+import { brokerError, hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
+import type { QueueCallOptions } from './options.ts';
+
+/** Small segments and short-lived tombstones free the space of finished jobs soon, and keep a replay short. */
+const topicConfig = {
+  'job.queue.enable': true,
+  'cleanup.policy': 'compact',
+  'segment.bytes': 32 * 1024 * 1024,
+  'segment.ms': 3_600_000,
+  'min.cleanable.dirty.ratio': 0.2,
+  'max.compaction.lag.ms': 86_400_000,
+  'delete.retention.ms': 600_000,
+};
+
+interface SendOptions extends QueueCallOptions, Pick<RequestOnceOptions, 'purpose'> {
+  /** Creates a missing queue instead of failing with `UNKNOWN_TOPIC_OR_PARTITION`. */
+  readonly create?: boolean;
+  /** Called before a retry. The failed attempt may have taken effect. */
+  readonly onRetry?: () => void;
+}
+
+export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
+
+export async function listQueues(cluster: Cluster, options: QueueCallOptions): Promise<string[]> {
+  const response = await cluster.request(routeTo.anyBroker, ListQueues, {}, options).catch(explainUnsupported);
+  return response.queues.sort();
+}
+
+export class QueueLeader {
+  readonly #admin: Admin;
+  readonly #replicationFactor: number | undefined;
+  #creating: Promise<void> | undefined;
+  readonly cluster: Cluster;
+  readonly name: string;
+
+  constructor({ cluster, admin }: { cluster: Cluster; admin: Admin }, name: string, replicationFactor?: number) {
+    this.#admin = admin;
+    this.#replicationFactor = replicationFactor;
+    this.cluster = cluster;
+    this.name = name;
+  }
+
+  /** Sends a request once, and throws the error of its response. */
+  async sendOnce<A extends Api>(api: A, request: RequestFor<A>, options: RequestOnceOptions): Promise<ResponseOf<A>> {
+    const target = routeTo.leader(this.name, 0);
+    try {
+      const response = await this.cluster.requestOnce(target, api, request, options);
+      const { errorCode, errorMessage } = response as { errorCode: number; errorMessage: string | null };
+      if (errorCode === ErrorCode.NONE) return response;
+      // The leader may not know a new topic yet. The refreshed metadata shows whether the queue is missing.
+      const code = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? ErrorCode.NOT_LEADER_OR_FOLLOWER : errorCode;
+      throw brokerError(`${api.name} failed for queue ${this.name}`, code, errorMessage);
+    } catch (error) {
+      if (isRetriableError(error)) this.cluster.invalidate(target);
+      return explainUnsupported(error);
+    }
+  }
+
+  /** Sends a request, and retries temporary errors until the timeout. */
+  async send<A extends Api>(api: A, request: RequestInputOf<A>, options: SendOptions): Promise<ResponseOf<A>> {
+    const { signal, purpose, create = false } = options;
+    const deadline = this.cluster.retryDeadline(options);
+    for (let hasCreated = false; ;) {
+      try {
+        // A request timeout would close the connection, which other calls share.
+        const sent = this.sendOnce(api, request, { signal, purpose });
+        return await within(this.cluster.world, deadline.remainingMs, sent);
+      } catch (error) {
+        if (!isRetriableError(error) || (isMissingQueue(error) && !create)) throw error;
+        deadline.recordFailure(error);
+        options.onRetry?.();
+        if (isMissingQueue(error) && !hasCreated) {
+          hasCreated = await deadline.until(this.#tryCreate(deadline.remainingMs));
+          if (hasCreated) continue;
+        }
+      }
+      if (!(await deadline.backOff())) throw deadline.timedOut(`${api.name} for queue ${this.name}`);
+    }
+  }
+
+  /** Creates the topic unless it exists. Concurrent calls share their requests. */
+  create(): Promise<void> {
+    return (this.#creating ??= this.#create().finally(() => (this.#creating = undefined)));
+  }
+
+  /** Never deletes an ordinary topic. */
+  async delete(options: QueueCallOptions): Promise<void> {
+    if (!(await listQueues(this.cluster, options)).includes(this.name)) return;
+    await this.#admin.deleteTopics([this.name], options);
+    this.cluster.invalidate(routeTo.leader(this.name, 0));
+  }
+
+  async #tryCreate(timeoutMs: number): Promise<boolean> {
+    try {
+      await within(this.cluster.world, timeoutMs, this.create());
+      return true;
+    } catch (error) {
+      if (!isRetriableError(error)) throw error;
+      return false;
+    }
+  }
+
+  async #create(): Promise<void> {
+    const { name } = this;
+    // This also fails with a clear error on a cluster without job queues.
+    if ((await listQueues(this.cluster, {})).includes(name)) return;
+    const topic = { partitions: 1, replicationFactor: this.#replicationFactor, config: topicConfig };
+    const [error] = Object.values((await settle(this.#admin.createTopics({ [name]: topic }))).failures);
+    if (error === undefined || error.code === 'TOPIC_ALREADY_EXISTS') return;
+    if (error.code !== 'TOPIC_AUTHORIZATION_FAILED') throw error;
+    const grant = `tidelog acls create --allow-principal User:NAME --operation Create --topic ${name}`;
+    const text = `Cannot create queue ${name}: ${error.code}. Call queue.setUp() as an administrator, or run: ${grant}`;
+    throw new KafkaError(error.code, text, { cause: error });
+  }
+}
+
+function explainUnsupported(cause: unknown): never {
+  if (!hasCode(cause, 'UNSUPPORTED_VERSION')) throw cause;
+  const text = 'The cluster does not support job queues, which require Tidelog. On Apache Kafka, use shareConsumer()';
+  throw new KafkaError('UNSUPPORTED_VERSION', text, { cause });
+}

@@ -1,0 +1,80 @@
+/** The results of a queue's methods. Times are in milliseconds since the Unix epoch, by the clock of the leader. */
+import type { Job, JobState, QueueLimits } from './options.ts';
+
+/** The result of `Queue.add` for one job. */
+export interface AddedJob {
+  /** The custom or generated ID. */
+  readonly id: string;
+  /** True if another unfinished job has this custom ID, so nothing was added. */
+  readonly isDuplicate: boolean;
+}
+
+/** A job that is unfinished or dead. Completed jobs are not stored. */
+export interface StoredJob<Value = unknown> extends Pick<Job, 'id' | 'name' | 'createdAt' | 'headers'> {
+  /** The job's current state. */
+  readonly state: JobState;
+  /** The deserialized value, or undefined if its bytes are invalid. */
+  readonly value: Value | undefined;
+  /** The serialized value. */
+  readonly bytes: Buffer | null;
+  /** From 1, which runs first, to 5. */
+  readonly priority: number;
+  /** The number of the current or next attempt, or of the last one if the job is dead. */
+  readonly attempt: number;
+  /** How often the lock has expired during this attempt. */
+  readonly interruptions: number;
+  /** When the job is or was due. Undefined if it is dead. */
+  readonly dueAt: number | undefined;
+  /** When the job died. Undefined in other states. */
+  readonly failedAt: number | undefined;
+  /** The message of the error that made the job dead or caused the retry for which it waits. */
+  readonly error: string | undefined;
+  /** The stack trace of that error, if it had one. */
+  readonly stack: string | undefined;
+}
+
+/** The result of `Queue.list`. */
+export interface JobPage<Value = unknown> {
+  /** The jobs. A page of large jobs has fewer than `limit`. */
+  readonly jobs: StoredJob<Value>[];
+  /** The `after` option for the next page, or undefined on the last page. */
+  readonly next: string | undefined;
+}
+
+/** The result of `Queue.counts`. */
+export interface QueueCounts {
+  /** The jobs that are waiting or active. */
+  readonly pending: number;
+  /** The delayed jobs and retries that are not due yet. */
+  readonly delayed: number;
+  /** The dead jobs. */
+  readonly dead: number;
+}
+
+/** A schedule of a queue. */
+export interface JobSchedule {
+  /** The ID that was passed to `Queue.schedule`. */
+  readonly id: string;
+  /** The cron expression, unless the schedule has an interval. */
+  readonly cron: string | undefined;
+  /** The time zone of the cron expression. */
+  readonly timeZone: string | undefined;
+  /** The interval in milliseconds, unless the schedule has a cron expression. */
+  readonly everyMs: number | undefined;
+  /** The next occurrence, or undefined if there is none. */
+  readonly nextAt: number | undefined;
+}
+
+/** The result of `Queue.describe`, including the number of jobs in each state. */
+export interface QueueDescription extends Readonly<Record<JobState, number>> {
+  /** How long the oldest waiting job has been due, in milliseconds. It is 0 if no job is waiting. */
+  readonly oldestDueAgeMs: number;
+  /** The workers that have contacted the leader within their `lockMs`. */
+  readonly workers: number;
+  /** True between `pause` and `resume`. */
+  readonly isPaused: boolean;
+  /** The queue-wide limits. */
+  readonly limits: QueueLimits;
+  /** The schedules, ordered by ID. */
+  readonly schedules: readonly JobSchedule[];
+}

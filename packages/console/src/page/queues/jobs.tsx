@@ -1,0 +1,200 @@
+/** The jobs of a queue in one state or with one ID, and the buttons that change them. */
+import type { QueueStatus } from '@tidelog/operations/views';
+import type { JSX } from 'preact';
+import type { JobPage, JobView } from '../../api/queues.ts';
+import { agoText, countOf, countText, durationText } from '../../core/format.ts';
+import { jsonTree } from '../../core/json-tree.ts';
+import { isTruncated, lineOf, textOf } from '../../core/payload-text.ts';
+import { maxRedriven } from '../../core/queue-text.ts';
+import { shellWord } from '../../core/shell-word.ts';
+import { linkTo, replaceQuery, type Route } from '../app/route.ts';
+import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { DebouncedInput } from '../components/debounced-input.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { pathOf } from '../data/api-client.ts';
+import { useResource } from '../data/use-resource.ts';
+import { JsonView } from '../records/record-detail.tsx';
+
+interface JobsProps {
+  readonly queue: string;
+  readonly state: JobView['state'];
+  readonly status: QueueStatus;
+  readonly route: Route;
+}
+
+/** `words` are the subcommand and the arguments of the equivalent `tidelog queues` command, without the queue. */
+export function changeOf(queue: string, action: string, body: object, [subcommand, ...words]: string[]): Change {
+  const command = `queues ${subcommand} ${shellWord(queue)} ${words.join(' ')}`.trim();
+  return { path: pathOf('queues', queue, action), method: 'POST', body, command };
+}
+
+export function relativeText(time: number): string {
+  const now = Date.now();
+  return time > now ? `in ${durationText(time - now)}` : agoText(time, now);
+}
+
+export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
+  const id = route.query.get('id') ?? '';
+  const after = route.query.get('after') ?? '';
+  const query = new URLSearchParams({ state, ...(id !== '' && { id }), ...(after !== '' && { after }) });
+  const page = useResource<JobPage>(`${pathOf('queues', queue, 'jobs')}?${query}`);
+  const count = id === '' ? status[state] : 0;
+  return (
+    <section>
+      <div class="tools">
+        <DebouncedInput
+          type="search"
+          label="Find a job by ID"
+          value={id}
+          onChange={(text) => replaceQuery(route, { id: text })}
+        />
+        {state === 'dead' && count > 0 && <RetryAll queue={queue} count={count} />}
+        {state !== 'active' && count > 0 && (
+          <ActionDialog
+            kind="danger"
+            label="Purge"
+            title={`Purge the ${state} jobs`}
+            submitLabel={`Remove ${countOf(count, 'job')}`}
+            change={() => changeOf(queue, 'purge', { state }, ['purge', '--state', state])}
+          >
+            <p>All {state} jobs are removed permanently.</p>
+          </ActionDialog>
+        )}
+      </div>
+      <Loaded resource={page}>
+        {({ jobs, next }) => (
+          <>
+            {jobs.length === 0 && (
+              <p class="quiet">
+                {id === ''
+                  ? `No ${after === '' ? '' : 'more '}${state} jobs.`
+                  : 'No job has this ID. Completed jobs are not stored.'}
+              </p>
+            )}
+            <ul class="jobs">
+              {jobs.map((job) => (
+                <Job key={job.id} queue={queue} job={job} isOpen={id !== ''} />
+              ))}
+            </ul>
+            <p class="fields after">
+              {after !== '' && <a href={linkTo(route.parts)}>First page</a>}
+              {next !== undefined && <a href={linkTo(route.parts, { after: next })}>Next page</a>}
+            </p>
+          </>
+        )}
+      </Loaded>
+    </section>
+  );
+}
+
+function RetryAll({ queue, count }: { queue: string; count: number }): JSX.Element {
+  const max = Math.min(count, maxRedriven);
+  return (
+    <ActionDialog
+      kind="primary"
+      label={count > max ? `Retry the oldest ${countText(max)}` : 'Retry all'}
+      submitLabel={`Retry ${countOf(max, 'job')}`}
+      change={() => changeOf(queue, 'redrive', { max }, ['redrive', `--max ${max}`])}
+    >
+      <p>The jobs return to the queue with their attempts reset, and the workers run them again.</p>
+    </ActionDialog>
+  );
+}
+
+function Job({ queue, job, isOpen }: { queue: string; job: JobView; isOpen: boolean }): JSX.Element {
+  const { id, name, state, error, stack, attempt, interruptions, priority, createdAt, value } = job;
+  const time = job.dueAt ?? job.failedAt ?? createdAt;
+  return (
+    <li>
+      <div>
+        <p>
+          <a class="mono" href={linkTo(['queues', queue, state], { id })}>
+            {id}
+          </a>{' '}
+          {name} {isOpen && `(${state})`}
+        </p>
+        {error !== undefined && <p class="error">{isOpen ? error : error.split('\n')[0]}</p>}
+        {!isOpen && <p class="mono preview">{lineOf(value)}</p>}
+        <p class="quiet" title={new Date(time).toJSON()}>
+          {state === 'dead' ? 'Failed' : 'Due'} {relativeText(time)}. Attempt {attempt}, priority {priority}, added{' '}
+          {relativeText(createdAt)}.{interruptions > 0 && ` Interrupted ${countOf(interruptions, 'time')}.`}
+        </p>
+      </div>
+      <JobActions queue={queue} job={job} />
+      {isOpen && <JobContent job={job} />}
+      {stack !== undefined && (
+        <details open={isOpen}>
+          <summary>Stack trace</summary>
+          <pre>{stack}</pre>
+        </details>
+      )}
+    </li>
+  );
+}
+
+function JobContent({ job: { value, headers = [] } }: { job: JobView }): JSX.Element {
+  const tree = value === null ? undefined : jsonTree(value);
+  return (
+    <div>
+      <div class="payload" tabIndex={0} role="region" aria-label="Value">
+        {tree ? <JsonView tree={tree} openLevels={3} /> : <pre>{(value && textOf(value)) ?? lineOf(value)}</pre>}
+      </div>
+      {value !== null && isTruncated(value) && (
+        <p class="quiet">Truncated. "tidelog queues get" prints the whole value.</p>
+      )}
+      {headers.map(([name, header], index) => (
+        <p key={index} class="quiet">
+          Header{' '}
+          <span class="mono">
+            {name}: {lineOf(header)}
+          </span>
+        </p>
+      ))}
+    </div>
+  );
+}
+
+function JobActions({ queue, job: { id, state } }: { queue: string; job: JobView }): JSX.Element {
+  const word = shellWord(id);
+  const reschedule = (field: Fields): Change => {
+    const at = Date.parse(field('at')) || undefined;
+    return changeOf(queue, 'reschedule', { id, at }, ['reschedule', word, at ? `--at ${new Date(at).toJSON()}` : '']);
+  };
+  return (
+    <div class="fields">
+      {state === 'dead' && (
+        <ActionDialog
+          kind="row"
+          label="Retry"
+          title={`Retry job ${id}`}
+          submitLabel="Retry job"
+          change={() => changeOf(queue, 'redrive', { ids: [id] }, ['redrive', '--id', word])}
+        >
+          <p>The job returns to the queue with its attempts reset, and a worker runs it again.</p>
+        </ActionDialog>
+      )}
+      {(state === 'waiting' || state === 'delayed') && (
+        <ActionDialog
+          kind="row"
+          label="Reschedule"
+          title={`Reschedule job ${id}`}
+          submitLabel="Reschedule"
+          change={reschedule}
+        >
+          <label class="field">
+            Due time, or empty for now <input type="datetime-local" name="at" />
+          </label>
+        </ActionDialog>
+      )}
+      <ActionDialog
+        kind="danger"
+        label="Remove"
+        title={`Remove job ${id}`}
+        submitLabel="Remove job"
+        change={() => changeOf(queue, 'cancel', { id }, ['cancel', word])}
+      >
+        <p>The job is removed permanently. If it is running, its signal aborts.</p>
+      </ActionDialog>
+    </div>
+  );
+}

@@ -1,0 +1,197 @@
+/**
+ * The requests of job queues (docs/design/queues.md). They are specific to Tidelog, so their keys are far above
+ * Kafka's. All of them go to the leader of the queue's only partition. Times are milliseconds since the Unix epoch.
+ */
+import { api } from '../schema/api.ts';
+import { array, boolean, bytes, int16, int32, int64, int8, records, string, struct } from '../schema/field.ts';
+
+/** The states of an unfinished or dead job. The wire format is the index. */
+export const jobStates = ['waiting', 'delayed', 'active', 'dead'] as const;
+
+/** How a run ended. Only `RETRY` uses up an attempt, and `RELEASE` keeps the job's position. */
+export const JobOutcome = { COMPLETE: 0, RETRY: 1, POSTPONE: 2, DEAD: 3, RELEASE: 4 } as const;
+
+/** The end of one run. The delay applies to `RETRY` and `POSTPONE`, and the error to `RETRY` and `DEAD`. */
+export interface JobReport {
+  readonly token: number;
+  /** A `JobOutcome`. */
+  readonly outcome: number;
+  readonly at?: number;
+  readonly delayMs?: number;
+  readonly error?: string;
+  readonly stack?: string;
+}
+
+export const QueueAction = {
+  CANCEL: 0,
+  RESCHEDULE: 1,
+  REDRIVE: 2,
+  PURGE: 3,
+  PAUSE: 4,
+  RESUME: 5,
+  SET_LIMITS: 6,
+  SCHEDULE: 7,
+  UNSCHEDULE: 8,
+} as const;
+
+/** The most jobs that one request can add, acquire, finish, list or alter. */
+export const maxJobsPerRequest = 500;
+/** The numbers of interruptions from which a client runs one such job at a time, and takes no other jobs meanwhile. */
+export const jobIsolation = { suspect: 2, exclusive: 3 } as const;
+
+const version0 = { versions: [0, 0], flexibleSince: 0 } as const;
+const error = { errorCode: int16({ default: 0 }), errorMessage: string({ nullable: true, default: null }) };
+const result = { throttleTimeMs: int32({ default: 0 }), ...error };
+/** The job is due at `at` or `delayMs` from now by the leader's clock, whichever is later. */
+const delay = { at: int64({ default: 0 }), delayMs: int64({ default: 0 }) };
+
+/** 0 means no limit. */
+export const queueLimitFields = { concurrency: int32(), rateMax: int32(), rateWindowMs: int64() };
+/** A schedule has either a cron expression or an interval. */
+export const scheduleFields = { id: string(), cron: string(), timeZone: string(), everyMs: int64() };
+
+/** Adds jobs, except those whose ID belongs to an unfinished job. A rejected request adds none. */
+export const AddJobs = api('AddJobs', {
+  key: 1010,
+  ...version0,
+  // One uncompressed batch of job records. The leader sets their timestamps.
+  // `requestId` is random. A request with the ID of a recent one adds nothing and gets the same response.
+  // In a retry, a job is not reported as a duplicate if the stored job has the same `addId` in its header.
+  request: {
+    queue: string(),
+    requestId: int64({ default: 0 }),
+    records: records(),
+    isRetry: boolean({ default: false }),
+  },
+  // The indexes of the records that were not added.
+  response: { ...result, duplicates: array(int32()) },
+});
+
+/**
+ * The tagged field `worker` of a ShareFetch request. It replaces the share session, so that locks outlive connections
+ * and leaders. A token identifies one delivery to one worker.
+ */
+export const workerRequestFields = {
+  // 0 unregisters the worker.
+  lockMs: int32(),
+  // The acquired jobs get consecutive tokens from this one. It must exceed all tokens of earlier requests.
+  nextToken: int64(),
+  acceptsSuspect: boolean(),
+  // True if the client runs no jobs of other workers, so that they cannot be the cause of a crash.
+  isAlone: boolean({ default: false }),
+  // All jobs that the worker holds, including those that the request acknowledges.
+  held: array({ token: int64(), offset: int64() }),
+  // The details of released and rejected jobs. A release without them does not count against the job.
+  failures: array({
+    token: int64(),
+    usesAttempt: boolean(),
+    ...delay,
+    error: string({ default: '' }),
+    stack: string({ default: '' }),
+  }),
+};
+
+/** The tagged field `worker` of a ShareFetch response. */
+export const workerResponseFields = {
+  // The tokens of the request whose jobs the worker did not hold.
+  lost: array(int64()),
+  // One entry for each acquired record, in the order of their offsets.
+  jobs: array({ token: int64(), attempt: int32(), interruptions: int8() }),
+  hasJobs: boolean(),
+  hasSuspects: boolean(),
+  // How long the fetch quota withholds jobs. The connection is not muted, because that would delay renewals.
+  quotaDelayMs: int32(),
+};
+
+/** Waits until one of the queues has a job to acquire or an error. The connection's next AwaitJobs ends the wait. */
+export const AwaitJobs = api('AwaitJobs', {
+  key: 1011,
+  ...version0,
+  request: { queues: array(string()), acceptsSuspect: boolean(), maxWaitMs: int32() },
+  response: { ...result, queues: array({ queue: string(), ...error, hasSuspects: boolean({ default: false }) }) },
+});
+
+/** Returns the job with an ID, or a page of the jobs in a state: dead jobs newest first, and others by due time. */
+export const ListJobs = api('ListJobs', {
+  key: 1012,
+  ...version0,
+  request: {
+    queue: string(),
+    id: string({ nullable: true, default: null }),
+    state: int8({ default: 0 }),
+    limit: int32({ default: 1 }),
+    // The time and offset of the previous page's last job.
+    afterTime: int64({ default: -1 }),
+    afterOffset: int64({ default: -1 }),
+  },
+  response: {
+    ...result,
+    jobs: array({
+      offset: int64(),
+      state: int8(),
+      // When the job is or was due, or when it died.
+      time: int64(),
+      attempt: int32(),
+      interruptions: int8(),
+      error: string(),
+      stack: string(),
+    }),
+    // One batch with the record of each job.
+    records: records({ nullable: true, default: null }),
+    hasMore: boolean({ default: false }),
+  },
+});
+
+/** Returns the names of the queues that the client may describe. Any broker can respond. */
+export const ListQueues = api('ListQueues', {
+  key: 1013,
+  ...version0,
+  request: {},
+  response: { ...result, queues: array(string()) },
+});
+
+export const DescribeQueue = api('DescribeQueue', {
+  key: 1014,
+  ...version0,
+  request: { queue: string() },
+  response: {
+    ...result,
+    status: struct(
+      {
+        waiting: int32(),
+        delayed: int32(),
+        active: int32(),
+        dead: int32(),
+        oldestDueAgeMs: int64(),
+        workers: int32(),
+        isPaused: boolean(),
+        limits: struct(queueLimitFields),
+        // `nextAt` is -1 if the schedule has no further occurrence.
+        schedules: array({ ...scheduleFields, nextAt: int64() }),
+      },
+      { nullable: true, default: null },
+    ),
+  },
+});
+
+/** Performs one `QueueAction`. Each action reads only the fields that it needs. */
+export const AlterQueue = api('AlterQueue', {
+  key: 1015,
+  ...version0,
+  request: {
+    queue: string(),
+    action: int8(),
+    // The jobs or schedules. Without IDs, REDRIVE and PURGE apply to the oldest `maxJobs` jobs.
+    ids: array(string(), { nullable: true, default: null }),
+    maxJobs: int32({ default: 0 }),
+    state: int8({ default: 0 }),
+    ...delay,
+    limits: struct(queueLimitFields, { nullable: true, default: null }),
+    // `template` is a batch with the job record to add at each occurrence.
+    schedule: struct({ ...scheduleFields, template: bytes() }, { nullable: true, default: null }),
+  },
+  // The number of jobs or schedules that were changed.
+  response: { ...result, count: int32({ default: 0 }) },
+});
+
+export const jobQueueApis = [AddJobs, AwaitJobs, ListJobs, ListQueues, DescribeQueue, AlterQueue] as const;
