@@ -271,7 +271,9 @@ test('the tidelog command signs requests with its bundled SDK, and reports rejec
     environment,
   });
   await expect(started).rejects.toThrow(/cannot use remote.storage.url s3:..backups: InvalidAccessKeyId.*credentials/);
-  expect(signatures).toEqual([expect.stringMatching(/^AWS4-HMAC-SHA256 Credential=wrong\/\d+\/eu-west-1\//)]);
+  // The server reloads its credentials and retries once, in case they were rotated.
+  const signature: unknown = expect.stringMatching(/^AWS4-HMAC-SHA256 Credential=wrong\/\d+\/eu-west-1\//);
+  expect(signatures).toEqual([signature, signature]);
 });
 
 test('npx tidelog dev runs a cluster that stops when npx does, and leaves a code cache', async () => {

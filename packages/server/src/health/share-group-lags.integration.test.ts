@@ -26,9 +26,9 @@ test("an overdue queue and a share group's lag are exported, like every other me
   void kafka.shareConsumer({ group: 'resizer', topics: ['images'] }).run(() => undefined);
   await metrics().toContain('tidelog_share_group_lag{group="resizer",topic="images"} 0');
   await metrics().toContain('tidelog_share_group_members{group="resizer"} 1');
-  const text = await scrape();
+  const exported = new Set((await scrape()).match(/^\w+/gm));
   const names = readFileSync(dashboard, 'utf8').match(/\b(tidelog|kafka)_\w+(?=\{)/g) ?? [];
-  expect(names.filter((name) => !text.includes(`\n${name}{`))).toEqual([]);
+  expect(names.filter((name) => !exported.has(name))).toEqual([]);
 });
 
 test('a full queue is reported, although it uses only half of the limit', async () => {
