@@ -81,6 +81,7 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   state.maintenance.mayLackTombstonesBelow(end);
   finishEpochs(state);
   state.tier.onLoaded();
+  if (hasGap(state.segments.all)) state.tier.setLostSegment({ isLost: true });
   if (!isRecovered && end > 0) {
     await loadProducers(state, snapshots);
     // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
@@ -235,11 +236,16 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
   for (const name of names) {
     const parsed = parseFileName(name);
     if (parsed === undefined || !indexes.has(parsed.suffix) || known.has(parsed.offset)) continue;
-    // Retention and truncation remove segments only at the ends, and an interrupted compaction is complete by now.
-    if (parsed.offset > (bases[0] ?? 0) && parsed.offset < (bases.at(-1) ?? 0))
-      state.tier.setLostSegment({ isLost: true });
     removeIfExists(state, `${state.path}/${name}`);
   }
+}
+
+/**
+ * Returns true if a segment ends before the next one begins. A log rolls at its end offset, and the cleaner keeps the
+ * last batch of each segment that it writes, so compaction leaves gaps only inside a segment.
+ */
+function hasGap(segments: readonly Segment[]): boolean {
+  return segments.some(({ indexes }, index) => indexes.nextOffset < (segments[index + 1]?.baseOffset ?? 0));
 }
 
 /** Removes the leader epochs that are outside the log's offset range. */

@@ -58,7 +58,7 @@ export class TierState {
     this.#pinnedFrom = offset;
   }
 
-  /** True if a segment file between two others has disappeared. The gap would otherwise look like compaction. */
+  /** True if a segment file between two others has disappeared. The next cleaning can hide the gap. */
   get hasLostSegment(): boolean {
     return this.#hasLostSegment;
   }

@@ -40,17 +40,27 @@ test.each([smallSegments, compacted])(
   },
 );
 
-test.each([0, 1])(
-  'a compacted log that lost segment file %i gets it back, and keeps its newest record',
-  async (index) => {
+test.each([
+  { index: 0, losesIndexes: false },
+  { index: 1, losesIndexes: false },
+  { index: 1, losesIndexes: true },
+])(
+  'a compacted log that lost a segment gets it back, and keeps its newest record: %o',
+  async ({ index, losesIndexes }) => {
     await using cluster = await clusterWith(compacted);
-    const { path } = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.segments()[index]);
+    const log = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log);
+    const { path } = must(log.segments()[index]);
     cluster.bucket.intercept = ({ key }) => {
       if (key.startsWith('tails/')) throw new BucketError('denied', key, 'no access');
     };
     await cluster.produce('orders', ['14']);
     await cluster.stop(2);
-    cluster.disk(2).remove(path);
+    const lost = losesIndexes ? path.slice(0, -'log'.length) : path;
+    for (const file of cluster
+      .disk(2)
+      .list(log.path)
+      .map((name) => `${log.path}/${name}`))
+      if (file.startsWith(lost)) cluster.disk(2).remove(file);
     cluster.bucket.intercept = undefined;
     await cluster.start(2);
     await expectWhole(cluster, 15);
