@@ -115,7 +115,8 @@ export class RemoteLogManager {
    * was elected leader but must first download records.
    */
   onAssigned(replica: Replica, image: PartitionImage): boolean {
-    const { log } = replica;
+    const { log, topicId, partition } = replica;
+    log?.tier.setInherited(this.#deps.replicas.image.remoteTopics.get(topicId)?.inheritedOffsets[partition] ?? 0);
     if (log !== undefined && (image.remote === undefined || log.tier.remote !== image.remote)) {
       log.tier.setRemote(image.remote);
       if (image.remote !== undefined) this.#onMoved(replica, log);

@@ -75,12 +75,13 @@ export function lastOffsetOf(entry: ProducerEntry): number {
   return entry.batches.at(field.lastOffset - fieldCount) ?? -1;
 }
 
-/** Returns the cached batch with the same producer epoch and sequence range, if there is one. */
-export function findDuplicate(entry: ProducerEntry, header: BatchHeader): CachedBatch | undefined {
+/** Returns the cached batch with the same producer epoch and sequence range, if there is one from `from` on. */
+export function findDuplicate(entry: ProducerEntry, header: BatchHeader, from: number): CachedBatch | undefined {
   if (entry.producerEpoch !== header.producerEpoch) return undefined;
   const { lastSequence, lastOffsetDelta } = header;
   const { batches } = entry;
   for (let at = 0; at < batches.length; at += fieldCount) {
+    if ((batches[at + field.lastOffset] as number) < from) continue;
     if (batches[at + field.lastSequence] === lastSequence && batches[at + field.offsetDelta] === lastOffsetDelta) {
       return batchAt(entry, at / fieldCount);
     }

@@ -58,6 +58,8 @@ export interface ProducerChecks {
   readonly transactionVersion: number;
   /** The marker, if the batch is a transaction marker. */
   readonly marker: TransactionMarker | undefined;
+  /** The batches below this offset were produced to another topic, so their sequence numbers do not apply. */
+  readonly inheritedBelow?: number;
 }
 
 export class Producers {
@@ -112,9 +114,10 @@ export class Producers {
     return this.#entries.has(producerId);
   }
 
-  duplicateOf(header: BatchHeader): CachedBatch | undefined {
+  /** See `ProducerChecks.inheritedBelow`. */
+  duplicateOf(header: BatchHeader, inheritedBelow = 0): CachedBatch | undefined {
     const entry = this.#entries.get(header.producerId);
-    return entry && findDuplicate(entry, header);
+    return entry && findDuplicate(entry, header, inheritedBelow);
   }
 
   check(header: BatchHeader, checks: ProducerChecks): Rejection | undefined {
@@ -131,7 +134,13 @@ export class Producers {
         return { error: ErrorCode.INVALID_TXN_STATE, detail };
       }
     }
-    return checkDataBatch(header, { entry, verification, checkSequence: checks.origin === 'client' });
+    const lastOffset = entry === undefined ? -1 : lastOffsetOf(entry);
+    const isInherited = lastOffset >= 0 && lastOffset < (checks.inheritedBelow ?? 0);
+    return checkDataBatch(header, {
+      entry: isInherited ? undefined : entry,
+      verification,
+      checkSequence: checks.origin === 'client',
+    });
   }
 
   /** Updates the state for a data batch that was accepted at `firstOffset`. */

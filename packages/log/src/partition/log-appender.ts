@@ -106,7 +106,8 @@ export class LogAppender {
     options: AppendOptions,
   ): AppendOutcome | undefined {
     const { producers, config, context } = this.#state;
-    const duplicate = options.origin === 'client' ? producers.duplicateOf(header) : undefined;
+    const { inheritedBelow } = this.#state.tier;
+    const duplicate = options.origin === 'client' ? producers.duplicateOf(header, inheritedBelow) : undefined;
     if (duplicate !== undefined) {
       const { lastOffset, offsetDelta, timestamp } = duplicate;
       const logAppendTimeMs = config.messageTimestampType === 'LogAppendTime' ? timestamp : -1;
@@ -123,6 +124,7 @@ export class LogAppender {
       verificationRequired: context.producerRules.transactionVerification,
       transactionVersion: options.transactionVersion ?? 0,
       marker,
+      inheritedBelow,
     });
     if (wrong !== undefined) return reject(wrong.error, wrong.detail);
     return limit?.admit(this.#state, header, context.world.clock.monotonic());

@@ -68,6 +68,14 @@ export class LogTier {
     this.#state.tier.pin(offset);
   }
 
+  /**
+   * Declares that the records below the offset were restored from another topic. A producer numbers its batches for each
+   * topic separately, so those records must not make a new batch look like a duplicate.
+   */
+  setInherited(below: number): void {
+    this.#state.tier.setInherited(below);
+  }
+
   /** Compares the log with the remote log. It needs no access to remote storage. */
   compareWithRemote(): RemoteComparison {
     const { offsets, epochs, config, status } = this.#state;

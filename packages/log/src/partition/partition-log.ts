@@ -222,7 +222,7 @@ export class PartitionLog {
 
   /** Returns true if the batch is an idempotent producer's retry of one that the log has. */
   isDuplicate(header: BatchHeader): boolean {
-    return this.#state.producers.duplicateOf(header) !== undefined;
+    return this.#state.producers.duplicateOf(header, this.#state.tier.inheritedBelow) !== undefined;
   }
 
   /** The number of producers in the producer state. */

@@ -21,6 +21,7 @@ export class TierState {
   #hasUnverifiedEpochs = false;
   #pinnedFrom = Infinity;
   #hasLostSegment = false;
+  #inheritedBelow = 0;
 
   constructor(log: TierStateHost) {
     this.#log = log;
@@ -56,6 +57,15 @@ export class TierState {
 
   pin(offset: number): void {
     this.#pinnedFrom = offset;
+  }
+
+  /** See `LogTier.setInherited`. */
+  get inheritedBelow(): number {
+    return this.#inheritedBelow;
+  }
+
+  setInherited(below: number): void {
+    this.#inheritedBelow = below;
   }
 
   /** True if a segment file between two others has disappeared. The next cleaning can hide the gap. */

@@ -707,6 +707,7 @@ function toWireRemoteTopicRecord(record) {
     originKey: record.originKey,
     originTopicId: record.originTopicId === zeroUuid ? undefined : wire.uuidToWire(record.originTopicId),
     originEpoch: wire.checkInt32(record.originEpoch),
+    inheritedOffsets: record.inheritedOffsets.map(wire.checkInt64),
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
@@ -721,6 +722,8 @@ function fromWireRemoteTopicRecord(message) {
     originKey: message.originKey ?? '',
     originTopicId: message.originTopicId === undefined ? zeroUuid : wire.uuidFromWire(message.originTopicId),
     originEpoch: message.originEpoch ?? 0,
+    inheritedOffsets:
+      message.inheritedOffsets === undefined ? wire.emptyList : message.inheritedOffsets.map(wire.checkInt64),
   };
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
@@ -3291,6 +3294,9 @@ function encodeRemoteTopicRecord(m, w, q) {
     w.uint32(50).bytes(m.originTopicId);
   if (m.originEpoch != null && Object.hasOwnProperty.call(m, 'originEpoch') && m.originEpoch !== 0)
     w.uint32(56).sint32(m.originEpoch);
+  if (m.inheritedOffsets != null && m.inheritedOffsets.length) {
+    w.uint32(66).sint64s(m.inheritedOffsets);
+  }
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -3373,6 +3379,17 @@ function decodeRemoteTopicRecord(r, l, z, q, g) {
         if (u !== 0) break;
         if ((v = r.sint32())) m.originEpoch = v;
         else delete m.originEpoch;
+        continue;
+      }
+      case 8: {
+        if (u === 2) {
+          if (!(m.inheritedOffsets && m.inheritedOffsets.length)) m.inheritedOffsets = [];
+          r.sint64s(m.inheritedOffsets);
+          continue;
+        }
+        if (u !== 0) break;
+        if (!(m.inheritedOffsets && m.inheritedOffsets.length)) m.inheritedOffsets = [];
+        m.inheritedOffsets.push(r.sint64());
         continue;
       }
     }

@@ -289,6 +289,11 @@ export interface RemoteTopicRecord extends RecordExtras {
   readonly originTopicId: Uuid;
   /** The leader epoch of the records that the restore adds. Every leader since the restore has a higher epoch. */
   readonly originEpoch: number;
+  /**
+   * The end offsets of the records that were produced to another topic, from which this one was restored. Empty
+   * for other topics. It outlasts the origin.
+   */
+  readonly inheritedOffsets: readonly number[];
 }
 
 /** A listener of a broker or controller. */

@@ -144,6 +144,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     originKey: 'c',
     originTopicId: sampleUuid,
     originEpoch: 1009,
+    inheritedOffsets: [],
   },
 };
 

@@ -50,6 +50,25 @@ test('a topic or the cluster is restored as it was before a wrong retention sett
   expect(await restored.consume('orders')).toEqual(numbers(0, 6));
 });
 
+test('the batches of a restored topic do not make new batches of their producer duplicates', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  await cluster.kafka.admin.createTopics({ orders: {} });
+  await using producer = cluster.kafka.producer();
+  for (const value of numbers(0, 3)) await producer.send('orders', { value });
+  await cluster.backedUp();
+  expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  await eventually(() => cluster.partition('copy')?.isr).toHaveLength(2);
+  expect(await producer.send('copy', { value: '3' })).toMatchObject({ offset: 3 });
+
+  // The follower has built its producer state from the same batches, and the topic no longer has an origin.
+  await cluster.backedUp();
+  const { leader, replicas } = must(cluster.partition('copy'));
+  await cluster.kafka.admin.alterPartitionReassignments({ copy: { 0: replicas.filter((id) => id !== leader) } });
+  await eventually(() => cluster.partition('copy')?.replicas).toHaveLength(1);
+  expect(await producer.send('copy', { value: '4' })).toMatchObject({ offset: 4 });
+  expect(await cluster.consume('copy')).toEqual(numbers(0, 5));
+});
+
 test('restoring a topic and promoting a cluster require ALTER on the cluster', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',

@@ -50,7 +50,12 @@ export async function restoreTopic(
       partitionId: partition,
       ...pointer,
     })),
-    remoteTopicRecord(topicId, entries, { originKey: checkpoint.key, originTopicId: origin.id, originEpoch }),
+    remoteTopicRecord(topicId, entries, {
+      originKey: checkpoint.key,
+      originTopicId: origin.id,
+      originEpoch,
+      inheritedOffsets: entries.map(({ endOffset }) => endOffset),
+    }),
   ];
   const restore = {
     name: request.newName,

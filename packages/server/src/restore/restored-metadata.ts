@@ -48,6 +48,7 @@ export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan 
         originKey: key,
         originTopicId: topic.id,
         originEpoch: leaderEpoch,
+        inheritedOffsets: image.remoteTopics.get(topic.id)?.inheritedOffsets ?? [],
       }),
     ),
     ...Object.entries(settings).map(([name, value]) => ({

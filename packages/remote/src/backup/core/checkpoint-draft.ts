@@ -42,7 +42,9 @@ export class CheckpointDraft {
       if (!isComplete) this.incompleteTopics.push(topic.name);
       if (latest.topics.getById(topic.id) === undefined) continue;
       const known = latest.remoteTopics.get(topic.id);
-      const record = remoteTopicRecord(topic.id, entries, isComplete && hasLeaders(topic) ? undefined : known);
+      const keepsOrigin = known !== undefined && !(isComplete && hasLeaders(topic));
+      const origin = keepsOrigin ? known : { inheritedOffsets: known?.inheritedOffsets ?? [] };
+      const record = remoteTopicRecord(topic.id, entries, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
     }
     const { committingProducerIds } = round;

@@ -71,17 +71,18 @@ export function restoredEntry({ partitions }: Checkpoint, partition: RemoteParti
   return { ...entry, pointer };
 }
 
-type Origin = Pick<RemoteTopicRecord, 'originKey' | 'originTopicId' | 'originEpoch'>;
+type Origin = Pick<RemoteTopicRecord, 'originKey' | 'originTopicId' | 'originEpoch' | 'inheritedOffsets'>;
 
-const noOrigin: Origin = { originKey: '', originTopicId: zeroUuid, originEpoch: 0 };
+const noOrigin: Origin = { originKey: '', originTopicId: zeroUuid, originEpoch: 0, inheritedOffsets: [] };
 
 /** Returns the record that publishes the offsets of a topic's entries, which must be in partition order. */
 export function remoteTopicRecord(
   topicId: Uuid,
   entries: readonly CheckpointEntry[],
-  origin: Origin = noOrigin,
+  origin: Partial<Origin>,
 ): RemoteTopicRecord {
   return {
+    ...noOrigin,
     ...origin,
     type: 'remoteTopic',
     topicId,
