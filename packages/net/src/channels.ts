@@ -33,6 +33,7 @@ export type PeerPurpose =
   | 'dead-letters'
   | 'isolation'
   | 'lag'
+  | 'lost-records'
   | 'probe'
   | 'record-ages'
   | 'replication'

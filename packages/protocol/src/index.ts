@@ -29,7 +29,7 @@ export { data, Message, type Decoded, type DecodeLimits, type EncodeOf, type Val
 export type { MessageDeclaration } from './schema/plan.ts';
 export * from './messages.ts';
 export { AlterRemotePointers } from './apis/alter-remote-pointers.ts';
-export { BackupRound, PromoteCluster, RestoreTopic } from './apis/backup.ts';
+export { BackupRound, PromoteCluster, ResolveTransactions, RestoreTopic } from './apis/backup.ts';
 export { DescribeNode } from './apis/describe-node.ts';
 export { DescribeRecordAges, maxRecordAgesPerRequest } from './apis/describe-record-ages.ts';
 export * from './apis/job-queues.ts';

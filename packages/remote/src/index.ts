@@ -29,7 +29,7 @@ export { listAll } from './bucket/list-all.ts';
 export { bucketSettingsOf, checkBucket, openBucket, type BucketSettings } from './bucket/open-bucket.ts';
 export { loadAhead } from './bucket/load-ahead.ts';
 export { readBody } from './bucket/object-body.ts';
-export { readCheckpoint, type Checkpoint, type CheckpointEntry } from './format/checkpoint.ts';
+export { readCheckpoint, type Checkpoint, type CheckpointEntry, type EntryTransaction } from './format/checkpoint.ts';
 export { objectFault } from './format/copies.ts';
 export {
   checkpointsPrefix,

@@ -51,6 +51,7 @@ import {
   ProbeBroker,
   Produce,
   QueueAction,
+  ResolveTransactions,
   ShareAcknowledge,
   ShareFetch,
   ShareGroupDescribe,
@@ -303,6 +304,11 @@ function transactionAccess(): Access[] {
       return { transactionalId: name, ...producer, groupId: name };
     }),
     access(EndTxn, ['WRITE TRANSACTIONAL_ID'], ({ name }) => ({ transactionalId: name, ...producer, committed: true })),
+    access(ResolveTransactions, ['CLUSTER_ACTION CLUSTER'], () => ({
+      coordinatorPartitions: [],
+      lostPartitions: [],
+      transactions: [],
+    })),
     access(WriteTxnMarkers, ['CLUSTER_ACTION CLUSTER'], ({ name }) => ({
       markers: [
         { ...producer, transactionResult: false, coordinatorEpoch: 0, topics: [{ name, partitionIndexes: [0] }] },

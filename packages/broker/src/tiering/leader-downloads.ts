@@ -3,7 +3,14 @@
  * election or the loss of files. The replica stays offline until the download is complete. Otherwise it would give new
  * records offsets that are already used in the bucket. See docs/design/backup.md.
  */
-import { OffsetRewind, offsetsTopic, ShareStateRewind, shareStateTopic } from '@tidelog/coordinator';
+import {
+  OffsetRewind,
+  offsetsTopic,
+  ShareStateRewind,
+  shareStateTopic,
+  transactionKey,
+  transactionTopic,
+} from '@tidelog/coordinator';
 import {
   backoffMs,
   BucketError,
@@ -29,16 +36,18 @@ import {
   tailStartOf,
   type Checkpoint,
   type CheckpointEntry,
+  type EntryTransaction,
   type TailPiece,
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
 import { planDownload, type DownloadPlan } from './core/download-plan.ts';
+import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { RestoredLog } from './restored-log.ts';
 import { expectsCheckpoints, type RemoteStorage } from './tiering-deps.ts';
 
-export interface LeaderDownloadsDeps {
+export interface LeaderDownloadsDeps extends LostTransactionsDeps {
   readonly world: World;
   readonly logger: Logger;
   readonly storage: RemoteStorage;
@@ -52,6 +61,8 @@ interface Download {
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
   plan: DownloadPlan;
+  /** The open transactions at the end of the backup that have committed. */
+  commits: readonly EntryTransaction[];
 }
 
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
@@ -86,7 +97,7 @@ export class LeaderDownloads {
     if (plan !== undefined) {
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
       const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
-      this.#waiting.set(replica, { replica, restored, leaderEpoch, plan });
+      this.#waiting.set(replica, { replica, restored, leaderEpoch, plan, commits: [] });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -127,9 +138,16 @@ export class LeaderDownloads {
     if (!replicas.isSettled) return { delayMs: pollMs };
     const scheduler = Scheduler.of(world);
     const ready = new Map<CheckpointEntry, Download>();
-    const preparations = loadAhead([...this.#waiting.values()], concurrentLogs, async (download) => {
-      const entry = await this.#prepare(download).catch((error: unknown) => this.#onFailed(error, download));
-      if (entry !== undefined) ready.set(entry, download);
+    const found = new Map<Download, CheckpointEntry>();
+    // oxlint-disable-next-line unicorn/no-useless-spread -- Replicas that are elected meanwhile wait for the next run.
+    for (const download of [...this.#waiting.values()]) {
+      const entry = await this.#findEntry(download).catch((error: unknown) => this.#onFailed(error, download));
+      if (entry !== undefined) found.set(download, entry);
+    }
+    await this.#findCommits(found);
+    const preparations = loadAhead(found, concurrentLogs, async ([download, entry]) => {
+      const isReady = await this.#prepare(download, entry).catch((error: unknown) => this.#onFailed(error, download));
+      if (isReady === true) ready.set(entry, download);
     });
     await Array.fromAsync(preparations);
     const append = (group: Iterable<readonly [CheckpointEntry, readonly TailPiece[]]>): Promise<unknown> =>
@@ -168,8 +186,8 @@ export class LeaderDownloads {
     return checkpoint;
   }
 
-  /** Brings the log to the remote end. Returns the entry with the remaining records, or undefined to retry later. */
-  async #prepare(download: Download): Promise<CheckpointEntry | undefined> {
+  /** Returns the entry to download, or undefined to retry later. */
+  async #findEntry(download: Download): Promise<CheckpointEntry | undefined> {
     const {
       storage,
       replicas: { image },
@@ -187,13 +205,50 @@ export class LeaderDownloads {
       this.#lead(download);
       return undefined;
     }
-    if (download.plan.kind === 'append') return entry;
+    return entry;
+  }
+
+  /**
+   * Sets the commits of each download, and removes the downloads that must wait for a transaction coordinator. This
+   * precedes any change to the logs, because a complete log no longer shows after a crash that it has lost records.
+   */
+  async #findCommits(found: Map<Download, CheckpointEntry>): Promise<void> {
+    const lost = [...found].filter(
+      ([{ plan, replica }]) => plan.hasLostEnd && !plan.isRestore && replica.topic !== transactionTopic,
+    );
+    const open = lost.flatMap(([, { transactions }]) => transactions.filter(({ startedAt }) => startedAt >= 0));
+    let committed = new Set<string>();
+    try {
+      if (lost.length > 0)
+        committed = await resolveTransactions(
+          this.#deps,
+          lost.map(([{ replica }]) => replica),
+          open,
+        );
+    } catch (error) {
+      for (const [download] of lost) {
+        found.delete(download);
+        this.#onFailed(error, download);
+      }
+    }
+    for (const [download, { transactions }] of found) {
+      const hasCommitted = (one: EntryTransaction): boolean =>
+        !download.plan.isRestore && committed.has(transactionKey(one));
+      download.commits = transactions.filter((one) => one.isCommitting || hasCommitted(one));
+    }
+  }
+
+  /** Brings the log to the remote end. Returns false to retry later. */
+  async #prepare(download: Download, entry: CheckpointEntry): Promise<boolean> {
+    const { storage } = this.#deps;
+    const { log, isCanceled } = download.restored;
+    if (download.plan.kind === 'append') return true;
     if (download.plan.kind === 'rebuild') await this.#checkIntact(log, entry);
     download.plan = { ...download.plan, kind: 'restart' };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
-    if (!(await restartAtRemoteEnd(log, { ...storage, pointer, unless: isCanceled }))) return undefined;
+    if (!(await restartAtRemoteEnd(log, { ...storage, pointer, unless: isCanceled }))) return false;
     download.plan = { ...download.plan, kind: 'append' };
-    return entry;
+    return true;
   }
 
   /** Reads the backup of a log once before the log is discarded, which may be the last copy of some records. */
@@ -254,7 +309,7 @@ export class LeaderDownloads {
       timestamp: Math.floor(world.clock.wall()),
     };
     if (isRestore || (plan.hasLostEnd && log.nextOffset === entry.endOffset))
-      await restored.endTransactions(entry.committingProducerIds, stamp);
+      await restored.endTransactions(download.commits, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const { partitions } = await this.#load(must(image.remoteTopics.get(log.topicId)).originKey);
       const endOf = (topicId: string, index: number): number | undefined =>

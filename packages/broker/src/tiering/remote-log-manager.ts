@@ -17,7 +17,7 @@ import {
 } from '@tidelog/core';
 import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
-import type { ControllerChannel } from '@tidelog/net';
+import type { ControllerChannel, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import { maxTopicSeries, type TopicMetrics } from '../topic-metrics.ts';
@@ -42,6 +42,7 @@ export interface RemoteLogManagerDeps {
   readonly metrics: Metrics;
   readonly storage: RemoteStorage;
   readonly controller: ControllerChannel;
+  readonly peers: PeerConnections;
   readonly nodeId: number;
   readonly settings: Settings;
   readonly brokerEpoch: () => number;

@@ -3,6 +3,7 @@ import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator'
 import { Chunks, type Millis } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
+import type { EntryTransaction } from '@tidelog/remote';
 
 const readBytes = 1024 * 1024;
 const recordsPerBatch = 100;
@@ -69,7 +70,7 @@ export class RestoredLog {
 
   /** Ends the open transactions. Their markers may be lost, which would block read_committed consumers forever. */
   async endTransactions(
-    committingProducerIds: readonly number[],
+    commits: readonly EntryTransaction[],
     stamp: RecordStamp,
     below: number = Infinity,
   ): Promise<void> {
@@ -79,7 +80,11 @@ export class RestoredLog {
       .sort((a, b) => a.producerId - b.producerId)
       .slice(0, Math.max(0, below - nextOffset))
       .map((producer, index) => {
-        const committed = committingProducerIds.includes(producer.producerId);
+        // The log's transaction starts later than the listed one if its first records are deleted or lost.
+        const committed = commits.some(
+          ({ producerId, firstOffset }) =>
+            producerId === producer.producerId && firstOffset <= producer.currentTxnStartOffset,
+        );
         return Chunks.of(buildEndTxnMarker({ ...producer, ...stamp, baseOffset: nextOffset + index, committed }));
       });
     await this.append(Chunks.join(markers));

@@ -15,12 +15,14 @@ import {
 } from '@tidelog/core';
 import type { ExpiryClock } from '@tidelog/log';
 import type { PeerConnections } from '@tidelog/net';
-import { ErrorCode } from '@tidelog/protocol';
+import { ErrorCode, type RequestOf, type ResolveTransactions, type ResponseInputOf } from '@tidelog/protocol';
 import { transactionTopic } from '../coordinator-topics.ts';
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
 import type { Requester } from '../runtime/core/step-context.ts';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
+import { loadShard } from '../runtime/shard-loader.ts';
 import { CommitHold } from './commit-hold.ts';
+import { CommitSearch, transactionKey, type TransactionStart } from './core/commit-search.ts';
 import type {
   AddPartitionsInput,
   EndInput,
@@ -137,6 +139,40 @@ export class TransactionCoordinator {
         .filter(({ transaction }) => transaction.status === 'PrepareCommit')
         .map(({ transaction }) => transaction.producerId);
     };
+  }
+
+  /** Call the result to get the transactions that have been unfinished ever since this call. */
+  watchUnfinished(): () => TransactionStart[] {
+    const list = (): Transaction[] => Array.from(this.unfinished(), ([, transaction]) => transaction);
+    const before = new Set(list().map(transactionKey));
+    return () => list().filter((transaction) => before.has(transactionKey(transaction)));
+  }
+
+  /**
+   * Aborts the ongoing transactions that may have lost records, and then searches the log for the outcome of earlier
+   * ones. The producer has usually started other transactions since, so the current state does not have it.
+   */
+  async resolve(request: RequestOf<typeof ResolveTransactions>): Promise<ResponseInputOf<typeof ResolveTransactions>> {
+    const { world, logger, replicas, settings } = this.#deps;
+    const search = new CommitSearch(request.transactions);
+    const bufferBytes = settings.current['transaction.state.log.load.buffer.size'];
+    for (const partition of new Set(request.coordinatorPartitions)) {
+      // The shard responds when its records are committed, so the search cannot find a commit that is later reverted.
+      const errorCode = await this.#runtime.callPartition<ErrorCode>(partition, {
+        input: (to) => ({ type: 'partitionsLost', to, partitions: request.lostPartitions }),
+        failed: (code) => code,
+      });
+      if (errorCode !== ErrorCode.NONE) return { errorCode, committed: [] };
+      if (request.transactions.length === 0) continue;
+      const replica = replicas.get(transactionTopic, partition);
+      const isCancelled = (): boolean => !this.serves(partition);
+      const loaded = await (replica && loadShard({ world, replica, core: search, bufferBytes, isCancelled }))?.catch(
+        (error: unknown) =>
+          logger.warn({ partition, reason: String(error) }, `cannot search ${transactionTopic} for commits`),
+      );
+      if (loaded === undefined) return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, committed: [] };
+    }
+    return { errorCode: ErrorCode.NONE, committed: search.committed };
   }
 
   addPartitions(request: RequestFields<AddPartitionsInput>): Promise<ErrorCode> {

@@ -110,6 +110,11 @@ export class Producers {
     return Math.min(open, ended);
   }
 
+  /** The transactions that have no marker below the high watermark, or undefined while the state is lost. */
+  get unstable(): readonly OpenTransaction[] | undefined {
+    return this.#lost ? undefined : [...this.#ended, ...this.#open];
+  }
+
   has(producerId: number): boolean {
     return this.#entries.has(producerId);
   }

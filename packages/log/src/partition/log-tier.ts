@@ -3,6 +3,7 @@
  * sealed segments. The log itself never accesses remote storage.
  */
 import type { EpochStart } from '../core/leader-epochs.ts';
+import type { OpenTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
 import { advanceStart, rollAtEnd } from './log-retention.ts';
@@ -56,6 +57,11 @@ export class LogTier {
   /** True if a segment file between two others has disappeared, and the log has not been restarted since. */
   get hasLostSegment(): boolean {
     return this.#state.tier.hasLostSegment;
+  }
+
+  /** See `Producers.unstable`. */
+  get unstableTransactions(): readonly OpenTransaction[] | undefined {
+    return this.#state.producers.unstable;
   }
 
   /** The base offset of the active segment. */

@@ -4,7 +4,7 @@ import * as messages from '../messages.ts';
 import type { Api } from '../schema/api.ts';
 import type { Message } from '../schema/message.ts';
 import { AlterRemotePointers } from './alter-remote-pointers.ts';
-import { BackupRound, PromoteCluster, RestoreTopic } from './backup.ts';
+import { BackupRound, PromoteCluster, ResolveTransactions, RestoreTopic } from './backup.ts';
 import { DescribeNode } from './describe-node.ts';
 import { DescribeRecordAges } from './describe-record-ages.ts';
 import { jobQueueApis } from './job-queues.ts';
@@ -24,6 +24,7 @@ const privateApis: readonly Api[] = [
   BackupRound,
   PromoteCluster,
   RestoreTopic,
+  ResolveTransactions,
 ];
 
 const byKey = new Map<number, Api>();

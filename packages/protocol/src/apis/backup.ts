@@ -20,6 +20,8 @@ export const BackupRound = api('BackupRound', {
       // True if the broker's transaction coordinator decided and completed no commit during the hold.
       wasHeld: boolean(),
       committingProducerIds: array(int64()),
+      // The coordinator's transactions that were unfinished both before and after the high watermarks were read.
+      transactions: array({ producerId: int64(), startedAt: int64() }),
       settings: array({ name: string(), value: string() }),
     }),
   },
@@ -63,5 +65,25 @@ export const RestoreTopic = api('RestoreTopic', {
     errorMessage: string({ default: '' }),
     time: int64({ default: -1 }),
     partitions: array({ partitionIndex: int32(), startOffset: int64(), endOffset: int64() }),
+  },
+});
+
+/** Sent to every transaction coordinator by an elected replica that has lost the end of its log, before it leads. */
+export const ResolveTransactions = api('ResolveTransactions', {
+  key: 1007,
+  versions: [0, 0],
+  flexibleSince: 0,
+
+  request: {
+    // The partitions of __transaction_state that the receiver must lead.
+    coordinatorPartitions: array(int32()),
+    // The coordinator aborts each ongoing transaction that includes one of these partitions.
+    lostPartitions: array({ topic: string(), partition: int32() }),
+    transactions: array({ producerId: int64(), startedAt: int64() }),
+  },
+  response: {
+    errorCode: int16(),
+    // The requested transactions that have committed.
+    committed: array({ producerId: int64(), startedAt: int64() }),
   },
 });

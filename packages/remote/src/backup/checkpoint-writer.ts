@@ -221,7 +221,10 @@ export class CheckpointWriter {
       previous: term.entries,
       reported,
       wasHeld: reports.every(({ wasHeld }) => wasHeld),
-      committingProducerIds: reports.flatMap(({ committingProducerIds }) => committingProducerIds),
+      committingProducerIds: new Set(reports.flatMap(({ committingProducerIds }) => committingProducerIds)),
+      transactionStarts: new Map(
+        reports.flatMap(({ transactions }) => transactions.map((one) => [one.producerId, one.startedAt] as const)),
+      ),
     };
     const before = controller.image.remoteCheckpoint ?? noProgress;
     const sequence = before.sequence + 1;

@@ -7,7 +7,7 @@ import { BucketError, Chunks, crc32c, Scheduler, type Counter, type Millis, type
 import type { PartitionLog } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
-import { decodeEntries, encodeEntries, type CheckpointEntry } from '../format/checkpoint.ts';
+import { decodeEntries, encodeEntries, type CheckpointEntry, type EntryTransaction } from '../format/checkpoint.ts';
 import { tailKey, type RemotePartition } from '../format/keys.ts';
 import { Stamps } from '../format/stamp.ts';
 import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
@@ -36,6 +36,8 @@ export interface TailSource {
   readonly isInternal: (topic: string) => boolean;
   /** See `TransactionCoordinator.holdCommits`. */
   readonly holdCommits: (maxMs: Millis) => () => Promise<readonly number[] | undefined>;
+  /** See `TransactionCoordinator.watchUnfinished`. */
+  readonly watchUnfinished: () => () => readonly Pick<EntryTransaction, 'producerId' | 'startedAt'>[];
   /** Sends a request to the active controller. Resolves with undefined if there is none or it does not respond. */
   readonly send: (request: RequestInputOf<typeof BackupRound>, timeoutMs: Millis) => Promise<Response | undefined>;
 }
@@ -49,6 +51,8 @@ export interface TailUploaderOptions extends BackupContext {
 interface Upload extends TailLeader {
   readonly localStart: number;
   readonly segmentOffset: number;
+  /** The transactions that are open at `upTo`. */
+  readonly transactions: readonly EntryTransaction[];
   entry: CheckpointEntry;
   mayExtendRun: boolean;
 }
@@ -127,23 +131,23 @@ export class TailUploader {
       return this.#send({ step, round });
     };
     const release = start.holdsCommits ? source.holdCommits(maxHoldMs) : undefined;
+    const stillUnfinished = source.watchUnfinished();
     const sampled =
       (await finishStep(RoundStep.HOLD)) &&
       (await finishStep(RoundStep.OFFSETS, byKind.get(true))) &&
       (await finishStep(RoundStep.RECORDS, byKind.get(false)));
+    const transactions = stillUnfinished().slice(0, settings.current['socket.request.max.elements'] / 2);
     const held = release && this.#within(maxHoldMs, release());
     if (sampled === undefined) return false;
     await this.#upload(start, uploads);
-    const entries = uploads.map(({ entry, upTo, hasAllCommitted }) => ({
-      ...entry,
-      isComplete: hasAllCommitted && entry.endOffset === upTo,
-    }));
+    const entries = uploads.map(reportedEntry);
     unpin(uploads);
     const committing = await held;
     const report = {
       entries: await encodeEntries(entries, scheduler),
       wasHeld: committing !== undefined,
       committingProducerIds: committing ?? [],
+      transactions,
       settings: deletionSettingsOf(settings, source.image()),
     };
     return (await this.#send({ step: RoundStep.REPORT, round, reports: [report] })) !== undefined;
@@ -161,20 +165,32 @@ export class TailUploader {
     if (leader === undefined || partition === undefined) return [];
     const { log, leaderEpoch } = leader;
     const pointer = newerOf(partition.remote ?? initialRemotePointer, previous.pointer);
-    const hasOpenTransaction = log.lastStableOffset < leader.upTo;
     let entry = {
       ...entryAt(previous, pointer, continues(log, previous) ? previous : undefined),
       leaderEpoch,
-      hasOpenTransaction,
     };
     const { logStartOffset, localLogStartOffset: localStart, tier } = log;
     // Retention may have deleted records before tiering was enabled.
     if (entry.startOffset === entry.endOffset && entry.endOffset < logStartOffset) {
       entry = { ...entry, startOffset: logStartOffset, endOffset: logStartOffset };
     }
+    const unstable = tier.unstableTransactions;
+    if (unstable === undefined) return [];
+    const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));
+    const transactions = unstable.map(({ producerId, firstOffset }) => {
+      const same = known.get(firstOffset);
+      return same?.producerId === producerId ? same : { producerId, firstOffset, startedAt: -1, isCommitting: false };
+    });
     tier.pin(entry.endOffset);
     return [
-      { ...leader, entry, localStart, segmentOffset: tier.activeSegmentOffset, mayExtendRun: previous.isComplete },
+      {
+        ...leader,
+        entry,
+        transactions,
+        localStart,
+        segmentOffset: tier.activeSegmentOffset,
+        mayExtendRun: previous.isComplete,
+      },
     ];
   }
 
@@ -296,6 +312,12 @@ export class TailUploader {
 function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: CheckpointEntry): boolean {
   if (runs.length === 0 || endOffset <= Math.max(log.localLogStartOffset, log.cleanPoint ?? 0)) return true;
   return endOffset <= log.logEndOffset && log.epochAt(endOffset - 1) === lastEpoch;
+}
+
+/** An entry that has not moved keeps its transactions, which may have ended between its end and the high watermark. */
+function reportedEntry({ entry, upTo, hasAllCommitted, transactions }: Upload): CheckpointEntry {
+  const isComplete = hasAllCommitted && entry.endOffset === upTo;
+  return isComplete || entry.transactions.length === 0 ? { ...entry, isComplete, transactions } : entry;
 }
 
 /** This broker's metadata can lag behind the controller's at the start of the round. */

@@ -31,10 +31,18 @@ export interface CheckpointEntry extends RemotePartition {
   readonly leaderEpoch: number;
   /** True if the entry has all records that were committed when this round read the high watermark. */
   readonly isComplete: boolean;
-  /** True if a transaction was open at that high watermark. */
-  readonly hasOpenTransaction: boolean;
-  /** The producers whose open transactions at `endOffset` are known to commit. A download aborts all others. */
-  readonly committingProducerIds: readonly number[];
+  /** The transactions that are open at `endOffset`. A download aborts any that is not listed. */
+  readonly transactions: readonly EntryTransaction[];
+}
+
+export interface EntryTransaction {
+  readonly producerId: number;
+  /** The offset of its first record in the partition. */
+  readonly firstOffset: number;
+  /** The start time by which its coordinator identifies it, or -1 if that is unknown. */
+  readonly startedAt: number;
+  /** True if a consistent checkpoint has found it in PrepareCommit. */
+  readonly isCommitting: boolean;
 }
 
 export interface Setting {
@@ -83,8 +91,7 @@ const slice = data('checkpoint entries', {
       }),
       leaderEpoch: int32(),
       isComplete: boolean(),
-      hasOpenTransaction: boolean(),
-      committingProducerIds: array(int64()),
+      transactions: array({ producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() }),
     }),
   },
 });

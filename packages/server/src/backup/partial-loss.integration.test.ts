@@ -1,3 +1,4 @@
+import { KafkaError } from '@tidelog/client';
 import { BucketError, must } from '@tidelog/core';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
@@ -66,6 +67,52 @@ test.each([
     await expectWhole(cluster, 15);
   },
 );
+
+test('transactions stay atomic when the only replica of one of their partitions loses its disk', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, {
+    'transaction.state.log.replication.factor': 1,
+    'transaction.state.log.min.isr': 1,
+    'min.insync.replicas': 1,
+  });
+  cluster.voters = [1];
+  await cluster.start(1);
+  const { kafka, bucket } = cluster;
+  await kafka.admin.createTopics({ intact: { assignment: [[1]] } });
+  const outcomes = ['committed', 'aborted', 'ongoing'] as const;
+  const [committed, aborted, ongoing] = outcomes.map((transactionalId) => kafka.producer({ transactionalId }));
+  // This creates __transaction_state on node 1.
+  await must(committed).transaction((transaction) => transaction.send('intact', { value: 'first' }));
+  await cluster.start(2);
+  await kafka.admin.createTopics({ lost: { assignment: [[2]] } });
+  const ends = await Array.fromAsync([committed, aborted, ongoing].entries(), async ([index, producer]) => {
+    const [sent, decided] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const done = must(producer).transaction(async (transaction) => {
+      for (const topic of ['intact', 'lost']) await transaction.send(topic, { value: must(outcomes[index]) });
+      sent.resolve();
+      await decided.promise;
+      if (producer === aborted) throw new Error('aborted');
+    });
+    await sent.promise;
+    return () => (decided.resolve(), done);
+  });
+  await cluster.backedUp();
+  bucket.intercept = ({ key }) => {
+    if (key.startsWith('tails/2/')) throw new BucketError('denied', key, 'no access');
+  };
+  await must(ends[0])();
+  await expect(must(ends[1])()).rejects.toThrow('aborted');
+  // The coordinator's current state no longer has the outcomes.
+  for (const producer of [committed, aborted])
+    await must(producer).transaction((transaction) => transaction.send('intact', { value: 'later' }));
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  bucket.intercept = undefined;
+  await cluster.start(2);
+
+  expect(await cluster.consume('lost')).toEqual(['committed']);
+  await expect(must(ends[2])()).rejects.toThrow(KafkaError);
+  await eventually(() => cluster.consume('intact')).toEqual(['first', 'committed', 'later', 'later']);
+});
 
 test('the running cluster replaces one lost object of each kind', async () => {
   await using cluster = await clusterWith(keptOnDisk);

@@ -41,6 +41,7 @@ export function backUpBroker(
     image: () => replicas.image,
     isInternal: isInternalTopic,
     holdCommits: (maxMs) => transactions.holdCommits(maxMs),
+    watchUnfinished: () => transactions.watchUnfinished(),
     send: async (request, timeoutMs) =>
       raft.leaderEndpoint() && (await controller.send(BackupRound, request, { timeoutMs }).catch(() => undefined)),
     leaderOf: ({ topicId, partition }) => {

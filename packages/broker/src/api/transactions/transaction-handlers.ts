@@ -3,6 +3,7 @@ import { bind, type BoundHandler } from '@tidelog/net';
 import { addOffsetsToTxn } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxn } from './add-partitions-to-txn.ts';
 import { endTxn } from './end-txn.ts';
+import { resolveTransactions } from './resolve-transactions.ts';
 import { describeTransactions, listTransactions } from './transaction-admin.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 import { txnOffsetCommit } from './txn-offset-commit.ts';
@@ -14,6 +15,7 @@ export function transactionHandlers(deps: TransactionDeps): BoundHandler[] {
     bind(addOffsetsToTxn, deps),
     bind(endTxn, deps),
     bind(writeTxnMarkers, deps),
+    bind(resolveTransactions, deps),
     bind(txnOffsetCommit, deps),
     bind(describeTransactions, deps),
     bind(listTransactions, deps),

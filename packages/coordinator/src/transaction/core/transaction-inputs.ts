@@ -1,5 +1,5 @@
 /** The inputs of the transaction coordinator's state machine: requests and marker completions. */
-import type { Millis } from '@tidelog/core';
+import type { Millis, TopicPartition } from '@tidelog/core';
 import type { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../runtime/core/step-context.ts';
 import type { Transaction, TransactionPartitions } from './transaction.ts';
@@ -52,6 +52,7 @@ export type TransactionInput =
   | { readonly type: 'markersWritten'; readonly transactionalId: string; readonly ending: Transaction }
   | { readonly type: 'describe'; readonly to: Requester; readonly transactionalId: string }
   | { readonly type: 'list'; readonly to: Requester }
+  | { readonly type: 'partitionsLost'; readonly to: Requester; readonly partitions: readonly TopicPartition[] }
   | { readonly type: 'expire'; readonly to: Requester; readonly skippedMs: number };
 
 /** The result of InitProducerId or EndTxn: the producer ID and epoch that the client must use next. */

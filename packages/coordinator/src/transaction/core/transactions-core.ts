@@ -7,7 +7,7 @@
  * mistaken for part of the next transaction.
  */
 import type { Settings } from '@tidelog/config';
-import { assert, type Millis, type StateLimit } from '@tidelog/core';
+import { assert, type Millis, type StateLimit, type TopicPartition } from '@tidelog/core';
 import type { ExpiryClock } from '@tidelog/log';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { noCapacity } from '../../runtime/core/no-capacity.ts';
@@ -105,6 +105,9 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
         return ctx.reply(input.to, this.transactions.get(input.transactionalId) ?? null);
       case 'list':
         return ctx.reply(input.to, this.#list());
+      case 'partitionsLost':
+        this.#abortIncluding(input.partitions, ctx);
+        return ctx.reply(input.to, ErrorCode.NONE);
       case 'expire':
         for (const [transactionalId, known] of this.transactions) {
           if (known.status !== 'Ongoing') continue;
@@ -383,8 +386,19 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #abortTimedOut(ctx: TransactionContext): void {
+    this.#abortOngoing(({ timeoutAt }) => ctx.now > timeoutAt, ctx);
+  }
+
+  #abortIncluding(lost: readonly TopicPartition[], ctx: TransactionContext): void {
+    const keys = new Set(lost.map(({ topic, partition }) => `${topic}-${partition}`));
+    const includesLost = ({ partitions }: Transaction): boolean =>
+      partitions.entries().some(([topic, indexes]) => indexes.some((index) => keys.has(`${topic}-${index}`)));
+    this.#abortOngoing(includesLost, ctx);
+  }
+
+  #abortOngoing(matches: (transaction: Transaction) => boolean, ctx: TransactionContext): void {
     for (const [transactionalId, known] of this.transactions) {
-      if (known.status !== 'Ongoing' || ctx.now <= known.timeoutAt) continue;
+      if (known.status !== 'Ongoing' || !matches(known)) continue;
       this.#prepare(transactionalId, { ...bumped(known), status: 'PrepareAbort', updatedAt: ctx.wall }, ctx);
     }
   }

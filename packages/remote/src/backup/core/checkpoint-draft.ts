@@ -20,7 +20,9 @@ export interface RoundResult {
   readonly reported: ReadonlyMap<string, CheckpointEntry>;
   /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
   readonly wasHeld: boolean;
-  readonly committingProducerIds: readonly number[];
+  readonly committingProducerIds: ReadonlySet<number>;
+  /** By producer ID, the start time of each transaction that was unfinished while the offsets were read. */
+  readonly transactionStarts: ReadonlyMap<number, number>;
 }
 
 export class CheckpointDraft {
@@ -47,9 +49,14 @@ export class CheckpointDraft {
       const record = remoteTopicRecord(topic.id, entries, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
     }
-    const { committingProducerIds } = round;
-    for (const [id, entry] of this.isConsistent() ? this.partitions : []) {
-      if (entry.hasOpenTransaction) this.partitions.set(id, { ...entry, committingProducerIds });
+    for (const [id, entry] of this.partitions) {
+      if (!entry.isComplete || entry.transactions.length === 0) continue;
+      const transactions = entry.transactions.map((one) => ({
+        ...one,
+        startedAt: round.transactionStarts.get(one.producerId) ?? one.startedAt,
+        isCommitting: one.isCommitting || (this.isConsistent() && round.committingProducerIds.has(one.producerId)),
+      }));
+      this.partitions.set(id, { ...entry, transactions });
     }
   }
 

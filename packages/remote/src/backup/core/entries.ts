@@ -18,9 +18,9 @@ export function entryAt(
   const { endOffset, lastEpoch } = kept !== undefined && kept.endOffset > pointer.endOffset ? kept : pointer;
   const startOffset = Math.max(pointer.startOffset, kept?.startOffset ?? 0);
   const runs = kept?.runs.filter(({ nextOffset }) => nextOffset > pointer.endOffset) ?? [];
-  const committingProducerIds = kept?.endOffset === endOffset ? kept.committingProducerIds : [];
-  const unreported = { leaderEpoch: -1, isComplete: false, hasOpenTransaction: false };
-  return { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, committingProducerIds, ...unreported };
+  const transactions = kept?.endOffset === endOffset ? kept.transactions : [];
+  const unreported = { leaderEpoch: -1, isComplete: false };
+  return { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, transactions, ...unreported };
 }
 
 export interface WrittenRange extends Pick<TailRun, 'nextOffset' | 'segmentOffset'> {
@@ -44,7 +44,7 @@ export function withTail(entry: CheckpointEntry, written: WrittenRange): Checkpo
   const runs = isContinued
     ? entry.runs.toSpliced(-1, 1, { ...last, lastKey: key, nextOffset })
     : [...entry.runs, { topicId, firstKey: key, lastKey: key, baseOffset, nextOffset, leaderEpoch, segmentOffset }];
-  return { ...entry, runs, endOffset: nextOffset, lastEpoch, committingProducerIds: [] };
+  return { ...entry, runs, endOffset: nextOffset, lastEpoch, transactions: [] };
 }
 
 export function stampOfTail(key: string): Stamp {

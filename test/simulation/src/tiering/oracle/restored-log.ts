@@ -116,7 +116,10 @@ export function checkCut(original: readonly CommittedContent[], { partitions }: 
     const entry = partitions.get(partitionId(log));
     const records = log.records.entries().filter(([offset, { marker }]) => {
       if (entry === undefined || marker === undefined || offset >= entry.endOffset) return false;
-      return marker.offset < entry.endOffset || entry.committingProducerIds.includes(marker.producerId);
+      return (
+        marker.offset < entry.endOffset ||
+        entry.transactions.some((one) => one.isCommitting && one.producerId === marker.producerId)
+      );
     });
     return { ...log, records: new Map(records) };
   });
