@@ -41,7 +41,7 @@ import {
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
-import { planDownload, type DownloadPlan } from './core/download-plan.ts';
+import { planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
 import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { RestoredLog } from './restored-log.ts';
@@ -86,7 +86,10 @@ export class LeaderDownloads {
     this.#task = new PeriodicTask(deps.world, { intervalMs: pollMs, run: () => this.#run() });
   }
 
-  /** Returns true if an elected replica may lead now. Otherwise it downloads records, and is then assigned again. */
+  /**
+   * Returns true if an elected replica may lead now. Otherwise it hands over to another ISR member. The last member
+   * downloads records instead, and is then assigned again.
+   */
   mayLead(replica: Replica, partition: PartitionImage): boolean {
     const { log, topicId } = replica;
     const { leaderEpoch, remote } = partition;
@@ -94,6 +97,10 @@ export class LeaderDownloads {
     if (this.#waiting.get(replica)?.leaderEpoch === leaderEpoch) return false;
     const backup = this.#deps.replicas.image.remoteTopics.get(topicId);
     const plan = this.#downloadedIn.get(replica) === leaderEpoch ? undefined : planDownload(log, partition, backup);
+    if (partition.isr.length > 1 && (plan !== undefined || startsAfterRemoteEnd(log))) {
+      log.tier.reportLoss();
+      return false;
+    }
     if (plan !== undefined) {
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
       const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);

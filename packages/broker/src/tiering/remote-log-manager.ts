@@ -122,6 +122,8 @@ export class RemoteLogManager {
       log.tier.setRemote(image.remote);
       if (image.remote !== undefined) this.#onMoved(replica, log);
     }
+    const hasOtherCopy = image.isr.some((id) => id !== this.#deps.nodeId);
+    if (hasOtherCopy && log?.config.remoteStorageEnable === true && log.tier.hasLostSegment) log.tier.reportLoss();
     return image.leader !== this.#deps.nodeId || this.#downloads.mayLead(replica, image);
   }
 

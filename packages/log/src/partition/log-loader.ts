@@ -81,7 +81,7 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   state.maintenance.mayLackTombstonesBelow(end);
   finishEpochs(state);
   state.tier.onLoaded();
-  if (hasGap(state.segments.all)) state.tier.setLostSegment({ isLost: true });
+  if (hasGap(state.segments.all, localStart)) state.tier.setLostSegment({ isLost: true });
   if (!isRecovered && end > 0) {
     await loadProducers(state, snapshots);
     // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
@@ -244,8 +244,12 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
  * Returns true if a segment ends before the next one begins. A log rolls at its end offset, and the cleaner keeps the
  * last batch of each segment that it writes, so compaction leaves gaps only inside a segment.
  */
-function hasGap(segments: readonly Segment[]): boolean {
-  return segments.some(({ indexes }, index) => indexes.nextOffset < (segments[index + 1]?.baseOffset ?? 0));
+function hasGap(segments: readonly Segment[], localStart: number): boolean {
+  return segments.some(({ baseOffset, indexes }, index) => {
+    const previousEnd = segments[index - 1]?.indexes.nextOffset ?? baseOffset;
+    // A follower must start a segment later if its relative offsets would otherwise overflow.
+    return Math.max(previousEnd, localStart) < baseOffset && indexes.nextOffset - previousEnd <= 2 ** 31;
+  });
 }
 
 /** Removes the leader epochs that are outside the log's offset range. */

@@ -6,6 +6,7 @@ import type { EpochStart } from '../core/leader-epochs.ts';
 import type { OpenTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
+import { CorruptLogError } from '../shared/log-offline-error.ts';
 import { advanceStart, rollAtEnd } from './log-retention.ts';
 import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
@@ -80,6 +81,13 @@ export class LogTier {
    */
   setInherited(below: number): void {
     this.#state.tier.setInherited(below);
+  }
+
+  /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */
+  reportLoss(): void {
+    const { path, status } = this.#state;
+    if (status.corruption === undefined)
+      status.reportCorruption(new CorruptLogError(`${path} has lost committed records`, { path }));
   }
 
   /** Compares the log with the remote log. It needs no access to remote storage. */

@@ -68,6 +68,36 @@ test.each([
   },
 );
 
+test.each([0, 1])('an intact replica uploads the records that another one has lost with segment %i', async (index) => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config: compacted } });
+  await cluster.produce('orders', numbers(0, 2));
+  await cluster.backedUp();
+  cluster.bucket.intercept = ({ key }) => {
+    if (/^(tails|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.produce('orders', numbers(2, 10));
+  const logOf = () => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log;
+  const { path } = must(logOf()?.segments()[index]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  await cluster.start(2);
+  await eventually(async () => {
+    await cluster.kafka.admin.electLeaders('preferred').catch(() => undefined);
+    return cluster.lines.some(({ message }) => message.includes('has lost committed records'));
+  }).toBe(true);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 10));
+  cluster.bucket.intercept = undefined;
+  await eventually(() => [logOf()?.corruption, logOf()?.logStartOffset, logOf()?.logEndOffset]).toEqual([
+    undefined,
+    0,
+    10,
+  ]);
+  await expectWhole(cluster, 10);
+});
+
 test('transactions stay atomic when the only replica of one of their partitions loses its disk', async () => {
   await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, {
     'transaction.state.log.replication.factor': 1,

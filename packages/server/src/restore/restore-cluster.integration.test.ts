@@ -327,3 +327,16 @@ test('while one broker cannot upload, a restore has either consistent offsets or
     expect(await restored.kafka.admin.committedOffsets('pipeline')).toEqual({ input: { 0: Number(acceptsPartial) } });
   }
 });
+
+test('a partition that is added to a restored topic keeps its records in an election', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  await lost.kafka.admin.createTopics({ orders: {} });
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.restore(lost.bucket, 1, { promotes: false });
+  await restored.kafka.admin.createPartitions({ orders: 2 });
+  await restored.produce('orders', numbers(0, 3), 1);
+  await restored.stop(1);
+  await restored.start();
+  expect(await restored.consume('orders')).toEqual(numbers(0, 3));
+});

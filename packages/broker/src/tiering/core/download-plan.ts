@@ -16,6 +16,11 @@ export interface DownloadPlan {
   readonly isRestore: boolean;
 }
 
+/** Returns true if records that the bucket lacks are missing between the remote end and the local log. */
+export function startsAfterRemoteEnd({ logStartOffset, localLogStartOffset, tier }: PartitionLog): boolean {
+  return localLogStartOffset > Math.max(logStartOffset, tier.remote?.endOffset ?? 0);
+}
+
 /** Returns undefined if the replica has everything that the bucket has. */
 export function planDownload(
   log: PartitionLog,
@@ -33,6 +38,8 @@ export function planDownload(
   const isRestore =
     backup !== undefined &&
     backup.originKey !== '' &&
+    // A partition that was added after the restore has started at leader epoch 0.
+    partition.leaderEpoch >= backup.originEpoch &&
     log.latestEpoch <= backup.originEpoch &&
     partition.isr.length === 1;
   const isFromOldCluster =
