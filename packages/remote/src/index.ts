@@ -1,7 +1,7 @@
 /** The object store for tiered storage and backup, and the formats of its objects. */
 export type { BackupController } from './backup/backup-context.ts';
 export { nextGeneration, tryClaim } from './backup/claims.ts';
-export { topicDeletionDefaults, topicSettingNames } from './backup/core/deletion-settings.ts';
+export { historySettingNames, topicDeletionDefaults, topicSettingNames } from './backup/core/deletion-settings.ts';
 export { entryAt, remoteTopicRecord, restoredEntry, tailStartOf } from './backup/core/entries.ts';
 export { checkpointsUpToHorizon } from './backup/core/garbage.ts';
 export type { OwnershipState, OwnershipStatus } from './backup/core/ownership.ts';
@@ -10,7 +10,9 @@ export { CheckpointDraft } from './backup/core/checkpoint-draft.ts';
 export { NodeBackup } from './backup/node-backup.ts';
 export { PrefixOwnership } from './backup/prefix-ownership.ts';
 export {
+  choiceRequired,
   deletedTopics,
+  readFirstCheckpoint,
   isBackupLive,
   listCheckpoints,
   NoCheckpointError,

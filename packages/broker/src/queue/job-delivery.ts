@@ -70,14 +70,19 @@ export async function fetchAsWorker(
     const report = { workerId, lockMs, nextToken, acceptsSuspect, isAlone, held, outcomes, maxJobs };
     const quotaDelayMs = Math.min(Math.ceil(deps.quotas.admissionDelayMs('consumer_byte_rate', context)), 1000);
     const maxBytes = quotaDelayMs > 0 ? 0 : reserve(request, context);
-    const { lost, acquired } = queue.decide(
-      (decision) => ({ lost: core.report(report, decision), acquired: core.acquire(report, maxBytes, decision) }),
-      { confirm: held.length > 0 },
-    );
+    const respond = async () => {
+      const { lost, acquired } = queue.decide(
+        (decision) => ({ lost: core.report(report, decision), acquired: core.acquire(report, maxBytes, decision) }),
+        { confirm: held.length > 0 },
+      );
+      core.restartLocksOf(workerId, Infinity);
+      return { lost, ...(await deliver(deps, queue, acquired, context)) };
+    };
     // The worker cannot renew its locks while it waits for this response.
     core.restartLocksOf(workerId, Infinity);
     const restart = (): void => core.restartLocksOf(workerId, deps.world.clock.monotonic());
-    const { jobs, records, acquiredRecords } = await deliver(deps, queue, acquired, context).finally(restart);
+    const responding = outcomes.length > 0 ? deps.queues.afterHold(respond) : respond();
+    const { lost, jobs, records, acquiredRecords } = await responding.finally(restart);
     // The errors that a worker makes the leader store count too.
     const errorBytes = worker.failures.reduce((sum, { error, stack }) => sum + error.length + stack.length, 0);
     deps.quotas.charge('consumer_byte_rate', context, records.byteLength + errorBytes);
@@ -140,7 +145,7 @@ export async function fetchAsMember(
   }
 }
 
-/** Applies all of a member's acknowledgements or none, synchronously. Resolves when they are committed. */
+/** Applies all of a member's acknowledgements or none, in the order of the calls. Resolves when they are committed. */
 export async function acknowledgeAsMember(
   deps: Deps,
   acknowledgements: readonly Acknowledgement[],
@@ -150,10 +155,13 @@ export async function acknowledgeAsMember(
   if ('errorCode' in queue) return { error: queue.errorCode, detail: queue.errorMessage };
   try {
     const rules = rulesOf(deps, member);
-    const isApplied = queue.decide((decision) => queue.core.acknowledge(rules, acknowledgements, decision), {
-      confirm: true,
+    const isApplied = await deps.queues.afterHold(async () => {
+      const applied = queue.decide((decision) => queue.core.acknowledge(rules, acknowledgements, decision), {
+        confirm: true,
+      });
+      await queue.committed();
+      return applied;
     });
-    await queue.committed();
     if (isApplied) return { error: ErrorCode.NONE };
     return { error: ErrorCode.INVALID_RECORD_STATE, detail: 'the member does not hold all of these jobs' };
   } catch (error) {

@@ -1,5 +1,6 @@
 /** The job queues that this broker leads. Each is loaded on election, so that its schedules fire without any client. */
 import { overrideOf, type Settings } from '@tidelog/config';
+import { CommitHold } from '@tidelog/coordinator';
 import { RateLimitedLog, registerLimit, type Chunks, type Logger, type Metrics, type Millis } from '@tidelog/core';
 import type { AppendOutcome } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -36,6 +37,7 @@ export function isJobQueue({ configs }: MetadataImage, topic: string): boolean {
 
 export class QueueManager {
   readonly #deps: QueuePartitionDeps;
+  #hold: CommitHold | undefined;
   /** By topic ID. */
   readonly #queues = new Map<string, QueuePartition>();
 
@@ -100,9 +102,30 @@ export class QueueManager {
     }
   }
 
+  /**
+   * Delays acknowledgements for at most `maxMs`, so that a backup cannot have a job's completion without its output.
+   * Call the result to end the hold. It returns false if the hold has expired while an acknowledgement was waiting.
+   */
+  holdAcknowledgements(maxMs: Millis): () => boolean {
+    const hold = new CommitHold(this.#deps.world.timers, maxMs);
+    this.#hold = hold;
+    return () => {
+      if (this.#hold === hold) this.#hold = undefined;
+      return hold.release();
+    };
+  }
+
+  /** Runs `action` at once, or when the hold ends. */
+  afterHold<Result>(action: () => Promise<Result>): Promise<Result> {
+    const hold = this.#hold;
+    return hold === undefined ? action() : new Promise((resolve) => hold.defer(() => resolve(action())));
+  }
+
   /** Releases the jobs of a standard share consumer, if the group belongs to a queue. */
   releaseMember(groupId: string, memberId: string): void {
-    this.#queues.get(this.#deps.replicas.image.topics.get(groupId)?.id ?? '')?.onSessionClosed(memberId);
+    const queue = this.#queues.get(this.#deps.replicas.image.topics.get(groupId)?.id ?? '');
+    // The member's last acknowledgements come first.
+    if (queue !== undefined) void this.afterHold(async () => queue.onSessionClosed(memberId));
   }
 
   /** Returns the names of the queues that this broker leads but cannot serve yet. */

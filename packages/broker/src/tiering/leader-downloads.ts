@@ -29,6 +29,7 @@ import {
   entryAt,
   isBackedUp,
   loadAhead,
+  parseKey,
   partitionId,
   readCheckpoint,
   readSegment,
@@ -346,13 +347,16 @@ export class LeaderDownloads {
 
   #onFailed(error: unknown, { replica: { topic, partition }, restored }: Download): undefined {
     if (restored.isCanceled()) return;
-    const isLost = error instanceof BucketError && error.isObjectFault;
-    const advice = isLost
-      ? 'Put the object back, or set remote.skip.corrupt=true to continue without its records'
-      : 'Retrying';
-    const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
+    const message = `the partition is offline until its leader can download it from remote storage. ${adviceFor(error)}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
+}
+
+function adviceFor(error: unknown): string {
+  if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';
+  return parseKey(error.key)?.kind === 'checkpoint'
+    ? 'If this persists after a restore, repeat the restore, which then uses another checkpoint'
+    : 'Put the object back, or set remote.skip.corrupt=true to continue without its records';
 }
 
 /** Returns a partition's entry in the newest checkpoint, or else in its origin, for the current pointer. */

@@ -26,7 +26,7 @@ import { ObjectAudit } from './object-audit.ts';
 import { PointerSender } from './pointer-sender.ts';
 import { applyTotalRetention, hasRetentionLimit, neededManifest } from './remote-retention.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
-import { Uploader } from './uploader.ts';
+import { backupEndOf, Uploader } from './uploader.ts';
 
 /** The replicas of the broker. */
 interface TieredReplicas {
@@ -204,6 +204,7 @@ export class RemoteLogManager {
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
     const maxAgeMs = this.#audit.mustSeal(log) ? -1 : this.#deps.settings.current['remote.segment.max.age.ms'];
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);
+    else if (log.tier.activeSegmentOffset < backupEndOf(log, this.#deps.replicas.image)) log.tier.rollIfOld(-1);
     // Run local retention now, because the periodic check is too infrequent for a busy partition or a nearly full disk.
     const hasMoved = canDeleteUploaded(log) && this.#moved.delete(log);
     if (hasMoved || log.tier.needsSpace) void log.runRetention();

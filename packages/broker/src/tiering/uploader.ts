@@ -101,7 +101,7 @@ export class Uploader {
     const mayReplace = now - state.replacedAt >= this.#deps.settings.current['remote.compacted.upload.interval.ms'];
     const facts = {
       logStartOffset: log.logStartOffset,
-      mayCopy: !log.config.remoteLogCopyDisable,
+      mayCopy: mayCopy(log, image),
       isWhole: isWhole(log),
       isCleaning: log.tier.isCleaning,
       sealedSegments: (from: number) => log.tier.sealedSegments(from),
@@ -141,8 +141,7 @@ export class Uploader {
     const { topic, topicId, partition } = replica;
     const checkWanted = (): void => {
       const isLeader = replica.role === 'leader' && replica.leaderEpoch === leaderEpoch;
-      const { remoteStorageEnable, remoteLogCopyDisable } = log.config;
-      const isEnabled = remoteStorageEnable && (plan.kind === 'trim' || !remoteLogCopyDisable);
+      const isEnabled = log.config.remoteStorageEnable && (plan.kind === 'trim' || mayCopy(log, this.#deps.image()));
       if (!isLeader || !isEnabled || storage.ownership.generation !== generation) throw new AbandonedError();
     };
     // An upload first reads the whole segment for its checksum. A retry skips that work while the bucket is down.
@@ -206,4 +205,20 @@ export class Uploader {
 
 function isWhole({ config, logStartOffset, localLogStartOffset }: PartitionLog): boolean {
   return config.keepsWholeLog && logStartOffset === localLogStartOffset;
+}
+
+/** Returns the end offset of the partition's backup. */
+export function backupEndOf({ topicId, partition }: PartitionLog, { remoteTopics }: MetadataImage): number {
+  return remoteTopics.get(topicId)?.endOffsets[partition] ?? 0;
+}
+
+/**
+ * After remote.log.copy.disable, the records that are in tails are still uploaded as a segment. Those tails also have
+ * records of other topics, which would otherwise stay in the bucket.
+ */
+function mayCopy(log: PartitionLog, image: MetadataImage): boolean {
+  return (
+    !log.config.remoteLogCopyDisable ||
+    Math.max(log.logStartOffset, log.tier.remote?.endOffset ?? 0) < backupEndOf(log, image)
+  );
 }

@@ -1,6 +1,6 @@
 import type { Millis, Timer, Timers } from '@tidelog/core';
 
-/** Defers the steps of committing transactions while the backup reads the high watermarks (docs/design/backup.md). */
+/** Defers commits of transactions and jobs while the backup reads the high watermarks (docs/design/backup.md). */
 export class CommitHold {
   readonly #timer: Timer;
   readonly #deferred: (() => void)[] = [];

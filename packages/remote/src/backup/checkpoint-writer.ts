@@ -17,6 +17,7 @@ import { encodeMetadataObject } from '../format/metadata-object.ts';
 import { Stamps } from '../format/stamp.ts';
 import { BackupConflictError, createBackupTask } from './backup-context.ts';
 import { CheckpointDraft } from './core/checkpoint-draft.ts';
+import { historySettingNames } from './core/deletion-settings.ts';
 import { entryAt } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { reportTimeoutMs, RoundStep, stepTimeoutMs } from './core/round.ts';
@@ -234,15 +235,17 @@ export class CheckpointWriter {
       return [...draft.records, { type: 'remoteCheckpoint', ...before, sequence }];
     });
     if (!isCommitted || draft === undefined || ownership.generation !== generation) return false;
-    const history = {
-      name: 'remote.history.ms',
-      value: String(Math.min(settings.current['remote.history.ms'], Number.MAX_SAFE_INTEGER)),
-    };
-    term.entries = draft.partitions;
-    if (reports[0] !== undefined) term.settings = [...reports[0].settings, history];
+    const history = historySettingNames.map((name) => ({
+      name,
+      value: String(Math.min(settings.current[name], Number.MAX_SAFE_INTEGER)),
+    }));
+    const { partitions } = draft;
+    const dropsTopic = term.entries.keys().some((id) => !partitions.has(id));
+    term.entries = partitions;
+    if (reports[0] !== undefined) term.settings = [...reports[0].settings, ...history];
     const isConsistent = draft.isConsistent();
     this.#reportIfPartial(draft);
-    const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot };
+    const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot, dropsTopic };
     const key = checkpointKey(name);
     const checkpoint: Checkpoint = {
       ...name,
@@ -251,7 +254,7 @@ export class CheckpointWriter {
       imageKey: await this.#uploadImage(term, cut, sequence),
       intervalMs: settings.current['remote.tail.interval.ms'],
       settings: term.settings,
-      partitions: draft.partitions,
+      partitions,
     };
     await writeCheckpoint(bucket, checkpoint, this.#scheduler);
     term.needsRoot = false;
@@ -267,7 +270,7 @@ export class CheckpointWriter {
     const cause =
       topics.length > 0
         ? 'some partitions have no leader or cannot upload all records'
-        : 'a transaction coordinator is unavailable or slow';
+        : 'a broker or a transaction coordinator is unavailable or slow';
     this.#context.logger.warn(
       { rounds: this.#partialRounds, topics },
       `the recovery point of the backup does not advance, because ${cause}`,

@@ -1,16 +1,10 @@
 /** Finds and reads checkpoints, for a restore and for the commands that inspect the backup. */
 import { BucketError, sleep, type Bucket, type Millis, type Scheduler, type Uuid, type World } from '@tidelog/core';
 import { listAll } from '../bucket/list-all.ts';
+import { loadAhead } from '../bucket/load-ahead.ts';
 import { readCheckpoint, type Checkpoint } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
-import {
-  checkpointsPrefix,
-  metadataPrefix,
-  originalKey,
-  parseCheckpointKey,
-  partitionId,
-  type CheckpointName,
-} from '../format/keys.ts';
+import { checkpointsPrefix, parseCheckpointKey, partitionId, type CheckpointName } from '../format/keys.ts';
 import { readMetadataObject, type MetadataObject } from '../format/metadata-object.ts';
 import { reportTimeoutMs } from './core/round.ts';
 
@@ -42,6 +36,11 @@ export class NoCheckpointError extends Error {
   override readonly name = 'NoCheckpointError';
 }
 
+/** If the last consistent checkpoint is older than a matching partial one by more than this, the operator must choose. */
+const maxImplicitLossMs: Millis = 300_000;
+const maxImplicitRounds = 12;
+const concurrentImages = 4;
+
 export function damageOf({ key, kind, detail }: BucketError): Damage {
   return { key, problem: kind === 'notFound' ? 'the object is missing' : detail };
 }
@@ -67,7 +66,7 @@ export async function readFirstCheckpoint(
 
 /**
  * Reads the newest matching checkpoint and its metadata. Returns undefined if the prefix has no checkpoints.
- * @throws {NoCheckpointError} If no checkpoint matches.
+ * @throws {NoCheckpointError} If no checkpoint matches, or the last consistent one is much older than the others.
  */
 export async function readBackup(
   bucket: Bucket,
@@ -86,6 +85,10 @@ export async function readBackup(
       const checkpoint = await readCheckpoint(bucket, key, scheduler);
       if (skipped.has(checkpoint.imageKey)) continue;
       const metadata = await readMetadataObject(bucket, checkpoint.imageKey, scheduler);
+      const later = inTime.filter((one) => one.key > key);
+      const { time: latestTime } = later.at(-1) ?? checkpoint;
+      if (!acceptsPartial && later.length > maxImplicitRounds && latestTime - checkpoint.time > maxImplicitLossMs)
+        throw choiceRequired(checkpoint.time, latestTime);
       const recoveryPoint = all.findLast((one) => one.isConsistent && one.key <= key)?.time ?? null;
       return { ...metadata, checkpoint, recoveryPoint, newest, skipped: [...skipped.values()] };
     } catch (error) {
@@ -100,6 +103,15 @@ export async function readBackup(
     throw new NoCheckpointError('no matching checkpoint is consistent: use --newest to accept a partial one');
   const oldest = new Date((all[0] ?? newest).time).toISOString();
   throw new NoCheckpointError(`the history begins at ${oldest}: choose a time that "tidelog remote history" lists`);
+}
+
+/** Returns the error that makes the operator choose between a consistent checkpoint and a later partial one. */
+export function choiceRequired(consistentTime: Millis, partialTime: Millis): NoCheckpointError {
+  const [consistent, partial] = [consistentTime, partialTime].map((time) => new Date(time).toISOString());
+  return new NoCheckpointError(
+    `the last consistent checkpoint is from ${consistent}, but some partitions were backed up until ${partial}. ` +
+      `Choose --at ${consistent} for the consistent state, or add --newest for the newest data`,
+  );
 }
 
 /** A cluster whose newest checkpoint is older than its interval by this much has stopped, even if clocks differ. */
@@ -159,43 +171,36 @@ export async function readHistory(bucket: Bucket): Promise<BackupHistory> {
   return { periods, deletedTopics: await Array.fromAsync(deletedTopics(bucket, all)) };
 }
 
-/** Yields the tiered topics that an image has and the newest one lacks, most recently deleted first. */
+/**
+ * Yields the tiered topics that a checkpoint has and the newest one lacks, most recently deleted first. The keys show
+ * after which checkpoints a topic can have disappeared, so only those are read.
+ */
 export async function* deletedTopics(
   bucket: Bucket,
   all: readonly CheckpointName[],
   scheduler?: Scheduler,
 ): AsyncGenerator<DeletedTopic> {
-  const imageKeys = new Set(await Array.fromAsync(listAll(bucket, metadataPrefix), ({ key }) => originalKey(key)));
+  const newestFirst = all.toReversed();
+  const candidates = newestFirst.entries().filter(([index, { sequence }]) => {
+    const next = newestFirst[index - 1];
+    return next === undefined || next.dropsTopic || next.isRoot || next.sequence !== sequence + 1;
+  });
+  const loads = loadAhead(candidates, concurrentImages, async ([index]) => {
+    const checkpoint = await readFirstCheckpoint(bucket, newestFirst.values().drop(index), scheduler);
+    const metadata =
+      checkpoint && (await readMetadataObject(bucket, checkpoint.imageKey, scheduler).catch(objectFault));
+    return checkpoint && metadata && !(metadata instanceof BucketError) ? { checkpoint, ...metadata } : undefined;
+  });
   let seen: Set<Uuid> | undefined;
-  for (const key of [...imageKeys].reverse()) {
-    const metadata = await readMetadataObject(bucket, key, scheduler).catch(objectFault);
-    if (metadata instanceof BucketError) continue;
-    const topics = [...metadata.image.topics];
-    seen ??= new Set(topics.map(({ id }) => id));
-    let last: Checkpoint | undefined;
-    for (const { id: topicId, name: topic } of topics) {
-      if (seen.has(topicId) || topic === '__transaction_state') continue;
-      last ??= await lastCheckpointUpTo(bucket, all, key, scheduler);
-      if (last?.partitions.has(partitionId({ topicId, partition: 0 })) !== true) continue;
+  for await (const loaded of loads) {
+    if (loaded === undefined) continue;
+    const { checkpoint, image } = loaded;
+    seen ??= new Set(Array.from(image.topics, ({ id }) => id));
+    for (const { id: topicId, name: topic } of image.topics) {
+      const isTiered = checkpoint.partitions.has(partitionId({ topicId, partition: 0 }));
+      if (seen.has(topicId) || !isTiered || topic === '__transaction_state') continue;
       seen.add(topicId);
-      yield { topic, topicId, lastSeenAt: last.time };
+      yield { topic, topicId, lastSeenAt: checkpoint.time };
     }
   }
-}
-
-/** Finds the last checkpoint whose image is not newer than `imageKey`, by binary search. */
-async function lastCheckpointUpTo(
-  bucket: Bucket,
-  all: readonly CheckpointName[],
-  imageKey: string,
-  scheduler?: Scheduler,
-): Promise<Checkpoint | undefined> {
-  let found: Checkpoint | undefined;
-  for (let [low, high] = [0, all.length]; low < high;) {
-    const middle = (low + high) >> 1;
-    const checkpoint = await readFirstCheckpoint(bucket, all.slice(middle, high), scheduler);
-    if (checkpoint === undefined || checkpoint.imageKey > imageKey) high = middle;
-    else [found, low] = [checkpoint, middle + 1];
-  }
-  return found;
 }

@@ -70,12 +70,14 @@ export async function* readTails(
   yield new Map(cursors.flatMap((cursor) => cursor.take()));
 }
 
-/** Returns the entries that have a run from which a tail is missing. It reads only listings. */
+/** Returns the entries that have a run from which a tail is missing or empty. It reads only listings. */
 export async function entriesWithLostTails(
   bucket: Bucket,
   entries: readonly CheckpointEntry[],
 ): Promise<CheckpointEntry[]> {
-  const tails = (await listTails(bucket, entries)).sort((a, b) => a.stamp.writer.localeCompare(b.stamp.writer));
+  const tails = (await listTails(bucket, entries))
+    .filter(({ size }) => size > 0)
+    .sort((a, b) => a.stamp.writer.localeCompare(b.stamp.writer));
   const positions = new Map(tails.map(({ key }, index) => [key, index]));
   const isWhole = (run: TailRun): boolean => {
     const { first, last } = boundsOf(run);

@@ -34,7 +34,7 @@ export interface TailSource {
   /** Returns undefined unless this broker leads the partition and knows of no successor. */
   readonly leaderOf: (partition: RemotePartition) => TailLeader | undefined;
   readonly isInternal: (topic: string) => boolean;
-  /** See `TransactionCoordinator.holdCommits`. */
+  /** See `TransactionCoordinator.holdCommits` and `QueueManager.holdAcknowledgements`. */
   readonly holdCommits: (maxMs: Millis) => () => Promise<readonly number[] | undefined>;
   /** See `TransactionCoordinator.watchUnfinished`. */
   readonly watchUnfinished: () => () => readonly Pick<EntryTransaction, 'producerId' | 'startedAt'>[];

@@ -41,6 +41,8 @@ export interface CheckpointName {
   readonly isConsistent: boolean;
   /** True if the checkpoint may refer to old objects that its predecessor does not refer to. */
   readonly isRoot: boolean;
+  /** True if the checkpoint lacks a topic that its predecessor has. */
+  readonly dropsTopic: boolean;
 }
 
 export type ParsedKey =
@@ -75,13 +77,13 @@ export function generationKey({ generation, ownerId }: Claim, nonce: Buffer): st
 }
 
 export function checkpointKey(name: Omit<CheckpointName, 'key'>): string {
-  const { generation, sequence, time, durationMs, isConsistent, isRoot } = name;
-  const flags = `${isConsistent ? 'consistent' : 'partial'}${isRoot ? '-root' : ''}`;
+  const { generation, sequence, time, durationMs, isConsistent, isRoot, dropsTopic } = name;
+  const flags = `${isConsistent ? 'consistent' : 'partial'}${isRoot ? '-root' : ''}${dropsTopic ? '-drops' : ''}`;
   return `${checkpointsPrefix}${padded(generation, 6)}-${padded(sequence, 12)}-${time}-${durationMs}-${flags}`;
 }
 
 export function parseCheckpointKey(key: string): CheckpointName | undefined {
-  const match = /^checkpoints\/(\d{6})-(\d{12})-(\d+)-(\d+)-(consistent|partial)(-root)?$/.exec(key);
+  const match = /^checkpoints\/(\d{6})-(\d{12})-(\d+)-(\d+)-(consistent|partial)(-root)?(-drops)?$/.exec(key);
   if (match === null) return undefined;
   const [generation = 0, sequence = 0, time = 0, durationMs = 0] = match.slice(1, 5).map(Number);
   return {
@@ -92,6 +94,7 @@ export function parseCheckpointKey(key: string): CheckpointName | undefined {
     durationMs,
     isConsistent: match[5] === 'consistent',
     isRoot: match[6] !== undefined,
+    dropsTopic: match[7] !== undefined,
   };
 }
 

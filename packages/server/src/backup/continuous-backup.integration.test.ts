@@ -149,3 +149,38 @@ test('nothing of a partition is collected while its manifest is corrupt, and ver
   expect(cluster.keys('segment')).toHaveLength(1);
   expect((await verifyBackup(bucket))?.damage).toMatchObject([{ key: manifest }]);
 });
+
+test('a topic with disabled uploads does not keep its tails, which other topics share', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, {
+    'remote.history.ms': 0,
+    'remote.gc.delay.ms': 10,
+  });
+  await cluster.kafka.admin.createTopics({ orders: {} });
+  await cluster.produce('orders', numbers(0, 2));
+  await cluster.backedUp();
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': true });
+  await eventually(() => cluster.keys('tail')).toEqual([]);
+  expect(cluster.partition('orders')?.remote?.endOffset).toBe(2);
+});
+
+test('a job is not completed while the backup reads the high watermarks', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const queue = cluster.kafka.queue('jobs');
+  await queue.add('job');
+  const { queues } = must(cluster.node().broker).broker;
+  const hold = queues.holdAcknowledgements.bind(queues);
+  const holds = vi.spyOn(queues, 'holdAcknowledgements');
+  await cluster.backedUp();
+  expect(holds).toHaveBeenCalled();
+  // The later rounds must not replace the test's own hold.
+  holds.mockReturnValue(() => true);
+  await cluster.backedUp();
+  const release = hold(60_000);
+  const deferred = vi.spyOn(queues, 'afterHold');
+  const worker = queue.work(() => undefined);
+  await eventually(() => deferred.mock.calls).not.toEqual([]);
+  expect(queues.stats()).toMatchObject([{ active: 1 }]);
+  expect(release()).toBe(true);
+  expect(queues.stats()).toMatchObject([{ active: 0 }]);
+  await worker.stop();
+});

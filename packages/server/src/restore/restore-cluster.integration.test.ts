@@ -340,3 +340,14 @@ test('a partition that is added to a restored topic keeps its records in an elec
   await restored.start();
   expect(await restored.consume('orders')).toEqual(numbers(0, 3));
 });
+
+test('a restore to an earlier time keeps the extended history', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  const { time: at } = must(await verifyBackup(lost.bucket));
+  await lost.kafka.admin.alterConfig({ broker: null }, { 'remote.history.ms': 604_800_000 });
+  await eventually(() => lost.node().config.settings.current['remote.history.ms']).toBe(604_800_000);
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.create(lost.bucket);
+  expect(await restored.restore({ at })).toMatchObject({ keptSettings: { 'remote.history.ms': '604800000' } });
+});

@@ -3,14 +3,16 @@
  * metadata log. The other nodes start empty, and each leader downloads its partition from that checkpoint.
  */
 import { transactionTopic } from '@tidelog/coordinator';
-import { randomUuid, type Bucket, type Logger, type Millis } from '@tidelog/core';
+import { randomUuid, type Bucket, type Logger } from '@tidelog/core';
 import { RemoteOwnerState } from '@tidelog/metadata';
 import {
   isBackupLive,
   isTiered,
+  listCheckpoints,
   nextGeneration,
   NoCheckpointError,
   readBackup,
+  readFirstCheckpoint,
   tryClaim,
   verifyCheckpoint,
   type CheckpointChoice,
@@ -68,9 +70,6 @@ export type RestoreReport =
   | { readonly kind: 'otherNode'; readonly nodeId: number }
   | { readonly kind: 'alreadyRestored'; readonly generation: number };
 
-/** If the last consistent checkpoint is older than the newest one by more than this, the operator must choose. */
-const maxImplicitLossMs: Millis = 300_000;
-
 /**
  * Restores the cluster into this node's empty log directories. It can be repeated after an interruption.
  * @throws {StorageError} If the node has data, or the backup is missing, corrupt or still being written.
@@ -111,7 +110,8 @@ async function restoreFrom(
   if (found < (fromGeneration ?? found))
     throw new StorageError(`the backup is of generation ${found}, not ${fromGeneration}`);
   checkUnused(options, { isResumed });
-  const keptSettings = keptSettingsOf(backup, config.settings);
+  const newest = await readFirstCheckpoint(bucket, (await listCheckpoints(bucket, checkpoint.key)).reverse());
+  const keptSettings = keptSettingsOf(backup, config.settings, newest ?? checkpoint);
   const next = await nextGeneration(bucket, found);
   const { partitions, topicsWithoutBackup: _, ...verification } = await checkRestorable(bucket, backup, options);
 
@@ -168,16 +168,7 @@ function brokersOf({ config, brokers }: RestoreOptions): readonly number[] {
 }
 
 async function checkRestorable(bucket: Bucket, backup: StoredBackup, options: RestoreOptions): Promise<Verification> {
-  const { world, at, acceptsPartial, isForced, skipsCorrupt, onProgress } = options;
-  const { checkpoint, newest } = backup;
-  const laterRounds = newest.sequence - checkpoint.sequence;
-  if (at === undefined && !acceptsPartial && laterRounds > 12 && newest.time - checkpoint.time > maxImplicitLossMs) {
-    const [consistent, partial] = [checkpoint, newest].map(({ time }) => new Date(time).toISOString());
-    throw new StorageError(
-      `the last consistent checkpoint is from ${consistent}, but some partitions were backed up until ${partial}. ` +
-        `Choose --at ${consistent} for the consistent state, or --newest for the newest data`,
-    );
-  }
+  const { world, isForced, skipsCorrupt, onProgress } = options;
   const checkStopped = async (): Promise<void> => {
     if (isForced === true || !(await isBackupLive(world, bucket))) return;
     throw new StorageError(

@@ -1,6 +1,6 @@
-import { must } from '@tidelog/core';
-import { MemoryBucket, readHistory, verifyBackup } from '@tidelog/remote';
-import { expect, test } from 'vitest';
+import { BucketError, must } from '@tidelog/core';
+import { CheckpointDraft, MemoryBucket, readHistory, verifyBackup } from '@tidelog/remote';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 test('a deleted topic comes back on all replicas, and outlasts the history that it came from', async () => {
@@ -48,6 +48,72 @@ test('a topic or the cluster is restored as it was before a wrong retention sett
   expect(await cluster.consume('orders-old')).toEqual(numbers(0, 6));
   await using restored = await BackedUpCluster.restore(cluster.bucket, 1, { at, promotes: false });
   expect(await restored.consume('orders')).toEqual(numbers(0, 6));
+});
+
+test('an undelete ignores the topic policy, and does not silently omit the records of a partial checkpoint', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.start(bucket, 1, {
+    'topic.policy.allowed.configs': 'retention.ms=1..604800000',
+  });
+  const { admin } = cluster.kafka;
+  await admin.createTopics({ orders: {} });
+  await cluster.produce('orders', ['0']);
+  await cluster.backedUp();
+  const isConsistent = vi.spyOn(CheckpointDraft.prototype, 'isConsistent').mockReturnValue(false);
+  onTestFinished(() => isConsistent.mockRestore());
+  await cluster.produce('orders', ['1']);
+  await eventually(() => verifyBackup(bucket, { acceptsPartial: true })).toMatchObject({
+    partitions: [{ endOffset: 2 }],
+  });
+  await admin.deleteTopics(['orders']);
+  await eventually(async () => (await readHistory(bucket)).deletedTopics).toHaveLength(1);
+  expect(await cluster.restoreTopic('orders')).toContain('--newest');
+  expect(await cluster.restoreTopic('orders', { acceptsPartial: true })).toBe('');
+  expect(await cluster.consume('orders')).toEqual(['0', '1']);
+});
+
+test('the history finds a deleted topic without reading every metadata image', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket, kafka } = cluster;
+  await kafka.admin.createTopics({ orders: {} });
+  await cluster.backedUp();
+  await kafka.admin.deleteTopics(['orders']);
+  for (const name of numbers(0, 5)) {
+    await kafka.admin.createTopics({ [name]: {} });
+    await cluster.backedUp();
+  }
+  cluster.kill();
+  bucket.requests.length = 0;
+  expect((await readHistory(bucket)).deletedTopics).toMatchObject([{ topic: 'orders' }]);
+  expect(
+    bucket.requests.filter(({ operation, key }) => operation === 'get' && key.startsWith('metadata/')),
+  ).toHaveLength(2);
+});
+
+test('a restored topic whose checkpoint is lost does not start with fewer records', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket } = cluster;
+  await cluster.kafka.admin.createTopics({ orders: {} });
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.backedUp();
+  const backupOfCopy = () => {
+    const { topics, remoteTopics } = must(cluster.node().broker).broker.replicas.image;
+    return remoteTopics.get(topics.get('copy')?.id ?? '');
+  };
+  const { time: at } = must(await verifyBackup(bucket));
+  const origin = must(cluster.keys('checkpoint').find((key) => key.includes(`-${at}-`)));
+  await cluster.backedUp();
+  // Only the request itself can read the checkpoint.
+  let reads = 0;
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key === origin && ++reads > 1) throw new BucketError('notFound', key, 'lost');
+  };
+  expect(await cluster.restoreTopic('orders', { newName: 'copy', at })).toBe('');
+  const count = cluster.keys('checkpoint').length;
+  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(count + 2);
+  expect(backupOfCopy()?.endOffsets).toEqual([3]);
+  bucket.intercept = undefined;
+  expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
 });
 
 test('the batches of a restored topic do not make new batches of their producer duplicates', async () => {

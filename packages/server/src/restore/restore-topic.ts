@@ -6,6 +6,7 @@ import type { MetadataRecord } from '@tidelog/metadata';
 import type { RequestOf, ResponseInputOf, RestoreTopic } from '@tidelog/protocol';
 import {
   checkpointsUpToHorizon,
+  choiceRequired,
   deletedTopics,
   isTiered,
   listCheckpoints,
@@ -88,6 +89,12 @@ async function findBackup({ world, bucket, settings }: RestoreTopicDeps, request
   at ??= all.at(-1)?.time;
   const backup = await readBackup(bucket, { ...request, at }, scheduler);
   if (backup === undefined) throw new NoCheckpointError('remote.storage.url has no backup yet');
+  if (request.at < 0 && !request.acceptsPartial && at !== undefined && backup.checkpoint.time !== at) {
+    // Without a chosen time, the operator expects all records that the backup has.
+    const latest = (await readBackup(bucket, { at, acceptsPartial: true }, scheduler)) ?? backup;
+    if (contentOf(latest, request.name) !== contentOf(backup, request.name))
+      throw choiceRequired(backup.checkpoint.time, latest.checkpoint.time);
+  }
   // The garbage collector may be deleting the objects of an older checkpoint right now.
   const expired = checkpointsUpToHorizon(
     all,
@@ -99,6 +106,12 @@ async function findBackup({ world, bucket, settings }: RestoreTopicDeps, request
   throw new NoCheckpointError(
     `the history begins at ${new Date(oldest.time).toISOString()}: choose a later time, or raise remote.history.ms`,
   );
+}
+
+/** Returns a text that differs between two checkpoints if they have other records under the topic name. */
+function contentOf(backup: StoredBackup, name: string): string {
+  const topic = backup.image.topics.get(name);
+  return topic === undefined ? '' : [topic.id, ...entriesOf(backup, topic).map(({ endOffset }) => endOffset)].join();
 }
 
 /** The retention is unlimited, because the former one may delete the restored records at once. */

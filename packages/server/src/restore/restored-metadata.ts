@@ -5,9 +5,11 @@ import { transactionTopic } from '@tidelog/coordinator';
 import type { Random } from '@tidelog/core';
 import type { MetadataRecord, RemoteOwnerImage, SupportedFeature, TopicImage } from '@tidelog/metadata';
 import {
+  historySettingNames,
   remoteTopicRecord,
   restoredEntry,
   topicDeletionDefaults,
+  type Checkpoint,
   type CheckpointEntry,
   type StoredBackup,
 } from '@tidelog/remote';
@@ -83,10 +85,14 @@ export function firstFreeEpoch(topics: readonly TopicImage[], generations: numbe
 
 /**
  * Returns the old cluster's deletion settings that this node, or a node without them in its server.properties, would
- * not have by itself.
+ * not have by itself. The history belongs to the bucket, so an earlier checkpoint must not shorten it.
  * @throws {StorageError} If a setting that cannot be changed dynamically would delete more than it did.
  */
-export function keptSettingsOf({ checkpoint, image }: StoredBackup, settings: Settings): Record<string, string> {
+export function keptSettingsOf(
+  { checkpoint, image }: StoredBackup,
+  settings: Settings,
+  newest: Checkpoint,
+): Record<string, string> {
   const former = new Map(checkpoint.settings.map(({ name, value }) => [name, value]));
   const { current } = settings;
   const deletesMore = {
@@ -101,13 +107,20 @@ export function keptSettingsOf({ checkpoint, image }: StoredBackup, settings: Se
       );
   }
   const context = { ...settings.contextOf(image.configs), brokerId: -1 };
-  const history = 'remote.history.ms';
   const candidates = [
     ...topicDeletionDefaults(context),
     ...topicDeletionDefaults({ ...context, staticConfig: new Map() }),
-    { name: history, value: String(current[history]) },
-    { name: history, value: configDefinitions.broker.get(history)?.default },
+    ...historySettingNames.flatMap((name) =>
+      [String(current[name]), configDefinitions.broker.get(name)?.default, former.get(name)].map((value) => ({
+        name,
+        value,
+      })),
+    ),
   ];
+  for (const { name, value } of newest.settings) {
+    if (historySettingNames.some((one) => one === name) && Number(value) > Number(former.get(name)))
+      former.set(name, value);
+  }
   return Object.fromEntries(
     [...former].filter(([name, value]) => candidates.some((one) => one.name === name && one.value !== value)),
   );

@@ -32,7 +32,7 @@ export function startBackup(parts: BackupParts): Pick<NodeParts, 'backup' | 'own
 /** `connect` must return a separate connection, because the controller holds its requests between rounds. */
 export function backUpBroker(
   { backup, raft, onStop }: NodeParts,
-  { replicas, transactions }: Broker,
+  { replicas, transactions, queues }: Broker,
   connect: () => ControllerChannel,
 ): void {
   if (backup === undefined) return;
@@ -40,7 +40,14 @@ export function backUpBroker(
   const source: TailSource = {
     image: () => replicas.image,
     isInternal: isInternalTopic,
-    holdCommits: (maxMs) => transactions.holdCommits(maxMs),
+    holdCommits: (maxMs) => {
+      const [releaseTransactions, releaseJobs] = [transactions.holdCommits(maxMs), queues.holdAcknowledgements(maxMs)];
+      return async () => {
+        const wasHeld = releaseJobs();
+        const committing = await releaseTransactions();
+        return wasHeld ? committing : undefined;
+      };
+    },
     watchUnfinished: () => transactions.watchUnfinished(),
     send: async (request, timeoutMs) =>
       raft.leaderEndpoint() && (await controller.send(BackupRound, request, { timeoutMs }).catch(() => undefined)),

@@ -11,7 +11,7 @@ export interface UploadableSegment {
 /** The leader's log. */
 export interface UploadableLog<S extends UploadableSegment> {
   readonly logStartOffset: number;
-  /** False if remote.log.copy.disable is set. */
+  /** False if remote.log.copy.disable has stopped the uploads. */
   readonly mayCopy: boolean;
   /** True if the log is compacted and completely on disk, so that it can replace the remote log. */
   readonly isWhole: boolean;

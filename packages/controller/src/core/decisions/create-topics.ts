@@ -32,6 +32,7 @@ export type CreatableTopicResult = CreateTopicsResponse['topics'][number];
 export function decideCreateTopics(
   context: DecisionContext,
   request: CreateTopicsRequest,
+  { checksPolicy } = { checksPolicy: true },
 ): Decision<CreateTopicsResponse> {
   const duplicates = duplicatesOf(request.topics.map((topic) => topic.name));
   const tooMany = checkPartitionTotal(context, request) ?? checkListElements(request.topics);
@@ -45,7 +46,7 @@ export function decideCreateTopics(
     if (seen.has(topic.name)) continue;
     seen.add(topic.name);
     const failure = tooMany ?? checkTopic(context, topic, { duplicates, created });
-    const outcome = failure ?? createTopic(context, topic, clusterPartitions);
+    const outcome = failure ?? createTopic(context, topic, { clusterPartitions, checksPolicy });
     if ('errorCode' in outcome) {
       topics.push(rejectedTopic(topic.name, outcome));
       continue;
@@ -100,7 +101,11 @@ interface Created {
   readonly result: CreatableTopicResult;
 }
 
-function createTopic(context: DecisionContext, topic: CreatableTopic, clusterPartitions: number): Created | Rejection {
+function createTopic(
+  context: DecisionContext,
+  topic: CreatableTopic,
+  { clusterPartitions, checksPolicy }: { readonly clusterPartitions: number; readonly checksPolicy: boolean },
+): Created | Rejection {
   const { name } = topic;
   const topicId = randomUuid(context.random);
   const partitions = topic.assignments.length > 0 ? assigned(context, topic, topicId) : placed(context, topic, topicId);
@@ -110,16 +115,18 @@ function createTopic(context: DecisionContext, topic: CreatableTopic, clusterPar
   if (isTieredByDefault(context.image, change)) texts.set(tieringKey, 'true');
   const configs = Array.from(texts, ([key, value]) => ({ name: key, value }));
   const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name };
-  const failure =
-    checkQueueConfig(change) ??
-    checkQueuePartitions(texts, partitions.length) ??
-    checkTiering(context, change) ??
+  const checkPolicy = (): MaybeRejection =>
     checkReplicationPolicy(context, name, partitions[0]?.replicas.length ?? 0) ??
     checkPartitionPolicy(context, name, {
       inTopic: partitions.length,
       inCluster: clusterPartitions + partitions.length,
     }) ??
-    checkConfigPolicy(context, { ...resource, texts, isNew: true }) ??
+    checkConfigPolicy(context, { ...resource, texts, isNew: true });
+  const failure =
+    checkQueueConfig(change) ??
+    checkQueuePartitions(texts, partitions.length) ??
+    checkTiering(context, change) ??
+    (checksPolicy ? checkPolicy() : undefined) ??
     (coordinatorTopics.has(name)
       ? undefined
       : (context.budget.takeConfigs(resource, { next: texts }) ?? context.budget.takeReplicas(partitions))) ??

@@ -39,7 +39,12 @@ export function decideRestoreTopic(
     assignments: [],
     configs: [...restore.configs].flatMap(([key, value]) => (obsoleteConfigs.has(key) ? [] : { name: key, value })),
   };
-  const created = decideCreateTopics(context, { topics: [topic], timeoutMs: 0, validateOnly: false });
+  // The topic may predate the policy, and its retention is unlimited. The request needs ALTER on the cluster.
+  const created = decideCreateTopics(
+    context,
+    { topics: [topic], timeoutMs: 0, validateOnly: false },
+    { checksPolicy: false },
+  );
   const { errorCode, errorMessage, topicId } = must(created.response.topics[0]);
   const response = { errorCode, errorMessage: errorMessage ?? '' };
   if (errorCode !== ErrorCode.NONE) return { records: [], response };

@@ -39,11 +39,15 @@ export class CheckpointDraft {
     this.#latest = latest;
     for (const topic of round.image.topics) {
       const entries = isTiered(round.image, topic) ? this.#entriesOf(topic) : [];
+      const known = latest.remoteTopics.get(topic.id);
+      if (this.#lacksOrigin(entries, known)) {
+        this.incompleteTopics.push(topic.name);
+        continue;
+      }
       for (const entry of entries) this.partitions.set(partitionId(entry), entry);
       const isComplete = !isBackedUp(round.image, topic) || entries.every((entry) => entry.isComplete);
       if (!isComplete) this.incompleteTopics.push(topic.name);
       if (latest.topics.getById(topic.id) === undefined) continue;
-      const known = latest.remoteTopics.get(topic.id);
       const keepsOrigin = known !== undefined && !(isComplete && hasLeaders(topic));
       const origin = keepsOrigin ? known : { inheritedOffsets: known?.inheritedOffsets ?? [] };
       const record = remoteTopicRecord(topic.id, entries, origin);
@@ -62,6 +66,15 @@ export class CheckpointDraft {
 
   isConsistent(): boolean {
     return this.incompleteTopics.length === 0 && this.#round.wasHeld;
+  }
+
+  /** Returns true for a restored topic whose origin is unreadable. Its leaders must not start with fewer records. */
+  #lacksOrigin(entries: readonly CheckpointEntry[], known: RemoteTopicImage | undefined): boolean {
+    if (known === undefined || known.originKey === '') return false;
+    return entries.some(
+      (entry) =>
+        !this.#round.previous.has(partitionId(entry)) && entry.endOffset < (known.endOffsets[entry.partition] ?? 0),
+    );
   }
 
   #entriesOf({ id: topicId, partitions }: TopicImage): CheckpointEntry[] {

@@ -13,13 +13,16 @@ export const topicSettingNames: ReadonlyMap<string, string> = new Map([
   ['log.cleaner.max.compaction.lag.ms', 'max.compaction.lag.ms'],
 ]);
 
+/** The settings of the garbage collector. */
+export const historySettingNames = ['remote.history.ms', 'remote.gc.delay.ms'] as const;
+
 /** Resolves synonyms such as log.retention.hours. */
 export function topicDeletionDefaults(context: ConfigContext): Setting[] {
   const effective = topicConfigOf(context, new Map());
   return Array.from(topicSettingNames, ([name, topicKey]) => ({ name, value: effective.get(topicKey)?.value ?? '' }));
 }
 
-/** Returns the values on one broker. The controller adds remote.history.ms. */
+/** Returns the values on one broker. The controller adds `historySettingNames`. */
 export function deletionSettingsOf(settings: Settings, { configs }: MetadataImage): Setting[] {
   const others = ['offsets.retention.minutes', 'log.cleaner.enable'] as const;
   return [

@@ -7,7 +7,7 @@ import { entryAt, withTail } from './entries.ts';
 import { checkpointsUpToHorizon, Garbage } from './garbage.ts';
 
 function nameAt(time: number, sequence: number): CheckpointName {
-  const name = { generation: 2, sequence, time, durationMs: 1, isConsistent: true, isRoot: false };
+  const name = { generation: 2, sequence, time, durationMs: 1, isConsistent: true, isRoot: false, dropsTopic: false };
   return { ...name, key: checkpointKey(name) };
 }
 

@@ -102,6 +102,8 @@ async function restoreTopic(site: Site): Promise<Guarantee> {
     const send = ({ cluster }: Kafka) =>
       cluster.request(routeTo.controller, RestoreTopic, { name, newName, at: time, configs: [] }, commandTimeouts);
     const { errorCode, errorMessage } = await site.run(`${name} is restored as ${newName}`, send);
+    const consistentTime = /Choose --at (\S+)/.exec(errorMessage)?.[1];
+    if (time < 0 && consistentTime !== undefined) return restore(newName, Date.parse(consistentTime));
     throwIfError('Restoring the topic', errorCode, errorMessage);
     await crashSometimes(site);
   };
