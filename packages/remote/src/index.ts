@@ -1,7 +1,12 @@
 /** The object store for tiered storage and backup, and the formats of its objects. */
 export type { BackupController } from './backup/backup-context.ts';
 export { nextGeneration, tryClaim } from './backup/claims.ts';
-export { historySettingNames, topicDeletionDefaults, topicSettingNames } from './backup/core/deletion-settings.ts';
+export {
+  findUnsafeSetting,
+  historySettingNames,
+  topicDeletionDefaults,
+  topicSettingNames,
+} from './backup/core/deletion-settings.ts';
 export { entryAt, remoteTopicRecord, restoredEntry, tailStartOf } from './backup/core/entries.ts';
 export { checkpointsUpToHorizon } from './backup/core/garbage.ts';
 export type { OwnershipState, OwnershipStatus } from './backup/core/ownership.ts';

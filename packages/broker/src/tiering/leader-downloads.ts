@@ -19,14 +19,16 @@ import {
   PeriodicTask,
   RateLimitedLog,
   Scheduler,
+  sleep,
   type Logger,
   type NextRun,
   type World,
 } from '@tidelog/core';
-import type { PartitionLog } from '@tidelog/log';
+import { Semaphore, type PartitionLog } from '@tidelog/log';
 import { hasRemoteData, initialRemotePointer, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import {
   entryAt,
+  findUnsafeSetting,
   isBackedUp,
   loadAhead,
   parseKey,
@@ -69,6 +71,8 @@ interface Download {
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
 const concurrentLogs = 32;
 const pollMs = 20;
+/** How long the other partitions wait for the compacted ones, so that their tails can be read together. */
+const wholeLogWaitMs = 500;
 
 export class LeaderDownloads {
   readonly #deps: LeaderDownloadsDeps;
@@ -79,6 +83,9 @@ export class LeaderDownloads {
   readonly #downloadedIn = new WeakMap<Replica, number>();
   /** The checkpoints that the current attempt has requested. */
   readonly #checkpoints = new Map<string, Promise<Checkpoint>>();
+  /** A compacted log can take hours, so its restart has separate slots and can outlast an attempt. */
+  readonly #wholeLogSlots = new Semaphore(concurrentLogs);
+  readonly #restarting = new Set<Replica>();
   #attempts = 0;
 
   constructor(deps: LeaderDownloadsDeps) {
@@ -145,19 +152,13 @@ export class LeaderDownloads {
     const { world, storage, replicas } = this.#deps;
     if (!replicas.isSettled) return { delayMs: pollMs };
     const scheduler = Scheduler.of(world);
-    const ready = new Map<CheckpointEntry, Download>();
     const found = new Map<Download, CheckpointEntry>();
-    // oxlint-disable-next-line unicorn/no-useless-spread -- Replicas that are elected meanwhile wait for the next run.
-    for (const download of [...this.#waiting.values()]) {
+    for (const download of [...this.#waiting.values()].filter(({ replica }) => !this.#restarting.has(replica))) {
       const entry = await this.#findEntry(download).catch((error: unknown) => this.#onFailed(error, download));
       if (entry !== undefined) found.set(download, entry);
     }
     await this.#findCommits(found);
-    const preparations = loadAhead(found, concurrentLogs, async ([download, entry]) => {
-      const isReady = await this.#prepare(download, entry).catch((error: unknown) => this.#onFailed(error, download));
-      if (isReady === true) ready.set(entry, download);
-    });
-    await Array.fromAsync(preparations);
+    const ready = await this.#prepareAll(found);
     const append = (group: Iterable<readonly [CheckpointEntry, readonly TailPiece[]]>): Promise<unknown> =>
       Array.fromAsync(
         loadAhead(group, concurrentLogs, async ([entry, pieces]) => {
@@ -202,7 +203,13 @@ export class LeaderDownloads {
     } = this.#deps;
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return undefined;
-    const committedEnd = image.remoteTopics.get(log.topicId)?.endOffsets[log.partition] ?? 0;
+    const backup = image.remoteTopics.get(log.topicId);
+    // In a restored cluster, unlike in a restored topic, the broker's server.properties may be new.
+    if (download.plan.isRestore && backup?.originTopicId === log.topicId) {
+      const unsafe = findUnsafeSetting((await this.#load(backup.originKey)).settings, this.#deps.settings);
+      if (unsafe !== undefined) throw new Error(unsafe);
+    }
+    const committedEnd = backup?.endOffsets[log.partition] ?? 0;
     const entry = await entryOf(log, image, (key) => this.#load(key));
     // The controller commits an end offset before it writes the checkpoint. If that fails, the next round corrects it.
     if (entry.endOffset < committedEnd && expectsCheckpoints(storage)) return undefined;
@@ -246,17 +253,35 @@ export class LeaderDownloads {
     }
   }
 
-  /** Brings the log to the remote end. Returns false to retry later. */
-  async #prepare(download: Download, entry: CheckpointEntry): Promise<boolean> {
-    const { storage } = this.#deps;
+  /** Brings the logs to their remote ends. Returns those that are ready for their tails. */
+  async #prepareAll(found: ReadonlyMap<Download, CheckpointEntry>): Promise<Map<CheckpointEntry, Download>> {
+    const restart = ([download, entry]: readonly [Download, CheckpointEntry]): Promise<void> =>
+      this.#restart(download, entry).catch((error: unknown) => this.#onFailed(error, download));
+    const pending = [...found].filter(([{ plan }]) => plan.kind !== 'append');
+    pending.sort(([, a], [, b]) => a.pointer.sizeInBytes - b.pointer.sizeInBytes);
+    const byKind = Map.groupBy(pending, ([{ restored }]) => restored.log.config.keepsWholeLog);
+    const wholeLogs = (byKind.get(true) ?? []).map(async ([download, entry]) => {
+      this.#restarting.add(download.replica);
+      await this.#wholeLogSlots.run(() => restart([download, entry]));
+      this.#restarting.delete(download.replica);
+      if (download.plan.kind === 'append') this.#task.wake();
+    });
+    await Array.fromAsync(loadAhead(byKind.get(false) ?? [], concurrentLogs, restart));
+    if (wholeLogs.length > 0) await Promise.race([Promise.all(wholeLogs), sleep(this.#deps.world, wholeLogWaitMs)]);
+    return new Map(
+      [...found].flatMap(([download, entry]) => (download.plan.kind === 'append' ? [[entry, download]] : [])),
+    );
+  }
+
+  /** Restarts the log at the remote end. After a success, the plan is to append. */
+  async #restart(download: Download, entry: CheckpointEntry): Promise<void> {
     const { log, isCanceled } = download.restored;
-    if (download.plan.kind === 'append') return true;
+    if (isCanceled()) return;
     if (download.plan.kind === 'rebuild') await this.#checkIntact(log, entry);
     download.plan = { ...download.plan, kind: 'restart' };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
-    if (!(await restartAtRemoteEnd(log, { ...storage, pointer, unless: isCanceled }))) return false;
-    download.plan = { ...download.plan, kind: 'append' };
-    return true;
+    if (await restartAtRemoteEnd(log, { ...this.#deps.storage, pointer, unless: isCanceled }))
+      download.plan = { ...download.plan, kind: 'append' };
   }
 
   /** Reads the backup of a log once before the log is discarded, which may be the last copy of some records. */

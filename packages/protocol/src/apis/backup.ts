@@ -1,6 +1,6 @@
 /** The APIs of the backup, which are specific to Tidelog. See docs/design/backup.md. */
 import { api } from '../schema/api.ts';
-import { array, boolean, bytes, int16, int32, int64, int8, string } from '../schema/field.ts';
+import { array, boolean, bytes, int16, int32, int64, int8, string, uuid } from '../schema/field.ts';
 
 /** Sent by a broker after each step of a round. The active controller responds when the next step may begin. */
 export const BackupRound = api('BackupRound', {
@@ -22,6 +22,8 @@ export const BackupRound = api('BackupRound', {
       committingProducerIds: array(int64()),
       // The coordinator's transactions that were unfinished both before and after the high watermarks were read.
       transactions: array({ producerId: int64(), startedAt: int64() }),
+      // The topics with a partition that has records and is in its first leader epoch, but is not among the entries.
+      unreportedTopicIds: array(uuid()),
       settings: array({ name: string(), value: string() }),
     }),
   },

@@ -46,7 +46,10 @@ interface Term {
 /** A round in which the brokers have read their high watermarks. */
 interface Cut extends Pick<Checkpoint, 'round' | 'time' | 'durationMs'> {
   readonly image: MetadataImage;
+  readonly startImage: MetadataImage;
 }
+
+type Report = RoundRequest['reports'][number] & Pick<RoundRequest, 'brokerId'>;
 
 const roundsPerImageCheck = 12;
 const partialRoundsPerWarning = 12;
@@ -142,7 +145,8 @@ export class CheckpointWriter {
       );
     };
     const [time, startedAt] = [Math.floor(world.clock.wall()), world.clock.monotonic()];
-    const round = controller.image.offset;
+    const startImage = controller.image;
+    const round = startImage.offset;
     using _round = this.#barrier.open(round);
     try {
       await this.#sendEntries(term, arrivals);
@@ -153,9 +157,12 @@ export class CheckpointWriter {
         time,
         durationMs: Math.ceil(world.clock.monotonic() - startedAt) + 1,
         image: controller.image,
+        startImage,
       };
       arrivals = await gather(RoundStep.REPORT, reportTimeoutMs(intervalMs));
-      const reports = arrivals.flatMap(({ request }) => request.reports);
+      const reports = arrivals.flatMap(({ request }) =>
+        request.reports.map((report) => ({ ...report, brokerId: request.brokerId })),
+      );
       if (await this.#write(term, cut, reports)) for (const { respond } of arrivals) respond(proceed);
     } finally {
       for (const { respond } of arrivals) respond(dropped);
@@ -208,7 +215,7 @@ export class CheckpointWriter {
   }
 
   /** Returns false if this controller may no longer write. */
-  async #write(term: Term, cut: Cut, reports: RoundRequest['reports']): Promise<boolean> {
+  async #write(term: Term, cut: Cut, reports: readonly Report[]): Promise<boolean> {
     const { bucket, controller, ownership, settings } = this.#context;
     const { epoch, generation } = term;
     const { image, round, time, durationMs } = cut;
@@ -219,7 +226,11 @@ export class CheckpointWriter {
     await this.#adoptOrigins(term, image);
     const result = {
       image,
+      startImage: cut.startImage,
       previous: term.entries,
+      unreportedTopics: new Map(
+        reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
+      ),
       reported,
       wasHeld: reports.every(({ wasHeld }) => wasHeld),
       committingProducerIds: new Set(reports.flatMap(({ committingProducerIds }) => committingProducerIds)),

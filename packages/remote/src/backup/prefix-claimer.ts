@@ -110,7 +110,7 @@ export class PrefixClaimer {
     if (owner !== undefined) {
       if (isSameOwner(owner, stored.image.remoteOwner) && (await tryClaim(bucket, owner, world.random)))
         await ownership.check();
-    } else if (image.topics.size === 0 || stored.clusterId === clusterId) {
+    } else if (hasAlwaysHadBucket(image) || stored.clusterId === clusterId) {
       throw new BackupConflictError(
         `remote.storage.url has a backup of cluster ${stored.clusterId}, but this cluster was not restored from it. ` +
           'To recover the data, empty the log directories of all nodes and run "tidelog restore". To run a separate ' +
@@ -124,4 +124,12 @@ export class PrefixClaimer {
       isSameOwner(remoteOwner, expected) ? [{ type: 'remoteOwner', ...next }] : [],
     );
   }
+}
+
+/**
+ * Returns false for a cluster that is older than its remote.storage.url, which a wrong URL must not stop. In a cluster
+ * with a bucket, the controller sets remote.storage.enable on every new topic.
+ */
+function hasAlwaysHadBucket({ topics, configs }: MetadataImage): boolean {
+  return [...topics].every(({ name }) => configs.topic(name).has('remote.storage.enable'));
 }

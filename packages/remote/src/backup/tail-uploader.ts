@@ -3,17 +3,27 @@
  * leads. Each round starts from the controller's entries and reads the logs again, so an outage of any length holds at
  * most one tail in memory.
  */
-import { BucketError, Chunks, crc32c, Scheduler, type Counter, type Millis, type PeriodicTask } from '@tidelog/core';
+import {
+  BucketError,
+  Chunks,
+  crc32c,
+  Scheduler,
+  type Counter,
+  type Millis,
+  type PeriodicTask,
+  type Uuid,
+} from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { decodeEntries, encodeEntries, type CheckpointEntry, type EntryTransaction } from '../format/checkpoint.ts';
-import { tailKey, type RemotePartition } from '../format/keys.ts';
+import { partitionId, tailKey, type RemotePartition } from '../format/keys.ts';
 import { Stamps } from '../format/stamp.ts';
 import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
 import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { deletionSettingsOf } from './core/deletion-settings.ts';
 import { entryAt, withTail } from './core/entries.ts';
+import { isBackedUp } from './core/partitions.ts';
 import { maxHoldMs, reportTimeoutMs, RoundStep } from './core/round.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
 
@@ -33,6 +43,8 @@ export interface TailSource {
   readonly image: () => MetadataImage;
   /** Returns undefined unless this broker leads the partition and knows of no successor. */
   readonly leaderOf: (partition: RemotePartition) => TailLeader | undefined;
+  /** Returns this broker's replicas that are in their first leader epoch and are not known to be empty. */
+  readonly firstEpochReplicas: () => readonly RemotePartition[];
   readonly isInternal: (topic: string) => boolean;
   /** See `TransactionCoordinator.holdCommits` and `QueueManager.holdAcknowledgements`. */
   readonly holdCommits: (maxMs: Millis) => () => Promise<readonly number[] | undefined>;
@@ -137,6 +149,7 @@ export class TailUploader {
       (await finishStep(RoundStep.OFFSETS, byKind.get(true))) &&
       (await finishStep(RoundStep.RECORDS, byKind.get(false)));
     const transactions = stillUnfinished().slice(0, settings.current['socket.request.max.elements'] / 2);
+    const unreportedTopicIds = this.#unreportedTopics(previous, uploads);
     const held = release && this.#within(maxHoldMs, release());
     if (sampled === undefined) return false;
     await this.#upload(start, uploads);
@@ -148,9 +161,24 @@ export class TailUploader {
       wasHeld: committing !== undefined,
       committingProducerIds: committing ?? [],
       transactions,
+      unreportedTopicIds,
       settings: deletionSettingsOf(settings, source.image()),
     };
     return (await this.#send({ step: RoundStep.REPORT, round, reports: [report] })) !== undefined;
+  }
+
+  /** The controller counts the other new partitions as empty, so that creating topics does not make rounds partial. */
+  #unreportedTopics(requested: readonly CheckpointEntry[], uploads: readonly Upload[]): Uuid[] {
+    const { source } = this.#options;
+    const image = source.image();
+    const sampled = new Set(uploads.map(({ entry }) => partitionId(entry)));
+    const requestedIds = new Set(requested.map(({ topicId }) => topicId));
+    const unreported = source.firstEpochReplicas().filter((replica) => {
+      const topic = image.topics.getById(replica.topicId);
+      if (topic === undefined || sampled.has(partitionId(replica))) return false;
+      return requestedIds.has(topic.id) || isBackedUp(image, topic);
+    });
+    return [...new Set(unreported.map(({ topicId }) => topicId))];
   }
 
   #leaderOf(entry: CheckpointEntry): TailLeader | undefined {

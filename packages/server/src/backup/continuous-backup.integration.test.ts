@@ -182,5 +182,5 @@ test('a job is not completed while the backup reads the high watermarks', async 
   expect(queues.stats()).toMatchObject([{ active: 1 }]);
   expect(release()).toBe(true);
   expect(queues.stats()).toMatchObject([{ active: 0 }]);
-  await worker.stop();
+  worker.stop();
 });

@@ -1,3 +1,4 @@
+import { BucketError } from '@tidelog/core';
 import { generationKey, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, clusterId, eventually } from '../testing/backed-up-cluster.ts';
@@ -27,6 +28,21 @@ test('an empty cluster stops, names the restore and leaves the backup of its pre
   await empty.start().catch(() => undefined);
   await eventually(() => fatalErrorOf(empty)).toContain('run "tidelog restore"');
   expect(changesOf(bucket)).toEqual([]);
+});
+
+test('a new cluster with another ID stops although a client has created a topic before the first listing', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  lost.kill();
+  const { bucket } = lost;
+  bucket.intercept = ({ key }) => {
+    throw new BucketError('unavailable', key, 'the store is down');
+  };
+  await using empty = await BackedUpCluster.create(bucket);
+  empty.clusterId = 'BBBBBBBBBBBBBBBBBBBBBA';
+  await empty.start();
+  await empty.kafka.admin.createTopics({ orders: {} });
+  bucket.intercept = undefined;
+  await eventually(() => fatalErrorOf(empty)).toContain('run "tidelog restore"');
 });
 
 test('of two clusters that claim an empty prefix at the same moment, exactly one becomes its owner', async () => {

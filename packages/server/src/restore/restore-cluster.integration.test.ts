@@ -297,9 +297,8 @@ test("a restore keeps the deletion settings of the old cluster's server.properti
   await using restored = await BackedUpCluster.create(lost.bucket);
   await expect(restored.restore()).rejects.toThrow('set offsets.retention.minutes=100000');
   restored.settings = { ...offsetsRetention, 'log.retention.bytes': 1 };
-  expect(await restored.restore()).toHaveProperty('keptSettings', {
-    'log.retention.ms': '-1',
-    'log.retention.bytes': '-1',
+  expect(await restored.restore()).toMatchObject({
+    keptSettings: { 'log.retention.ms': '-1', 'log.retention.bytes': '-1' },
   });
   await restored.start();
   expect(restored.node().config.settings.current).toMatchObject({ 'log.retention.ms': -1, 'log.retention.bytes': -1 });
@@ -350,4 +349,32 @@ test('a restore to an earlier time keeps the extended history', async () => {
   lost.kill();
   await using restored = await BackedUpCluster.create(lost.bucket);
   expect(await restored.restore({ at })).toMatchObject({ keptSettings: { 'remote.history.ms': '604800000' } });
+});
+
+test('the deletion settings are safe on a broker that has another server.properties than the restoring node', async () => {
+  await using restored = await BackedUpCluster.create(await lostCluster());
+  await restored.restore();
+  restored.settings = { 'log.retention.ms': 1, 'offsets.retention.minutes': 1 };
+  await restored.start();
+  expect(restored.node().config.settings.current['log.retention.ms']).toBe(604_800_000);
+  await eventually(() => JSON.stringify(restored.lines)).toContain('set offsets.retention.minutes=10080');
+});
+
+test('a partition does not wait for the download of a compacted one', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  const config = { 'internal.segment.bytes': 300, 'cleanup.policy': 'compact' };
+  await lost.kafka.admin.createTopics({ large: { config }, orders: {} });
+  await lost.produce('large', numbers(0, 5));
+  await lost.produce('orders', ['a']);
+  await eventually(() => lost.partition('large')?.remote?.endOffset).toBe(4);
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.create(lost.bucket);
+  await restored.restore();
+  const { promise: downloaded, resolve } = Promise.withResolvers<void>();
+  lost.bucket.intercept = ({ key }) => (key.endsWith('.segment') ? downloaded : undefined);
+  await restored.start();
+  expect(await restored.consume('orders')).toEqual(['a']);
+  resolve();
+  expect(await restored.consume('large')).toEqual(numbers(0, 5));
 });

@@ -6,6 +6,7 @@ import { transactionTopic } from '@tidelog/coordinator';
 import { randomUuid, type Bucket, type Logger } from '@tidelog/core';
 import { RemoteOwnerState } from '@tidelog/metadata';
 import {
+  findUnsafeSetting,
   isBackupLive,
   isTiered,
   listCheckpoints,
@@ -111,7 +112,9 @@ async function restoreFrom(
     throw new StorageError(`the backup is of generation ${found}, not ${fromGeneration}`);
   checkUnused(options, { isResumed });
   const newest = await readFirstCheckpoint(bucket, (await listCheckpoints(bucket, checkpoint.key)).reverse());
-  const keptSettings = keptSettingsOf(backup, config.settings, newest ?? checkpoint);
+  const keptSettings = keptSettingsOf(checkpoint, newest ?? checkpoint);
+  const unsafe = config.isBroker ? findUnsafeSetting(checkpoint.settings, config.settings) : undefined;
+  if (unsafe !== undefined) throw new StorageError(unsafe);
   const next = await nextGeneration(bucket, found);
   const { partitions, topicsWithoutBackup: _, ...verification } = await checkRestorable(bucket, backup, options);
 

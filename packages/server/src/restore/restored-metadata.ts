@@ -1,5 +1,5 @@
 /** Converts a checkpoint into the first metadata records of the restored cluster. */
-import { configDefinitions, ConfigResourceType, type Settings } from '@tidelog/config';
+import { ConfigResourceType } from '@tidelog/config';
 import { planRestore, type RestorePlan } from '@tidelog/controller';
 import { transactionTopic } from '@tidelog/coordinator';
 import type { Random } from '@tidelog/core';
@@ -8,12 +8,11 @@ import {
   historySettingNames,
   remoteTopicRecord,
   restoredEntry,
-  topicDeletionDefaults,
+  topicSettingNames,
   type Checkpoint,
   type CheckpointEntry,
   type StoredBackup,
 } from '@tidelog/remote';
-import { StorageError } from '../storage.ts';
 
 export interface RestoredMetadataOptions {
   readonly backup: StoredBackup;
@@ -84,44 +83,16 @@ export function firstFreeEpoch(topics: readonly TopicImage[], generations: numbe
 }
 
 /**
- * Returns the old cluster's deletion settings that this node, or a node without them in its server.properties, would
- * not have by itself. The history belongs to the bucket, so an earlier checkpoint must not shorten it.
- * @throws {StorageError} If a setting that cannot be changed dynamically would delete more than it did.
+ * Returns the old cluster's deletion settings that can be dynamic defaults. All of them are kept, because any broker may
+ * have another value in its server.properties. The history belongs to the bucket, so an earlier checkpoint must not
+ * shorten it.
  */
-export function keptSettingsOf(
-  { checkpoint, image }: StoredBackup,
-  settings: Settings,
-  newest: Checkpoint,
-): Record<string, string> {
-  const former = new Map(checkpoint.settings.map(({ name, value }) => [name, value]));
-  const { current } = settings;
-  const deletesMore = {
-    'offsets.retention.minutes': current['offsets.retention.minutes'] < Number(former.get('offsets.retention.minutes')),
-    'log.cleaner.enable': current['log.cleaner.enable'] && former.get('log.cleaner.enable') === 'false',
-  };
-  for (const [name, isUnsafe] of Object.entries(deletesMore)) {
-    if (isUnsafe)
-      throw new StorageError(
-        `this node's ${name} would delete data that the old cluster kept: ` +
-          `set ${name}=${former.get(name)} on all brokers`,
-      );
-  }
-  const context = { ...settings.contextOf(image.configs), brokerId: -1 };
-  const candidates = [
-    ...topicDeletionDefaults(context),
-    ...topicDeletionDefaults({ ...context, staticConfig: new Map() }),
-    ...historySettingNames.flatMap((name) =>
-      [String(current[name]), configDefinitions.broker.get(name)?.default, former.get(name)].map((value) => ({
-        name,
-        value,
-      })),
-    ),
-  ];
-  for (const { name, value } of newest.settings) {
-    if (historySettingNames.some((one) => one === name) && Number(value) > Number(former.get(name)))
-      former.set(name, value);
-  }
-  return Object.fromEntries(
-    [...former].filter(([name, value]) => candidates.some((one) => one.name === name && one.value !== value)),
-  );
+export function keptSettingsOf(chosen: Checkpoint, newest: Checkpoint): Record<string, string> {
+  const isHistory = (name: string): boolean => historySettingNames.some((one) => one === name);
+  const kept = new Map<string, string>();
+  for (const { name, value } of chosen.settings)
+    if (topicSettingNames.has(name) || isHistory(name)) kept.set(name, value);
+  for (const { name, value } of newest.settings)
+    if (isHistory(name) && Number(value) > Number(kept.get(name))) kept.set(name, value);
+  return Object.fromEntries(kept);
 }

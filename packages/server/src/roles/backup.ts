@@ -39,6 +39,11 @@ export function backUpBroker(
   const controller = connect();
   const source: TailSource = {
     image: () => replicas.image,
+    firstEpochReplicas: () =>
+      [...replicas.all()].filter(
+        ({ leaderEpoch, leaderId, localId, log }) =>
+          leaderEpoch <= 0 && (leaderId === localId || leaderId < 0) && log?.nextOffset !== 0,
+      ),
     isInternal: isInternalTopic,
     holdCommits: (maxMs) => {
       const [releaseTransactions, releaseJobs] = [transactions.holdCommits(maxMs), queues.holdAcknowledgements(maxMs)];

@@ -38,6 +38,7 @@ export class BackedUpCluster implements AsyncDisposable {
   settings: NodeSettings;
   /** The nodes that are also controllers. Defaults to all. */
   voters: readonly number[];
+  clusterId: string = clusterId;
   readonly #ports: readonly number[];
   readonly #nodes = new Map<number, TestNode>();
   readonly #disks = new Map<number, Disk>();
@@ -100,7 +101,7 @@ export class BackedUpCluster implements AsyncDisposable {
     const nodes = (ids.length === 0 ? this.ids : ids).map((nodeId) => {
       const node = new TestNode({
         nodeId,
-        clusterId,
+        clusterId: this.clusterId,
         texts: toProperties(this.#settingsOf(nodeId)),
         links: new Links(new Map()),
         diskOf: () => this.disk(nodeId),

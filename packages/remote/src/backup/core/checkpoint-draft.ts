@@ -15,6 +15,10 @@ import { isBackedUp, isTiered } from './partitions.ts';
 export interface RoundResult {
   /** The metadata after the brokers had read their high watermarks. */
   readonly image: MetadataImage;
+  /** The metadata at the start of the round. */
+  readonly startImage: MetadataImage;
+  /** For each broker that has reported, the topics whose new partitions may have records although they have no entry. */
+  readonly unreportedTopics: ReadonlyMap<number, ReadonlySet<string>>;
   /** The entries of the previous checkpoint and those that the brokers have reported, by `partitionId`. */
   readonly previous: ReadonlyMap<string, CheckpointEntry>;
   readonly reported: ReadonlyMap<string, CheckpointEntry>;
@@ -78,7 +82,9 @@ export class CheckpointDraft {
   }
 
   #entriesOf({ id: topicId, partitions }: TopicImage): CheckpointEntry[] {
-    const { previous, reported } = this.#round;
+    const { previous, reported, startImage, unreportedTopics } = this.#round;
+    const atStart = startImage.topics.getById(topicId);
+    const isWatched = atStart === undefined || isBackedUp(startImage, atStart);
     return Array.from(partitions, ([partition, sampled]) => {
       const id = partitionId({ topicId, partition });
       const { remote = initialRemotePointer } = sampled;
@@ -86,7 +92,16 @@ export class CheckpointDraft {
       // A later leader has compared its log with the committed offsets, so its predecessor must not add to them.
       const { leaderEpoch } = this.#latest.topics.partition(topicId, partition) ?? sampled;
       const isCurrent = entry?.leaderEpoch === leaderEpoch && entry.pointer.incarnation === remote.incarnation;
-      return isCurrent ? entry : entryAt({ topicId, partition }, remote, previous.get(id));
+      if (isCurrent) return entry;
+      const unchanged = entryAt({ topicId, partition }, remote, previous.get(id));
+      // The first leader of a new partition had no records when the high watermarks were read.
+      const isEmpty =
+        isWatched &&
+        entry === undefined &&
+        leaderEpoch === 0 &&
+        unchanged.endOffset === 0 &&
+        unreportedTopics.get(sampled.leader)?.has(topicId) === false;
+      return { ...unchanged, isComplete: isEmpty };
     });
   }
 }

@@ -30,3 +30,16 @@ export function deletionSettingsOf(settings: Settings, { configs }: MetadataImag
     ...others.map((name) => ({ name, value: String(settings.current[name]) })),
   ];
 }
+
+/** Returns an error message if a broker setting that cannot be changed dynamically would delete more than it did. */
+export function findUnsafeSetting(former: readonly Setting[], { current }: Settings): string | undefined {
+  const unsafe = former.find(({ name, value }) =>
+    name === 'offsets.retention.minutes'
+      ? current[name] < Number(value)
+      : name === 'log.cleaner.enable' && current[name] && value === 'false',
+  );
+  return (
+    unsafe &&
+    `this broker's ${unsafe.name} would delete data that the old cluster kept: set ${unsafe.name}=${unsafe.value} on all brokers`
+  );
+}
