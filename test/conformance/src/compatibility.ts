@@ -98,7 +98,7 @@ for applications.
 | 1004 | BackupRound | Controllers | Coordinates a checkpoint of the backup. | \`ClusterAction\` |
 | 1005 | PromoteCluster | Brokers | Makes a restored cluster the owner of its bucket. | \`Alter\` |
 | 1006 | RestoreTopic | Brokers | Restores a topic from the backup. | \`Alter\` |
-| 1007 | ResolveTransactions | Brokers | Ends the transactions of a partition that has lost records. | \`ClusterAction\` |
+| 1007 | ResolveTransactions | Brokers | Ends transactions that have lost records. | \`ClusterAction\` |
 | 1010 | AddJobs | Brokers | Adds jobs to a [queue](design/queues.md#requests). | \`Write\` on the topic |
 | 1011 | AwaitJobs | Brokers | Waits until one of several queues has a job. | \`Read\` on the topic |
 | 1012 | ListJobs | Brokers | Returns jobs by state or ID. | \`Read\` on the topic |

@@ -372,7 +372,8 @@ export class LeaderDownloads {
 
   #onFailed(error: unknown, { replica: { topic, partition }, restored }: Download): undefined {
     if (restored.isCanceled()) return;
-    const message = `the partition is offline until its leader can download it from remote storage. ${adviceFor(error)}`;
+    const advice = adviceFor(error);
+    const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
 }

@@ -76,8 +76,8 @@ export class LogTier {
   }
 
   /**
-   * Declares that the records below the offset were restored from another topic. A producer numbers its batches for each
-   * topic separately, so those records must not make a new batch look like a duplicate.
+   * Declares that the records below the offset were restored from another topic. A producer numbers its batches for
+   * each topic separately, so those records must not make a new batch look like a duplicate.
    */
   setInherited(below: number): void {
     this.#state.tier.setInherited(below);

@@ -36,7 +36,7 @@ export class NoCheckpointError extends Error {
   override readonly name = 'NoCheckpointError';
 }
 
-/** If the last consistent checkpoint is older than a matching partial one by more than this, the operator must choose. */
+/** If the last consistent checkpoint is older than a partial one by more than this, the operator must choose. */
 const maxImplicitLossMs: Millis = 300_000;
 const maxImplicitRounds = 12;
 const concurrentImages = 4;

@@ -351,7 +351,7 @@ test('a restore to an earlier time keeps the extended history', async () => {
   expect(await restored.restore({ at })).toMatchObject({ keptSettings: { 'remote.history.ms': '604800000' } });
 });
 
-test('the deletion settings are safe on a broker that has another server.properties than the restoring node', async () => {
+test('the deletion settings are safe on a broker with another server.properties than the restore', async () => {
   await using restored = await BackedUpCluster.create(await lostCluster());
   await restored.restore();
   restored.settings = { 'log.retention.ms': 1, 'offsets.retention.minutes': 1 };

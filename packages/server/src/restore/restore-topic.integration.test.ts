@@ -50,7 +50,7 @@ test('a topic or the cluster is restored as it was before a wrong retention sett
   expect(await restored.consume('orders')).toEqual(numbers(0, 6));
 });
 
-test('an undelete ignores the topic policy, and does not silently omit the records of a partial checkpoint', async () => {
+test('an undelete ignores the topic policy, and does not silently omit a partial checkpoint', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.start(bucket, 1, {
     'topic.policy.allowed.configs': 'retention.ms=1..604800000',

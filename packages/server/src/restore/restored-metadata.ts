@@ -83,8 +83,8 @@ export function firstFreeEpoch(topics: readonly TopicImage[], generations: numbe
 }
 
 /**
- * Returns the old cluster's deletion settings that can be dynamic defaults. All of them are kept, because any broker may
- * have another value in its server.properties. The history belongs to the bucket, so an earlier checkpoint must not
+ * Returns the old cluster's deletion settings that can be dynamic defaults. All of them are kept, because any broker
+ * may have another value in its server.properties. The history belongs to the bucket, so an earlier checkpoint must not
  * shorten it.
  */
 export function keptSettingsOf(chosen: Checkpoint, newest: Checkpoint): Record<string, string> {

@@ -17,7 +17,7 @@ export interface RoundResult {
   readonly image: MetadataImage;
   /** The metadata at the start of the round. */
   readonly startImage: MetadataImage;
-  /** For each broker that has reported, the topics whose new partitions may have records although they have no entry. */
+  /** For each broker that has reported, the topics whose new partitions may have records but no entry. */
   readonly unreportedTopics: ReadonlyMap<number, ReadonlySet<string>>;
   /** The entries of the previous checkpoint and those that the brokers have reported, by `partitionId`. */
   readonly previous: ReadonlyMap<string, CheckpointEntry>;

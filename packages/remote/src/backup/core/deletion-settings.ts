@@ -40,6 +40,7 @@ export function findUnsafeSetting(former: readonly Setting[], { current }: Setti
   );
   return (
     unsafe &&
-    `this broker's ${unsafe.name} would delete data that the old cluster kept: set ${unsafe.name}=${unsafe.value} on all brokers`
+    `this broker's ${unsafe.name} would delete data that the old cluster kept: ` +
+      `set ${unsafe.name}=${unsafe.value} on all brokers`
   );
 }
