@@ -3,8 +3,10 @@
  * sealed segments. The log itself never accesses remote storage.
  */
 import type { EpochStart } from '../core/leader-epochs.ts';
+import type { OpenTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
+import { CorruptLogError } from '../shared/log-offline-error.ts';
 import { advanceStart, rollAtEnd } from './log-retention.ts';
 import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
@@ -58,6 +60,11 @@ export class LogTier {
     return this.#state.tier.hasLostSegment;
   }
 
+  /** See `Producers.unstable`. */
+  get unstableTransactions(): readonly OpenTransaction[] | undefined {
+    return this.#state.producers.unstable;
+  }
+
   /** The base offset of the active segment. */
   get activeSegmentOffset(): number {
     return this.#state.segments.active.baseOffset;
@@ -66,6 +73,21 @@ export class LogTier {
   /** Keeps local retention and new runs of the cleaner below the offset. Infinity removes the limit. */
   pin(offset: number): void {
     this.#state.tier.pin(offset);
+  }
+
+  /**
+   * Declares that the records below the offset were restored from another topic. A producer numbers its batches for
+   * each topic separately, so those records must not make a new batch look like a duplicate.
+   */
+  setInherited(below: number): void {
+    this.#state.tier.setInherited(below);
+  }
+
+  /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */
+  reportLoss(): void {
+    const { path, status } = this.#state;
+    if (status.corruption === undefined)
+      status.reportCorruption(new CorruptLogError(`${path} has lost committed records`, { path }));
   }
 
   /** Compares the log with the remote log. It needs no access to remote storage. */

@@ -1,3 +1,4 @@
+import { KafkaError } from '@tidelog/client';
 import { BucketError, must } from '@tidelog/core';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
@@ -40,22 +41,108 @@ test.each([smallSegments, compacted])(
   },
 );
 
-test.each([0, 1])(
-  'a compacted log that lost segment file %i gets it back, and keeps its newest record',
-  async (index) => {
+test.each([
+  { index: 0, losesIndexes: false },
+  { index: 1, losesIndexes: false },
+  { index: 1, losesIndexes: true },
+])(
+  'a compacted log that lost a segment gets it back, and keeps its newest record: %o',
+  async ({ index, losesIndexes }) => {
     await using cluster = await clusterWith(compacted);
-    const { path } = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.segments()[index]);
+    const log = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log);
+    const { path } = must(log.segments()[index]);
     cluster.bucket.intercept = ({ key }) => {
       if (key.startsWith('tails/')) throw new BucketError('denied', key, 'no access');
     };
     await cluster.produce('orders', ['14']);
     await cluster.stop(2);
-    cluster.disk(2).remove(path);
+    const lost = losesIndexes ? path.slice(0, -'log'.length) : path;
+    for (const file of cluster
+      .disk(2)
+      .list(log.path)
+      .map((name) => `${log.path}/${name}`))
+      if (file.startsWith(lost)) cluster.disk(2).remove(file);
     cluster.bucket.intercept = undefined;
     await cluster.start(2);
     await expectWhole(cluster, 15);
   },
 );
+
+test.each([0, 1])('an intact replica uploads the records that another one has lost with segment %i', async (index) => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config: compacted } });
+  await cluster.produce('orders', numbers(0, 2));
+  await cluster.backedUp();
+  cluster.bucket.intercept = ({ key }) => {
+    if (/^(tails|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.produce('orders', numbers(2, 10));
+  const logOf = () => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log;
+  const { path } = must(logOf()?.segments()[index]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  await cluster.start(2);
+  await eventually(async () => {
+    await cluster.kafka.admin.electLeaders('preferred').catch(() => undefined);
+    return cluster.lines.some(({ message }) => message.includes('has lost committed records'));
+  }).toBe(true);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 10));
+  cluster.bucket.intercept = undefined;
+  await eventually(() => [logOf()?.corruption, logOf()?.logStartOffset, logOf()?.logEndOffset]).toEqual([
+    undefined,
+    0,
+    10,
+  ]);
+  await expectWhole(cluster, 10);
+});
+
+test('transactions stay atomic when the only replica of one of their partitions loses its disk', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, {
+    'transaction.state.log.replication.factor': 1,
+    'transaction.state.log.min.isr': 1,
+    'min.insync.replicas': 1,
+  });
+  cluster.voters = [1];
+  await cluster.start(1);
+  const { kafka, bucket } = cluster;
+  await kafka.admin.createTopics({ intact: { assignment: [[1]] } });
+  const outcomes = ['committed', 'aborted', 'ongoing'] as const;
+  const [committed, aborted, ongoing] = outcomes.map((transactionalId) => kafka.producer({ transactionalId }));
+  // This creates __transaction_state on node 1.
+  await must(committed).transaction((transaction) => transaction.send('intact', { value: 'first' }));
+  await cluster.start(2);
+  await kafka.admin.createTopics({ lost: { assignment: [[2]] } });
+  const ends = await Array.fromAsync([committed, aborted, ongoing].entries(), async ([index, producer]) => {
+    const [sent, decided] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const done = must(producer).transaction(async (transaction) => {
+      for (const topic of ['intact', 'lost']) await transaction.send(topic, { value: must(outcomes[index]) });
+      sent.resolve();
+      await decided.promise;
+      if (producer === aborted) throw new Error('aborted');
+    });
+    await sent.promise;
+    return () => (decided.resolve(), done);
+  });
+  await cluster.backedUp();
+  bucket.intercept = ({ key }) => {
+    if (key.startsWith('tails/2/')) throw new BucketError('denied', key, 'no access');
+  };
+  await must(ends[0])();
+  await expect(must(ends[1])()).rejects.toThrow('aborted');
+  // The coordinator's current state no longer has the outcomes.
+  for (const producer of [committed, aborted])
+    await must(producer).transaction((transaction) => transaction.send('intact', { value: 'later' }));
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  bucket.intercept = undefined;
+  await cluster.start(2);
+
+  expect(await cluster.consume('lost')).toEqual(['committed']);
+  await expect(must(ends[2])()).rejects.toThrow(KafkaError);
+  await eventually(() => cluster.consume('intact')).toEqual(['first', 'committed', 'later', 'later']);
+});
 
 test('the running cluster replaces one lost object of each kind', async () => {
   await using cluster = await clusterWith(keptOnDisk);

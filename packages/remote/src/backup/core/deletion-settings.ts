@@ -13,17 +13,34 @@ export const topicSettingNames: ReadonlyMap<string, string> = new Map([
   ['log.cleaner.max.compaction.lag.ms', 'max.compaction.lag.ms'],
 ]);
 
+/** The settings of the garbage collector. */
+export const historySettingNames = ['remote.history.ms', 'remote.gc.delay.ms'] as const;
+
 /** Resolves synonyms such as log.retention.hours. */
 export function topicDeletionDefaults(context: ConfigContext): Setting[] {
   const effective = topicConfigOf(context, new Map());
   return Array.from(topicSettingNames, ([name, topicKey]) => ({ name, value: effective.get(topicKey)?.value ?? '' }));
 }
 
-/** Returns the values on one broker. The controller adds remote.history.ms. */
+/** Returns the values on one broker. The controller adds `historySettingNames`. */
 export function deletionSettingsOf(settings: Settings, { configs }: MetadataImage): Setting[] {
   const others = ['offsets.retention.minutes', 'log.cleaner.enable'] as const;
   return [
     ...topicDeletionDefaults(settings.contextOf(configs)),
     ...others.map((name) => ({ name, value: String(settings.current[name]) })),
   ];
+}
+
+/** Returns an error message if a broker setting that cannot be changed dynamically would delete more than it did. */
+export function findUnsafeSetting(former: readonly Setting[], { current }: Settings): string | undefined {
+  const unsafe = former.find(({ name, value }) =>
+    name === 'offsets.retention.minutes'
+      ? current[name] < Number(value)
+      : name === 'log.cleaner.enable' && current[name] && value === 'false',
+  );
+  return (
+    unsafe &&
+    `this broker's ${unsafe.name} would delete data that the old cluster kept: ` +
+      `set ${unsafe.name}=${unsafe.value} on all brokers`
+  );
 }

@@ -18,9 +18,9 @@ export function entryAt(
   const { endOffset, lastEpoch } = kept !== undefined && kept.endOffset > pointer.endOffset ? kept : pointer;
   const startOffset = Math.max(pointer.startOffset, kept?.startOffset ?? 0);
   const runs = kept?.runs.filter(({ nextOffset }) => nextOffset > pointer.endOffset) ?? [];
-  const committingProducerIds = kept?.endOffset === endOffset ? kept.committingProducerIds : [];
-  const unreported = { leaderEpoch: -1, isComplete: false, hasOpenTransaction: false };
-  return { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, committingProducerIds, ...unreported };
+  const transactions = kept?.endOffset === endOffset ? kept.transactions : [];
+  const unreported = { leaderEpoch: -1, isComplete: false };
+  return { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, transactions, ...unreported };
 }
 
 export interface WrittenRange extends Pick<TailRun, 'nextOffset' | 'segmentOffset'> {
@@ -44,7 +44,7 @@ export function withTail(entry: CheckpointEntry, written: WrittenRange): Checkpo
   const runs = isContinued
     ? entry.runs.toSpliced(-1, 1, { ...last, lastKey: key, nextOffset })
     : [...entry.runs, { topicId, firstKey: key, lastKey: key, baseOffset, nextOffset, leaderEpoch, segmentOffset }];
-  return { ...entry, runs, endOffset: nextOffset, lastEpoch, committingProducerIds: [] };
+  return { ...entry, runs, endOffset: nextOffset, lastEpoch, transactions: [] };
 }
 
 export function stampOfTail(key: string): Stamp {
@@ -71,17 +71,18 @@ export function restoredEntry({ partitions }: Checkpoint, partition: RemoteParti
   return { ...entry, pointer };
 }
 
-type Origin = Pick<RemoteTopicRecord, 'originKey' | 'originTopicId' | 'originEpoch'>;
+type Origin = Pick<RemoteTopicRecord, 'originKey' | 'originTopicId' | 'originEpoch' | 'inheritedOffsets'>;
 
-const noOrigin: Origin = { originKey: '', originTopicId: zeroUuid, originEpoch: 0 };
+const noOrigin: Origin = { originKey: '', originTopicId: zeroUuid, originEpoch: 0, inheritedOffsets: [] };
 
 /** Returns the record that publishes the offsets of a topic's entries, which must be in partition order. */
 export function remoteTopicRecord(
   topicId: Uuid,
   entries: readonly CheckpointEntry[],
-  origin: Origin = noOrigin,
+  origin: Partial<Origin>,
 ): RemoteTopicRecord {
   return {
+    ...noOrigin,
     ...origin,
     type: 'remoteTopic',
     topicId,
