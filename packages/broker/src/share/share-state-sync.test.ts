@@ -85,16 +85,40 @@ test('KAFKA-20910: an acknowledgement based on the state before an alteration is
   expect(await broker.time.runUntil(member.fetch(), 100)).toBe('0-9#1');
 });
 
-test('finished records beyond the log end cause a warning with an offset that skips nothing', async () => {
+test.for([
+  { startOffset: 2, expected: '2-3#1 5-14#1' },
+  { startOffset: 8, expected: '5-14#1' },
+])('new records at lost offsets are delivered if the start offset was $startOffset', async (row) => {
   const queue = await broker.createQueue();
   await queue.add(5);
-  const lost = { firstOffset: 4, lastOffset: 7, deliveryState: DeliveryState.ACKNOWLEDGED, deliveryCount: 1 };
+  const lost = { firstOffset: 4, lastOffset: 9, deliveryState: DeliveryState.ACKNOWLEDGED, deliveryCount: 1 };
   const key = { groupId: queue.name, topicId: queue.topicId, partition: 0 };
-  await persister().write(key, { stateEpoch: 1, leaderEpoch: 0, startOffset: 2, stateBatches: [lost] });
+  await persister().write(key, { stateEpoch: 1, leaderEpoch: 0, startOffset: row.startOffset, stateBatches: [lost] });
   await queue.elect();
+  await queue.add(10);
+  await queue.elect();
+  expect(await queue.member('a').fetch()).toBe(row.expected);
+});
+
+test('an offset that was altered after a leader change is not truncated', async () => {
+  const { queue, member } = await holding();
+  await member.close();
+  await queue.elect();
+  await queue.add(10);
+  await queue.initialize({ stateEpoch: 2, startOffset: 15 });
+  await queue.elect();
+  expect(await queue.member('b').fetch()).toBe('15-19#1');
+});
+
+test('an offset that was altered beyond the log end causes a warning with an offset that skips nothing', async () => {
+  const queue = await broker.createQueue();
+  await queue.add(5);
+  await queue.elect();
+  await queue.initialize({ stateEpoch: 2, startOffset: 9 });
   const log = vi.spyOn(RateLimitedLog.prototype, 'write');
-  expect(await queue.member('a').fetch()).toBe('2-3#1');
-  expect(log.mock.calls.map(([, , , message]) => message)).toContainEqual(expect.stringContaining('--to-offset 2 '));
+  await queue.add(1);
+  void queue.member('a').fetch();
+  await until(() => log.mock.calls.some(([, , , message]) => message.includes('--to-offset 5 ')), 'the warning');
 });
 
 test('an idle share-partition is evicted and loaded again on demand, but not while a fetch is parked', async () => {

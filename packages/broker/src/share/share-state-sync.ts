@@ -104,10 +104,14 @@ export class ShareStateSync {
 
   /** Returns false if the read must be retried. */
   async #read(): Promise<boolean> {
-    const { key, leaderEpoch } = this.#partition;
+    const { key, leaderEpoch, replica } = this.#partition;
+    const endOfEpoch = (epoch: number): number | undefined =>
+      replica.checkEpoch(leaderEpoch, { leaderOnly: true }) === ErrorCode.NONE
+        ? replica.log?.endOffsetForEpoch(epoch).endOffset
+        : undefined;
     this.#needsRead = false;
     this.#isReading = true;
-    const state = await this.#deps.persister.read(key, leaderEpoch);
+    const state = await this.#deps.persister.read(key, { leaderEpoch, endOffsetOf: endOfEpoch });
     if (state.error !== ErrorCode.NONE) this.#onFailed('read', state.error);
     const isRead = state.error === ErrorCode.NONE && (this.#isCurrent(state) || (await this.#load(state)));
     this.#isReading = false;
@@ -141,7 +145,7 @@ export class ShareStateSync {
       const resetTo = Math.min(startOffset, replica.core.leader?.epochStartOffset ?? replica.logStartOffset);
       const message =
         `the share group's state reaches offset ${endOffsetOf(state)}, but the log ends at ${replica.logEndOffset}, ` +
-        'so new records may be skipped. If an unclean election has truncated the log, stop the consumers and run ' +
+        'so new records may be skipped. If its offset was altered by mistake, stop the consumers and run ' +
         `"tidelog share-groups reset-offsets" with --to-offset ${resetTo} for this partition`;
       log.write('warn', 'share-start', fieldsOf(this.#partition), message);
     }

@@ -158,7 +158,7 @@ export class TestQueue {
   /** Returns the persisted state of the first partition. */
   persisted(): Promise<ShareStateRead> {
     const key = { groupId: this.name, topicId: this.topicId, partition: 0 };
-    return this.#standalone.broker.shareState.persister.read(key, this.replica.leaderEpoch);
+    return this.#standalone.broker.shareState.persister.read(key, { leaderEpoch: -1, endOffsetOf: () => undefined });
   }
 
   /** Appends one batch, with the given records or with that number of records. */

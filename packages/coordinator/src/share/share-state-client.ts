@@ -11,7 +11,12 @@ import { coordinatorOf, shareStateTopic } from '../coordinator-topics.ts';
 import { coordinatorKeyOf, type SharePartitionKey } from './core/share-partition-key.ts';
 import { emptyResult, shareStateApis, type ShareStateCall, type ShareStateResult } from './core/share-state-calls.ts';
 import type { ShareCoordinator } from './share-coordinator.ts';
-import type { ShareStatePersister, ShareStateRead, ShareStateWrite } from './share-state-persister.ts';
+import type {
+  ShareStatePersister,
+  ShareStateRead,
+  ShareStateReader,
+  ShareStateWrite,
+} from './share-state-persister.ts';
 
 export interface ShareStateClientDeps {
   readonly world: World;
@@ -79,8 +84,16 @@ export class ShareStateClient implements ShareStatePersister {
     });
   }
 
-  read(key: SharePartitionKey, leaderEpoch: number): Promise<ShareStateRead> {
-    return this.call({ operation: 'read', key, leaderEpoch });
+  /** A new leader needs two calls, because only the first response reveals the leader epoch of the state. */
+  async read(key: SharePartitionKey, { leaderEpoch, endOffsetOf }: ShareStateReader): Promise<ShareStateRead> {
+    const read = { operation: 'read', key, leaderEpoch } as const;
+    let result = await this.call({ ...read, expectedLeaderEpoch: leaderEpoch });
+    while (result.error === ErrorCode.UNKNOWN_LEADER_EPOCH) {
+      const epochEndOffset = endOffsetOf(result.leaderEpoch);
+      if (epochEndOffset === undefined) return emptyResult(ErrorCode.FENCED_LEADER_EPOCH);
+      result = await this.call({ ...read, expectedLeaderEpoch: result.leaderEpoch, epochEndOffset });
+    }
+    return result;
   }
 
   /** Sends a large write in parts. After an error, as after a timeout, any of its ranges may have been persisted. */
@@ -183,5 +196,5 @@ export class ShareStateClient implements ShareStatePersister {
 /** Builds the partition entry of a request. The encoder ignores fields that are not in the API's schema. */
 function partitionOf(call: ShareStateCall): object {
   const { key, stateEpoch = -1, leaderEpoch = -1, startOffset = -1, stateBatches = [] } = call;
-  return { partition: key.partition, stateEpoch, leaderEpoch, startOffset, stateBatches };
+  return { ...call, partition: key.partition, stateEpoch, leaderEpoch, startOffset, stateBatches };
 }

@@ -17,6 +17,12 @@ export interface ShareStateRead extends ShareState {
   readonly error: ErrorCode;
 }
 
+export interface ShareStateReader {
+  readonly leaderEpoch: number;
+  /** Returns where an earlier epoch ends in the leader's log, or undefined if `leaderEpoch` has ended too. */
+  readonly endOffsetOf: (epoch: number) => number | undefined;
+}
+
 export interface ShareStateWrite extends ShareState {
   readonly leaderEpoch: number;
 }
@@ -24,7 +30,7 @@ export interface ShareStateWrite extends ShareState {
 /**
  * The promises never reject, and they resolve within a bounded time. Coordinator changes are retried internally.
  * Calls may be concurrent and may take effect in any order, which is safe because merging is commutative and the start
- * offset never decreases. The errors are:
+ * offset never decreases within a leader epoch. The errors are:
  *
  * - FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH: the caller's state is stale and must be discarded.
  * - INVALID_REQUEST: the group coordinator has not initialized the share-partition, or has deleted it.
@@ -32,8 +38,11 @@ export interface ShareStateWrite extends ShareState {
  * - COORDINATOR_NOT_AVAILABLE: the retries timed out. A write may still have taken effect.
  */
 export interface ShareStatePersister {
-  /** Returns the committed state, and fences writes with a lower leader epoch. */
-  read(key: SharePartitionKey, leaderEpoch: number): Promise<ShareStateRead>;
+  /**
+   * Returns the committed state, and fences writes with a lower leader epoch. The state of an earlier leader is first
+   * truncated to the end of that leader's epoch.
+   */
+  read(key: SharePartitionKey, leader: ShareStateReader): Promise<ShareStateRead>;
   /** Resolves with NONE once the write is committed. */
   write(key: SharePartitionKey, write: ShareStateWrite): Promise<ErrorCode>;
 }

@@ -14,6 +14,10 @@ export const ReadShareGroupState = api('ReadShareGroupState', {
       partitions: array({
         partition: int32(),
         leaderEpoch: int32(),
+        // The leader epoch that the state must have, and where that epoch ends in the leader's log. The coordinator
+        // truncates the state there. These fields are specific to Tidelog, so their tags are far above Kafka's.
+        expectedLeaderEpoch: int32({ default: -1, tag: 10_000 }),
+        epochEndOffset: int64({ default: -1, tag: 10_001 }),
       }),
     }),
   },
@@ -32,6 +36,8 @@ export const ReadShareGroupState = api('ReadShareGroupState', {
           deliveryState: int8(),
           deliveryCount: int16(),
         }),
+        // The leader epoch of the state. This field is specific to Tidelog.
+        leaderEpoch: int32({ default: 0, tag: 10_000 }),
       }),
     }),
   },

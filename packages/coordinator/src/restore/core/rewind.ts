@@ -11,7 +11,13 @@ import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/
 import { Timeline } from '../../runtime/core/timeline.ts';
 import { coordinatorKeyOf } from '../../share/core/share-partition-key.ts';
 import { decodeShareStateRecord, encodeShareStateRecord } from '../../share/core/share-state-records.ts';
-import { nextSnapshot, stateOfSnapshot, withUpdate, type StoredState } from '../../share/core/stored-state.ts';
+import {
+  nextSnapshot,
+  stateOfSnapshot,
+  truncated,
+  withUpdate,
+  type StoredState,
+} from '../../share/core/stored-state.ts';
 
 export interface RestoredEnds {
   readonly topics: TopicsImage;
@@ -74,14 +80,8 @@ export class ShareStateRewind implements Rewind {
   *records({ endOf, wallNow }: RestoredEnds): Generator<EncodedRecord> {
     for (const state of this.#states.values()) {
       const { key } = state;
-      const end = endOf(key.topicId, key.partition) ?? Infinity;
-      const snapshot = nextSnapshot(state, wallNow);
-      if (snapshot.startOffset <= end && snapshot.stateBatches.every(({ lastOffset }) => lastOffset < end)) continue;
-      const stateBatches = snapshot.stateBatches
-        .filter(({ firstOffset }) => firstOffset < end)
-        .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, end - 1) }));
-      const value = { ...snapshot, startOffset: Math.min(snapshot.startOffset, end), stateBatches };
-      yield encodeShareStateRecord({ type: 'snapshot', key, value });
+      const value = truncated(nextSnapshot(state, wallNow), endOf(key.topicId, key.partition) ?? Infinity);
+      if (value !== undefined) yield encodeShareStateRecord({ type: 'snapshot', key, value });
     }
   }
 }

@@ -29,6 +29,10 @@ export interface ShareStateCall {
   readonly leaderEpoch?: number;
   readonly startOffset?: number;
   readonly stateBatches?: readonly StateBatch[];
+  /** A read fails with UNKNOWN_LEADER_EPOCH if the state has an earlier leader's epoch other than this one. */
+  readonly expectedLeaderEpoch?: number;
+  /** Where `expectedLeaderEpoch` ends in the leader's log. A read truncates the state there. */
+  readonly epochEndOffset?: number;
 }
 
 export interface ShareStateResult {

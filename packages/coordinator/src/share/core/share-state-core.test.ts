@@ -71,6 +71,19 @@ test('a read fences the previous leader, also after a failover', () => {
   expect(shard.write({ leaderEpoch: 4 })).toBe('NONE');
 });
 
+test("a new leader's read truncates the state once, and only for the leader epoch that it expects", () => {
+  const shard = new TestShard();
+  shard.write({ leaderEpoch: 1, startOffset: 5, stateBatches: [accepted(7, 9)] });
+  const read = { leaderEpoch: 3, expectedLeaderEpoch: 1, epochEndOffset: 4 };
+  const stale = shard.call('read', { ...read, expectedLeaderEpoch: 0 });
+  expect(stale).toMatchObject({ error: ErrorCode.UNKNOWN_LEADER_EPOCH, leaderEpoch: 1 });
+  expect(shard.call('read', read)).toMatchObject({ startOffset: 4, stateBatches: [] });
+  shard.failOver();
+  expect(shard.write({ leaderEpoch: 1, startOffset: 10 })).toBe('FENCED_LEADER_EPOCH');
+  shard.write({ leaderEpoch: 3, startOffset: 6 });
+  expect(shard.call('read', read)).toMatchObject({ startOffset: 6, stateBatches: [] });
+});
+
 test('every read appends a record, which a replaced coordinator could not commit', () => {
   const shard = new TestShard();
   shard.call('read', { leaderEpoch: 0 });

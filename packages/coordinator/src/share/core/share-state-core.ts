@@ -17,6 +17,7 @@ import {
   needsSnapshot,
   nextSnapshot,
   stateOfSnapshot,
+  truncated,
   withUpdate,
   type StoredState,
 } from './stored-state.ts';
@@ -119,14 +120,32 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
         if (state === undefined) return emptyResult(ErrorCode.INVALID_REQUEST);
         const error = fencingError(state, call);
         if (error !== ErrorCode.NONE) return emptyResult(error);
-        // A read always writes a record too, even if the leader epoch is not new. A coordinator that has been replaced
-        // cannot commit that record, so it never returns stale state.
+        if (operation === 'read') return this.#read(state, call, ctx);
         this.#update(state, call, ctx);
-        return operation === 'write' ? emptyResult() : { ...resultOf(state), stateBatches: batchesOf(state) };
+        return emptyResult();
       }
       default:
         return unreachable(operation);
     }
+  }
+
+  /** A new leader's first read drops the state of the offsets that its log has lost, because new records reuse them. */
+  #read(state: StoredState, call: ShareStateCall, ctx: Context): ShareStateResult {
+    const { key, leaderEpoch = -1, expectedLeaderEpoch = -1, epochEndOffset = -1 } = call;
+    if (expectedLeaderEpoch !== -1 && leaderEpoch > state.leaderEpoch) {
+      if (expectedLeaderEpoch !== state.leaderEpoch)
+        return { ...resultOf(state), error: ErrorCode.UNKNOWN_LEADER_EPOCH };
+      const snapshot = { ...nextSnapshot(state, ctx.wall), leaderEpoch };
+      const value = isOffset(epochEndOffset) ? truncated(snapshot, epochEndOffset) : undefined;
+      if (value !== undefined) {
+        this.#write({ type: 'snapshot', key, value }, ctx);
+        return { ...resultOf(stateOfSnapshot(key, value)), stateBatches: value.stateBatches };
+      }
+    }
+    // A read always writes a record too, even if the leader epoch is not new. A coordinator that has been replaced
+    // cannot commit that record, so it never returns stale state.
+    this.#update(state, call, ctx);
+    return { ...resultOf(state), stateBatches: batchesOf(state) };
   }
 
   #initialize(state: StoredState | undefined, call: ShareStateCall, ctx: Context): ErrorCode {
@@ -138,10 +157,12 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
       this.#update(state, { key }, ctx);
       return ErrorCode.NONE;
     }
+    // The offset refers to the current leader's log. With an earlier epoch, that leader would truncate the state.
+    const { leaderEpoch = 0 } = this.#options.image().topics.partition(key.topicId, key.partition) ?? {};
     const value = {
       snapshotEpoch: ((state?.snapshot.snapshotEpoch ?? -1) + 1) | 0,
       stateEpoch,
-      leaderEpoch: state?.leaderEpoch ?? 0,
+      leaderEpoch: Math.max(leaderEpoch, state?.leaderEpoch ?? 0),
       startOffset,
       createTimestamp: ctx.wall,
       writeTimestamp: ctx.wall,
@@ -216,8 +237,8 @@ function assertProgress(before: StoredState, after: StoredState): void {
   assert(after.snapshot.stateEpoch >= before.snapshot.stateEpoch, 'the state epoch must not decrease');
   assert(after.leaderEpoch >= before.leaderEpoch, 'the leader epoch must not decrease');
   assert(
-    isReinitialized || after.startOffset >= before.startOffset,
-    'only a new state epoch can lower the start offset',
+    isReinitialized || after.leaderEpoch > before.leaderEpoch || after.startOffset >= before.startOffset,
+    'only a new state epoch or leader epoch can lower the start offset',
   );
 }
 

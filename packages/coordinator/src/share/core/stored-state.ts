@@ -65,3 +65,13 @@ export function nextSnapshot(state: StoredState, writeTimestamp: number): ShareS
   const snapshotEpoch = (snapshot.snapshotEpoch + 1) | 0;
   return { ...snapshot, snapshotEpoch, leaderEpoch, startOffset, writeTimestamp, stateBatches: batchesOf(state) };
 }
+
+/** Drops the state of all offsets from `endOffset` on. Returns undefined if the snapshot has none. */
+export function truncated(snapshot: ShareSnapshot, endOffset: number): ShareSnapshot | undefined {
+  const { startOffset, stateBatches: batches } = snapshot;
+  if (startOffset <= endOffset && batches.every(({ lastOffset }) => lastOffset < endOffset)) return undefined;
+  const stateBatches = batches
+    .filter(({ firstOffset }) => firstOffset < endOffset)
+    .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, endOffset - 1) }));
+  return { ...snapshot, startOffset: Math.min(startOffset, endOffset), stateBatches };
+}
