@@ -20,7 +20,7 @@ import {
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import { indexBytesOf } from './core/job-table.ts';
-import type { JobState } from './core/queue-core.ts';
+import type { JobState, UnchangedJobs } from './core/queue-core.ts';
 import {
   decodeValue,
   dueTimeOf,
@@ -62,6 +62,8 @@ type Handle<A extends Api> = (
 const maxStateBytes = 16 * 1024;
 const maxAwaitMs: Millis = 60_000;
 const maxAwaitedQueues = 5000;
+/** Covers the time that a retry is in transit, and the difference between the clocks of two leaders. */
+const retryMarginMs: Millis = 2000;
 
 export function queueHandlers(parts: QueueRequestDeps): BoundHandler[] {
   const deps = { ...parts, waiters: new Map<number, JobWaiter>() };
@@ -86,7 +88,7 @@ const handleAddJobs: Handle<typeof AddJobs> = async (deps, { queue: name, reques
   checkRange('requestId', requestId, 2 ** 52);
   charge(deps, context, 'producer_byte_rate', records.byteLength);
   const jobs = parseJobs(records, { maxJobs: maxJobsPerRequest, maxBytes: queue.maxJobBytes });
-  const receiptOffset = queue.core.receipts.find(requestId);
+  const receiptOffset = queue.core.addReceipts.find(requestId);
   let duplicates = receiptOffset === undefined ? addJobs(queue, jobs, requestId) : [];
   const counts = deps.replicas.topicMetrics.of(name);
   counts.messagesIn += jobs.length - duplicates.length;
@@ -115,7 +117,7 @@ function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], requestId: n
   if (bytes > 0) queue.checkCapacity(bytes);
   const add = (decision: Decision): number[] => {
     const duplicates = jobs.flatMap((job, index) => (core.add(job, decision) ? [] : index));
-    core.receipts.write(requestId, duplicates, decision);
+    core.addReceipts.write({ requestId, duplicates }, decision);
     return duplicates;
   };
   return queue.decide(add, { confirm: true });
@@ -195,10 +197,11 @@ const handleListQueues: Handle<typeof ListQueues> = async ({ replicas: { image }
 
 const handleDescribeQueue: Handle<typeof DescribeQueue> = async (deps, request, context) => {
   const queue = await open(deps, context, request.queue, 'DESCRIBE');
-  const { core } = queue;
+  const { core, replica } = queue;
   const status = { ...core.status(deps.world.clock.wall()), limits: core.settings, schedules: core.schedules.list() };
+  const logEnd = { topicId: replica.topicId, leaderEpoch: replica.leaderEpoch, offset: replica.nextOffset };
   await queue.committed();
-  return { status };
+  return { status, logEnd };
 };
 
 /** The actions that need another permission than Write. */
@@ -210,36 +213,70 @@ const operations: Readonly<Record<number, Operation>> = {
 };
 
 const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, context) => {
-  const { ids, schedule } = request;
+  const { requestId, ids, schedule } = request;
   const queue = await open(deps, context, request.queue, operations[request.action] ?? 'WRITE');
   checkRange('the number of IDs', ids?.length ?? 0, maxJobsPerRequest);
   const bytes = (ids ?? []).reduce((sum, id) => sum + indexBytesOf(id.length), schedule?.template.length ?? 0);
   charge(deps, context, 'producer_byte_rate', bytes);
-  const count = queue.decide((decision) => alter(queue, request, decision), { confirm: true });
+  checkRange('requestId', requestId, 2 ** 52);
+  const { core } = queue;
+  const purge = request.action === QueueAction.PURGE ? await findPurged(queue, request, context) : undefined;
+  const hasMore = purge !== undefined && purge.ids.length > 0;
+  const receiptOffset = core.alterReceipts.find(requestId);
+  if (receiptOffset !== undefined) {
+    await queue.committed();
+    const [receipt] = await queue.log.lookUp([receiptOffset]);
+    if (!receipt?.value) throw unknownOutcome();
+    return { count: decodeValue(ReceiptValue, receipt.value).count, hasMore };
+  }
+  const apply = (decision: Decision): number => {
+    const firstAttemptAt = request.retryAgeMs < 0 ? Infinity : decision.wall - request.retryAgeMs - retryMarginMs;
+    // A purge needs no receipt to be safe, because it spares new jobs.
+    if (purge === undefined && firstAttemptAt <= core.alterReceipts.forgottenUpTo) throw unknownOutcome();
+    const count = purge?.ids.filter((id) => core.purge(id, purge, decision)).length ?? alter(queue, request, decision);
+    core.alterReceipts.write({ requestId, duplicates: [], count }, decision);
+    return count;
+  };
+  const count = queue.decide(apply, { confirm: true });
   await queue.committed();
-  return { count };
+  return { count, hasMore };
 };
+
+function unknownOutcome(): ProtocolError {
+  return new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'the leader cannot tell whether the first attempt took effect');
+}
+
+async function findPurged(
+  { core, replica }: QueuePartition,
+  request: RequestOf<typeof AlterQueue>,
+  context: RequestContext,
+): Promise<UnchangedJobs & { readonly ids: Buffer[] }> {
+  const { logEnd } = request;
+  if (logEnd === null) throw invalid('the request has no log end');
+  // New jobs can have lower offsets in a recreated queue, and after an unclean election.
+  const epochEnd = logEnd.topicId === replica.topicId ? replica.log?.endOffsetForEpoch(logEnd.leaderEpoch) : undefined;
+  const filter = { state: stateOf(request), endOffset: Math.min(logEnd.offset, epochEnd?.endOffset ?? 0) };
+  return { ...filter, ids: await context.inSteps(core.findUnchanged(filter, maxJobsPerRequest)) };
+}
 
 function alter(queue: QueuePartition, request: RequestOf<typeof AlterQueue>, decision: Decision): number {
   const { core } = queue;
   const { action, ids, limits, schedule } = request;
   const named = (change: (id: Buffer) => boolean): number => (ids ?? []).filter((id) => change(Buffer.from(id))).length;
-  const oldest = (state: JobState, change: (id: Buffer) => boolean): number => {
+  const redrive = (id: Buffer): boolean => core.redrive(id, decision);
+  const redriveOldest = (): number => {
     for (let count = 0; ; count++) {
-      const id = count < Math.min(request.maxJobs, maxJobsPerRequest) ? core.oldestId(state) : undefined;
-      if (id === undefined || !change(id)) return count;
+      const id = count < Math.min(request.maxJobs, maxJobsPerRequest) ? core.oldestDeadId() : undefined;
+      if (id === undefined || !redrive(id)) return count;
     }
   };
-  const redrive = (id: Buffer): boolean => core.redrive(id, decision);
   switch (action) {
     case QueueAction.CANCEL:
       return named((id) => core.cancel(id, decision));
     case QueueAction.RESCHEDULE:
       return named((id) => core.reschedule(id, dueTimeOf(request, decision.wall), decision));
     case QueueAction.REDRIVE:
-      return ids === null ? oldest('dead', redrive) : named(redrive);
-    case QueueAction.PURGE:
-      return oldest(stateOf(request), (id) => core.cancel(id, decision));
+      return ids === null ? redriveOldest() : named(redrive);
     case QueueAction.PAUSE:
     case QueueAction.RESUME:
       core.configure({ isPaused: action === QueueAction.PAUSE }, decision);

@@ -5,6 +5,7 @@ import {
   CreateTopics,
   DeleteTopics,
   DescribeTopicPartitions,
+  ErrorCode,
   Metadata,
   type ResponseOf,
 } from '@tidelog/protocol';
@@ -156,6 +157,24 @@ export async function deleteTopics(cluster: Cluster, all: readonly string[], opt
   });
   unwrap(await runBatch(cluster, batch, options), asVoid);
   await awaitPropagation(cluster, all, (topic) => topic === undefined, options);
+}
+
+/** Unlike a deletion by name, a retry spares a new topic with the same name. A missing topic is not an error. */
+export async function deleteTopicById(
+  cluster: Cluster,
+  { name, topicId }: { readonly name: string; readonly topicId: string },
+  options: AdminOptions,
+): Promise<void> {
+  const batch = controllerBatch('Cannot delete topic', [name], async (target, _, attempt) => {
+    const request = { topics: [{ name: null, topicId }], topicNames: [], timeoutMs: brokerTimeout(attempt) };
+    const { responses } = await cluster.request(target, DeleteTopics, request, attempt);
+    return responses.map(({ errorCode, errorMessage }) => {
+      const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_ID;
+      return { name, errorCode: isMissing ? ErrorCode.NONE : errorCode, errorMessage, result: undefined };
+    });
+  });
+  unwrap(await runBatch(cluster, batch, options), asVoid);
+  await awaitPropagation(cluster, [name], (topic) => topic?.topicId !== topicId, options);
 }
 
 export async function createPartitions(

@@ -1,8 +1,9 @@
 /** Sends requests to the leader of a queue, and creates the queue if it is missing. */
 import type { RequestFor } from '@tidelog/net';
-import { ErrorCode, ListQueues, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import { ErrorCode, ListQueues, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Admin } from '../admin/admin.ts';
 import { settle } from '../admin/items.ts';
+import { deleteTopicById } from '../admin/topics.ts';
 import type { Cluster, RequestOnceOptions } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
@@ -65,7 +66,7 @@ export class QueueLeader {
   }
 
   /** Sends a request, and retries temporary errors until the timeout. */
-  async send<A extends Api>(api: A, request: RequestInputOf<A>, options: SendOptions): Promise<ResponseOf<A>> {
+  async send<A extends Api>(api: A, request: RequestFor<A>, options: SendOptions): Promise<ResponseOf<A>> {
     const { signal, purpose, create = false } = options;
     const deadline = this.cluster.retryDeadline(options);
     for (let hasCreated = false; ;) {
@@ -91,11 +92,16 @@ export class QueueLeader {
     return (this.#creating ??= this.#create().finally(() => (this.#creating = undefined)));
   }
 
-  /** Never deletes an ordinary topic. */
+  /** Never deletes an ordinary topic, or a queue that a worker has created again before a retry. */
   async delete(options: QueueCallOptions): Promise<void> {
-    if (!(await listQueues(this.cluster, options)).includes(this.name)) return;
-    await this.#admin.deleteTopics([this.name], options);
-    this.cluster.invalidate(routeTo.leader(this.name, 0));
+    const { cluster, name } = this;
+    const described = await settle(this.#admin.describeTopics([name], options));
+    const [error] = Object.values(described.failures);
+    if (error !== undefined && !isMissingQueue(error)) throw error;
+    const topicId = described.results[name]?.topicId;
+    if (!(await listQueues(cluster, options)).includes(name) || topicId === undefined) return;
+    await deleteTopicById(cluster, { name, topicId }, options);
+    cluster.invalidate(routeTo.leader(name, 0));
   }
 
   async #tryCreate(timeoutMs: number): Promise<boolean> {

@@ -1,10 +1,11 @@
 import { connect } from 'node:net';
 import { must, silentLogger } from '@tidelog/core';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import {
   json,
   Kafka,
+  KafkaError,
   RetryLater,
   UnrecoverableError,
   type Job,
@@ -420,6 +421,65 @@ test('lost responses cause no false duplicate, no second run and no interruption
   await queue.resume();
   await untilCounts(queue, {});
   expect(runs).toEqual(['old', 'new'].map((id) => [id, 0]));
+});
+
+test('a retry of a removal spares what was added after its first attempt', async () => {
+  await using kafka = client();
+  await using other = client();
+  const [queue, same] = [kafka.queue('retried'), other.queue('retried')];
+  /** Withholds the response to the call's first request until `meanwhile` has run, and then loses it. */
+  const retried = async <Result>(api: string, call: () => Promise<Result>, meanwhile: () => Promise<unknown>) => {
+    const send = kafka.cluster.requestOnce.bind(kafka.cluster);
+    const spy = vi.spyOn(kafka.cluster, 'requestOnce').mockImplementation(async (...args) => {
+      const response = await send(...args);
+      if (args[1].name !== api) return response;
+      spy.mockRestore();
+      await meanwhile();
+      throw new KafkaError('REQUEST_TIMED_OUT', 'the response was lost');
+    });
+    return await call();
+  };
+  const add = (id: string, delayMs = dayMs) => same.add(id, { id, delayMs });
+  const ids = async () => (await same.list({ state: 'delayed' })).jobs.map(({ id }) => id);
+
+  await same.add(range(600), { delayMs: 2 * dayMs });
+  expect(
+    await retried(
+      'AlterQueue',
+      () => queue.purge(),
+      () => add('a'),
+    ),
+  ).toBe(600);
+  expect(await ids()).toEqual(['a']);
+  expect(
+    await retried(
+      'AlterQueue',
+      () => queue.cancel('a'),
+      () => add('a'),
+    ),
+  ).toBe(true);
+  expect(await ids()).toEqual(['a']);
+  const schedule = () => same.schedule('s', 's', { everyMs: dayMs });
+  await schedule();
+  await retried('AlterQueue', () => queue.unschedule('s'), schedule);
+  await retried(
+    'AlterQueue',
+    () => queue.resume(),
+    () => same.pause(),
+  );
+  expect(await same.describe()).toMatchObject({ isPaused: true, schedules: [{ id: 's' }] });
+  await retried(
+    'AlterQueue',
+    () => queue.purge(),
+    () => same.delete().then(() => add('b')),
+  );
+  expect(await ids()).toEqual(['b']);
+  await retried(
+    'DeleteTopics',
+    () => queue.delete(),
+    () => add('c'),
+  );
+  expect(await ids()).toEqual(['c']);
 });
 
 test('a missing permission stops a new worker with the command that grants it', async () => {

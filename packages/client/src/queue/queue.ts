@@ -11,6 +11,7 @@ import {
   maxJobsPerRequest,
   QueueAction,
   type RequestInputOf,
+  type ResponseOf,
 } from '@tidelog/protocol';
 import { checkChoice, checkInteger, checkOptions } from '../check-options.ts';
 import { KafkaError } from '../kafka-error.ts';
@@ -47,6 +48,7 @@ import type { AddedJob, JobPage, QueueCounts, QueueDescription, StoredJob } from
 import { Worker } from './worker.ts';
 
 type Alteration = Omit<RequestInputOf<typeof AlterQueue>, 'queue'>;
+type AlterOptions = QueueCallOptions & { readonly create?: boolean };
 
 /**
  * A job queue. Create one with `kafka.queue()`. The object holds no resources of its own.
@@ -220,24 +222,40 @@ export class Queue<Value = unknown, Input = Value> {
     const { max = Infinity, ids } = options;
     if (max !== Infinity) checkInteger('max', max, 0);
     const action = QueueAction.REDRIVE;
-    if (ids === undefined)
-      return await this.#alterOldest({ action }, Math.min(max, (await this.counts(options)).dead), options);
     let count = 0;
+    if (ids === undefined) {
+      // The limit is finite, so that the call ends even if jobs keep dying.
+      const limit = Math.min(max, (await this.counts(options)).dead);
+      for (let last = -1; last !== 0 && count < limit; count += last)
+        last = await this.#alter({ action, maxJobs: limit - count }, options);
+      return count;
+    }
     for (const rest = ids.map(checkedJobId); rest.length > 0 && count < max;) {
       count += await this.#alter({ action, ids: rest.splice(0, Math.min(max - count, maxJobsPerRequest)) }, options);
     }
     return count;
   }
 
-  /** Removes the jobs in the given states, and resolves with their number. Active jobs and schedules stay. */
+  /**
+   * Removes the jobs in the given states, and resolves with their number. Active jobs and schedules stay, and so do the
+   * jobs that are added or changed during the call.
+   */
   async purge(options: PurgeOptions = {}): Promise<number> {
     checkOptions('purge', options, { states: true, ...callOptionNames });
     const { states = ['delayed', 'waiting'] } = options;
     for (const state of states) checkChoice('state', state, ['waiting', 'delayed', 'dead']);
+    const { logEnd } =
+      (await this.#leader.send(DescribeQueue, { queue: this.name }, options).catch(ignoreMissing)) ?? {};
     let count = 0;
-    for (const state of states) {
-      const max = (await this.describe(options))?.[state] ?? 0;
-      count += await this.#alterOldest({ action: QueueAction.PURGE, state: jobStates.indexOf(state) }, max, options);
+    // A delayed job can become a waiting one meanwhile.
+    for (const state of ['delayed', 'waiting', 'dead'] as const) {
+      if (!logEnd || !states.includes(state)) continue;
+      const alteration = { action: QueueAction.PURGE, state: jobStates.indexOf(state), logEnd };
+      for (let hasMore = true; hasMore;) {
+        const response = await this.#sendAlteration(alteration, options);
+        count += response?.count ?? 0;
+        hasMore = response?.hasMore === true;
+      }
     }
     return count;
   }
@@ -319,7 +337,7 @@ export class Queue<Value = unknown, Input = Value> {
       });
       let first = 0;
       for (const records of requestsOf(all)) {
-        const requestId = 1 + Math.floor(this.#client.cluster.world.random.next() * 2 ** 52);
+        const requestId = this.#nextRequestId();
         const request = { queue, requestId, records: Chunks.of(buildBatch({ records })), isRetry: false };
         const onRetry = (): void => void (request.isRetry = id !== undefined);
         const how = { signal, onRetry, timeoutMs: deadline.remainingMs, purpose: 'queue add', create: true };
@@ -332,18 +350,23 @@ export class Queue<Value = unknown, Input = Value> {
     return added;
   }
 
-  async #alter(alteration: Alteration, options: QueueCallOptions & { readonly create?: boolean }): Promise<number> {
-    const request = { queue: this.name, ...alteration };
-    return (await this.#leader.send(AlterQueue, request, options).catch(ignoreMissing))?.count ?? 0;
+  async #alter(alteration: Alteration, options: AlterOptions): Promise<number> {
+    return (await this.#sendAlteration(alteration, options))?.count ?? 0;
   }
 
-  /** `max` is finite, so that the call ends even if new jobs keep entering the state. */
-  async #alterOldest(alteration: Alteration, max: number, options: QueueCallOptions): Promise<number> {
-    let total = 0;
-    for (let count = -1; count !== 0 && total < max; total += count) {
-      count = await this.#alter({ ...alteration, maxJobs: max - total }, options);
-    }
-    return total;
+  #sendAlteration(alteration: Alteration, options: AlterOptions): Promise<ResponseOf<typeof AlterQueue> | undefined> {
+    const { clock } = this.#client.cluster.world;
+    const startedAt = clock.monotonic();
+    const request = { queue: this.name, ...alteration, requestId: this.#nextRequestId() };
+    let isRetry = false;
+    // A request is built when it is sent, so that the age includes the time to reach the leader.
+    const build = () => ({ ...request, retryAgeMs: isRetry ? Math.ceil(clock.monotonic() - startedAt) : -1 });
+    const how = { ...options, onRetry: (): void => void (isRetry = true) };
+    return this.#leader.send(AlterQueue, build, how).catch(ignoreMissing);
+  }
+
+  #nextRequestId(): number {
+    return 1 + Math.floor(this.#client.cluster.world.random.next() * 2 ** 52);
   }
 
   async #page(request: RequestInputOf<typeof ListJobs>, options: QueueCallOptions): Promise<JobPage<Value>> {

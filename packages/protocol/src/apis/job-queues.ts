@@ -3,7 +3,7 @@
  * Kafka's. All of them go to the leader of the queue's only partition. Times are milliseconds since the Unix epoch.
  */
 import { api } from '../schema/api.ts';
-import { array, boolean, bytes, int16, int32, int64, int8, records, string, struct } from '../schema/field.ts';
+import { array, boolean, bytes, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
 
 /** The states of an unfinished or dead job. The wire format is the index. */
 export const jobStates = ['waiting', 'delayed', 'active', 'dead'] as const;
@@ -150,6 +150,9 @@ export const ListQueues = api('ListQueues', {
   response: { ...result, queues: array(string()) },
 });
 
+/** The end of a queue's log at some moment. */
+const logEndFields = { topicId: uuid(), leaderEpoch: int32(), offset: int64() };
+
 export const DescribeQueue = api('DescribeQueue', {
   key: 1014,
   ...version0,
@@ -171,6 +174,7 @@ export const DescribeQueue = api('DescribeQueue', {
       },
       { nullable: true, default: null },
     ),
+    logEnd: struct(logEndFields, { nullable: true, default: null }),
   },
 });
 
@@ -181,17 +185,23 @@ export const AlterQueue = api('AlterQueue', {
   request: {
     queue: string(),
     action: int8(),
-    // The jobs or schedules. Without IDs, REDRIVE and PURGE apply to the oldest `maxJobs` jobs.
+    // A random number. A request with the ID of a recent one changes nothing and gets the same response.
+    requestId: int64({ default: 0 }),
+    // In a retry, the time since the first attempt.
+    retryAgeMs: int32({ default: -1 }),
+    // The jobs or schedules. Without IDs, REDRIVE applies to the oldest `maxJobs` jobs.
     ids: array(string(), { nullable: true, default: null }),
     maxJobs: int32({ default: 0 }),
+    // PURGE removes some of the jobs that have been in `state` since `logEnd`.
     state: int8({ default: 0 }),
+    logEnd: struct(logEndFields, { nullable: true, default: null }),
     ...delay,
     limits: struct(queueLimitFields, { nullable: true, default: null }),
     // `template` is a batch with the job record to add at each occurrence.
     schedule: struct({ ...scheduleFields, template: bytes() }, { nullable: true, default: null }),
   },
-  // The number of jobs or schedules that were changed.
-  response: { ...result, count: int32({ default: 0 }) },
+  // `count` is the number of jobs or schedules that were changed. With `hasMore`, a purge needs another request.
+  response: { ...result, count: int32({ default: 0 }), hasMore: boolean({ default: false }) },
 });
 
 export const jobQueueApis = [AddJobs, AwaitJobs, ListJobs, ListQueues, DescribeQueue, AlterQueue] as const;

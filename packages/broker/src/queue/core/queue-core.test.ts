@@ -51,8 +51,9 @@ class Scenario {
   /** Replays the compacted log on a new leader. */
   failOver(): void {
     this.core = new QueueCore(2);
+    const latest = new Map(this.#log.map((record) => [String(record.key), record]));
     for (const [offset, record] of this.#log.entries()) {
-      const isLatest = this.#log.findLast(({ key }) => key.equals(record.key)) === record;
+      const isLatest = latest.get(String(record.key)) === record;
       const cursor = recordCursor(Chunks.of(buildBatch({ baseOffset: offset, records: [record] })));
       if (isLatest && record.value !== null && cursor.next()) this.core.replay(cursor, this.now);
     }
@@ -105,6 +106,20 @@ test('only interruptions of a job that runs alone can make it dead', () => {
     queue.failOver();
   }
   expect(queue.status).toMatchObject({ waiting: 1, dead: 1 });
+});
+
+test('a new leader knows up to which time receipts were overwritten', () => {
+  const queue = new Scenario();
+  const write = (requestId: number): void => {
+    queue.now = requestId;
+    queue.decide((decision) => queue.core.alterReceipts.write({ requestId, duplicates: [] }, decision));
+  };
+  write(1);
+  expect(queue.core.alterReceipts.forgottenUpTo).toBe(-Infinity);
+  for (let requestId = 2; requestId <= 16_385; requestId++) write(requestId);
+  queue.failOver();
+  const receipts = queue.core.alterReceipts;
+  expect([receipts.find(1), receipts.find(2), receipts.forgottenUpTo]).toEqual([undefined, 1, 2]);
 });
 
 test('a job whose record is unreadable is dead', () => {

@@ -21,7 +21,6 @@ import {
 } from '@tidelog/protocol';
 import { AcknowledgeType, type Acknowledgement } from '../../share/core/acknowledgements.ts';
 import type { DeliveryPolicy } from '../../share/core/delivery-policy.ts';
-import { AddReceipts } from './add-receipts.ts';
 import { JobTable } from './job-table.ts';
 import {
   decodeValue,
@@ -32,6 +31,7 @@ import {
   type Decision,
   type JobRecord,
 } from './queue-records.ts';
+import { Receipts } from './receipts.ts';
 import { scheduleBytes, Schedules } from './schedules.ts';
 
 export type JobState = (typeof jobStates)[number];
@@ -77,6 +77,12 @@ export interface QueueStatus extends Record<JobState, number> {
   readonly oldestDueAgeMs: Millis;
   readonly workers: number;
   readonly isPaused: boolean;
+}
+
+/** The jobs in a state that have no record at or after an offset. */
+export interface UnchangedJobs {
+  readonly state: JobState;
+  readonly endOffset: number;
 }
 
 interface TakeLimits extends Pick<AcquireRequest, 'maxJobs' | 'acceptsSuspect'> {
@@ -141,7 +147,10 @@ export class QueueCore {
   };
   /** The IDs of the producers' records that are not indexed yet, as Latin-1 text, with their ascending offsets. */
   readonly #reserved = new Map<string, number>();
-  readonly receipts = new AddReceipts();
+  /** Where `findUnchanged` continues, so that a purge does not scan the rows again that it has freed. */
+  #scannedRow = 0;
+  readonly addReceipts: Receipts = new Receipts(keyPrefixes.addReceipt);
+  readonly alterReceipts: Receipts = new Receipts(keyPrefixes.alterReceipt);
   readonly schedules = new Schedules();
 
   constructor(seed: number) {
@@ -158,7 +167,7 @@ export class QueueCore {
   }
 
   get allocatedBytes(): number {
-    return this.#jobs.allocatedBytes + this.receipts.bytes + this.#otherBytes;
+    return this.#jobs.allocatedBytes + this.addReceipts.bytes + this.alterReceipts.bytes + this.#otherBytes;
   }
 
   get #otherBytes(): number {
@@ -178,7 +187,8 @@ export class QueueCore {
     const id = key.subarray(keyPrefixes.state.length);
     if (key[1] === keyPrefixes.schedule[1]) this.schedules.replay(id.toString(), value);
     if (value === null) return;
-    if (key[1] === keyPrefixes.receipt[1]) this.receipts.replay(Number(id.toString()), value, offset);
+    if (key[1] === keyPrefixes.addReceipt[1]) this.addReceipts.replay(Number(id.toString()), value, record);
+    if (key[1] === keyPrefixes.alterReceipt[1]) this.alterReceipts.replay(Number(id.toString()), value, record);
     if (key[1] === keyPrefixes.settings[1]) this.#settings = decodeValue(SettingsValue, value);
     const row = key[1] === keyPrefixes.state[1] ? this.#jobs.find(id) : 0;
     if (row === 0) return;
@@ -331,6 +341,25 @@ export class QueueCore {
     return row !== 0;
   }
 
+  /** Scans the rows for jobs that match. The queue may change whenever the generator yields. */
+  *findUnchanged(filter: UnchangedJobs, limit: number): Generator<undefined, Buffer[]> {
+    const ids: Buffer[] = [];
+    const rows = this.#jobs.lastRow;
+    let row = this.#scannedRow;
+    for (let left = rows; left > 0 && ids.length < limit && this.#count(listsOf[filter.state]) > 0; left--) {
+      if (left % maxScannedPerStep === 0) yield;
+      row = row < rows ? row + 1 : 1;
+      if (this.#isUnchanged(row, filter)) ids.push(this.#jobs.idOf(row, keyPrefixes.job));
+    }
+    this.#scannedRow = row;
+    return ids;
+  }
+
+  /** Removes a job if it matches. */
+  purge(id: Buffer, filter: UnchangedJobs, decision: Decision): boolean {
+    return this.#isUnchanged(this.#jobs.find(id), filter) && this.cancel(id, decision);
+  }
+
   reschedule(id: Buffer, time: Millis, decision: Decision): boolean {
     const row = this.#jobs.find(id);
     if (row === 0 || this.#jobs.listOf(row) > List.DELAYED) return false;
@@ -418,9 +447,8 @@ export class QueueCore {
     return row === 0 ? undefined : this.#viewOf(row);
   }
 
-  oldestId(state: JobState): Buffer | undefined {
-    const lists = listsOf[state].filter((list) => this.#jobs.sizeOf(list) > 0);
-    const row = this.#first(lists.sort((one, other) => this.#firstTime(one) - this.#firstTime(other)));
+  oldestDeadId(): Buffer | undefined {
+    const row = this.#jobs.first(List.DEAD);
     return row === 0 ? undefined : this.#jobs.idOf(row, keyPrefixes.job);
   }
 
@@ -445,6 +473,13 @@ export class QueueCore {
       last = found.at(-1);
     }
     return best(found);
+  }
+
+  #isUnchanged(row: number, { state, endOffset }: UnchangedJobs): boolean {
+    const jobs = this.#jobs;
+    return (
+      listsOf[state].includes(jobs.listOf(row)) && Math.max(jobs.offsetOf(row), jobs.stateOffset.get(row)) < endOffset
+    );
   }
 
   #interrupt(row: number, { isDead, strikes }: { isDead: boolean; strikes: number }, decision: Decision): void {

@@ -31,7 +31,8 @@ export const keyPrefixes = {
   job: Buffer.alloc(0),
   state: Buffer.from('\0j'),
   schedule: Buffer.from('\0s'),
-  receipt: Buffer.from('\0r'),
+  addReceipt: Buffer.from('\0r'),
+  alterReceipt: Buffer.from('\0a'),
   settings: Buffer.from('\0q'),
 };
 
@@ -64,7 +65,7 @@ export const ScheduleValue = data('ScheduleValue', {
 
 export const ReceiptValue = data('ReceiptValue', {
   ...format,
-  fields: { requestId: int64(), duplicates: array(int32()) },
+  fields: { requestId: int64(), duplicates: array(int32()), count: int32({ default: 0, tag: 0 }) },
 });
 
 export const SettingsValue = data('SettingsValue', {
