@@ -1,5 +1,6 @@
 /** Reads the log of a queue: in order to build the index, and by offset to serve jobs. */
 import { Chunks, must, Scheduler, type World } from '@tidelog/core';
+import type { ReadOutcome } from '@tidelog/log';
 import {
   batchesOf,
   BatchRecord,
@@ -57,8 +58,12 @@ export class QueueLog {
       if (error !== ErrorCode.NONE) throw new ProtocolError(error, `cannot read offset ${offset}`);
       for (const { header, bytes, isVisible } of batches) {
         if (!isVisible || header.baseOffset >= to) continue;
-        if (!verifyCrc(bytes, 0, header))
+        if (!verifyCrc(bytes, 0, header)) {
+          // The log has not noticed the corruption. It does in this read, and an intact replica then takes over.
+          const recheck = await this.#readVerified(header.baseOffset);
+          if (recheck.kind === 'data') recheck.release?.();
           throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `the batch at offset ${header.baseOffset} is corrupt`);
+        }
         for (const cursor = recordCursor(bytes, header); cursor.next();) {
           if (cursor.offset >= offset && cursor.offset < to) onRecord(cursor, header.producerId >= 0);
         }
@@ -70,7 +75,10 @@ export class QueueLog {
     }
   }
 
-  /** Returns the committed record at each offset, or undefined if it is corrupt or has been compacted. */
+  /**
+   * Returns the committed record at each offset, or undefined if it has been compacted or is corrupt. While another
+   * replica can take over from a corrupt one, it throws a retriable ProtocolError instead.
+   */
   async lookUp(offsets: readonly number[]): Promise<(StoredRecord | undefined)[]> {
     const records: (StoredRecord | undefined)[] = [];
     for (const offset of offsets) {
@@ -89,16 +97,26 @@ export class QueueLog {
     this.#log.close();
   }
 
+  #readVerified(offset: number): ReadOutcome | Promise<ReadOutcome> {
+    return this.#replica.read({
+      offset,
+      maxBytes: lookupBytes,
+      minOneBatch: true,
+      upTo: 'highWatermark',
+      rechecks: true,
+    });
+  }
+
   async #readBatch(offset: number): Promise<Map<number, BatchRecord>> {
     if (this.#scheduler.mustYield) await this.#scheduler.yield();
-    const read = await this.#replica.read({ offset, maxBytes: lookupBytes, minOneBatch: true, upTo: 'highWatermark' });
-    if (read.kind === 'error' && read.error !== ErrorCode.CORRUPT_MESSAGE)
+    const read = await this.#readVerified(offset);
+    const { log, inSyncReplicas } = this.#replica;
+    if (read.kind === 'error' && (read.detail !== log?.corruption?.message || inSyncReplicas.length > 1))
       throw new ProtocolError(read.error, read.detail);
     const records = new Map<number, BatchRecord>();
     if (read.kind !== 'data') return records;
     const [batch] = batchesOf(read.records);
-    const isIntact = batch !== undefined && verifyCrc(batch.bytes, 0, batch.header);
-    const cursor = isIntact ? recordCursor(Chunks.of(Buffer.from(batch.bytes.toBuffer())), batch.header) : undefined;
+    const cursor = batch && recordCursor(Chunks.of(Buffer.from(batch.bytes.toBuffer())), batch.header);
     read.release?.();
     while (cursor?.next() === true) records.set(cursor.offset, new BatchRecord(cursor));
     return (this.#cached = records);

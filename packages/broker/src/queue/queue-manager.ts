@@ -44,7 +44,7 @@ export class QueueManager {
     const budget = { used: 0, max: limit.max };
     const onFailed = (queue: QueuePartition): void => {
       replicas.deadlines.after(reloadDelayMs, () => {
-        if (this.#queues.get(queue.replica.topicId) === queue) this.#load(queue.replica);
+        if (this.#queues.get(queue.replica.topicId) === queue) this.#load(queue.replica, queue.failure);
       });
     };
     this.#deps = { world, replicas, remoteReads, budget, onFailed, log: new RateLimitedLog(world, logger) };
@@ -105,9 +105,10 @@ export class QueueManager {
     this.#queues.get(this.#deps.replicas.image.topics.get(groupId)?.id ?? '')?.onSessionClosed(memberId);
   }
 
-  /** Returns the names of the queues that this broker leads but cannot serve yet. */
-  unloaded(): string[] {
-    return [...this.#queues.values()].flatMap(({ isLoaded, replica }) => (isLoaded ? [] : replica.topic));
+  /** Returns the queues that this broker leads but cannot serve yet. */
+  unloaded(): { readonly queue: string; readonly failure: string | undefined }[] {
+    const unloaded = [...this.#queues.values()].filter(({ isLoaded }) => !isLoaded);
+    return unloaded.map(({ replica, failure }) => ({ queue: replica.topic, failure }));
   }
 
   /** Describes the loaded queues. */
@@ -126,9 +127,9 @@ export class QueueManager {
     for (const topicId of this.#queues.keys()) this.#unload(topicId);
   }
 
-  #load(replica: Replica): void {
+  #load(replica: Replica, previousFailure?: string): void {
     this.#unload(replica.topicId);
-    this.#queues.set(replica.topicId, new QueuePartition(this.#deps, replica));
+    this.#queues.set(replica.topicId, new QueuePartition(this.#deps, replica, previousFailure));
   }
 
   #unload(topicId: string): void {

@@ -54,7 +54,8 @@ export class QueuePartition implements ReplicaWatcher {
   readonly core: QueueCore;
   readonly log: QueueLog;
 
-  constructor(deps: QueuePartitionDeps, replica: Replica) {
+  constructor(deps: QueuePartitionDeps, replica: Replica, previousFailure?: string) {
+    this.#failure = previousFailure;
     this.#deps = deps;
     this.#leaderEpoch = replica.leaderEpoch;
     this.#writtenAt = deps.world.clock.wall();
@@ -67,6 +68,11 @@ export class QueuePartition implements ReplicaWatcher {
 
   get isLoaded(): boolean {
     return this.#state === 'loaded';
+  }
+
+  /** Why the queue was last discarded or could not be loaded. */
+  get failure(): string | undefined {
+    return this.#failure;
   }
 
   get maxJobBytes(): number {
@@ -255,6 +261,7 @@ export class QueuePartition implements ReplicaWatcher {
     await log.scan({ from: lastStableOffset, to: highWatermark, readCommitted: false, onRecord: onUnstable });
     if (this.#state === 'closed') return;
     this.#state = 'loaded';
+    this.#failure = undefined;
     core.restartLocks(clock.monotonic());
     this.onReplicaChanged();
     this.#onChanged();

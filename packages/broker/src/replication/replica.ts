@@ -69,6 +69,8 @@ export interface ReplicaRead {
   readonly allowCachedRead?: boolean;
   /** See `ReadOptions.allowRegion`. */
   readonly allowRegion?: boolean;
+  /** See `ReadOptions.rechecks`. */
+  readonly rechecks?: boolean;
 }
 
 /** The services and callbacks that the broker provides to a replica. */

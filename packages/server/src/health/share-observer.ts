@@ -40,7 +40,7 @@ export class ShareObserver {
     const backlogged = queues.stats().filter(({ waiting, isPaused }) => waiting > 0 && !isPaused);
     backlogged.sort((a, b) => b.oldestDueAgeMs - a.oldestDueAgeMs);
     return [
-      ...queues.unloaded().map((queue) => ({ queue, unloadedMs: this.#lastedMs(`load ${queue}`) })),
+      ...queues.unloaded().map((one) => ({ ...one, unloadedMs: this.#lastedMs(`load ${one.queue}`) })),
       ...backlogged.map(({ queue, waiting, oldestDueAgeMs, workers }) => {
         return { queue, waiting, oldestDueAgeMs, unattendedMs: workers > 0 ? -1 : this.#lastedMs(`queue ${queue}`) };
       }),

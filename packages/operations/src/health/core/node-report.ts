@@ -258,7 +258,7 @@ export interface SharePartitionReport {
 }
 
 export type QueueReport = { readonly queue: string } & (
-  | { readonly unloadedMs: number }
+  | { readonly unloadedMs: number; readonly failure?: string | undefined }
   /** `unattendedMs` is the time for which the queue has had waiting jobs and no workers, or -1. */
   | { readonly waiting: number; readonly oldestDueAgeMs: number; readonly unattendedMs: number }
 );

@@ -43,7 +43,8 @@ function unattendedFinding({ groupId: group, lag }: UnattendedShareGroup): Findi
 function queueFindings(report: QueueReport, stallMs: number): Finding[] {
   const { queue: group } = report;
   if ('unloadedMs' in report) {
-    const problem = `Queue ${group} runs no jobs: its leader has been loading it for ${duration(report.unloadedMs)}.`;
+    const loading = `Queue ${group} runs no jobs: its leader has been loading it for ${duration(report.unloadedMs)}.`;
+    const problem = report.failure === undefined ? loading : `${loading} The last error was: ${report.failure}.`;
     return report.unloadedMs < stallMs / 3 ? [] : [finding('queue-overdue', problem, { group })];
   }
   const { waiting, oldestDueAgeMs, unattendedMs } = report;
