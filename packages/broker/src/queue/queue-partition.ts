@@ -102,11 +102,10 @@ export class QueuePartition implements ReplicaWatcher {
 
   /**
    * Returns the broker's budget that is needed for this index to grow by `bytes`. A queue may use half of the memory
-   * that the others leave, so that one full queue does not block them.
+   * that the other queues and its own free rows leave, so that one full queue does not block them.
    */
   claimedBytes(bytes = 0): number {
-    const { used } = this.#deps.budget;
-    return Math.max(used, used - this.#reportedBytes + 2 * (this.core.usedBytes + bytes));
+    return this.#deps.budget.used + this.core.usedBytes + 2 * bytes;
   }
 
   /** Throws a ProtocolError unless the index can grow by `bytes` and the disk has space. */
@@ -343,8 +342,8 @@ export class QueuePartition implements ReplicaWatcher {
   #hasMemory(bytes: number): boolean {
     const { used, max } = this.#deps.budget;
     const own = this.core.usedBytes + bytes;
-    // Reusing free rows takes no memory, even if a failover has put the broker over its budget.
-    if (2 * own <= this.core.allocatedBytes && used <= 2 * max()) return true;
+    // Reusing free rows takes little memory, even if a failover has put the broker over its budget.
+    if (8 * own <= this.core.allocatedBytes && used <= 2 * max()) return true;
     return this.claimedBytes(bytes) <= max();
   }
 

@@ -26,3 +26,14 @@ test('finds and orders jobs like a map and a sort, through growth, moves and reu
   const sorted = [...model].sort(([, a], [, b]) => a.list - b.list || a.time - b.time || a.offset - b.offset);
   expect([drained, table.usedBytes]).toEqual([sorted.map(([id]) => id), 0]);
 });
+
+test('frees the memory of removed IDs, whatever their sizes', () => {
+  const table = new JobTable(7);
+  for (const length of [240, 244, 248, 252]) {
+    const ids = Array.from({ length: 5000 }, (_, index) => Buffer.from(String(index).padEnd(length, 'x')));
+    const rows = ids.map((id) => table.insert(id, 0, 0, 0));
+    for (const row of rows.slice(0, -1)) table.remove(row);
+    expect(table.find(ids.at(-1) as Buffer)).toBe(rows.at(-1));
+  }
+  expect(table.allocatedBytes).toBeLessThan(600_000);
+});

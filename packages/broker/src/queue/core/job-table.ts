@@ -83,11 +83,13 @@ class RowArray {
   }
 }
 
-/** Stores IDs in cells of one size. A free cell holds the number of the next free one. */
+/**
+ * Stores IDs in cells of one size, each followed by its row. The last cell fills any gap, so the memory of removed IDs
+ * is freed for IDs of other sizes.
+ */
 interface IdSlab {
   readonly pages: Buffer[];
   cells: number;
-  free: number;
 }
 
 interface Heap {
@@ -95,7 +97,7 @@ interface Heap {
   size: number;
 }
 
-const cellBytesOf = (idLength: number): number => (idLength + 3) & ~3;
+const cellBytesOf = (idLength: number): number => ((idLength + 3) & ~3) + 4;
 
 export const indexBytesOf = (idLength: number): number => rowBytes + cellBytesOf(idLength);
 
@@ -142,7 +144,7 @@ export class JobTable {
     return this.#usedBytes;
   }
 
-  /** Includes the free rows and cells, which later jobs reuse. */
+  /** Includes the free rows, which later jobs reuse. */
   get allocatedBytes(): number {
     return this.#allocatedBytes;
   }
@@ -228,9 +230,7 @@ export class JobTable {
       while (this.#next.get(previous) !== row) previous = this.#next.get(previous);
       this.#next.set(previous, this.#next.get(row));
     }
-    const slab = this.#slabOf(row);
-    this.#idPage(row).writeInt32LE(slab.free, this.#idStart(row));
-    slab.free = this.#idCell.get(row);
+    this.#removeId(row);
     this.#usedBytes -= indexBytesOf(this.#idLength.get(row));
     this.#idLength.set(row, 0);
     this.#next.set(row, this.#freeRow);
@@ -271,18 +271,31 @@ export class JobTable {
   #storeId(row: number, id: Uint8Array): void {
     this.#idLength.set(row, id.length);
     const slab = this.#slabOf(row);
-    if (slab.free < 0 && slab.cells % idsPerPage === 0) {
+    if (slab.cells === slab.pages.length * idsPerPage) {
       const page = Buffer.alloc(idsPerPage * cellBytesOf(id.length));
       slab.pages.push(page);
       this.#allocatedBytes += page.length;
     }
-    this.#idCell.set(row, slab.free < 0 ? slab.cells++ : slab.free);
-    if (slab.free >= 0) slab.free = this.#idPage(row).readInt32LE(this.#idStart(row));
+    this.#idCell.set(row, slab.cells++);
     this.#idPage(row).set(id, this.#idStart(row));
+    this.#idPage(row).writeInt32LE(row, this.#idStart(row) + cellBytesOf(id.length) - 4);
+  }
+
+  #removeId(row: number): void {
+    const slab = this.#slabOf(row);
+    const cellBytes = cellBytesOf(this.#idLength.get(row));
+    const last = --slab.cells;
+    const lastPage = slab.pages[Math.floor(last / idsPerPage)] as Buffer;
+    const lastStart = (last % idsPerPage) * cellBytes;
+    const [page, start] = [this.#idPage(row), this.#idStart(row)];
+    for (let index = 0; index < cellBytes; index++) page[start + index] = lastPage[lastStart + index] as number;
+    this.#idCell.set(page.readInt32LE(start + cellBytes - 4), this.#idCell.get(row));
+    // Half a page of slack avoids an allocation for every job at a page boundary.
+    if (slab.cells < (slab.pages.length - 1.5) * idsPerPage) this.#allocatedBytes -= slab.pages.pop()?.length ?? 0;
   }
 
   #slabOf(row: number): IdSlab {
-    return (this.#slabs[cellBytesOf(this.#idLength.get(row)) >>> 2] ??= { pages: [], cells: 0, free: -1 });
+    return (this.#slabs[cellBytesOf(this.#idLength.get(row)) >>> 2] ??= { pages: [], cells: 0 });
   }
 
   #idPage(row: number): Buffer {
