@@ -1,6 +1,6 @@
 import { Chunks, must } from '@tidelog/core';
 import { buildBatch, JobOutcome, recordCursor } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { QueueCore, type AcquiredJob, type AcquireRequest } from './queue-core.ts';
 import { Decision, type JobRecord } from './queue-records.ts';
 
@@ -157,4 +157,12 @@ test.for([
   ['* * * * *', 'Mars/Olympus'],
 ] as const)('rejects the schedule "%s" in %s', ([cron, timeZone]) => {
   expect(() => new Scenario().schedule(cron, timeZone)).toThrow('invalid schedule');
+});
+
+test('the spellings of a time zone share one cached formatter', () => {
+  const queue = new Scenario();
+  queue.schedule('0 9 * * *', 'Asia/Tokyo');
+  using formatter = vi.spyOn(Intl, 'DateTimeFormat');
+  queue.schedule('0 9 * * *', 'ASIA/tokyo');
+  expect(formatter).not.toHaveBeenCalled();
 });

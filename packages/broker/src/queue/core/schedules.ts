@@ -113,7 +113,9 @@ function nextOccurrence({ cron, timeZone, everyMs, nextAt }: Schedule, now: Mill
   // Without a range of years, the search for an impossible date would block the event loop.
   const year = new Date(now).getUTCFullYear();
   try {
-    const pattern = new Cron(`${fields.join(' ')} ${year - 1}-${year + searchedYears}`, { timezone: timeZone });
+    // The library permanently caches a formatter for each spelling of a time zone.
+    const timezone = timeZone.toLowerCase();
+    const pattern = new Cron(`${fields.join(' ')} ${year - 1}-${year + searchedYears}`, { timezone });
     const next = pattern.nextRun(new Date(now))?.getTime() ?? now;
     return next > now ? next : `it has no occurrence in the next ${searchedYears} years`;
   } catch (error) {
