@@ -19,6 +19,7 @@ const heapDivisors = {
   client_quotas: 64,
   scram_credentials: 64,
   acls: 32,
+  job_locks: 16,
   // The indexes of job queues are outside the heap.
   job_queues: 2,
 };

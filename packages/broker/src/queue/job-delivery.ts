@@ -49,6 +49,7 @@ export interface DeliveredJobs {
 }
 
 const maxLockMs: Millis = 3_600_000;
+const maxWorkerIdLength = 64;
 const maxToken = 2 ** 52;
 const noJobs: DeliveredJobs = { jobs: [], records: Chunks.empty, acquiredRecords: [] };
 
@@ -180,10 +181,11 @@ function reserve({ maxBytes }: Request, context: RequestContext): number {
 
 /** Validates a worker's request, and combines its acknowledgements with their tokens and failures. */
 function outcomesOf(
-  { topics }: Request,
+  { topics, memberId }: Request & ShareMember,
   { lockMs, nextToken, held, failures }: WorkerFields,
   topicId: string,
 ): JobReport[] {
+  checkRange('the length of the worker ID', memberId.length, maxWorkerIdLength);
   checkRange('lockMs', lockMs, maxLockMs);
   checkRange('nextToken', nextToken, maxToken);
   checkRange('the number of held jobs', Math.max(held.length, failures.length), 2 * maxActiveJobs);

@@ -42,12 +42,15 @@ export class QueueManager {
   constructor({ world, logger, metrics, settings, replicas, remoteReads }: QueueManagerOptions) {
     const limit = settings.stateLimit('job_queues');
     const budget = { used: 0, max: limit.max };
+    const lockLimit = settings.stateLimit('job_locks');
+    const lockBudget = { used: 0, max: lockLimit.max };
+    registerLimit(metrics, { ...lockLimit, measure: () => lockBudget.used });
     const onFailed = (queue: QueuePartition): void => {
       replicas.deadlines.after(reloadDelayMs, () => {
         if (this.#queues.get(queue.replica.topicId) === queue) this.#load(queue.replica, queue.failure);
       });
     };
-    this.#deps = { world, replicas, remoteReads, budget, onFailed, log: new RateLimitedLog(world, logger) };
+    this.#deps = { world, replicas, remoteReads, budget, lockBudget, onFailed, log: new RateLimitedLog(world, logger) };
     replicas.addLeadershipListener({
       onElected: ({ topic, topicId, partition }) => {
         const replica = partition === 0 && isJobQueue(replicas.image, topic) ? replicas.getById(topicId, 0) : undefined;

@@ -2,14 +2,21 @@
 import { Chunks, errorMessage, type Deadline, type Millis, type RateLimitedLog } from '@tidelog/core';
 import { buildBatch, ErrorCode, errorName, ProtocolError, type RecordCursor } from '@tidelog/protocol';
 import type { Replica, ReplicaWatcher } from '../replication/replica.ts';
-import { QueueCore, reservationBytes } from './core/queue-core.ts';
+import { lockBytes, QueueCore, reservationBytes } from './core/queue-core.ts';
 import { Decision, type JobRecord } from './core/queue-records.ts';
 import { QueueLog, type QueueLogDeps } from './queue-log.ts';
 
+interface Budget {
+  used: number;
+  readonly max: () => number;
+}
+
 export interface QueuePartitionDeps extends QueueLogDeps {
   readonly log: RateLimitedLog;
-  /** The memory of all queues on this broker. */
-  readonly budget: { used: number; readonly max: () => number };
+  /** The memory of the indexes of all queues on this broker. */
+  readonly budget: Budget;
+  /** The heap that their locks and workers take. */
+  readonly lockBudget: Budget;
   /** Called after the queue has closed itself because its state may differ from its log. */
   readonly onFailed: (queue: QueuePartition) => void;
 }
@@ -29,6 +36,8 @@ const wakeAgainMs: Millis = 20;
 /** Queues share connections, so a response must not wait long for one of them. */
 const commitTimeoutMs: Millis = 5000;
 const minIdleWriteMs: Millis = 60_000;
+/** A queue can have this many locks and workers even if other queues have used up the budget. */
+const minLocks = 32;
 const loadWaitMs: Millis = 200;
 const maxIndexedPerStep = 10_000;
 const maxJobBytes = 16 * 1024 * 1024;
@@ -48,6 +57,7 @@ export class QueuePartition implements ReplicaWatcher {
   #appendedEnd = 0;
   #writtenAt: Millis;
   #reportedBytes = 0;
+  #reportedLockBytes = 0;
   #timer: Deadline | undefined;
   #lockCheckAt: Millis = 0;
   readonly replica: Replica;
@@ -60,7 +70,7 @@ export class QueuePartition implements ReplicaWatcher {
     this.#leaderEpoch = replica.leaderEpoch;
     this.#writtenAt = deps.world.clock.wall();
     this.replica = replica;
-    this.core = new QueueCore(deps.world.random.below(2 ** 31));
+    this.core = new QueueCore(deps.world.random.below(2 ** 31), () => this.#maxLocks);
     this.log = new QueueLog(deps, replica);
     this.#loading = this.#load().catch((error: unknown) => this.fail(errorMessage(error)));
     replica.watch(this);
@@ -351,5 +361,13 @@ export class QueuePartition implements ReplicaWatcher {
     const bytes = this.isLoaded ? this.core.allocatedBytes : 0;
     this.#deps.budget.used += bytes - this.#reportedBytes;
     this.#reportedBytes = bytes;
+    const ofLocks = this.isLoaded ? this.core.lockCount * lockBytes : 0;
+    this.#deps.lockBudget.used += ofLocks - this.#reportedLockBytes;
+    this.#reportedLockBytes = ofLocks;
+  }
+
+  get #maxLocks(): number {
+    const { used, max } = this.#deps.lockBudget;
+    return Math.max(minLocks, Math.floor((max() - used + this.#reportedLockBytes) / 2 / lockBytes));
   }
 }

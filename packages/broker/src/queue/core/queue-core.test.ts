@@ -11,7 +11,8 @@ const jobOf = (id: string): JobRecord => ({ key: Buffer.from(id), value: Buffer.
 class Scenario {
   readonly #log: JobRecord[] = [];
   #nextToken = 0;
-  core = new QueueCore(1);
+  maxLocks = Infinity;
+  core = new QueueCore(1, () => this.maxLocks);
   now = 0;
 
   constructor(...ids: string[]) {
@@ -50,7 +51,7 @@ class Scenario {
 
   /** Replays the compacted log on a new leader. */
   failOver(): void {
-    this.core = new QueueCore(2);
+    this.core = new QueueCore(2, () => this.maxLocks);
     const latest = new Map(this.#log.map((record) => [String(record.key), record]));
     for (const [offset, record] of this.#log.entries()) {
       const isLatest = latest.get(String(record.key)) === record;
@@ -106,6 +107,14 @@ test('only interruptions of a job that runs alone can make it dead', () => {
     queue.failOver();
   }
   expect(queue.status).toMatchObject({ waiting: 1, dead: 1 });
+});
+
+test('locks and workers stay within their limit, and idle workers do not use it up', () => {
+  const queue = new Scenario(...Array.from({ length: 100 }, (_, index) => String(index)));
+  queue.maxLocks = 32;
+  for (let worker = 0; worker < 100; worker++) queue.fetch({ workerId: `idle ${worker}`, maxJobs: 0 });
+  for (let worker = 0; worker < 100; worker++) queue.fetch({ workerId: `busy ${worker}`, maxJobs: 1 });
+  expect([queue.core.lockCount, queue.status]).toMatchObject([32, { active: 12 }]);
 });
 
 test('a new leader knows up to which time receipts were overwritten', () => {

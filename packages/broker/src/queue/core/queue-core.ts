@@ -119,6 +119,8 @@ export const reservationBytes = 2048;
 export const maxActiveJobs = 10_000;
 /** Beyond this number, workers are tracked only while they hold jobs. */
 const maxIdleWorkers = 1000;
+/** The heap that a lock or a worker takes. */
+export const lockBytes = 512;
 const maxInterruptions = 5;
 const maxErrorLength = 1200;
 const maxStackLength = 4000;
@@ -131,6 +133,7 @@ const minReclaimedBytes = 256 * 1024;
 
 export class QueueCore {
   readonly #seed: number;
+  readonly #maxLocks: () => number;
   readonly #workers = new Map<string, WorkerLocks>();
   /** The locks of workers, by row. */
   readonly #locks = new Map<number, { readonly worker: WorkerLocks; readonly token: number }>();
@@ -153,8 +156,10 @@ export class QueueCore {
   readonly alterReceipts: Receipts = new Receipts(keyPrefixes.alterReceipt);
   readonly schedules = new Schedules();
 
-  constructor(seed: number) {
+  /** `maxLocks` returns the limit on `lockCount`. */
+  constructor(seed: number, maxLocks: () => number) {
     this.#seed = seed;
+    this.#maxLocks = maxLocks;
     this.#jobs = new JobTable(seed);
   }
 
@@ -168,6 +173,16 @@ export class QueueCore {
 
   get allocatedBytes(): number {
     return this.#jobs.allocatedBytes + this.addReceipts.bytes + this.alterReceipts.bytes + this.#otherBytes;
+  }
+
+  /** The number of locks and workers. */
+  get lockCount(): number {
+    return this.#locks.size + this.#memberLocks.size + this.#workers.size;
+  }
+
+  /** Idle workers must leave most of the limit to locks. */
+  get #maxIdleWorkers(): number {
+    return Math.min(maxIdleWorkers, this.#maxLocks() / 4);
   }
 
   get #otherBytes(): number {
@@ -262,7 +277,8 @@ export class QueueCore {
     for (const [token, row] of worker.rows)
       if (token < nextToken && !listed.has(token)) this.#change(row, {}, decision);
     Object.assign(worker, { lockMs, expiresAt: decision.monotonic + lockMs, isAlone });
-    if (worker.rows.size === 0 && (lockMs === 0 || this.#workers.size > maxIdleWorkers)) this.#workers.delete(workerId);
+    if (worker.rows.size === 0 && (lockMs === 0 || this.#workers.size > this.#maxIdleWorkers))
+      this.#workers.delete(workerId);
     return lost;
   }
 
@@ -283,7 +299,7 @@ export class QueueCore {
     const { config } = rules.policy;
     const expiresAt = decision.monotonic + config['share.record.lock.duration.ms'];
     // This entry only makes the member count as a worker.
-    if (this.#workers.size < maxIdleWorkers) this.#workerOf(rules.memberId).expiresAt = expiresAt;
+    if (this.#workers.size < this.#maxIdleWorkers) this.#workerOf(rules.memberId).expiresAt = expiresAt;
     const acquired = this.#take({ ...limits, acceptsSuspect: true }, decision, (row) => {
       this.#jobs.move(row, List.ACTIVE, this.#jobs.timeOf(row));
       this.#memberLocks.set(this.#jobs.offsetOf(row), { ...rules, row, expiresAt });
@@ -651,7 +667,10 @@ export class QueueCore {
   /** Returns how many more jobs may start now. */
   #capacity(wall: Millis): number {
     const { isPaused, concurrency, rateMax } = this.#settings;
-    const free = Math.min(concurrency || Infinity, maxActiveJobs) - this.#locks.size - this.#memberLocks.size;
+    const active = this.#locks.size + this.#memberLocks.size;
+    // Idle workers can exceed their share after the limit has shrunk, and must not stop the queue.
+    const freeLocks = Math.max(this.#maxLocks() - this.lockCount, active === 0 ? 1 : 0);
+    const free = Math.min(Math.min(concurrency || Infinity, maxActiveJobs) - active, freeLocks);
     return isPaused ? 0 : Math.max(0, Math.min(free, (rateMax || Infinity) - this.#startedInWindow(wall)));
   }
 
