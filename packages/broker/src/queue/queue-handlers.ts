@@ -233,7 +233,9 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
     const firstAttemptAt = request.retryAgeMs < 0 ? Infinity : decision.wall - request.retryAgeMs - retryMarginMs;
     // A purge needs no receipt to be safe, because it spares new jobs.
     if (purge === undefined && firstAttemptAt <= core.alterReceipts.forgottenUpTo) throw unknownOutcome();
-    const count = purge?.ids.filter((id) => core.purge(id, purge, decision)).length ?? alter(queue, request, decision);
+    const count =
+      purge?.ids.filter((id) => core.purge(id, purge, decision)).length ??
+      alter(queue, { ...request, context }, decision);
     core.alterReceipts.write({ requestId, duplicates: [], count }, decision);
     return count;
   };
@@ -259,9 +261,13 @@ async function findPurged(
   return { ...filter, ids: await context.inSteps(core.findUnchanged(filter, maxJobsPerRequest)) };
 }
 
-function alter(queue: QueuePartition, request: RequestOf<typeof AlterQueue>, decision: Decision): number {
+function alter(
+  queue: QueuePartition,
+  request: RequestOf<typeof AlterQueue> & { readonly context: RequestContext },
+  decision: Decision,
+): number {
   const { core } = queue;
-  const { action, ids, limits, schedule } = request;
+  const { action, ids, limits, schedule, context } = request;
   const named = (change: (id: Buffer) => boolean): number => (ids ?? []).filter((id) => change(Buffer.from(id))).length;
   const redrive = (id: Buffer): boolean => core.redrive(id, decision);
   const redriveOldest = (): number => {
@@ -290,7 +296,7 @@ function alter(queue: QueuePartition, request: RequestOf<typeof AlterQueue>, dec
       if (schedule === null) throw invalid('the request has no schedule');
       checkRange('everyMs', schedule.everyMs, maxTime);
       if (!core.schedules.has(schedule.id)) queue.checkCapacity(scheduleBytes);
-      core.schedules.declare(schedule, decision);
+      core.schedules.declare({ ...schedule, principal: context.principal, clientId: context.clientId ?? '' }, decision);
       return 1;
     case QueueAction.UNSCHEDULE:
       return named((id) => core.schedules.remove(id.toString(), decision));

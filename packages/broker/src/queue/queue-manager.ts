@@ -4,9 +4,11 @@ import { RateLimitedLog, registerLimit, type Chunks, type Logger, type Metrics, 
 import type { AppendOutcome } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, jobStates, ProtocolError, readBatchHeader } from '@tidelog/protocol';
+import type { ClientQuotas } from '@tidelog/security';
 import type { Replica, ReplicaAppend } from '../replication/replica.ts';
 import type { QueueStatus } from './core/queue-core.ts';
 import { parseJobs } from './core/queue-records.ts';
+import type { Throttle } from './core/schedules.ts';
 import type { QueueLogDeps } from './queue-log.ts';
 import { QueuePartition, type QueuePartitionDeps } from './queue-partition.ts';
 
@@ -14,6 +16,7 @@ interface QueueManagerOptions extends QueueLogDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly settings: Settings;
+  readonly quotas: ClientQuotas;
 }
 
 export interface QueueStats extends QueueStatus {
@@ -39,7 +42,7 @@ export class QueueManager {
   /** By topic ID. */
   readonly #queues = new Map<string, QueuePartition>();
 
-  constructor({ world, logger, metrics, settings, replicas, remoteReads }: QueueManagerOptions) {
+  constructor({ world, logger, metrics, settings, quotas, replicas, remoteReads }: QueueManagerOptions) {
     const limit = settings.stateLimit('job_queues');
     const budget = { used: 0, max: limit.max };
     const lockLimit = settings.stateLimit('job_locks');
@@ -50,7 +53,14 @@ export class QueueManager {
         if (this.#queues.get(queue.replica.topicId) === queue) this.#load(queue.replica, queue.failure);
       });
     };
-    this.#deps = { world, replicas, remoteReads, budget, lockBudget, onFailed, log: new RateLimitedLog(world, logger) };
+    const throttleSchedule: Throttle = (schedule) => {
+      const delayMs = quotas.admissionDelayMs('producer_byte_rate', schedule);
+      // An occurrence writes the template twice: in the job and in the schedule.
+      if (delayMs === 0) quotas.charge('producer_byte_rate', schedule, 2 * schedule.template.length);
+      return delayMs;
+    };
+    const log = new RateLimitedLog(world, logger);
+    this.#deps = { world, replicas, remoteReads, budget, lockBudget, throttleSchedule, onFailed, log };
     replicas.addLeadershipListener({
       onElected: ({ topic, topicId, partition }) => {
         const replica = partition === 0 && isJobQueue(replicas.image, topic) ? replicas.getById(topicId, 0) : undefined;

@@ -4,6 +4,7 @@ import { buildBatch, ErrorCode, errorName, ProtocolError, type RecordCursor } fr
 import type { Replica, ReplicaWatcher } from '../replication/replica.ts';
 import { lockBytes, QueueCore, reservationBytes } from './core/queue-core.ts';
 import { Decision, type JobRecord } from './core/queue-records.ts';
+import type { Throttle } from './core/schedules.ts';
 import { QueueLog, type QueueLogDeps } from './queue-log.ts';
 
 interface Budget {
@@ -17,6 +18,7 @@ export interface QueuePartitionDeps extends QueueLogDeps {
   readonly budget: Budget;
   /** The heap that their locks and workers take. */
   readonly lockBudget: Budget;
+  readonly throttleSchedule: Throttle;
   /** Called after the queue has closed itself because its state may differ from its log. */
   readonly onFailed: (queue: QueuePartition) => void;
 }
@@ -211,7 +213,7 @@ export class QueuePartition implements ReplicaWatcher {
       return this.#arm(tickMs);
     }
     const tick = (decision: Decision): number => {
-      if (this.#canSchedule) core.fireSchedules(decision);
+      if (this.#canSchedule) core.fireSchedules(decision, this.#deps.throttleSchedule);
       // Only an append rolls the active segment, and compaction cannot remove finished jobs before that.
       if (decision.wall - this.#writtenAt > Math.max(replica.log?.config.segmentMs ?? 0, minIdleWriteMs))
         core.configure({}, decision);

@@ -133,6 +133,7 @@ export class TestBroker {
         remoteReads: this.remoteReads,
         logger: silentLogger,
         metrics: noMetrics,
+        quotas: quotasWith(world.clock),
       }),
       transactions,
       verifier: new TransactionVerifier({ world, peers, image, here, settings }),

@@ -14,6 +14,7 @@ class Scenario {
   maxLocks = Infinity;
   core = new QueueCore(1, () => this.maxLocks);
   now = 0;
+  throttleMs = 0;
 
   constructor(...ids: string[]) {
     for (const id of ids) this.decide((decision) => this.core.add(jobOf(id), decision));
@@ -46,7 +47,7 @@ class Scenario {
   wait(ms: number): void {
     this.now += ms;
     this.decide((decision) => this.core.expireLocks(decision));
-    this.decide((decision) => this.core.fireSchedules(decision));
+    this.decide((decision) => this.core.fireSchedules(decision, () => this.throttleMs));
   }
 
   /** Replays the compacted log on a new leader. */
@@ -62,7 +63,8 @@ class Scenario {
   }
 
   schedule(cron: string, timeZone: string): void {
-    const definition = { id: 's', cron, timeZone, everyMs: 0, template: buildBatch({ records: [jobOf('s')] }) };
+    const template = buildBatch({ records: [jobOf('s')] });
+    const definition = { id: 's', cron, timeZone, everyMs: 0, template, principal: '', clientId: '' };
     this.decide((decision) => this.core.schedules.declare(definition, decision));
   }
 
@@ -115,6 +117,18 @@ test('locks and workers stay within their limit, and idle workers do not use it 
   for (let worker = 0; worker < 100; worker++) queue.fetch({ workerId: `idle ${worker}`, maxJobs: 0 });
   for (let worker = 0; worker < 100; worker++) queue.fetch({ workerId: `busy ${worker}`, maxJobs: 1 });
   expect([queue.core.lockCount, queue.status]).toMatchObject([32, { active: 12 }]);
+});
+
+test('a throttled schedule waits, and then adds one job', () => {
+  const queue = new Scenario();
+  queue.schedule('* * * * * *', 'UTC');
+  queue.throttleMs = 5000;
+  queue.wait(1000);
+  queue.throttleMs = 0;
+  queue.wait(4999);
+  expect(queue.status).toMatchObject({ waiting: 0 });
+  queue.wait(1);
+  expect([queue.status, queue.core.schedules.nextAt]).toMatchObject([{ waiting: 1 }, 7000]);
 });
 
 test('a new leader knows up to which time receipts were overwritten', () => {

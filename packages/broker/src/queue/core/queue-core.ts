@@ -32,7 +32,7 @@ import {
   type JobRecord,
 } from './queue-records.ts';
 import { Receipts } from './receipts.ts';
-import { scheduleBytes, Schedules } from './schedules.ts';
+import { scheduleBytes, Schedules, type Throttle } from './schedules.ts';
 
 export type JobState = (typeof jobStates)[number];
 type StateChange = EncodeOf<typeof JobStateValue>;
@@ -404,9 +404,11 @@ export class QueueCore {
     }
   }
 
-  fireSchedules(decision: Decision): void {
+  fireSchedules(decision: Decision, throttle: Throttle): void {
     for (let left = maxSchedulesPerStep; left > 0 && this.schedules.nextAt <= decision.wall; left--) {
-      const { job, renewal } = this.schedules.fire(decision);
+      const fired = this.schedules.fire(decision, throttle);
+      if (fired === undefined) continue;
+      const { job, renewal } = fired;
       if (this.isUnfinished(job.key) || this.isReserved(job.key)) decision.write(renewal);
       else this.#put(job, decision.write(job, renewal), decision.wall);
     }

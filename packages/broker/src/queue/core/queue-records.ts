@@ -60,7 +60,14 @@ export const JobStateValue = data('JobStateValue', {
 
 export const ScheduleValue = data('ScheduleValue', {
   ...format,
-  fields: { ...scheduleFields, template: bytes(), nextAt: int64() },
+  fields: {
+    ...scheduleFields,
+    template: bytes(),
+    nextAt: int64(),
+    // The client that declared the schedule. The jobs count toward its produce quota.
+    principal: string({ default: '', tag: 0 }),
+    clientId: string({ default: '', tag: 1 }),
+  },
 });
 
 export const ReceiptValue = data('ReceiptValue', {

@@ -14,6 +14,8 @@ import {
 
 type Schedule = ValueOf<typeof ScheduleValue>;
 type Definition = Omit<Schedule, 'nextAt'>;
+/** Charges one job of a schedule to its quota and returns 0, or returns how long the schedule must wait. */
+export type Throttle = (schedule: Schedule) => Millis;
 
 const maxSchedules = 1000;
 const maxTemplateBytes = 16 * 1024;
@@ -75,9 +77,14 @@ export class Schedules {
     return true;
   }
 
-  /** Advances the earliest due schedule past now. The caller must write both records in one batch. */
-  fire(decision: Decision): { readonly job: JobRecord; readonly renewal: RecordInput } {
+  /**
+   * Advances the earliest due schedule past now. The caller must write both records in one batch. If `throttle` returns
+   * a delay, the schedule only waits for that time.
+   */
+  fire(decision: Decision, throttle: Throttle): { readonly job: JobRecord; readonly renewal: RecordInput } | undefined {
     const schedule = must(this.#byTime.popDue(decision.wall));
+    const delayMs = throttle(schedule);
+    if (delayMs > 0) return void this.#byId.set(schedule.id, this.#byTime.add(schedule, decision.wall + delayMs));
     const key = Buffer.from(`${schedule.id}:${schedule.nextAt}`);
     const next = nextOccurrence(schedule, decision.wall);
     const renewal = this.#change(schedule.id, { ...schedule, nextAt: typeof next === 'string' ? -1 : next }, decision);
