@@ -60,7 +60,7 @@ export async function fetchAsWorker(
   context: RequestContext,
 ): Promise<ResponseInputOf<typeof ShareFetch>> {
   const { memberId: workerId, worker } = request;
-  const { lockMs, nextToken, acceptsSuspect, isAlone } = worker;
+  const { lockMs, nextToken, acceptsSuspect, isAlone, suspectToken } = worker;
   const empty = { acquisitionLockTimeoutMs: lockMs, responses: [], nodeEndpoints: [] };
   try {
     const queue = await open(deps, context, request.groupId, 'READ');
@@ -68,7 +68,7 @@ export async function fetchAsWorker(
     const outcomes = outcomesOf(request, worker, replica.topicId);
     const held = worker.held.map(({ token }) => token);
     const maxJobs = Math.min(request.maxRecords, maxJobsPerRequest);
-    const report = { workerId, lockMs, nextToken, acceptsSuspect, isAlone, held, outcomes, maxJobs };
+    const report = { workerId, lockMs, nextToken, acceptsSuspect, isAlone, suspectToken, held, outcomes, maxJobs };
     const quotaDelayMs = Math.min(Math.ceil(deps.quotas.admissionDelayMs('consumer_byte_rate', context)), 1000);
     const maxBytes = quotaDelayMs > 0 ? 0 : reserve(request, context);
     const { lost, acquired } = queue.decide(

@@ -29,6 +29,7 @@ export interface Delivery {
   readonly token: number;
   readonly attempt: number;
   readonly interruptions: number;
+  readonly isExclusive: boolean;
   readonly record: BatchRecord;
   /** Created on first use, because an AbortController costs more than running an empty job. */
   controller: AbortController | undefined;

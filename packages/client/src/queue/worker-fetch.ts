@@ -14,6 +14,7 @@ interface WorkerFetch {
   readonly maxJobs: number;
   readonly acceptsSuspect: boolean;
   readonly isAlone: boolean;
+  readonly suspectToken: number;
   readonly held: ReadonlyMap<number, Delivery>;
   readonly outcomes: readonly RunResult['report'][];
 }
@@ -31,7 +32,7 @@ export async function fetchJobs(
   fetch: WorkerFetch,
   requestTimeoutMs: Millis,
 ): Promise<FetchedJobs> {
-  const { lockMs, nextToken, acceptsSuspect, isAlone, maxJobs } = fetch;
+  const { lockMs, nextToken, acceptsSuspect, isAlone, suspectToken, maxJobs } = fetch;
   const acknowledgements = new Acknowledgements();
   for (const { token, outcome } of fetch.outcomes) {
     const type = outcome === JobOutcome.COMPLETE ? 'accept' : outcome === JobOutcome.DEAD ? 'reject' : 'release';
@@ -55,15 +56,15 @@ export async function fetchJobs(
     shareAcquireMode: recordLimitMode,
     topics: [{ topicId: leader.cluster.metadata.topic(leader.name)?.topicId ?? zeroUuid, partitions }],
     forgottenTopicsData: [],
-    worker: { lockMs, nextToken, acceptsSuspect, isAlone, held, failures },
+    worker: { lockMs, nextToken, acceptsSuspect, isAlone, suspectToken, held, failures },
   });
   const response = await leader.sendOnce(ShareFetch, request, { purpose: 'queue work', requestTimeoutMs });
   const worker = must(response.worker ?? undefined);
   const partition = must(response.responses[0]?.partitions[0]);
   const { records, unreadable } = readAcquired(partition.records, partition.acquiredRecords);
   if (unreadable.length > 0) throw new KafkaError('CORRUPT_MESSAGE', `A response for queue ${leader.name} is corrupt`);
-  const deliveries = worker.jobs.map(({ token, attempt, interruptions }, index) => {
-    return { token, attempt, interruptions, record: must(records[index]).record, controller: undefined };
+  const deliveries = worker.jobs.map(({ token, attempt, interruptions, isExclusive }, index) => {
+    return { token, attempt, interruptions, isExclusive, record: must(records[index]).record, controller: undefined };
   });
   return { ...worker, deliveries: deliveries.sort((one, other) => one.token - other.token) };
 }

@@ -1,6 +1,6 @@
 /** A queue worker. It has one ShareFetch request in flight, which reports outcomes, renews locks and acquires jobs. */
 import { Deadlines, randomUuid, RateLimitedLog, type Deadline, type Millis, type Uuid } from '@tidelog/core';
-import { DescribeQueue, jobIsolation, JobOutcome, maxJobsPerRequest } from '@tidelog/protocol';
+import { DescribeQueue, suspectInterruptions, JobOutcome, maxJobsPerRequest } from '@tidelog/protocol';
 import { RetryBackoff } from '../cluster/core/backoff.ts';
 import { awaitClosed } from '../consumer/close-warning.ts';
 import { unresponsiveAfterMs, type ConsumerHealth } from '../consumer/health.ts';
@@ -238,6 +238,7 @@ export class Worker implements AsyncDisposable {
       maxJobs: this.#freeSlots,
       acceptsSuspect,
       isAlone: hadSuspect ? idle.isolation.isAlone(this.#idle) : idle.isolation.workers.size === 1,
+      suspectToken: this.#suspect?.token ?? -1,
       held: this.#held,
       outcomes,
     };
@@ -281,9 +282,9 @@ export class Worker implements AsyncDisposable {
     }
     this.#held.set(delivery.token, delivery);
     this.#running.add(delivery);
-    if (delivery.interruptions < jobIsolation.suspect) return this.#start(delivery);
+    if (delivery.interruptions < suspectInterruptions) return this.#start(delivery);
     this.#suspect = delivery;
-    isolation.onAcquired(delivery.interruptions);
+    isolation.onAcquired(delivery);
     this.#mustReport = true;
     this.#suspectStartsAt = isolation.isExclusive ? this.#host.cluster.world.clock.monotonic() + this.#lockMs : 0;
   }

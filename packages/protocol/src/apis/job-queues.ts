@@ -36,8 +36,8 @@ export const QueueAction = {
 
 /** The most jobs that one request can add, acquire, finish, list or alter. */
 export const maxJobsPerRequest = 500;
-/** The numbers of interruptions from which a client runs one such job at a time, and takes no other jobs meanwhile. */
-export const jobIsolation = { suspect: 2, exclusive: 3 } as const;
+/** The number of interruptions from which a job is a suspect. A client runs one suspect at a time. */
+export const suspectInterruptions = 2;
 
 const version0 = { versions: [0, 0], flexibleSince: 0 } as const;
 const error = { errorCode: int16({ default: 0 }), errorMessage: string({ nullable: true, default: null }) };
@@ -79,6 +79,8 @@ export const workerRequestFields = {
   acceptsSuspect: boolean(),
   // True if the client runs no jobs of other workers, so that they cannot be the cause of a crash.
   isAlone: boolean({ default: false }),
+  // The token of the suspect that occupies the client's slot for suspects, or -1.
+  suspectToken: int64({ default: -1 }),
   // All jobs that the worker holds, including those that the request acknowledges.
   held: array({ token: int64(), offset: int64() }),
   // The details of released and rejected jobs. A release without them does not count against the job.
@@ -95,8 +97,8 @@ export const workerRequestFields = {
 export const workerResponseFields = {
   // The tokens of the request whose jobs the worker did not hold.
   lost: array(int64()),
-  // One entry for each acquired record, in the order of their offsets.
-  jobs: array({ token: int64(), attempt: int32(), interruptions: int8() }),
+  // One entry for each acquired record, in the order of their offsets. An exclusive job must run alone.
+  jobs: array({ token: int64(), attempt: int32(), interruptions: int8(), isExclusive: boolean() }),
   hasJobs: boolean(),
   hasSuspects: boolean(),
   // How long the fetch quota withholds jobs. The connection is not muted, because that would delay renewals.

@@ -36,6 +36,7 @@ class Scenario {
       maxJobs: 10,
       acceptsSuspect: true,
       isAlone: true,
+      suspectToken: -1,
       held: [],
       outcomes: [],
       ...fields,
@@ -109,6 +110,22 @@ test('only interruptions of a job that runs alone can make it dead', () => {
     queue.failOver();
   }
   expect(queue.status).toMatchObject({ waiting: 1, dead: 1 });
+});
+
+test('only the job that was the current suspect at a crash must run alone afterward', () => {
+  const queue = new Scenario('a', 'b', 'c');
+  /** Acquires the three jobs, of which a suspect takes a request of its own. */
+  const acquireAll = (): AcquiredJob[] => {
+    const jobs: AcquiredJob[] = [];
+    while (jobs.length < 3) jobs.push(...queue.fetch({ held: jobs.map(({ token }) => token), isAlone: false }));
+    return jobs;
+  };
+  for (let crash = 0; crash < 3; crash++) {
+    acquireAll();
+    queue.wait(lockMs);
+  }
+  queue.failOver();
+  expect(acquireAll().filter(({ isExclusive }) => isExclusive)).toHaveLength(1);
 });
 
 test('locks and workers stay within their limit, and idle workers do not use it up', () => {

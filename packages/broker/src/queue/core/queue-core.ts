@@ -8,7 +8,7 @@
 import type { Millis } from '@tidelog/core';
 import {
   jobHeaderOf,
-  jobIsolation,
+  suspectInterruptions,
   JobOutcome,
   maxSizeOfRecord,
   type EncodeOf,
@@ -46,6 +46,7 @@ export interface AcquireRequest {
   readonly maxJobs: number;
   readonly acceptsSuspect: boolean;
   readonly isAlone: boolean;
+  readonly suspectToken: number;
   readonly held: readonly number[];
   readonly outcomes: readonly JobReport[];
 }
@@ -71,6 +72,7 @@ export interface JobView {
 export interface AcquiredJob extends Pick<JobView, 'offset' | 'attempt' | 'interruptions' | 'maxBytes'> {
   readonly token: number;
   readonly row: number;
+  readonly isExclusive: boolean;
 }
 
 export interface QueueStatus extends Record<JobState, number> {
@@ -95,6 +97,7 @@ interface WorkerLocks {
   lockMs: Millis;
   expiresAt: Millis;
   isAlone: boolean;
+  suspectToken: number;
 }
 
 /** As in Kafka, each lock of a member expires on its own, and a new leader does not know it. */
@@ -103,6 +106,9 @@ interface MemberLock extends MemberRules {
   row: number;
   expiresAt: Millis;
 }
+
+/** When a job was interrupted, it was one of many, its client's only suspect, or its client's only job. */
+const Strikes = { NONE: 0, ONLY_SUSPECT: 1, ALONE: 2 } as const;
 
 /** Lists 1 to 5 hold the waiting jobs of each priority. */
 const List = { SUSPECT: 0, DELAYED: 6, ACTIVE: 7, DEAD: 8 } as const;
@@ -265,7 +271,8 @@ export class QueueCore {
   }
 
   /** Applies a worker's outcomes, renews its locks and releases the jobs that it omits. Returns its lost tokens. */
-  report({ workerId, lockMs, nextToken, isAlone, held, outcomes }: AcquireRequest, decision: Decision): number[] {
+  report(request: AcquireRequest, decision: Decision): number[] {
+    const { workerId, lockMs, nextToken, isAlone, suspectToken, held, outcomes } = request;
     const worker = this.#workerOf(workerId);
     const lost = held.filter((token) => !worker.rows.has(token));
     for (const outcome of outcomes) {
@@ -276,7 +283,7 @@ export class QueueCore {
     // A delayed request knows nothing about the jobs that later requests have acquired.
     for (const [token, row] of worker.rows)
       if (token < nextToken && !listed.has(token)) this.#change(row, {}, decision);
-    Object.assign(worker, { lockMs, expiresAt: decision.monotonic + lockMs, isAlone });
+    Object.assign(worker, { lockMs, expiresAt: decision.monotonic + lockMs, isAlone, suspectToken });
     if (worker.rows.size === 0 && (lockMs === 0 || this.#workers.size > this.#maxIdleWorkers))
       this.#workers.delete(workerId);
     return lost;
@@ -289,6 +296,8 @@ export class QueueCore {
     if (lockMs === 0 || isStale) return [];
     const acquired = this.#take({ maxJobs, maxBytes, acceptsSuspect }, decision, (row, index) => {
       this.#change(row, { workerId, token: nextToken + index, lockMs }, decision);
+      if (this.#jobs.interruptions.get(row) >= suspectInterruptions)
+        this.#workerOf(workerId).suspectToken = nextToken + index;
       return nextToken + index;
     });
     if (acquired.length > 0) this.#workerOf(workerId).expiresAt = decision.monotonic + lockMs;
@@ -427,11 +436,13 @@ export class QueueCore {
     for (const [id, worker] of this.#workers) {
       if (worker.expiresAt > decision.monotonic) continue;
       worker.isAlone &&= worker.rows.size === 1;
-      for (const row of worker.rows.values()) {
+      for (const [token, row] of worker.rows) {
         if (count === maxJobsPerStep) return count;
         count++;
-        const isRepeated = this.#jobs.strikes.get(row) > 0 && this.#jobs.interruptions.get(row) + 1 >= maxInterruptions;
-        this.#interrupt(row, { isDead: worker.isAlone && isRepeated, strikes: Number(worker.isAlone) }, decision);
+        const wasAlone = this.#jobs.strikes.get(row) === Strikes.ALONE;
+        const isDead = worker.isAlone && wasAlone && this.#jobs.interruptions.get(row) + 1 >= maxInterruptions;
+        const amongOthers = token === worker.suspectToken ? Strikes.ONLY_SUSPECT : Strikes.NONE;
+        this.#interrupt(row, { isDead, strikes: worker.isAlone ? Strikes.ALONE : amongOthers }, decision);
       }
       this.#workers.delete(id);
     }
@@ -505,7 +516,7 @@ export class QueueCore {
     const error = `The job was interrupted ${interruptions} times: it crashes its worker or blocks the event loop`;
     if (isDead) return this.#change(row, { interruptions, isDead, error, time: decision.wall }, decision);
     // The suspect that started last is the likeliest cause, so it runs first next time.
-    const latest = interruptions > jobIsolation.suspect ? Math.max(0, this.#firstTime(List.SUSPECT) - 1) : Infinity;
+    const latest = interruptions > suspectInterruptions ? Math.max(0, this.#firstTime(List.SUSPECT) - 1) : Infinity;
     const time = Math.min(this.#jobs.timeOf(row), decision.wall, latest);
     this.#change(row, { interruptions, strikes, time }, decision);
   }
@@ -543,10 +554,11 @@ export class QueueCore {
         offset: jobs.offsetOf(row),
         attempt: jobs.attempt.get(row),
         interruptions,
+        isExclusive: interruptions > suspectInterruptions && jobs.strikes.get(row) !== Strikes.NONE,
         maxBytes,
       });
       bytes += maxBytes;
-      if (interruptions >= jobIsolation.suspect) break;
+      if (interruptions >= suspectInterruptions) break;
     }
     if (acquired.length > 0 && this.#settings.rateMax > 0) {
       const started = this.#startedInWindow(decision.wall);
@@ -661,8 +673,10 @@ export class QueueCore {
 
   #workerOf(id: string): WorkerLocks {
     let worker = this.#workers.get(id);
-    if (worker === undefined)
-      this.#workers.set(id, (worker = { rows: new Map(), lockMs: 0, expiresAt: -Infinity, isAlone: false }));
+    if (worker === undefined) {
+      worker = { rows: new Map(), lockMs: 0, expiresAt: -Infinity, isAlone: false, suspectToken: -1 };
+      this.#workers.set(id, worker);
+    }
     return worker;
   }
 
@@ -683,7 +697,7 @@ export class QueueCore {
   }
 
   #waitingListOf(row: number): number {
-    return this.#jobs.interruptions.get(row) >= jobIsolation.suspect ? List.SUSPECT : this.#jobs.priority.get(row);
+    return this.#jobs.interruptions.get(row) >= suspectInterruptions ? List.SUSPECT : this.#jobs.priority.get(row);
   }
 
   #first(lists: readonly number[]): number {

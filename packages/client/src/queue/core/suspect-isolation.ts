@@ -3,7 +3,7 @@
  * workers of a client share one slot for such a suspect.
  */
 import type { Millis } from '@tidelog/core';
-import { jobIsolation } from '@tidelog/protocol';
+import { suspectInterruptions } from '@tidelog/protocol';
 
 export interface IsolatedWorker {
   readonly runningJobs: () => number;
@@ -15,7 +15,7 @@ const maxDoublings = 5;
 
 /** Returns how long a running suspect keeps the slot. After that it counts as an ordinary job. */
 export function probationMs(interruptions: number, lockMs: Millis): Millis {
-  return lockMs * 2 ** Math.min(interruptions - jobIsolation.suspect, maxDoublings);
+  return lockMs * 2 ** Math.min(interruptions - suspectInterruptions, maxDoublings);
 }
 
 export class SuspectIsolation {
@@ -44,8 +44,8 @@ export class SuspectIsolation {
     return true;
   }
 
-  onAcquired(interruptions: number): void {
-    this.#isExclusive = interruptions >= jobIsolation.exclusive;
+  onAcquired({ isExclusive }: { readonly isExclusive: boolean }): void {
+    this.#isExclusive = isExclusive;
   }
 
   onJobEnded(): void {
