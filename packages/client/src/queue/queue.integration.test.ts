@@ -423,6 +423,22 @@ test('lost responses cause no false duplicate, no second run and no interruption
   expect(runs).toEqual(['old', 'new'].map((id) => [id, 0]));
 });
 
+test('a worker does not report a completion whose lock expired during an outage', async () => {
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger, retryBackoffMaxMs: 100 });
+  const queue = kafka.queue('unconfirmed');
+  await queue.add('job');
+  const outage = Promise.withResolvers<Disposable>();
+  const report = Promise.withResolvers<unknown>();
+  const handler = () => outage.resolve(servers.intercept({ api: 'ShareFetch', disconnect: 'before' }));
+  queue.work(handler, { lockMs: 1000, onCompleted: report.resolve, onError: report.resolve });
+  {
+    using _ = await outage.promise;
+    await queue.pause();
+    await eventually(async () => expect(await queue.describe()).toMatchObject({ waiting: 1 }));
+  }
+  expect(await report.promise).toMatchObject({ code: 'INVALID_RECORD_STATE' });
+});
+
 test('a retry of a removal spares what was added after its first attempt', async () => {
   await using kafka = client();
   await using other = client();

@@ -72,6 +72,8 @@ export class Worker implements AsyncDisposable {
   #isBusy = false;
   /** When the first request since the last success was sent, and the latest error. */
   #pending: { readonly since: Millis; error?: unknown } | undefined;
+  /** When the latest successful request was sent. */
+  #renewedAt: Millis = 0;
   #fatalError: unknown;
   /**
    * Resolves when the worker has closed. Rejects with the `KafkaError` that kept it from starting, such as
@@ -244,7 +246,8 @@ export class Worker implements AsyncDisposable {
     };
     this.#nextToken += request.maxJobs;
     this.#mustReport = false;
-    this.#pending ??= { since: cluster.world.clock.monotonic() };
+    const sentAt = cluster.world.clock.monotonic();
+    this.#pending ??= { since: sentAt };
     // A renewal that gets no response must leave time for another one.
     const requestTimeoutMs = Math.min(cluster.requestTimeoutMs, Math.max(this.#lockMs / 3, minRequestTimeoutMs));
     try {
@@ -253,6 +256,7 @@ export class Worker implements AsyncDisposable {
         await leader.sendOnce(DescribeQueue, { queue: leader.name }, { requestTimeoutMs });
       const response = await fetchJobs(leader, request, requestTimeoutMs);
       this.#onResponse(response, this.#results.splice(0, outcomes.length));
+      this.#renewedAt = sentAt;
       this.#startSuspect(request);
     } finally {
       if (!hadSuspect && this.#suspect === undefined) idle.isolation.release(this.#idle);
@@ -260,8 +264,9 @@ export class Worker implements AsyncDisposable {
   }
 
   #onResponse(response: FetchedJobs, results: readonly RunResult[]): void {
-    // After a failed request, an outcome whose lock is gone has most likely been applied by that request.
-    const rejected = new Set(this.#pending?.error === undefined ? response.lost : []);
+    // If an outcome's lock is gone before it could expire, a request whose response was lost has applied the outcome.
+    const canHaveExpired = this.#host.cluster.world.clock.monotonic() - this.#renewedAt >= this.#lockMs;
+    const rejected = new Set(this.#pending?.error === undefined || canHaveExpired ? response.lost : []);
     this.#pending = undefined;
     this.#backoff.reset();
     if (this.#state === 'starting') this.#state = 'working';
