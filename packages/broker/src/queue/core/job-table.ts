@@ -11,6 +11,8 @@ const pageSize = 1 << pageBits;
 const rowBytes = 56;
 const wordsPerRow = 12;
 const idsPerPage = 256;
+const noPrefix = Buffer.alloc(0);
+const publicFields = ['stateOffset', 'attempt', 'interruptions', 'strikes', 'priority', 'sizeBits'] as const;
 
 /** The pages of rows, in two views. A row's fields are adjacent, so that visiting a row misses the CPU cache once. */
 interface RowPages {
@@ -118,6 +120,7 @@ export class JobTable {
   readonly #buckets = new RowArray();
   readonly #slabs: IdSlab[] = [];
   readonly #heaps: Heap[] = [];
+  #size = 0;
   #lastRow = 0;
   #freeRow = 0;
   #usedBytes = 0;
@@ -134,6 +137,10 @@ export class JobTable {
   /** The seed must be random, so that clients cannot choose IDs that share a bucket. */
   constructor(seed: number) {
     this.#seed = seed;
+  }
+
+  get size(): number {
+    return this.#size;
   }
 
   get lastRow(): number {
@@ -212,6 +219,7 @@ export class JobTable {
     this.#link(row);
     this.#offset.set(row, offset);
     this.#enter(row, list, time);
+    this.#size++;
     this.#usedBytes += indexBytesOf(id.length);
     return row;
   }
@@ -231,10 +239,24 @@ export class JobTable {
       this.#next.set(previous, this.#next.get(row));
     }
     this.#removeId(row);
+    this.#size--;
     this.#usedBytes -= indexBytesOf(this.#idLength.get(row));
     this.#idLength.set(row, 0);
     this.#next.set(row, this.#freeRow);
     this.#freeRow = row;
+  }
+
+  /** Returns a table with the same jobs and no free rows. The jobs get new row numbers. */
+  compacted(): JobTable {
+    const table = new JobTable(this.#seed);
+    for (let list = 0; list < this.#heaps.length; list++) {
+      for (let position = 0; position < this.sizeOf(list); position++) {
+        const row = this.#heap(list).rows.get(position);
+        const copy = table.insert(this.idOf(row, noPrefix), this.offsetOf(row), list, this.timeOf(row));
+        for (const field of publicFields) table[field].set(copy, this[field].get(row));
+      }
+    }
+    return table;
   }
 
   /** Adds a row and a bucket, which takes over some rows of one older bucket (linear hashing). */

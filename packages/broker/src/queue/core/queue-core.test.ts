@@ -128,6 +128,18 @@ test('only the job that was the current suspect at a crash must run alone afterw
   expect(acquireAll().filter(({ isExclusive }) => isExclusive)).toHaveLength(1);
 });
 
+test('the memory of a burst is freed although some jobs stay, even during a scan', () => {
+  const ids = Array.from({ length: 10_000 }, (_, index) => String(index));
+  const queue = new Scenario(...ids);
+  queue.decide((decision) => queue.core.reschedule(Buffer.from('9999'), 500, decision));
+  const before = queue.core.get(Buffer.from('9999'));
+  const scan = queue.core.list('delayed', 10);
+  scan.next();
+  for (const id of ids.slice(1, -1)) queue.decide((decision) => queue.core.cancel(Buffer.from(id), decision));
+  expect(queue.core.allocatedBytes).toBeLessThan(100_000);
+  expect([scan.next().value, queue.fetch()]).toMatchObject([[before], [{ offset: 0 }]]);
+});
+
 test('locks and workers stay within their limit, and idle workers do not use it up', () => {
   const queue = new Scenario(...Array.from({ length: 100 }, (_, index) => String(index)));
   queue.maxLocks = 32;

@@ -134,11 +134,11 @@ const maxStackLength = 4000;
 const maxJobsPerStep = 1000;
 const maxSchedulesPerStep = 2;
 const maxScannedPerStep = 4096;
-/** An empty table of this size is replaced, to free its memory. */
-const minReclaimedBytes = 256 * 1024;
+/** A table that is mostly free is copied, if that is quick and frees enough memory. */
+const maxCopiedJobs = 4096;
+const minReclaimedRows = 4096;
 
 export class QueueCore {
-  readonly #seed: number;
   readonly #maxLocks: () => number;
   readonly #workers = new Map<string, WorkerLocks>();
   /** The locks of workers, by row. */
@@ -164,7 +164,6 @@ export class QueueCore {
 
   /** `maxLocks` returns the limit on `lockCount`. */
   constructor(seed: number, maxLocks: () => number) {
-    this.#seed = seed;
     this.#maxLocks = maxLocks;
     this.#jobs = new JobTable(seed);
   }
@@ -369,10 +368,12 @@ export class QueueCore {
   /** Scans the rows for jobs that match. The queue may change whenever the generator yields. */
   *findUnchanged(filter: UnchangedJobs, limit: number): Generator<undefined, Buffer[]> {
     const ids: Buffer[] = [];
-    const rows = this.#jobs.lastRow;
+    const jobs = this.#jobs;
+    const rows = jobs.lastRow;
     let row = this.#scannedRow;
     for (let left = rows; left > 0 && ids.length < limit && this.#count(listsOf[filter.state]) > 0; left--) {
       if (left % maxScannedPerStep === 0) yield;
+      if (this.#jobs !== jobs) return yield* this.findUnchanged(filter, limit);
       row = row < rows ? row + 1 : 1;
       if (this.#isUnchanged(row, filter)) ids.push(this.#jobs.idOf(row, keyPrefixes.job));
     }
@@ -489,10 +490,12 @@ export class QueueCore {
     const compare = (time: number, offset: number, to: Pick<JobView, 'time' | 'offset'>): number =>
       sign * (time - to.time || offset - to.offset);
     const best = (views: JobView[]) => views.sort((one, other) => compare(one.time, one.offset, other)).slice(0, limit);
+    const jobs = this.#jobs;
     let found: JobView[] = [];
     let last: JobView | undefined;
     for (let row = 1; row <= this.#jobs.lastRow; row++) {
       if (row % maxScannedPerStep === 0) yield;
+      if (this.#jobs !== jobs) return yield* this.list(state, limit, after);
       if (!lists.includes(this.#jobs.listOf(row))) continue;
       const time = this.#jobs.timeOf(row);
       const offset = this.#jobs.offsetOf(row);
@@ -659,8 +662,10 @@ export class QueueCore {
   #remove(row: number): void {
     this.#unlock(row);
     this.#jobs.remove(row);
-    if (this.#jobs.usedBytes === 0 && this.#jobs.allocatedBytes > minReclaimedBytes)
-      this.#jobs = new JobTable(this.#seed);
+    const { size } = this.#jobs;
+    // Locks refer to row numbers, which change.
+    if (this.#locks.size + this.#memberLocks.size > 0 || size > maxCopiedJobs) return;
+    if (this.#jobs.lastRow > minReclaimedRows + 8 * size) this.#jobs = this.#jobs.compacted();
   }
 
   #unlock(row: number): void {
