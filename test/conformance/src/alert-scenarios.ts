@@ -171,12 +171,14 @@ export const alertScenarios: readonly Scenario[] = [
     name: 'the queue alerts ignore conditions that last only a few minutes',
     series: {
       [finding('queue-without-workers')]: '1x3 0 1x55',
+      [finding('queue-offline')]: '1x3 0 1x55',
       [finding('queue-overdue')]: '1x3 0 1x55',
       [finding('dead-letters-failing')]: '1x3 0 1x55',
       'tidelog_share_partition_read_ahead_stopped{group="g",topic="t",partition="0"}': '1x3 0 1x55',
     },
     alerts: [
       { alert: 'TidelogQueueWithoutWorkers', from: 15 },
+      { alert: 'TidelogQueueOffline', from: 10 },
       { alert: 'TidelogQueueOverdue', from: 10 },
       { alert: 'TidelogDeadLettersFailing', from: 10 },
       { alert: 'TidelogTooManyWaitingRecords', labels: group, from: 10 },

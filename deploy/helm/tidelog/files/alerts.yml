@@ -328,13 +328,21 @@ groups:
           summary: A job queue has pending jobs but no workers
           description: Start its workers, or check their logs. "tidelog queues list" shows the job counts.
           runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
+      - alert: TidelogQueueOffline
+        expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="queue-offline"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The leader of a job queue has not loaded it, so the queue neither accepts nor runs jobs
+          description: Check the log of its leader. If its only replica is corrupt, run "tidelog topics restore" with --as.
+          runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
       - alert: TidelogQueueOverdue
         expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="queue-overdue"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: A job queue does not start its due jobs in time
-          description: Check its workers and limits with "tidelog queues describe". If it is loading, check the log of its leader.
+          description: Check its workers and limits with "tidelog queues describe".
           runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
       - alert: TidelogLimitNearlyReached
         expr: max by (kafka_cluster, instance) (tidelog_health_findings{job="tidelog",cause="limit-nearly-reached"}) > 0

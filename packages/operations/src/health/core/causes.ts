@@ -108,6 +108,12 @@ export const causes = {
       '--election-type unclean" elects another one, which can lose records.',
     isSensitive: true,
   },
+  'queue-offline': {
+    severity: 'error',
+    summary: 'The leader of a job queue has not loaded it, so the queue neither accepts nor runs jobs',
+    advice: 'Check the log of its leader. If its only replica is corrupt, run "tidelog topics restore" with --as.',
+    isSensitive: true,
+  },
   'under-min-isr': {
     severity: 'error',
     summary: 'Partitions are below min.insync.replicas and reject writes with acks=all',
@@ -247,8 +253,7 @@ export const causes = {
   'queue-overdue': {
     severity: 'warning',
     summary: 'A job queue does not start its due jobs in time',
-    advice:
-      'Check its workers and limits with "tidelog queues describe". If it is loading, check the log of its leader.',
+    advice: 'Check its workers and limits with "tidelog queues describe".',
     isSensitive: true,
   },
   'limit-nearly-reached': {

@@ -45,7 +45,7 @@ function queueFindings(report: QueueReport, stallMs: number): Finding[] {
   if ('unloadedMs' in report) {
     const loading = `Queue ${group} runs no jobs: its leader has been loading it for ${duration(report.unloadedMs)}.`;
     const problem = report.failure === undefined ? loading : `${loading} The last error was: ${report.failure}.`;
-    return report.unloadedMs < stallMs / 3 ? [] : [finding('queue-overdue', problem, { group })];
+    return report.unloadedMs < stallMs / 3 ? [] : [finding('queue-offline', problem, { group })];
   }
   const { waiting, oldestDueAgeMs, unattendedMs } = report;
   const jobs = `Queue ${group} has ${counted(waiting, 'waiting job')}`;
