@@ -197,11 +197,10 @@ const handleListQueues: Handle<typeof ListQueues> = async ({ replicas: { image }
 
 const handleDescribeQueue: Handle<typeof DescribeQueue> = async (deps, request, context) => {
   const queue = await open(deps, context, request.queue, 'DESCRIBE');
-  const { core, replica } = queue;
+  const { core } = queue;
   const status = { ...core.status(deps.world.clock.wall()), limits: core.settings, schedules: core.schedules.list() };
-  const logEnd = { topicId: replica.topicId, leaderEpoch: replica.leaderEpoch, offset: replica.nextOffset };
   await queue.committed();
-  return { status, logEnd };
+  return { status };
 };
 
 /** The actions that need another permission than Write. */
@@ -219,16 +218,8 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
   const bytes = (ids ?? []).reduce((sum, id) => sum + indexBytesOf(id.length), schedule?.template.length ?? 0);
   charge(deps, context, 'producer_byte_rate', bytes);
   checkRange('requestId', requestId, 2 ** 52);
-  const { core } = queue;
+  const { core, replica } = queue;
   const purge = request.action === QueueAction.PURGE ? await findPurged(queue, request, context) : undefined;
-  const hasMore = purge !== undefined && purge.ids.length > 0;
-  const receiptOffset = core.alterReceipts.find(requestId);
-  if (receiptOffset !== undefined) {
-    await queue.committed();
-    const [receipt] = await queue.log.lookUp([receiptOffset]);
-    if (!receipt?.value) throw unknownOutcome();
-    return { count: decodeValue(ReceiptValue, receipt.value).count, hasMore };
-  }
   const apply = (decision: Decision): number => {
     const firstAttemptAt = request.retryAgeMs < 0 ? Infinity : decision.wall - request.retryAgeMs - retryMarginMs;
     // A purge needs no receipt to be safe, because it spares new jobs.
@@ -239,9 +230,17 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
     core.alterReceipts.write({ requestId, duplicates: [], count }, decision);
     return count;
   };
-  const count = queue.decide(apply, { confirm: true });
+  const receiptOffset = core.alterReceipts.find(requestId);
+  let count = receiptOffset === undefined ? queue.decide(apply, { confirm: true }) : 0;
+  const offset = receiptOffset ?? replica.nextOffset - 1;
+  const logEnd = { topicId: replica.topicId, leaderEpoch: replica.log?.epochAt(offset) ?? -1, offset };
   await queue.committed();
-  return { count, hasMore };
+  if (receiptOffset !== undefined) {
+    const [receipt] = await queue.log.lookUp([receiptOffset]);
+    if (!receipt?.value) throw unknownOutcome();
+    ({ count } = decodeValue(ReceiptValue, receipt.value));
+  }
+  return purge === undefined ? { count } : { count, hasMore: purge.ids.length > 0, logEnd };
 };
 
 function unknownOutcome(): ProtocolError {
@@ -254,7 +253,7 @@ async function findPurged(
   context: RequestContext,
 ): Promise<UnchangedJobs & { readonly ids: Buffer[] }> {
   const { logEnd } = request;
-  if (logEnd === null) throw invalid('the request has no log end');
+  if (logEnd === null) return { state: stateOf(request), endOffset: 0, ids: [] };
   // New jobs can have lower offsets in a recreated queue, and after an unclean election.
   const epochEnd = logEnd.topicId === replica.topicId ? replica.log?.endOffsetForEpoch(logEnd.leaderEpoch) : undefined;
   const filter = { state: stateOf(request), endOffset: Math.min(logEnd.offset, epochEnd?.endOffset ?? 0) };

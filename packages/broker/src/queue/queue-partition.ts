@@ -37,6 +37,7 @@ const stallMs: Millis = 2000;
 const wakeAgainMs: Millis = 20;
 /** Queues share connections, so a response must not wait long for one of them. */
 const commitTimeoutMs: Millis = 5000;
+const confirmIntervalMs: Millis = 5000;
 const minIdleWriteMs: Millis = 60_000;
 /** A queue can have this many locks and workers even if other queues have used up the budget. */
 const minLocks = 32;
@@ -58,6 +59,8 @@ export class QueuePartition implements ReplicaWatcher {
   /** The end of the latest batch of a producer. */
   #appendedEnd = 0;
   #writtenAt: Millis;
+  /** The same by the monotonic clock. */
+  #appendedAt: Millis;
   #reportedBytes = 0;
   #reportedLockBytes = 0;
   #timer: Deadline | undefined;
@@ -71,6 +74,7 @@ export class QueuePartition implements ReplicaWatcher {
     this.#deps = deps;
     this.#leaderEpoch = replica.leaderEpoch;
     this.#writtenAt = deps.world.clock.wall();
+    this.#appendedAt = deps.world.clock.monotonic();
     this.replica = replica;
     this.core = new QueueCore(deps.world.random.below(2 ** 31), () => this.#maxLocks);
     this.log = new QueueLog(deps, replica);
@@ -176,9 +180,15 @@ export class QueuePartition implements ReplicaWatcher {
     return result;
   }
 
-  /** Resolves when all decisions so far are committed. Rejects with a retriable ProtocolError. */
+  /**
+   * Resolves when all decisions so far are committed. Rejects with a retriable ProtocolError. It first writes a record
+   * if the latest is old, so that a replaced leader soon stops serving reads and idle workers.
+   */
   async committed(): Promise<void> {
     this.checkLoaded();
+    const isOverdue = this.#deps.world.clock.monotonic() - this.#appendedAt > confirmIntervalMs;
+    if (isOverdue && this.replica.core.checkAppend(-1) === ErrorCode.NONE)
+      this.decide(() => undefined, { confirm: true });
     if (this.#lastWrite === undefined) return;
     const { deadlines } = this.#deps.replicas;
     const { promise, resolve } = Promise.withResolvers<ErrorCode>();
@@ -296,11 +306,12 @@ export class QueuePartition implements ReplicaWatcher {
     this.#isIndexing = false;
   }
 
-  #append({ batches, wall }: Decision): void {
+  #append({ batches, wall, monotonic }: Decision): void {
     if (batches.length === 0) return;
     const { promise, resolve } = Promise.withResolvers<ErrorCode>();
     this.#lastWrite = promise;
     this.#writtenAt = wall;
+    this.#appendedAt = monotonic;
     const onAcknowledged = (error: ErrorCode): void => {
       if (error !== ErrorCode.NONE) this.fail(`a write failed with ${errorName(error)}`);
       else if (this.#lastWrite === promise) this.#lastWrite = undefined;

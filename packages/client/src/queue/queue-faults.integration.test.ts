@@ -46,6 +46,16 @@ test.concurrent('a due job counts as waiting while the leader has too few in-syn
   await eventually(async () => expect(await queue.describe()).toMatchObject({ waiting: 1, delayed: 0 }));
 });
 
+test.concurrent('an idle leader confirms its leadership for reads, so that a replaced one soon fails them', async () => {
+  await using cluster = await createCluster();
+  await using kafka = connect(cluster);
+  const queue = kafka.queue('jobs');
+  await queue.setUp();
+  const logEnd = async () => (await cluster.records('jobs', { format: 'buffer' })).length;
+  const before = await logEnd();
+  await eventually(async () => expect([await queue.get('job'), (await logEnd()) > before]).toEqual([undefined, true]));
+});
+
 test.concurrent('a full queue rejects new jobs, but retries its own and leaves space for other queues', async () => {
   await using cluster = await createCluster({ settings: { 'max.state.bytes': 'job_queues:200000' } });
   await using kafka = connect(cluster);

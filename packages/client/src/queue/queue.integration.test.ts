@@ -443,12 +443,13 @@ test('a retry of a removal spares what was added after its first attempt', async
   await using kafka = client();
   await using other = client();
   const [queue, same] = [kafka.queue('retried'), other.queue('retried')];
-  /** Withholds the response to the call's first request until `meanwhile` has run, and then loses it. */
+  let skipped = 0;
+  /** Withholds the response to one request of the call until `meanwhile` has run, and then loses it. */
   const retried = async <Result>(api: string, call: () => Promise<Result>, meanwhile: () => Promise<unknown>) => {
     const send = kafka.cluster.requestOnce.bind(kafka.cluster);
     const spy = vi.spyOn(kafka.cluster, 'requestOnce').mockImplementation(async (...args) => {
       const response = await send(...args);
-      if (args[1].name !== api) return response;
+      if (args[1].name !== api || skipped-- > 0) return response;
       spy.mockRestore();
       await meanwhile();
       throw new KafkaError('REQUEST_TIMED_OUT', 'the response was lost');
@@ -458,15 +459,18 @@ test('a retry of a removal spares what was added after its first attempt', async
   const add = (id: string, delayMs = dayMs) => same.add(id, { id, delayMs });
   const ids = async () => (await same.list({ state: 'delayed' })).jobs.map(({ id }) => id);
 
-  await same.add(range(600), { delayMs: 2 * dayMs });
-  expect(
-    await retried(
-      'AlterQueue',
-      () => queue.purge(),
-      () => add('a'),
-    ),
-  ).toBe(600);
-  expect(await ids()).toEqual(['a']);
+  for (const lost of [0, 1]) {
+    await same.add(range(600), { delayMs: 2 * dayMs });
+    skipped = lost;
+    expect(
+      await retried(
+        'AlterQueue',
+        () => queue.purge(),
+        () => add('a'),
+      ),
+    ).toBe(600 + lost);
+    expect(await ids()).toEqual(['a']);
+  }
   expect(
     await retried(
       'AlterQueue',
@@ -484,6 +488,7 @@ test('a retry of a removal spares what was added after its first attempt', async
     () => same.pause(),
   );
   expect(await same.describe()).toMatchObject({ isPaused: true, schedules: [{ id: 's' }] });
+  skipped = 1;
   await retried(
     'AlterQueue',
     () => queue.purge(),

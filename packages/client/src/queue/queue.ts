@@ -244,8 +244,7 @@ export class Queue<Value = unknown, Input = Value> {
     checkOptions('purge', options, { states: true, ...callOptionNames });
     const { states = ['delayed', 'waiting'] } = options;
     for (const state of states) checkChoice('state', state, ['waiting', 'delayed', 'dead']);
-    const { logEnd } =
-      (await this.#leader.send(DescribeQueue, { queue: this.name }, options).catch(ignoreMissing)) ?? {};
+    const { logEnd } = (await this.#sendAlteration({ action: QueueAction.PURGE }, options)) ?? {};
     let count = 0;
     // A delayed job can become a waiting one meanwhile.
     for (const state of ['delayed', 'waiting', 'dead'] as const) {

@@ -152,9 +152,6 @@ export const ListQueues = api('ListQueues', {
   response: { ...result, queues: array(string()) },
 });
 
-/** The end of a queue's log at some moment. */
-const logEndFields = { topicId: uuid(), leaderEpoch: int32(), offset: int64() };
-
 export const DescribeQueue = api('DescribeQueue', {
   key: 1014,
   ...version0,
@@ -176,9 +173,11 @@ export const DescribeQueue = api('DescribeQueue', {
       },
       { nullable: true, default: null },
     ),
-    logEnd: struct(logEndFields, { nullable: true, default: null }),
   },
 });
+
+/** The end of a queue's log when a purge began. */
+const logEnd = struct({ topicId: uuid(), leaderEpoch: int32(), offset: int64() }, { nullable: true, default: null });
 
 /** Performs one `QueueAction`. Each action reads only the fields that it needs. */
 export const AlterQueue = api('AlterQueue', {
@@ -194,16 +193,16 @@ export const AlterQueue = api('AlterQueue', {
     // The jobs or schedules. Without IDs, REDRIVE applies to the oldest `maxJobs` jobs.
     ids: array(string(), { nullable: true, default: null }),
     maxJobs: int32({ default: 0 }),
-    // PURGE removes some of the jobs that have been in `state` since `logEnd`.
+    // PURGE removes some of the jobs that have been in `state` since `logEnd`. Without `logEnd`, it only returns it.
     state: int8({ default: 0 }),
-    logEnd: struct(logEndFields, { nullable: true, default: null }),
+    logEnd,
     ...delay,
     limits: struct(queueLimitFields, { nullable: true, default: null }),
     // `template` is a batch with the job record to add at each occurrence.
     schedule: struct({ ...scheduleFields, template: bytes() }, { nullable: true, default: null }),
   },
   // `count` is the number of jobs or schedules that were changed. With `hasMore`, a purge needs another request.
-  response: { ...result, count: int32({ default: 0 }), hasMore: boolean({ default: false }) },
+  response: { ...result, count: int32({ default: 0 }), hasMore: boolean({ default: false }), logEnd },
 });
 
 export const jobQueueApis = [AddJobs, AwaitJobs, ListJobs, ListQueues, DescribeQueue, AlterQueue] as const;
