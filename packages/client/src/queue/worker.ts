@@ -232,6 +232,7 @@ export class Worker implements AsyncDisposable {
     const { cluster, leader, idle } = this.#host;
     const outcomes = this.#results.slice(0, maxJobsPerRequest).map(({ report }) => report);
     const hadSuspect = this.#suspect !== undefined;
+    const isAlone = hadSuspect ? idle.isolation.isAlone(this.#idle) : idle.isolation.workers.size === 1;
     const request = {
       workerId: this.#id,
       // A lock duration of 0 unregisters the worker.
@@ -239,8 +240,10 @@ export class Worker implements AsyncDisposable {
       nextToken: this.#nextToken,
       maxJobs: this.#freeSlots,
       acceptsSuspect,
-      isAlone: hadSuspect ? idle.isolation.isAlone(this.#idle) : idle.isolation.workers.size === 1,
-      suspectToken: this.#suspect?.token ?? -1,
+      isAlone,
+      suspectToken: this.#mayRunSuspect(isAlone && this.#held.size - outcomes.length <= 1)
+        ? (this.#suspect?.token ?? -1)
+        : -1,
       held: this.#held,
       outcomes,
     };
@@ -294,12 +297,16 @@ export class Worker implements AsyncDisposable {
     this.#suspectStartsAt = isolation.isExclusive ? this.#host.cluster.world.clock.monotonic() + this.#lockMs : 0;
   }
 
-  /** An exclusive suspect starts once the leader knows that it is alone, or after waiting for `lockMs`. */
-  #startSuspect({ isAlone }: { readonly isAlone: boolean }): void {
+  /** An exclusive suspect runs once it is alone, or after waiting for `lockMs`. */
+  #mayRunSuspect(isAlone: boolean): boolean {
+    return isAlone || this.#host.cluster.world.clock.monotonic() >= (this.#suspectStartsAt ?? 0);
+  }
+
+  /** An exclusive suspect starts only after a request has announced that, so that a crash counts against it. */
+  #startSuspect({ suspectToken }: { readonly suspectToken: number }): void {
     const suspect = this.#suspect;
     if (suspect === undefined || this.#suspectStartsAt === undefined) return;
-    if (!(isAlone && this.#held.size <= 1) && this.#host.cluster.world.clock.monotonic() < this.#suspectStartsAt)
-      return;
+    if (suspect.isExclusive && suspect.token !== suspectToken) return;
     this.#suspectStartsAt = undefined;
     this.#probation = this.#deadlines.after(probationMs(suspect.interruptions, this.#lockMs), () =>
       this.#endProbation(),

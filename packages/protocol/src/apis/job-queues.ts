@@ -79,7 +79,7 @@ export const workerRequestFields = {
   acceptsSuspect: boolean(),
   // True if the client runs no jobs of other workers, so that they cannot be the cause of a crash.
   isAlone: boolean({ default: false }),
-  // The token of the suspect that occupies the client's slot for suspects, or -1.
+  // The token of the client's current suspect if it is running or starts after this request, or -1.
   suspectToken: int64({ default: -1 }),
   // All jobs that the worker holds, including those that the request acknowledges.
   held: array({ token: int64(), offset: int64() }),

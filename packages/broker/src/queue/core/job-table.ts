@@ -129,7 +129,7 @@ export class JobTable {
   readonly stateOffset: FloatField = new FloatField(this.#rows, 4);
   readonly attempt: IntField = new IntField(this.#rows, 10);
   readonly interruptions: IntField = new IntField(this.#rows, 11, { shift: 12, bits: 7 });
-  readonly strikes: IntField = new IntField(this.#rows, 11, { shift: 27, bits: 2 });
+  readonly strikes: IntField = new IntField(this.#rows, 11, { shift: 27, bits: 3 });
   readonly priority: IntField = new IntField(this.#rows, 11, { shift: 19, bits: 3 });
   /** The job's record is smaller than 2 to the power of this number. */
   readonly sizeBits: IntField = new IntField(this.#rows, 11, { shift: 22, bits: 5 });

@@ -112,6 +112,18 @@ test('only interruptions of a job that runs alone can make it dead', () => {
   expect(queue.status).toMatchObject({ waiting: 1, dead: 1 });
 });
 
+test('a crashing job is dead although a long job of another queue always runs beside it', () => {
+  const queue = new Scenario('a');
+  for (let crash = 0; crash < 8; crash++) {
+    expect(queue.status).toMatchObject({ dead: 0 });
+    const { token, isExclusive } = must(queue.fetch({ isAlone: false })[0]);
+    if (isExclusive) queue.fetch({ isAlone: false, held: [token], suspectToken: token });
+    queue.wait(lockMs);
+    queue.failOver();
+  }
+  expect(queue.status).toMatchObject({ dead: 1 });
+});
+
 test('only the job that was the current suspect at a crash must run alone afterward', () => {
   const queue = new Scenario('a', 'b', 'c');
   /** Acquires the three jobs, of which a suspect takes a request of its own. */

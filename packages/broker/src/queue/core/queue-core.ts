@@ -107,8 +107,8 @@ interface MemberLock extends MemberRules {
   expiresAt: Millis;
 }
 
-/** When a job was interrupted, it was one of many, its client's only suspect, or its client's only job. */
-const Strikes = { NONE: 0, ONLY_SUSPECT: 1, ALONE: 2 } as const;
+/** An interruption adds strikes if the job was its client's current suspect or only job, and otherwise resets them. */
+const Strikes = { AS_SUSPECT: 1, ALONE: 3, FATAL: 6 } as const;
 
 /** Lists 1 to 5 hold the waiting jobs of each priority. */
 const List = { SUSPECT: 0, DELAYED: 6, ACTIVE: 7, DEAD: 8 } as const;
@@ -295,11 +295,14 @@ export class QueueCore {
     if (lockMs === 0 || isStale) return [];
     const acquired = this.#take({ maxJobs, maxBytes, acceptsSuspect }, decision, (row, index) => {
       this.#change(row, { workerId, token: nextToken + index, lockMs }, decision);
-      if (this.#jobs.interruptions.get(row) >= suspectInterruptions)
-        this.#workerOf(workerId).suspectToken = nextToken + index;
       return nextToken + index;
     });
-    if (acquired.length > 0) this.#workerOf(workerId).expiresAt = decision.monotonic + lockMs;
+    const last = acquired.at(-1);
+    if (last === undefined) return [];
+    const worker = this.#workerOf(workerId);
+    worker.expiresAt = decision.monotonic + lockMs;
+    // The worker starts this suspect at once, whereas it announces the start of an exclusive one.
+    if (last.interruptions >= suspectInterruptions && !last.isExclusive) worker.suspectToken = last.token;
     return acquired;
   }
 
@@ -440,10 +443,10 @@ export class QueueCore {
       for (const [token, row] of worker.rows) {
         if (count === maxJobsPerStep) return count;
         count++;
-        const wasAlone = this.#jobs.strikes.get(row) === Strikes.ALONE;
-        const isDead = worker.isAlone && wasAlone && this.#jobs.interruptions.get(row) + 1 >= maxInterruptions;
-        const amongOthers = token === worker.suspectToken ? Strikes.ONLY_SUSPECT : Strikes.NONE;
-        this.#interrupt(row, { isDead, strikes: worker.isAlone ? Strikes.ALONE : amongOthers }, decision);
+        const added = worker.isAlone ? Strikes.ALONE : token === worker.suspectToken ? Strikes.AS_SUSPECT : 0;
+        const strikes = added === 0 ? 0 : Math.min(this.#jobs.strikes.get(row) + added, Strikes.FATAL);
+        const isDead = strikes === Strikes.FATAL && this.#jobs.interruptions.get(row) + 1 >= maxInterruptions;
+        this.#interrupt(row, { isDead, strikes }, decision);
       }
       this.#workers.delete(id);
     }
@@ -557,7 +560,7 @@ export class QueueCore {
         offset: jobs.offsetOf(row),
         attempt: jobs.attempt.get(row),
         interruptions,
-        isExclusive: interruptions > suspectInterruptions && jobs.strikes.get(row) !== Strikes.NONE,
+        isExclusive: interruptions > suspectInterruptions && jobs.strikes.get(row) > 0,
         maxBytes,
       });
       bytes += maxBytes;

@@ -47,7 +47,7 @@ export const JobStateValue = data('JobStateValue', {
     time: int64(),
     attempt: int32(),
     interruptions: int8(),
-    // How well the job was isolated when it was last interrupted. See `Strikes`.
+    // The evidence from the latest interruptions that the job has caused them. See `Strikes`.
     strikes: int8(),
     // The lock of an active job. `lockMs` is 0 in other states.
     workerId: string({ default: '' }),
