@@ -49,7 +49,8 @@ export class JobHistory {
     this.#rescheduled.add(id);
   }
 
-  onCanceled({ name }: SimJob): void {
+  onCanceled({ name }: SimJob, { wasFound }: { readonly wasFound: boolean }): void {
+    if (!wasFound) this.#cluster.fail(new Violation('job lost', `${name} was missing when it was canceled`));
     this.#canceled.add(name);
   }
 
