@@ -40,7 +40,7 @@ async function addRound(queue: Queue<TestJob>, round: number): Promise<void> {
   const remind = (of: number) => queue.add(must(jobs[0]), { id: `reminder-${of}`, delayMs: 86_400_000 });
   if (round < rounds - 1) expect(await remind(round)).toMatchObject({ isDuplicate: false });
   if (round > 0) expect(await remind(round - 1)).toMatchObject({ isDuplicate: true });
-  await queue.cancel(`reminder-${round - 1}`);
+  expect(await queue.cancel(`reminder-${round - 1}`)).toBe(round > 0);
 }
 
 test('every job is completed or dead while workers and brokers are killed', { timeout: 3_600_000 }, async () => {
@@ -92,6 +92,7 @@ test('every job is completed or dead while workers and brokers are killed', { ti
   const mustDie = new Set(all.filter((number) => /^(failsAlways|killsWorker)$/.test(behaviorOf(number))));
   expect(new Set(dead.map(({ value }) => value?.number))).toEqual(mustDie);
   const occurrences = new Set(readFileSync(`${file}.scheduled`, 'utf8').trim().split('\n'));
+  expect(occurrences.size).toBeGreaterThan(rounds / 2);
   expect(new Set(Array.from(occurrences, (line) => line.split(' ')[0])).size).toBe(occurrences.size);
   console.log(`${completed().length} completed runs and ${dead.length} dead letters for ${all.length} jobs`);
 });

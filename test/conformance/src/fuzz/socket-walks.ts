@@ -33,6 +33,7 @@ const excludedApis = new Set([
 /** How long a walk waits for a response before it continues. */
 const responseWaitMs = 50;
 const topic = 'fuzz';
+const queue = 'fuzz-jobs';
 
 export class SocketWalks {
   readonly #port: number;
@@ -55,7 +56,12 @@ export class SocketWalks {
   static async over(port: number, seed: number): Promise<SocketWalks> {
     const client = new RawClient(port);
     const spec = { name: topic, numPartitions: 3, replicationFactor: 1, assignments: [], configs: [] };
-    await client.request(CreateTopics, 7, { topics: [spec], timeoutMs: 10_000 });
+    const configs = [
+      { name: 'job.queue.enable', value: 'true' },
+      { name: 'cleanup.policy', value: 'compact' },
+    ];
+    const topics = [spec, { ...spec, name: queue, numPartitions: 1, configs }];
+    await client.request(CreateTopics, 7, { topics, timeoutMs: 10_000 });
     const metadata = await client.request(Metadata, 13, { topics: [{ name: topic }], allowAutoTopicCreation: false });
     client.destroy();
     const { topicId } = must(metadata?.topics[0]);
@@ -140,7 +146,9 @@ export class SocketWalks {
       const api = must(this.#apis[random.below(this.#apis.length)]);
       const version = api.versions.min + random.below(api.versions.max - api.versions.min + 1);
       try {
-        return requestFrame(api, version, sampleValue(api.request, version, random.below(1 << 30)));
+        const request = sampleValue(api.request, version, random.below(1 << 30)) as object;
+        // A random name would only reach the check for a missing queue.
+        return requestFrame(api, version, 'queue' in request ? { ...request, queue } : request);
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
       }
