@@ -46,7 +46,7 @@ test.concurrent('a due job counts as waiting while the leader has too few in-syn
   await eventually(async () => expect(await queue.describe()).toMatchObject({ waiting: 1, delayed: 0 }));
 });
 
-test.concurrent('an idle leader confirms its leadership for reads, so that a replaced one soon fails them', async () => {
+test.concurrent('an idle leader commits a record for reads, which a replaced leader could not', async () => {
   await using cluster = await createCluster();
   await using kafka = connect(cluster);
   const queue = kafka.queue('jobs');
