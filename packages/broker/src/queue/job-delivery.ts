@@ -49,6 +49,7 @@ export interface DeliveredJobs {
 }
 
 const maxLockMs: Millis = 3_600_000;
+const maxWorkerIdLength = 64;
 const maxToken = 2 ** 52;
 const noJobs: DeliveredJobs = { jobs: [], records: Chunks.empty, acquiredRecords: [] };
 
@@ -59,7 +60,7 @@ export async function fetchAsWorker(
   context: RequestContext,
 ): Promise<ResponseInputOf<typeof ShareFetch>> {
   const { memberId: workerId, worker } = request;
-  const { lockMs, nextToken, acceptsSuspect, isAlone } = worker;
+  const { lockMs, nextToken, acceptsSuspect, isAlone, suspectToken } = worker;
   const empty = { acquisitionLockTimeoutMs: lockMs, responses: [], nodeEndpoints: [] };
   try {
     const queue = await open(deps, context, request.groupId, 'READ');
@@ -67,7 +68,7 @@ export async function fetchAsWorker(
     const outcomes = outcomesOf(request, worker, replica.topicId);
     const held = worker.held.map(({ token }) => token);
     const maxJobs = Math.min(request.maxRecords, maxJobsPerRequest);
-    const report = { workerId, lockMs, nextToken, acceptsSuspect, isAlone, held, outcomes, maxJobs };
+    const report = { workerId, lockMs, nextToken, acceptsSuspect, isAlone, suspectToken, held, outcomes, maxJobs };
     const quotaDelayMs = Math.min(Math.ceil(deps.quotas.admissionDelayMs('consumer_byte_rate', context)), 1000);
     const maxBytes = quotaDelayMs > 0 ? 0 : reserve(request, context);
     const respond = async () => {
@@ -188,10 +189,11 @@ function reserve({ maxBytes }: Request, context: RequestContext): number {
 
 /** Validates a worker's request, and combines its acknowledgements with their tokens and failures. */
 function outcomesOf(
-  { topics }: Request,
+  { topics, memberId }: Request & ShareMember,
   { lockMs, nextToken, held, failures }: WorkerFields,
   topicId: string,
 ): JobReport[] {
+  checkRange('the length of the worker ID', memberId.length, maxWorkerIdLength);
   checkRange('lockMs', lockMs, maxLockMs);
   checkRange('nextToken', nextToken, maxToken);
   checkRange('the number of held jobs', Math.max(held.length, failures.length), 2 * maxActiveJobs);

@@ -1,10 +1,11 @@
 import { connect } from 'node:net';
 import { must, silentLogger } from '@tidelog/core';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import {
   json,
   Kafka,
+  KafkaError,
   RetryLater,
   UnrecoverableError,
   type Job,
@@ -420,6 +421,86 @@ test('lost responses cause no false duplicate, no second run and no interruption
   await queue.resume();
   await untilCounts(queue, {});
   expect(runs).toEqual(['old', 'new'].map((id) => [id, 0]));
+});
+
+test('a worker does not report a completion whose lock expired during an outage', async () => {
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger, retryBackoffMaxMs: 100 });
+  const queue = kafka.queue('unconfirmed');
+  await queue.add('job');
+  const outage = Promise.withResolvers<Disposable>();
+  const report = Promise.withResolvers<unknown>();
+  const handler = () => outage.resolve(servers.intercept({ api: 'ShareFetch', disconnect: 'before' }));
+  queue.work(handler, { lockMs: 1000, onCompleted: report.resolve, onError: report.resolve });
+  {
+    using _ = await outage.promise;
+    await queue.pause();
+    await eventually(async () => expect(await queue.describe()).toMatchObject({ waiting: 1 }));
+  }
+  expect(await report.promise).toMatchObject({ code: 'INVALID_RECORD_STATE' });
+});
+
+test('a retry of a removal spares what was added after its first attempt', async () => {
+  await using kafka = client();
+  await using other = client();
+  const [queue, same] = [kafka.queue('retried'), other.queue('retried')];
+  let skipped = 0;
+  /** Withholds the response to one request of the call until `meanwhile` has run, and then loses it. */
+  const retried = async <Result>(api: string, call: () => Promise<Result>, meanwhile: () => Promise<unknown>) => {
+    const send = kafka.cluster.requestOnce.bind(kafka.cluster);
+    const spy = vi.spyOn(kafka.cluster, 'requestOnce').mockImplementation(async (...args) => {
+      const response = await send(...args);
+      if (args[1].name !== api || skipped-- > 0) return response;
+      spy.mockRestore();
+      await meanwhile();
+      throw new KafkaError('REQUEST_TIMED_OUT', 'the response was lost');
+    });
+    return await call();
+  };
+  const add = (id: string, delayMs = dayMs) => same.add(id, { id, delayMs });
+  const ids = async () => (await same.list({ state: 'delayed' })).jobs.map(({ id }) => id);
+
+  for (const lost of [0, 1]) {
+    await same.add(range(600), { delayMs: 2 * dayMs });
+    skipped = lost;
+    expect(
+      await retried(
+        'AlterQueue',
+        () => queue.purge(),
+        () => add('a'),
+      ),
+    ).toBe(600 + lost);
+    expect(await ids()).toEqual(['a']);
+  }
+  expect(
+    await retried(
+      'AlterQueue',
+      () => queue.cancel('a'),
+      () => add('a'),
+    ),
+  ).toBe(true);
+  expect(await ids()).toEqual(['a']);
+  const schedule = () => same.schedule('s', 's', { everyMs: dayMs });
+  await schedule();
+  await retried('AlterQueue', () => queue.unschedule('s'), schedule);
+  await retried(
+    'AlterQueue',
+    () => queue.resume(),
+    () => same.pause(),
+  );
+  expect(await same.describe()).toMatchObject({ isPaused: true, schedules: [{ id: 's' }] });
+  skipped = 1;
+  await retried(
+    'AlterQueue',
+    () => queue.purge(),
+    () => same.delete().then(() => add('b')),
+  );
+  expect(await ids()).toEqual(['b']);
+  await retried(
+    'DeleteTopics',
+    () => queue.delete(),
+    () => add('c'),
+  );
+  expect(await ids()).toEqual(['c']);
 });
 
 test('a missing permission stops a new worker with the command that grants it', async () => {

@@ -3,7 +3,7 @@
  * Kafka's. All of them go to the leader of the queue's only partition. Times are milliseconds since the Unix epoch.
  */
 import { api } from '../schema/api.ts';
-import { array, boolean, bytes, int16, int32, int64, int8, records, string, struct } from '../schema/field.ts';
+import { array, boolean, bytes, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
 
 /** The states of an unfinished or dead job. The wire format is the index. */
 export const jobStates = ['waiting', 'delayed', 'active', 'dead'] as const;
@@ -36,8 +36,8 @@ export const QueueAction = {
 
 /** The most jobs that one request can add, acquire, finish, list or alter. */
 export const maxJobsPerRequest = 500;
-/** The numbers of interruptions from which a client runs one such job at a time, and takes no other jobs meanwhile. */
-export const jobIsolation = { suspect: 2, exclusive: 3 } as const;
+/** The number of interruptions from which a job is a suspect. A client runs one suspect at a time. */
+export const suspectInterruptions = 2;
 
 const version0 = { versions: [0, 0], flexibleSince: 0 } as const;
 const error = { errorCode: int16({ default: 0 }), errorMessage: string({ nullable: true, default: null }) };
@@ -79,6 +79,8 @@ export const workerRequestFields = {
   acceptsSuspect: boolean(),
   // True if the client runs no jobs of other workers, so that they cannot be the cause of a crash.
   isAlone: boolean({ default: false }),
+  // The token of the client's current suspect if it is running or starts after this request, or -1.
+  suspectToken: int64({ default: -1 }),
   // All jobs that the worker holds, including those that the request acknowledges.
   held: array({ token: int64(), offset: int64() }),
   // The details of released and rejected jobs. A release without them does not count against the job.
@@ -95,8 +97,8 @@ export const workerRequestFields = {
 export const workerResponseFields = {
   // The tokens of the request whose jobs the worker did not hold.
   lost: array(int64()),
-  // One entry for each acquired record, in the order of their offsets.
-  jobs: array({ token: int64(), attempt: int32(), interruptions: int8() }),
+  // One entry for each acquired record, in the order of their offsets. An exclusive job must run alone.
+  jobs: array({ token: int64(), attempt: int32(), interruptions: int8(), isExclusive: boolean() }),
   hasJobs: boolean(),
   hasSuspects: boolean(),
   // How long the fetch quota withholds jobs. The connection is not muted, because that would delay renewals.
@@ -174,6 +176,9 @@ export const DescribeQueue = api('DescribeQueue', {
   },
 });
 
+/** The end of a queue's log when a purge began. */
+const logEnd = struct({ topicId: uuid(), leaderEpoch: int32(), offset: int64() }, { nullable: true, default: null });
+
 /** Performs one `QueueAction`. Each action reads only the fields that it needs. */
 export const AlterQueue = api('AlterQueue', {
   key: 1015,
@@ -181,17 +186,23 @@ export const AlterQueue = api('AlterQueue', {
   request: {
     queue: string(),
     action: int8(),
-    // The jobs or schedules. Without IDs, REDRIVE and PURGE apply to the oldest `maxJobs` jobs.
+    // A random number. A request with the ID of a recent one changes nothing and gets the same response.
+    requestId: int64({ default: 0 }),
+    // In a retry, the time since the first attempt.
+    retryAgeMs: int32({ default: -1 }),
+    // The jobs or schedules. Without IDs, REDRIVE applies to the oldest `maxJobs` jobs.
     ids: array(string(), { nullable: true, default: null }),
     maxJobs: int32({ default: 0 }),
+    // PURGE removes some of the jobs that have been in `state` since `logEnd`. Without `logEnd`, it only returns it.
     state: int8({ default: 0 }),
+    logEnd,
     ...delay,
     limits: struct(queueLimitFields, { nullable: true, default: null }),
     // `template` is a batch with the job record to add at each occurrence.
     schedule: struct({ ...scheduleFields, template: bytes() }, { nullable: true, default: null }),
   },
-  // The number of jobs or schedules that were changed.
-  response: { ...result, count: int32({ default: 0 }) },
+  // `count` is the number of jobs or schedules that were changed. With `hasMore`, a purge needs another request.
+  response: { ...result, count: int32({ default: 0 }), hasMore: boolean({ default: false }), logEnd },
 });
 
 export const jobQueueApis = [AddJobs, AwaitJobs, ListJobs, ListQueues, DescribeQueue, AlterQueue] as const;

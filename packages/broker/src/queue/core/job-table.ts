@@ -11,6 +11,8 @@ const pageSize = 1 << pageBits;
 const rowBytes = 56;
 const wordsPerRow = 12;
 const idsPerPage = 256;
+const noPrefix = Buffer.alloc(0);
+const publicFields = ['stateOffset', 'attempt', 'interruptions', 'strikes', 'priority', 'sizeBits'] as const;
 
 /** The pages of rows, in two views. A row's fields are adjacent, so that visiting a row misses the CPU cache once. */
 interface RowPages {
@@ -83,11 +85,13 @@ class RowArray {
   }
 }
 
-/** Stores IDs in cells of one size. A free cell holds the number of the next free one. */
+/**
+ * Stores IDs in cells of one size, each followed by its row. The last cell fills any gap, so the memory of removed IDs
+ * is freed for IDs of other sizes.
+ */
 interface IdSlab {
   readonly pages: Buffer[];
   cells: number;
-  free: number;
 }
 
 interface Heap {
@@ -95,7 +99,7 @@ interface Heap {
   size: number;
 }
 
-const cellBytesOf = (idLength: number): number => (idLength + 3) & ~3;
+const cellBytesOf = (idLength: number): number => ((idLength + 3) & ~3) + 4;
 
 export const indexBytesOf = (idLength: number): number => rowBytes + cellBytesOf(idLength);
 
@@ -116,6 +120,7 @@ export class JobTable {
   readonly #buckets = new RowArray();
   readonly #slabs: IdSlab[] = [];
   readonly #heaps: Heap[] = [];
+  #size = 0;
   #lastRow = 0;
   #freeRow = 0;
   #usedBytes = 0;
@@ -124,7 +129,7 @@ export class JobTable {
   readonly stateOffset: FloatField = new FloatField(this.#rows, 4);
   readonly attempt: IntField = new IntField(this.#rows, 10);
   readonly interruptions: IntField = new IntField(this.#rows, 11, { shift: 12, bits: 7 });
-  readonly strikes: IntField = new IntField(this.#rows, 11, { shift: 27, bits: 1 });
+  readonly strikes: IntField = new IntField(this.#rows, 11, { shift: 27, bits: 3 });
   readonly priority: IntField = new IntField(this.#rows, 11, { shift: 19, bits: 3 });
   /** The job's record is smaller than 2 to the power of this number. */
   readonly sizeBits: IntField = new IntField(this.#rows, 11, { shift: 22, bits: 5 });
@@ -132,6 +137,10 @@ export class JobTable {
   /** The seed must be random, so that clients cannot choose IDs that share a bucket. */
   constructor(seed: number) {
     this.#seed = seed;
+  }
+
+  get size(): number {
+    return this.#size;
   }
 
   get lastRow(): number {
@@ -142,7 +151,7 @@ export class JobTable {
     return this.#usedBytes;
   }
 
-  /** Includes the free rows and cells, which later jobs reuse. */
+  /** Includes the free rows, which later jobs reuse. */
   get allocatedBytes(): number {
     return this.#allocatedBytes;
   }
@@ -210,6 +219,7 @@ export class JobTable {
     this.#link(row);
     this.#offset.set(row, offset);
     this.#enter(row, list, time);
+    this.#size++;
     this.#usedBytes += indexBytesOf(id.length);
     return row;
   }
@@ -228,13 +238,25 @@ export class JobTable {
       while (this.#next.get(previous) !== row) previous = this.#next.get(previous);
       this.#next.set(previous, this.#next.get(row));
     }
-    const slab = this.#slabOf(row);
-    this.#idPage(row).writeInt32LE(slab.free, this.#idStart(row));
-    slab.free = this.#idCell.get(row);
+    this.#removeId(row);
+    this.#size--;
     this.#usedBytes -= indexBytesOf(this.#idLength.get(row));
     this.#idLength.set(row, 0);
     this.#next.set(row, this.#freeRow);
     this.#freeRow = row;
+  }
+
+  /** Returns a table with the same jobs and no free rows. The jobs get new row numbers. */
+  compacted(): JobTable {
+    const table = new JobTable(this.#seed);
+    for (let list = 0; list < this.#heaps.length; list++) {
+      for (let position = 0; position < this.sizeOf(list); position++) {
+        const row = this.#heap(list).rows.get(position);
+        const copy = table.insert(this.idOf(row, noPrefix), this.offsetOf(row), list, this.timeOf(row));
+        for (const field of publicFields) table[field].set(copy, this[field].get(row));
+      }
+    }
+    return table;
   }
 
   /** Adds a row and a bucket, which takes over some rows of one older bucket (linear hashing). */
@@ -271,18 +293,31 @@ export class JobTable {
   #storeId(row: number, id: Uint8Array): void {
     this.#idLength.set(row, id.length);
     const slab = this.#slabOf(row);
-    if (slab.free < 0 && slab.cells % idsPerPage === 0) {
+    if (slab.cells === slab.pages.length * idsPerPage) {
       const page = Buffer.alloc(idsPerPage * cellBytesOf(id.length));
       slab.pages.push(page);
       this.#allocatedBytes += page.length;
     }
-    this.#idCell.set(row, slab.free < 0 ? slab.cells++ : slab.free);
-    if (slab.free >= 0) slab.free = this.#idPage(row).readInt32LE(this.#idStart(row));
+    this.#idCell.set(row, slab.cells++);
     this.#idPage(row).set(id, this.#idStart(row));
+    this.#idPage(row).writeInt32LE(row, this.#idStart(row) + cellBytesOf(id.length) - 4);
+  }
+
+  #removeId(row: number): void {
+    const slab = this.#slabOf(row);
+    const cellBytes = cellBytesOf(this.#idLength.get(row));
+    const last = --slab.cells;
+    const lastPage = slab.pages[Math.floor(last / idsPerPage)] as Buffer;
+    const lastStart = (last % idsPerPage) * cellBytes;
+    const [page, start] = [this.#idPage(row), this.#idStart(row)];
+    for (let index = 0; index < cellBytes; index++) page[start + index] = lastPage[lastStart + index] as number;
+    this.#idCell.set(page.readInt32LE(start + cellBytes - 4), this.#idCell.get(row));
+    // Half a page of slack avoids an allocation for every job at a page boundary.
+    if (slab.cells < (slab.pages.length - 1.5) * idsPerPage) this.#allocatedBytes -= slab.pages.pop()?.length ?? 0;
   }
 
   #slabOf(row: number): IdSlab {
-    return (this.#slabs[cellBytesOf(this.#idLength.get(row)) >>> 2] ??= { pages: [], cells: 0, free: -1 });
+    return (this.#slabs[cellBytesOf(this.#idLength.get(row)) >>> 2] ??= { pages: [], cells: 0 });
   }
 
   #idPage(row: number): Buffer {

@@ -8,7 +8,7 @@
 import type { Millis } from '@tidelog/core';
 import {
   jobHeaderOf,
-  jobIsolation,
+  suspectInterruptions,
   JobOutcome,
   maxSizeOfRecord,
   type EncodeOf,
@@ -21,7 +21,6 @@ import {
 } from '@tidelog/protocol';
 import { AcknowledgeType, type Acknowledgement } from '../../share/core/acknowledgements.ts';
 import type { DeliveryPolicy } from '../../share/core/delivery-policy.ts';
-import { AddReceipts } from './add-receipts.ts';
 import { JobTable } from './job-table.ts';
 import {
   decodeValue,
@@ -32,7 +31,8 @@ import {
   type Decision,
   type JobRecord,
 } from './queue-records.ts';
-import { scheduleBytes, Schedules } from './schedules.ts';
+import { Receipts } from './receipts.ts';
+import { scheduleBytes, Schedules, type Throttle } from './schedules.ts';
 
 export type JobState = (typeof jobStates)[number];
 type StateChange = EncodeOf<typeof JobStateValue>;
@@ -46,6 +46,7 @@ export interface AcquireRequest {
   readonly maxJobs: number;
   readonly acceptsSuspect: boolean;
   readonly isAlone: boolean;
+  readonly suspectToken: number;
   readonly held: readonly number[];
   readonly outcomes: readonly JobReport[];
 }
@@ -71,12 +72,19 @@ export interface JobView {
 export interface AcquiredJob extends Pick<JobView, 'offset' | 'attempt' | 'interruptions' | 'maxBytes'> {
   readonly token: number;
   readonly row: number;
+  readonly isExclusive: boolean;
 }
 
 export interface QueueStatus extends Record<JobState, number> {
   readonly oldestDueAgeMs: Millis;
   readonly workers: number;
   readonly isPaused: boolean;
+}
+
+/** The jobs in a state that have no record at or after an offset. */
+export interface UnchangedJobs {
+  readonly state: JobState;
+  readonly endOffset: number;
 }
 
 interface TakeLimits extends Pick<AcquireRequest, 'maxJobs' | 'acceptsSuspect'> {
@@ -89,6 +97,7 @@ interface WorkerLocks {
   lockMs: Millis;
   expiresAt: Millis;
   isAlone: boolean;
+  suspectToken: number;
 }
 
 /** As in Kafka, each lock of a member expires on its own, and a new leader does not know it. */
@@ -97,6 +106,9 @@ interface MemberLock extends MemberRules {
   row: number;
   expiresAt: Millis;
 }
+
+/** An interruption adds strikes if the job was its client's current suspect or only job, and otherwise resets them. */
+const Strikes = { AS_SUSPECT: 1, ALONE: 3, FATAL: 6 } as const;
 
 /** Lists 1 to 5 hold the waiting jobs of each priority. */
 const List = { SUSPECT: 0, DELAYED: 6, ACTIVE: 7, DEAD: 8 } as const;
@@ -113,6 +125,8 @@ export const reservationBytes = 2048;
 export const maxActiveJobs = 10_000;
 /** Beyond this number, workers are tracked only while they hold jobs. */
 const maxIdleWorkers = 1000;
+/** The heap that a lock or a worker takes. */
+export const lockBytes = 512;
 const maxInterruptions = 5;
 const maxErrorLength = 1200;
 const maxStackLength = 4000;
@@ -120,11 +134,12 @@ const maxStackLength = 4000;
 const maxJobsPerStep = 1000;
 const maxSchedulesPerStep = 2;
 const maxScannedPerStep = 4096;
-/** An empty table of this size is replaced, to free its memory. */
-const minReclaimedBytes = 256 * 1024;
+/** A table that is mostly free is copied, if that is quick and frees enough memory. */
+const maxCopiedJobs = 4096;
+const minReclaimedRows = 4096;
 
 export class QueueCore {
-  readonly #seed: number;
+  readonly #maxLocks: () => number;
   readonly #workers = new Map<string, WorkerLocks>();
   /** The locks of workers, by row. */
   readonly #locks = new Map<number, { readonly worker: WorkerLocks; readonly token: number }>();
@@ -141,11 +156,15 @@ export class QueueCore {
   };
   /** The IDs of the producers' records that are not indexed yet, as Latin-1 text, with their ascending offsets. */
   readonly #reserved = new Map<string, number>();
-  readonly receipts = new AddReceipts();
+  /** Where `findUnchanged` continues, so that a purge does not scan the rows again that it has freed. */
+  #scannedRow = 0;
+  readonly addReceipts: Receipts = new Receipts(keyPrefixes.addReceipt);
+  readonly alterReceipts: Receipts = new Receipts(keyPrefixes.alterReceipt);
   readonly schedules = new Schedules();
 
-  constructor(seed: number) {
-    this.#seed = seed;
+  /** `maxLocks` returns the limit on `lockCount`. */
+  constructor(seed: number, maxLocks: () => number) {
+    this.#maxLocks = maxLocks;
     this.#jobs = new JobTable(seed);
   }
 
@@ -158,7 +177,17 @@ export class QueueCore {
   }
 
   get allocatedBytes(): number {
-    return this.#jobs.allocatedBytes + this.receipts.bytes + this.#otherBytes;
+    return this.#jobs.allocatedBytes + this.addReceipts.bytes + this.alterReceipts.bytes + this.#otherBytes;
+  }
+
+  /** The number of locks and workers. */
+  get lockCount(): number {
+    return this.#locks.size + this.#memberLocks.size + this.#workers.size;
+  }
+
+  /** Idle workers must leave most of the limit to locks. */
+  get #maxIdleWorkers(): number {
+    return Math.min(maxIdleWorkers, this.#maxLocks() / 4);
   }
 
   get #otherBytes(): number {
@@ -178,7 +207,8 @@ export class QueueCore {
     const id = key.subarray(keyPrefixes.state.length);
     if (key[1] === keyPrefixes.schedule[1]) this.schedules.replay(id.toString(), value);
     if (value === null) return;
-    if (key[1] === keyPrefixes.receipt[1]) this.receipts.replay(Number(id.toString()), value, offset);
+    if (key[1] === keyPrefixes.addReceipt[1]) this.addReceipts.replay(Number(id.toString()), value, record);
+    if (key[1] === keyPrefixes.alterReceipt[1]) this.alterReceipts.replay(Number(id.toString()), value, record);
     if (key[1] === keyPrefixes.settings[1]) this.#settings = decodeValue(SettingsValue, value);
     const row = key[1] === keyPrefixes.state[1] ? this.#jobs.find(id) : 0;
     if (row === 0) return;
@@ -240,7 +270,8 @@ export class QueueCore {
   }
 
   /** Applies a worker's outcomes, renews its locks and releases the jobs that it omits. Returns its lost tokens. */
-  report({ workerId, lockMs, nextToken, isAlone, held, outcomes }: AcquireRequest, decision: Decision): number[] {
+  report(request: AcquireRequest, decision: Decision): number[] {
+    const { workerId, lockMs, nextToken, isAlone, suspectToken, held, outcomes } = request;
     const worker = this.#workerOf(workerId);
     const lost = held.filter((token) => !worker.rows.has(token));
     for (const outcome of outcomes) {
@@ -251,8 +282,9 @@ export class QueueCore {
     // A delayed request knows nothing about the jobs that later requests have acquired.
     for (const [token, row] of worker.rows)
       if (token < nextToken && !listed.has(token)) this.#change(row, {}, decision);
-    Object.assign(worker, { lockMs, expiresAt: decision.monotonic + lockMs, isAlone });
-    if (worker.rows.size === 0 && (lockMs === 0 || this.#workers.size > maxIdleWorkers)) this.#workers.delete(workerId);
+    Object.assign(worker, { lockMs, expiresAt: decision.monotonic + lockMs, isAlone, suspectToken });
+    if (worker.rows.size === 0 && (lockMs === 0 || this.#workers.size > this.#maxIdleWorkers))
+      this.#workers.delete(workerId);
     return lost;
   }
 
@@ -265,7 +297,12 @@ export class QueueCore {
       this.#change(row, { workerId, token: nextToken + index, lockMs }, decision);
       return nextToken + index;
     });
-    if (acquired.length > 0) this.#workerOf(workerId).expiresAt = decision.monotonic + lockMs;
+    const last = acquired.at(-1);
+    if (last === undefined) return [];
+    const worker = this.#workerOf(workerId);
+    worker.expiresAt = decision.monotonic + lockMs;
+    // The worker starts this suspect at once, whereas it announces the start of an exclusive one.
+    if (last.interruptions >= suspectInterruptions && !last.isExclusive) worker.suspectToken = last.token;
     return acquired;
   }
 
@@ -273,7 +310,7 @@ export class QueueCore {
     const { config } = rules.policy;
     const expiresAt = decision.monotonic + config['share.record.lock.duration.ms'];
     // This entry only makes the member count as a worker.
-    if (this.#workers.size < maxIdleWorkers) this.#workerOf(rules.memberId).expiresAt = expiresAt;
+    if (this.#workers.size < this.#maxIdleWorkers) this.#workerOf(rules.memberId).expiresAt = expiresAt;
     const acquired = this.#take({ ...limits, acceptsSuspect: true }, decision, (row) => {
       this.#jobs.move(row, List.ACTIVE, this.#jobs.timeOf(row));
       this.#memberLocks.set(this.#jobs.offsetOf(row), { ...rules, row, expiresAt });
@@ -331,6 +368,27 @@ export class QueueCore {
     return row !== 0;
   }
 
+  /** Scans the rows for jobs that match. The queue may change whenever the generator yields. */
+  *findUnchanged(filter: UnchangedJobs, limit: number): Generator<undefined, Buffer[]> {
+    const ids: Buffer[] = [];
+    const jobs = this.#jobs;
+    const rows = jobs.lastRow;
+    let row = this.#scannedRow;
+    for (let left = rows; left > 0 && ids.length < limit && this.#count(listsOf[filter.state]) > 0; left--) {
+      if (left % maxScannedPerStep === 0) yield;
+      if (this.#jobs !== jobs) return yield* this.findUnchanged(filter, limit);
+      row = row < rows ? row + 1 : 1;
+      if (this.#isUnchanged(row, filter)) ids.push(this.#jobs.idOf(row, keyPrefixes.job));
+    }
+    this.#scannedRow = row;
+    return ids;
+  }
+
+  /** Removes a job if it matches. */
+  purge(id: Buffer, filter: UnchangedJobs, decision: Decision): boolean {
+    return this.#isUnchanged(this.#jobs.find(id), filter) && this.cancel(id, decision);
+  }
+
   reschedule(id: Buffer, time: Millis, decision: Decision): boolean {
     const row = this.#jobs.find(id);
     if (row === 0 || this.#jobs.listOf(row) > List.DELAYED) return false;
@@ -359,9 +417,11 @@ export class QueueCore {
     }
   }
 
-  fireSchedules(decision: Decision): void {
+  fireSchedules(decision: Decision, throttle: Throttle): void {
     for (let left = maxSchedulesPerStep; left > 0 && this.schedules.nextAt <= decision.wall; left--) {
-      const { job, renewal } = this.schedules.fire(decision);
+      const fired = this.schedules.fire(decision, throttle);
+      if (fired === undefined) continue;
+      const { job, renewal } = fired;
       if (this.isUnfinished(job.key) || this.isReserved(job.key)) decision.write(renewal);
       else this.#put(job, decision.write(job, renewal), decision.wall);
     }
@@ -380,11 +440,13 @@ export class QueueCore {
     for (const [id, worker] of this.#workers) {
       if (worker.expiresAt > decision.monotonic) continue;
       worker.isAlone &&= worker.rows.size === 1;
-      for (const row of worker.rows.values()) {
+      for (const [token, row] of worker.rows) {
         if (count === maxJobsPerStep) return count;
         count++;
-        const isRepeated = this.#jobs.strikes.get(row) > 0 && this.#jobs.interruptions.get(row) + 1 >= maxInterruptions;
-        this.#interrupt(row, { isDead: worker.isAlone && isRepeated, strikes: Number(worker.isAlone) }, decision);
+        const added = worker.isAlone ? Strikes.ALONE : token === worker.suspectToken ? Strikes.AS_SUSPECT : 0;
+        const strikes = added === 0 ? 0 : Math.min(this.#jobs.strikes.get(row) + added, Strikes.FATAL);
+        const isDead = strikes === Strikes.FATAL && this.#jobs.interruptions.get(row) + 1 >= maxInterruptions;
+        this.#interrupt(row, { isDead, strikes }, decision);
       }
       this.#workers.delete(id);
     }
@@ -418,9 +480,8 @@ export class QueueCore {
     return row === 0 ? undefined : this.#viewOf(row);
   }
 
-  oldestId(state: JobState): Buffer | undefined {
-    const lists = listsOf[state].filter((list) => this.#jobs.sizeOf(list) > 0);
-    const row = this.#first(lists.sort((one, other) => this.#firstTime(one) - this.#firstTime(other)));
+  oldestDeadId(): Buffer | undefined {
+    const row = this.#jobs.first(List.DEAD);
     return row === 0 ? undefined : this.#jobs.idOf(row, keyPrefixes.job);
   }
 
@@ -432,10 +493,12 @@ export class QueueCore {
     const compare = (time: number, offset: number, to: Pick<JobView, 'time' | 'offset'>): number =>
       sign * (time - to.time || offset - to.offset);
     const best = (views: JobView[]) => views.sort((one, other) => compare(one.time, one.offset, other)).slice(0, limit);
+    const jobs = this.#jobs;
     let found: JobView[] = [];
     let last: JobView | undefined;
     for (let row = 1; row <= this.#jobs.lastRow; row++) {
       if (row % maxScannedPerStep === 0) yield;
+      if (this.#jobs !== jobs) return yield* this.list(state, limit, after);
       if (!lists.includes(this.#jobs.listOf(row))) continue;
       const time = this.#jobs.timeOf(row);
       const offset = this.#jobs.offsetOf(row);
@@ -447,12 +510,19 @@ export class QueueCore {
     return best(found);
   }
 
+  #isUnchanged(row: number, { state, endOffset }: UnchangedJobs): boolean {
+    const jobs = this.#jobs;
+    return (
+      listsOf[state].includes(jobs.listOf(row)) && Math.max(jobs.offsetOf(row), jobs.stateOffset.get(row)) < endOffset
+    );
+  }
+
   #interrupt(row: number, { isDead, strikes }: { isDead: boolean; strikes: number }, decision: Decision): void {
     const interruptions = Math.min(this.#jobs.interruptions.get(row) + 1, 0x7f);
     const error = `The job was interrupted ${interruptions} times: it crashes its worker or blocks the event loop`;
     if (isDead) return this.#change(row, { interruptions, isDead, error, time: decision.wall }, decision);
     // The suspect that started last is the likeliest cause, so it runs first next time.
-    const latest = interruptions > jobIsolation.suspect ? Math.max(0, this.#firstTime(List.SUSPECT) - 1) : Infinity;
+    const latest = interruptions > suspectInterruptions ? Math.max(0, this.#firstTime(List.SUSPECT) - 1) : Infinity;
     const time = Math.min(this.#jobs.timeOf(row), decision.wall, latest);
     this.#change(row, { interruptions, strikes, time }, decision);
   }
@@ -490,10 +560,11 @@ export class QueueCore {
         offset: jobs.offsetOf(row),
         attempt: jobs.attempt.get(row),
         interruptions,
+        isExclusive: interruptions > suspectInterruptions && jobs.strikes.get(row) > 0,
         maxBytes,
       });
       bytes += maxBytes;
-      if (interruptions >= jobIsolation.suspect) break;
+      if (interruptions >= suspectInterruptions) break;
     }
     if (acquired.length > 0 && this.#settings.rateMax > 0) {
       const started = this.#startedInWindow(decision.wall);
@@ -594,8 +665,10 @@ export class QueueCore {
   #remove(row: number): void {
     this.#unlock(row);
     this.#jobs.remove(row);
-    if (this.#jobs.usedBytes === 0 && this.#jobs.allocatedBytes > minReclaimedBytes)
-      this.#jobs = new JobTable(this.#seed);
+    const { size } = this.#jobs;
+    // Locks refer to row numbers, which change.
+    if (this.#locks.size + this.#memberLocks.size > 0 || size > maxCopiedJobs) return;
+    if (this.#jobs.lastRow > minReclaimedRows + 8 * size) this.#jobs = this.#jobs.compacted();
   }
 
   #unlock(row: number): void {
@@ -608,15 +681,20 @@ export class QueueCore {
 
   #workerOf(id: string): WorkerLocks {
     let worker = this.#workers.get(id);
-    if (worker === undefined)
-      this.#workers.set(id, (worker = { rows: new Map(), lockMs: 0, expiresAt: -Infinity, isAlone: false }));
+    if (worker === undefined) {
+      worker = { rows: new Map(), lockMs: 0, expiresAt: -Infinity, isAlone: false, suspectToken: -1 };
+      this.#workers.set(id, worker);
+    }
     return worker;
   }
 
   /** Returns how many more jobs may start now. */
   #capacity(wall: Millis): number {
     const { isPaused, concurrency, rateMax } = this.#settings;
-    const free = Math.min(concurrency || Infinity, maxActiveJobs) - this.#locks.size - this.#memberLocks.size;
+    const active = this.#locks.size + this.#memberLocks.size;
+    // Idle workers can exceed their share after the limit has shrunk, and must not stop the queue.
+    const freeLocks = Math.max(this.#maxLocks() - this.lockCount, active === 0 ? 1 : 0);
+    const free = Math.min(Math.min(concurrency || Infinity, maxActiveJobs) - active, freeLocks);
     return isPaused ? 0 : Math.max(0, Math.min(free, (rateMax || Infinity) - this.#startedInWindow(wall)));
   }
 
@@ -627,7 +705,7 @@ export class QueueCore {
   }
 
   #waitingListOf(row: number): number {
-    return this.#jobs.interruptions.get(row) >= jobIsolation.suspect ? List.SUSPECT : this.#jobs.priority.get(row);
+    return this.#jobs.interruptions.get(row) >= suspectInterruptions ? List.SUSPECT : this.#jobs.priority.get(row);
   }
 
   #first(lists: readonly number[]): number {
