@@ -111,6 +111,7 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
     bind(metadata, {
       clusterId,
       image,
+      isImageStale: () => parts.replicas.isolation.hasSessionExpired,
       authorizer,
       quotas: parts.quotas,
       topicCreation,

@@ -1,7 +1,7 @@
 import { Chunks, createNodeWorld, type World } from '@tidelog/core';
 import { defaultLogConfig, type PartitionLog } from '@tidelog/log';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
-import { buildBatch, ErrorCode, Fetch, Metadata, Produce } from '@tidelog/protocol';
+import { buildBatch, CreateTopics, ErrorCode, Fetch, Metadata, Produce } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { pause, until } from './testing/client.ts';
 import { batchOf } from './testing/records.ts';
@@ -205,6 +205,29 @@ test('a superseded broker keeps leading a partition that has no other ISR member
   standalone.onHeartbeat = () => ({ isSuperseded: true });
   await until(() => replicas.withdrawal === 'replicated' && replicas.isSettled, 'the withdrawal');
   expect(replicas.get('t', 0)?.core.checkAppend(-1)).toBe(ErrorCode.NONE);
+});
+
+test('a broker without a session is unready, and lets clients retry requests that need the controller', async () => {
+  const real = createNodeWorld();
+  let skippedMs = 0;
+  const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + skippedMs };
+  const node = (standalone = await StandaloneBroker.start({ ...real, clock }));
+  const lookUp = async () =>
+    (await node.request(Metadata, { topics: [{ name: 'new' }], allowAutoTopicCreation: false })).topics[0]?.errorCode;
+  await until(() => node.broker.notReady() === undefined, 'the broker to be ready');
+  node.onHeartbeat = () => {
+    skippedMs += 4 * 3_600_000;
+    return expect.unreachable('the heartbeat is lost');
+  };
+  await until(() => node.broker.replicas.isolation.hasSessionExpired, 'the session to expire');
+  expect(node.broker.notReady()).toContain('no controller has responded');
+  expect(await lookUp()).toBe(ErrorCode.LEADER_NOT_AVAILABLE);
+  await expect(node.request(CreateTopics, { topics: [], timeoutMs: 1 })).rejects.toMatchObject({
+    reason: 'noController',
+  });
+  node.onHeartbeat = () => ({ isCaughtUp: true, isFenced: false });
+  await until(() => node.broker.notReady() === undefined, 'the broker to be ready again');
+  expect(await lookUp()).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 });
 
 test('a leader without a session withdraws only from replicated partitions, once no follower fetches', async () => {

@@ -175,8 +175,6 @@ export class Broker {
   handlers(): BoundHandler[] {
     const { world, logger, metrics, store, clusterId, settings, authorizer, quotas } = this.#options;
     const { controller, forwardingController } = this.#options;
-    const timeoutMs = settings.current['request.timeout.ms'];
-    const maxBytes = (): number => settings.current['socket.request.max.bytes'];
     return brokerHandlers({
       world,
       logger,
@@ -203,7 +201,14 @@ export class Broker {
       authorizer,
       quotas,
       topicCreation: this.#topicCreation,
-      forwarding: new ControllerForwarding({ world, logger, controller: forwardingController, timeoutMs, maxBytes }),
+      forwarding: new ControllerForwarding({
+        world,
+        logger,
+        controller: forwardingController,
+        timeoutMs: settings.current['request.timeout.ms'],
+        maxBytes: () => settings.current['socket.request.max.bytes'],
+        hasSessionExpired: () => this.replicas.isolation.hasSessionExpired,
+      }),
     });
   }
 
@@ -301,7 +306,10 @@ export class Broker {
    */
   notReady(): string | undefined {
     if (this.state !== 'running') return `the broker is ${this.state}`;
-    if (this.replicas.isolation.isIsolated) return 'the broker is isolated from the controller and its followers';
+    const { isIsolated, isHeartbeatOverdue } = this.replicas.isolation;
+    if (isIsolated) return 'the broker is isolated from the controller and its followers';
+    // The broker's own metadata cannot show that it has been fenced and removed from the ISRs.
+    if (isHeartbeatOverdue) return 'no controller has responded to a heartbeat for broker.session.timeout.ms';
     const { settings } = this.#options;
     const { image } = this.replicas;
     const minIsrOf = (topic: string): number => topicSettingsOf(settings, image, topic).minInsyncReplicas;

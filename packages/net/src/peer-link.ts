@@ -295,7 +295,7 @@ export class PeerLink {
     if (isRejected && this.#state === 'negotiating' && tls === undefined)
       hint = ' immediately: the listener may require TLS';
     if (isRejected && this.isReady && sasl === undefined)
-      hint = ' on the first request: the listener may require SASL authentication';
+      hint = ' on the first request: the listener may require SASL, or the broker may have no active controller';
     this.#fail(new NetworkError('closed', `${this.#peerName} closed the connection${hint}`));
   }
 

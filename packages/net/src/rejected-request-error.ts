@@ -7,6 +7,7 @@ export type RejectionReason =
   | 'elements'
   | 'acksZeroFailure'
   | 'notJoined'
+  | 'noController'
   | 'staleLeader'
   | 'outdated';
 

@@ -1,7 +1,8 @@
 /**
  * Forwards a client's request to the active controller in an Envelope (KIP-590), which carries the client's principal
  * and address, and returns the response. While no controller is available, it retries until request.timeout.ms expires.
- * A request whose envelope would exceed the controller's size limit is rejected.
+ * A request whose envelope would exceed the controller's size limit is rejected. A broker whose session has expired
+ * closes the connection instead of waiting, because another broker may still reach the controller.
  */
 import { Chunks, sleep, type Logger, type Millis, type World } from '@tidelog/core';
 import { RejectedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
@@ -26,6 +27,7 @@ export interface ForwardingDeps {
   readonly timeoutMs: Millis;
   /** This broker's socket.request.max.bytes. The controller is assumed to have the same limit. */
   readonly maxBytes: () => number;
+  readonly hasSessionExpired: () => boolean;
 }
 
 const retryMs = 50;
@@ -47,7 +49,7 @@ export class ControllerForwarding {
     request: RequestOf<A>,
     context: RequestContext,
   ): Promise<ResponseOf<A> | undefined> {
-    const { world, logger, timeoutMs, maxBytes } = this.#deps;
+    const { world, logger, timeoutMs, maxBytes, hasSessionExpired } = this.#deps;
     const deadline = world.clock.monotonic() + timeoutMs;
     const envelope = toEnvelope(api, request, context);
     const bytes = envelope.requestData.length + envelope.requestPrincipal.length + wrappingBytes;
@@ -60,6 +62,8 @@ export class ControllerForwarding {
     for (;;) {
       const remainingMs = deadline - world.clock.monotonic();
       if (remainingMs <= 0 || context.closed) return undefined;
+      if (hasSessionExpired())
+        throw new RejectedRequestError('noController', `cannot forward ${api.name}: no active controller is reachable`);
       const response = await this.#send(envelope, remainingMs);
       if (response === 'rejected') return undefined;
       if (response !== undefined) return decodeResponse(api, response, context.apiVersion);

@@ -41,13 +41,15 @@ export class IsolationMonitor {
     return this.#isIsolated;
   }
 
-  /**
-   * True if no heartbeat has succeeded for so long that a working controller has fenced this broker. An overloaded
-   * broker draws no such conclusion, because its requests time out even if the network works.
-   */
+  /** True if no heartbeat has succeeded for so long that a working controller has fenced this broker. */
+  get isHeartbeatOverdue(): boolean {
+    const { clock, sessionTimeoutMs } = this.#deps;
+    return clock.monotonic() - this.#contactAt >= sessionTimeoutMs;
+  }
+
+  /** Like `isHeartbeatOverdue`, but false for an overloaded broker, whose requests time out on any network. */
   get hasSessionExpired(): boolean {
-    const { clock, sessionTimeoutMs, isBusy } = this.#deps;
-    return clock.monotonic() - this.#contactAt >= sessionTimeoutMs && !isBusy();
+    return this.isHeartbeatOverdue && !this.#deps.isBusy();
   }
 
   onFollowerFetch(brokerId: number): void {

@@ -38,6 +38,12 @@ test('binary values are written to a pipe unchanged', async () => {
   expect((await consumed('pictures --exit')).toString('latin1')).toBe('a\n\x89\xff\nb\n');
 });
 
+test('a topic is not reported as unknown if the broker cannot confirm that', async () => {
+  await fill('unconfirmed', ['a']);
+  cluster.intercept({ clientId: 'tidelog-consume', api: 'Metadata', times: 1, error: 'LEADER_NOT_AVAILABLE' });
+  expect(String(await consumed('unconfirmed --exit'))).toBe('a\n');
+});
+
 test('a pipe reader that is slower than --timeout-ms still receives all records', async () => {
   await fill('many', Array<string>(600).fill('x'));
   let printed = 0;

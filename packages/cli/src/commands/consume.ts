@@ -10,6 +10,7 @@ import {
 import { escapeForTerminals } from '@tidelog/core';
 import { partitionsOfTopic } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
+import { lookUpTopics } from '../support/admin.ts';
 import { collect, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { parseDate } from '../support/dates.ts';
 import { LineOutput } from '../support/line-output.ts';
@@ -246,7 +247,7 @@ async function startOffsets(
  */
 async function checkTopicsExist({ cluster }: Kafka, topics: readonly string[], flags: ConsumeFlags): Promise<void> {
   const { exit, partition: wanted } = flags;
-  await cluster.metadata.refresh(topics);
+  await lookUpTopics(cluster, topics);
   for (const { name, partitions } of topics.flatMap((topic) => cluster.metadata.topic(topic) ?? [])) {
     const unknown = wanted.find((number) => partitions[Number(number)] === undefined);
     if (unknown === undefined) continue;

@@ -3,6 +3,7 @@
  */
 import type { Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
+import { lookUpTopics } from '../support/admin.ts';
 
 export interface TopicSpec {
   readonly topic: string;
@@ -29,7 +30,10 @@ export async function findPartitions(
   texts: readonly string[],
 ): Promise<{ partitions: TopicPartition[]; errors: Error[] }> {
   const specs = texts.map(topicSpec);
-  await cluster.metadata.refresh(specs.map(({ topic }) => topic));
+  await lookUpTopics(
+    cluster,
+    specs.map(({ topic }) => topic),
+  );
   const errors: Error[] = [];
   const found = specs.flatMap(({ topic, partitions }) => {
     const existing = cluster.metadata.topic(topic)?.partitions.map(({ partition }) => partition);

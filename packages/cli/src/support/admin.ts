@@ -1,5 +1,6 @@
 /** Creates the client that the admin commands use. */
-import { Kafka, KafkaError, type KafkaOptions, type RequestListener } from '@tidelog/client';
+import { Kafka, KafkaError, type Cluster, type KafkaOptions, type RequestListener } from '@tidelog/client';
+import { ErrorCode } from '@tidelog/protocol';
 
 export type ClientIdentity = Pick<KafkaOptions, 'clientId' | 'tls' | 'sasl'>;
 
@@ -23,4 +24,17 @@ export async function checkReachable({ cluster }: Kafka): Promise<void> {
   } catch (error) {
     if (error instanceof KafkaError && error.code === 'NETWORK_EXCEPTION') throw error;
   }
+}
+
+/**
+ * Fetches the metadata of topics, without waiting for an unknown topic to appear. Retries if the broker has lost the
+ * controller and therefore cannot confirm that a topic is unknown.
+ */
+export async function lookUpTopics(cluster: Cluster, topics: readonly string[]): Promise<void> {
+  const { metadata } = cluster;
+  await metadata.refresh(topics);
+  const unconfirmed = topics.filter((topic) => metadata.image.errorOf(topic) === ErrorCode.LEADER_NOT_AVAILABLE);
+  await Promise.all(unconfirmed.map((topic) => cluster.topicMetadata(topic))).catch((error: unknown) => {
+    if (!(error instanceof KafkaError) || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
+  });
 }

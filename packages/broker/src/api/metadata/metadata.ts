@@ -21,6 +21,8 @@ import { distinctItems } from '../duplicate-items.ts';
 export interface MetadataDeps {
   readonly clusterId: string;
   readonly image: () => MetadataImage;
+  /** Returns true if the broker has lost the controller, so that the image may lack topics that exist. */
+  readonly isImageStale?: () => boolean;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly topicCreation: TopicCreation;
@@ -77,6 +79,8 @@ async function describeTopics(
   const mayCreate = request.allowAutoTopicCreation || version < 4;
   const errors = mayCreate ? await createMissing(deps, topics, context) : new Map<string, ErrorCode>();
   const image = deps.image();
+  // Clients retry LEADER_NOT_AVAILABLE, whereas they trust a broker that reports a topic as unknown.
+  const notFound = deps.isImageStale?.() ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   return lazyList(topics, ({ name, topicId }) => {
     const topic = topicId === zeroUuid ? image.topics.get(name ?? '') : image.topics.getById(topicId);
     const shownName = topicId === zeroUuid ? name : null;
@@ -87,7 +91,7 @@ async function describeTopics(
     if (topic !== undefined) return describe(image, topic, context);
     if (shownName === null) return failed(null, topicId, ErrorCode.UNKNOWN_TOPIC_ID);
     const error = isLegalTopicName(shownName) ? errors.get(shownName) : ErrorCode.INVALID_TOPIC_EXCEPTION;
-    return failed(shownName, zeroUuid, error || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    return failed(shownName, zeroUuid, !error || error === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? notFound : error);
   });
 }
 
