@@ -1,3 +1,4 @@
+import { createCluster } from '@tidelog/testing';
 import { afterEach, expect, test, vi } from 'vitest';
 import { addBrokers } from '../commands/brokers.ts';
 import { BreakableCluster } from '../testing/breakable-cluster.ts';
@@ -46,4 +47,14 @@ test('a ready broker becomes unready when it leaves an ISR, and the other broker
   await producer.send('orders', { value: 'during' });
   await poll(() => readiness(3)).toMatchObject({ reason: expect.stringContaining('out of sync for orders-0') });
   for (const id of [1, 2]) await poll(() => readiness(id)).toMatchObject({ status: 'ready' });
+});
+
+test('can-stop keeps waiting after failed requests for as long as any broker reaches the controller', async () => {
+  await using cluster = await createCluster({ brokers: 2 });
+  const [first = ''] = cluster.bootstrapBrokers;
+  // The first broker is the only bootstrap server, and it remains the client's choice because it responds.
+  cluster.intercept({ node: 1, api: 'DescribeQuorum', error: 'REQUEST_TIMED_OUT', times: 2 });
+  using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  await runCommand(addBrokers, 'brokers', 'can-stop', '9', '--wait', '90s', '--bootstrap-server', first);
+  expect(log.mock.calls).toEqual([['You can stop node 9.']]);
 });

@@ -1,6 +1,7 @@
 /** Reads the in-sync members of the metadata quorum and of every partition that the caller may describe. */
 import { partitionName, routeTo, type Kafka } from '@tidelog/client';
 import { must, type Millis } from '@tidelog/core';
+import { DescribeQuorum, ErrorCode } from '@tidelog/protocol';
 import { readReport } from '../health/examine.ts';
 import type { Redundancy, ReplicaSet } from './core/stop-safety.ts';
 
@@ -25,6 +26,22 @@ export async function readRedundancy(kafka: Kafka): Promise<Redundancy> {
     });
   });
   return { quorum, partitions };
+}
+
+/** Returns true if any broker reaches an active controller. One broker may be partitioned from a healthy quorum. */
+export async function hasActiveController({ cluster }: Kafka): Promise<boolean> {
+  const request = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
+  const checkVia = async (brokerId: number): Promise<void> => {
+    const { topics } = await cluster.request(routeTo.broker(brokerId), DescribeQuorum, request);
+    if (topics[0]?.partitions[0]?.errorCode !== ErrorCode.NONE) throw new Error('no active controller');
+  };
+  return await cluster
+    .connect()
+    .then(() => Promise.any([...cluster.metadata.image.brokers.keys()].map(checkVia)))
+    .then(
+      () => true,
+      () => false,
+    );
 }
 
 async function readQuorum({ admin, cluster }: Kafka): Promise<ReplicaSet> {
