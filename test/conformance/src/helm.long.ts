@@ -115,6 +115,12 @@ test.each([
   for (const manifest of custom) await validateMonitor(manifest);
 });
 
+test("the upgrade check accesses the bucket only with the secret's credentials", requireHelm, async () => {
+  const jobs = async (values: object) => JSON.stringify((await render(values)).filter(({ kind }) => kind === 'Job'));
+  expect(await jobs(restoring)).toContain('broker.rack=unknown\\n');
+  expect(await jobs(documented('Tiered storage and backup'))).toContain('broker.rack=unknown --no-bucket-check\\n');
+});
+
 test('the schema validation rejects an unknown field and a wrong type', requireHelm, async () => {
   const manifests = await render(secured);
   const changed = (kind: string, spec: object): Manifest => {
@@ -147,6 +153,7 @@ test.each([
   [{ config: { 'controller.quorum.majority.bootstrap.enable': true } }, 'second cluster'],
   [{ controllers: 1 }, 'second cluster'],
   [{ config: { 'controller.quorum.voters': '0@localhost:9093' } }, 'must not set controller.quorum.voters'],
+  [{ config: { 'metadata.log.dir': '/elsewhere' } }, 'must not set metadata.log.dir'],
   [{ config: { 'log.retention.bytes': 2 ** 63 } }, 'write it as a string'],
   [{ replicas: 2 }, 'at least the number of controllers'],
   [{ external: { enabled: true, type: 'NodePort' } }, 'requires authentication'],

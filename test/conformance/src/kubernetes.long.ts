@@ -159,3 +159,13 @@ test(
     expect(await release.tidelog('groups describe readers')).toContain('greetings');
   },
 );
+
+test('an upgrade that drops the URL of the bucket is rejected', requireKubernetes, async () => {
+  await using release = new KubernetesRelease({ replicas: 1 });
+  await quickStart(release);
+  await release.upgrade('config.remote\\.storage\\.url=file:///var/lib/kafka/data/bucket');
+  await poll(() => release.tidelog('features describe')).toMatch(/remote\.storage\.version +0 +\d+ +[1-9]/);
+  const withoutReusedValues = `helm upgrade tidelog deploy/helm/tidelog -n streaming \
+    --set image.repository=registry.example.com/tidelog,image.tag=0.1.0`;
+  await expect(release.shell(withoutReusedValues)).rejects.toThrow(/remoteStorage\.url is required.*was rejected/s);
+});

@@ -67,7 +67,7 @@ cluster forms only if all voters are empty (see "First start" in docs/deployment
   "offsets.topic.replication.factor" (ternary 1 3 $isSingle)
   "transaction.state.log.replication.factor" (ternary 1 3 $isSingle)
   "transaction.state.log.min.isr" (ternary 1 2 $isSingle) }}
-{{- $perNode := list "node.id" "broker.id" "process.roles" "listeners" "advertised.listeners" }}
+{{- $perNode := list "node.id" "broker.id" "process.roles" "listeners" "advertised.listeners" "metadata.log.dir" }}
 {{- range $key, $value := .Values.config }}
 {{- if eq $key "controller.quorum.majority.bootstrap.enable" }}
 {{- fail (printf "config must not set %s: pods that lose their volumes would create a second cluster" $key) }}

@@ -46,10 +46,17 @@ spec:
                 {{- if eq $operation "rollback" }}; echo "If the release stays pending, roll back to its deployed revision."{{ end }}' ERR
               echo 'Checking the settings and secrets'
               tidelog server --dry-run /etc/tidelog/config/server.properties --override broker.rack=unknown
+                {{- /* The Job runs before Helm updates the service account, so it cannot rely on that account's role. */}}
+                {{- if and .Values.remoteStorage.url (not .Values.remoteStorage.secretName) }} --no-bucket-check{{ end }}
               {{- /* A cluster that is down must accept the upgrade or rollback that repairs it. */}}
               {{- if and $isServing (eq $operation "upgrade") }}
               echo 'Checking that the running nodes accept the new TLS and SASL settings'
-              tidelog features describe --timeout 15s >/dev/null
+              features=$(tidelog features describe --timeout 15s)
+              if grep -Eq '^ *remote.storage.version +[0-9]+ +[0-9]+ +[1-9]' <<<"$features" &&
+                ! grep -q '^remote.storage.url=' /etc/tidelog/config/server.properties && [[ -z $KAFKA_REMOTE_STORAGE_URL ]]; then
+                echo 'remoteStorage.url is required while the feature remote.storage.version is enabled. See docs/upgrading.md.'
+                false
+              fi
               {{- end }}
               removed=()
               for ((id = {{ .Values.replicas }}; ; id++)); do is_installed $id || break; removed+=($id); done

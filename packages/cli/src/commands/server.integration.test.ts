@@ -13,6 +13,7 @@ test('--dry-run accepts a valid configuration', async () => {
 test.each([
   ['log.retention.ms', 'soon'],
   ['sasl.users.file', '/nowhere/users'],
+  ['remote.storage.url', 's4://bucket'],
 ])('--dry-run rejects %s=%s', async (key, value) => {
   await expect(dryRun(`${key}=${value}`)).rejects.toThrow(key);
 });

@@ -8,7 +8,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { collectProperties, memoryLimitKey, SettingsError } from '@tidelog/config';
 import { createNodeWorld, isolateAllLookups, silentLogger } from '@tidelog/core';
 import { NodeSecurity } from '@tidelog/security';
-import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ProcessLogger } from '@tidelog/server';
+import {
+  createLogger,
+  logLevelOf,
+  MetricsRegistry,
+  nodeIdOf,
+  openConfiguredBucket,
+  TidelogNode,
+  type ProcessLogger,
+} from '@tidelog/server';
 import type { Command } from 'commander';
 import { saveCodeCache, saveCodeCacheGradually } from '../loader/script-loader.ts';
 import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
@@ -23,6 +31,7 @@ interface ServerFlags {
   readonly clusterId?: string;
   readonly daemon?: boolean;
   readonly dryRun?: boolean;
+  readonly bucketCheck: boolean;
 }
 
 /** Returns the phrases from Kafka's log that container tools wait for to detect that a broker is ready. */
@@ -59,7 +68,8 @@ export function addServer(program: Command): void {
     .option('--no-format', 'fail instead of formatting unformatted storage')
     .option('--cluster-id <id>', 'cluster ID for formatting new storage (default: $CLUSTER_ID)')
     .option('--daemon', 'run in the background and log to kafkaServer.out in $LOG_DIR (default: ./logs)')
-    .option('--dry-run', 'check the settings, certificates and users without starting the node')
+    .option('--dry-run', 'check the settings, certificates, users and S3 bucket without starting the node')
+    .option('--no-bucket-check', 'with --dry-run, do not access the bucket')
     .addHelpText('after', '\nExample:\n  tidelog server config/server.properties --override node.id=2')
     .action((file: string | undefined, flags: ServerFlags) => {
       if (flags.dryRun === true) return checkConfig(file, flags);
@@ -71,6 +81,9 @@ async function checkConfig(file: string | undefined, flags: ServerFlags): Promis
   const config = readConfig(file, flags.override);
   const options = { config, world: createNodeWorld(), logger: silentLogger, metrics: new MetricsRegistry() };
   (await NodeSecurity.open(options)).close();
+  // Opening a file: URL would create its directory.
+  if (flags.bucketCheck && config.settings.current['remote.storage.url']?.startsWith('file:') === false)
+    (await openConfiguredBucket(options, config))?.close();
   for (const warning of config.warnings) console.error(`Warning: ${warning}`);
   console.log('The configuration is valid.');
 }
