@@ -23,7 +23,7 @@ interface Side {
 const page = 'docs/migrating-from-kafka.md';
 const topics = {
   orders: { partitions: 3, config: { 'retention.ms': '-1' } },
-  profiles: { partitions: 1, config: { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '86400000' } },
+  'profiles.replica': { partitions: 1, config: { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '86400000' } },
   images: { partitions: 1, config: { 'max.message.bytes': '4000000', 'retention.ms': '-1' } },
 };
 const names = Object.keys(topics);
@@ -44,6 +44,9 @@ describe('MirrorMaker 2', { ...requireTools('kafka', 'kafka-mirror-maker'), time
   afterAll(() => resources.disposeAsync());
 
   test('migrates from Kafka to Tidelog', async () => {
+    // This gives Kafka the default of its older releases.
+    const acceptFutureTimestamps = codeBlocks(page, 'Copying topics')[0];
+    for (const side of [kafka, tidelog]) await follow(acceptFutureTimestamps, side, side);
     await writeHistory(kafka.client);
     await migrate(kafka, tidelog, '');
     const { orders } = await tidelog.client.admin.describeTopics(['orders']);
@@ -65,7 +68,7 @@ function connect(cluster: ProcessCluster): Side {
   return { cluster: resources.use(cluster), client: resources.use(new Kafka(cluster.bootstrap)) };
 }
 
-/** Writes deleted and aborted records, a tombstone, headers, and an old record that exceeds the default size limit. */
+/** Writes deleted and aborted records, a future tombstone, headers, and an old record that exceeds the size limit. */
 async function writeHistory(client: Kafka): Promise<void> {
   await client.admin.createTopics(topics);
   await using producer = client.producer({ maxRequestBytes: 4_000_000 });
@@ -74,9 +77,9 @@ async function writeHistory(client: Kafka): Promise<void> {
     Array.from({ length: 900 }, (_, i) => ({ value: `old ${i}`, partition: i % 3 })),
   );
   await client.admin.deleteRecords({ orders: { 0: 100 } });
-  await producer.send('profiles', [
+  await producer.send('profiles.replica', [
     { key: 'ada', value: 'admin', headers: { origin: 'import' } },
-    { key: 'bob', value: null },
+    { key: 'bob', value: null, timestamp: Date.now() + 86_400_000 },
   ]);
   const incompressible = createHash('shake256', { outputLength: 2_000_000 }).digest();
   await producer.send('images', { value: incompressible, timestamp: Date.UTC(2020, 0) });
@@ -88,14 +91,19 @@ async function writeHistory(client: Kafka): Promise<void> {
   await expect(aborted).rejects.toThrow('declined');
 }
 
-async function migrate(source: Side, target: Side, direction: string): Promise<void> {
+function follow(commands: string, source: Side, target: Side): Promise<string> {
   const { program, args } = tidelogCommand();
   const placeholders = {
     'tidelog ': `${[program, ...args].join(' ')} `,
     'old:9092': source.cluster.bootstrap,
     'new:9092': target.cluster.bootstrap,
   };
-  const [compare, cleanUp = ''] = codeBlocks(page, 'Moving producers');
+  return runShell(commands, { placeholders });
+}
+
+async function migrate(source: Side, target: Side, direction: string): Promise<void> {
+  const [listMissing, compare = '', cleanUp = ''] = codeBlocks(page, 'Moving producers');
+  await source.client.admin.createTopics({ __outbox: { partitions: 1 } });
   await commitAt(source, 'billing', 0.1);
   await commitAt(source, 'audit', 0.1);
   {
@@ -109,10 +117,12 @@ async function migrate(source: Side, target: Side, direction: string): Promise<v
     await source.client.admin.alterConfig({ topic: 'orders' }, change);
     await checkGroups(source, target);
     await poll(() => settingsOf(target, 'orders')).toMatchObject(change);
-    expect(await runShell(codeBlocks(page, 'Moving consumers')[0], { placeholders })).toContain('orders');
-    expect(await runShell(compare, { placeholders })).toMatch(/^(0 \d+.*\n1 .*\n2 .*\n)\1$/);
+    expect(await follow(codeBlocks(page, 'Moving consumers')[0], source, target)).toContain('orders');
+    expect(await follow(listMissing, source, target)).toBe('__outbox\n');
+    expect(await follow(compare, source, target)).toMatch(/^(0 \d+.*\n1 .*\n2 .*\n)\1$/);
   }
-  await runShell(cleanUp, { placeholders });
+  await source.client.admin.deleteTopics(['__outbox']);
+  await follow(cleanUp, source, target);
   for (const { client } of [source, target])
     await poll(async () => new Set(await client.admin.listTopics())).toEqual(new Set(names));
 }
