@@ -24,6 +24,8 @@ export interface ProgressMonitorDeps extends ReplicasDeps {
 export interface ProgressDelays {
   /** For each replica, the age of its oldest append that waits for the disk. */
   readonly writes: ReadonlyMap<Replica, Backlog>;
+  /** For each log directory, by path, the time for which the same read has been its oldest one in flight. */
+  readonly reads: ReadonlyMap<string, Backlog>;
   /** For each leader replica, the age of its oldest record at or above the high watermark. */
   readonly commits: ReadonlyMap<Replica, Backlog>;
   /** For each leader replica, the time for which an ISR member has not sent its first fetch of the leader epoch. */
@@ -38,6 +40,7 @@ const checksPerTimeout = 8;
 
 const noDelays = () => ({
   writes: new Map<Replica, Backlog>(),
+  reads: new Map<string, Backlog>(),
   commits: new Map<Replica, Backlog>(),
   firstFetches: new Map<Replica, Backlog>(),
   inactiveLeaders: new Map<Replica, Backlog>(),
@@ -105,9 +108,10 @@ export class ProgressMonitor {
     const startedAt = world.clock.monotonic();
     this.#summary.begin(check, { eventLoopDelayMs: startedAt - this.#dueAt });
     this.#dueAt = startedAt + this.#intervalMs;
-    this.#summary.addWrite(this.#descriptors.exhaustedMs(check));
+    this.#summary.addDiskDelay(this.#descriptors.exhaustedMs(check));
     const previous = this.#delays;
     this.#delays = noDelays();
+    this.#checkReads(previous.reads, check);
     for (const replica of replicas) {
       this.#checkWrites(replica, previous.writes, check);
       this.#checkRole(replica, previous.inactiveLeaders, check);
@@ -151,7 +155,18 @@ export class ProgressMonitor {
     const backlog = before.get(replica) ?? new Backlog();
     this.#delays.writes.set(replica, backlog);
     backlog.sample(stored, replica.nextOffset, check);
-    this.#summary.addWrite(backlog.ageMs);
+    this.#summary.addDiskDelay(backlog.ageMs);
+  }
+
+  /** A coordinator or queue that waits for a read appends nothing, so no waiting append shows the fault. */
+  #checkReads(before: ReadonlyMap<string, Backlog>, check: ProgressCheck): void {
+    for (const { path, reads, offline } of this.#deps.store.logDirs.all) {
+      if (reads.oldest === undefined || offline !== undefined) continue;
+      const backlog = before.get(path) ?? new Backlog();
+      this.#delays.reads.set(path, backlog);
+      backlog.sample(reads.oldest, reads.oldest + 1, check);
+      this.#summary.addDiskDelay(backlog.ageMs);
+    }
   }
 
   /** A leader without a usable log rejects all writes, so it never has an uncommitted record that shows the fault. */
@@ -201,10 +216,15 @@ export class ProgressMonitor {
     const { logger, settings } = this.#deps;
     if (this.#report.diskStalled && !before.diskStalled) {
       const timeoutMs = settings.current['self.healing.timeout.ms'];
-      const stalled = [...this.#delays.writes].filter(([, { ageMs }]) => ageMs >= timeoutMs / 2);
-      const partitions = stalled.slice(0, 10).map(([{ topic, partition }]) => `${topic}-${partition}`);
-      if (stalled.length === 0) logger.error({}, 'out of file descriptors. Raise the open file limit (ulimit -n)');
-      else logger.error({ partitions }, 'the disk is not completing writes (self.healing.timeout.ms)');
+      const stalled = <Key>(delays: ReadonlyMap<Key, Backlog>): Key[] =>
+        [...delays].flatMap(([key, { ageMs }]) => (ageMs >= timeoutMs / 2 ? [key] : [])).slice(0, 10);
+      const partitions = stalled(this.#delays.writes).map(({ topic, partition }) => `${topic}-${partition}`);
+      const logDirs = stalled(this.#delays.reads);
+      if (partitions.length > 0)
+        logger.error({ partitions }, 'the disk is not completing writes (self.healing.timeout.ms)');
+      else if (logDirs.length > 0)
+        logger.error({ logDirs }, 'the disk is not completing reads (self.healing.timeout.ms)');
+      else logger.error({}, 'out of file descriptors. Raise the open file limit (ulimit -n)');
     }
     for (const leader of this.#report.unresponsiveLeaders) {
       if (before.unresponsiveLeaders.includes(leader)) continue;

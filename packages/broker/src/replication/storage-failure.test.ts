@@ -42,6 +42,35 @@ test('the progress check measures how long an elected leader has been offline', 
   expect([...replicas.progress.delays.inactiveLeaders.values()][0]?.ageMs).toBeGreaterThan(4000);
 });
 
+test('a hung read is a stalled disk, but a long queue of reads is not', async () => {
+  await start(1);
+  const broker = cluster.broker(1);
+  const { disk } = broker.world;
+  const { progress } = broker.replicas;
+  const replica = must(broker.replicas.get('events', 0));
+  // Push the first record out of the tail cache.
+  for (let i = 0; i < 8; i++) await produce(broker, { topicId, values: ['x'.repeat(800_000)] });
+  const isStalledAfter = (seconds: number): boolean => {
+    for (let check = 0; check < 2 * seconds; check++) progress.check();
+    return progress.report.diskStalled;
+  };
+  const reads = [];
+  for (let i = 0; i < 4; i++) {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    disk.readsWaitFor = promise;
+    reads.push({ resolve, outcome: replica.read({ offset: 0, maxBytes: 1, minOneBatch: true, upTo: 'logEnd' }) });
+    await pause(0);
+  }
+  disk.readsWaitFor = undefined;
+  for (const [index, { resolve, outcome }] of reads.entries()) {
+    const isHung = index === reads.length - 1;
+    expect(isStalledAfter(isHung ? 5 : 2)).toBe(isHung);
+    resolve();
+    await outcome;
+  }
+  expect(isStalledAfter(1)).toBe(false);
+});
+
 test('a full disk rejects appends, still serves reads, and recovers when space is freed', async () => {
   await start(1);
   const broker = cluster.broker(1);

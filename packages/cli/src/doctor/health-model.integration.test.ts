@@ -96,7 +96,7 @@ test('a hung disk is named after its broker is demoted, and "brokers list" shows
     { cause: 'disk-hung', nodeId: 3 },
     { cause: 'broker-demoted', nodeId: 3 },
   ]);
-  const reason = 'it cannot open files or complete writes';
+  const reason = 'it cannot open, read or write files';
   const headers = { authorization: `Bearer ${adminToken}` };
   await poll(async () => (await fetch(`http://127.0.0.1:${adminPort}/api/cluster`, { headers })).json()).toMatchObject({
     brokers: [{ nodeId: 1 }, { nodeId: 2 }, { state: 'degraded', demotion: reason }],

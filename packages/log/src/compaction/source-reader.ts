@@ -36,7 +36,7 @@ export async function readBatches(segment: Segment, read: SourceRead): Promise<b
   while (position < size) {
     const start = position;
     const wanted = Math.min(length, size - start);
-    const buffer = await segment.use('read', (file) => file.readAsync(start, wanted));
+    const buffer = await segment.read(start, wanted);
     await read.onRead(buffer.length);
     const whole = Chunks.of(buffer);
     let at = 0;

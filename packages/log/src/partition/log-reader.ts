@@ -259,7 +259,7 @@ class SegmentRead {
     const { stats, readBuffers } = this.#state.context;
     const pooled = length < largeReadBytes ? undefined : readBuffers.acquire(length);
     const { priority } = this.#options;
-    const bytes = await this.#segment.use('read', (file) => file.readAsync(position, length, pooled, priority));
+    const bytes = await this.#segment.read(position, length, pooled, priority);
     stats.fileReads++;
     stats.bytesFromFiles += bytes.length;
     return { bytes, pooled };

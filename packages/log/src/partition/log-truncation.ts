@@ -387,7 +387,7 @@ async function endBefore(
   while (position < segment.writtenBytes) {
     const start = position;
     const length = Math.min(64 * 1024, segment.writtenBytes - start);
-    const scan = new BatchScan(await segment.use('read', (file) => file.readAsync(start, length)));
+    const scan = new BatchScan(await segment.read(start, length));
     while (scan.readHeader()) {
       if (scan.lastOffset >= offset) return { position: position + scan.at, end: Math.min(end, scan.baseOffset) };
       end = scan.lastOffset + 1;

@@ -68,7 +68,7 @@ export class SealedSegment {
       const from = position;
       const wanted = Math.min(length, this.sizeInBytes - from);
       const into = wanted <= chunkBytes ? reused : undefined;
-      const bytes = await this.#whileUnchanged(() => segment.use('read', (file) => file.readAsync(from, wanted, into)));
+      const bytes = await this.#whileUnchanged(() => segment.read(from, wanted, into));
       const isChecked = !rechecks && segment.checked.has(from, from + bytes.length);
       const scan = new BatchScan(bytes);
       let start = 0;

@@ -9,6 +9,7 @@
  * - Reads, writes and syncs of an open file do not occupy the queue, so an append waits only if its file is not open.
  */
 import { DiskError, type DiskFile, type Logger, type OpenMode, type World } from '@tidelog/core';
+import type { PendingReads } from '../shared/pending-reads.ts';
 import type { FileHandles } from './file-handles.ts';
 
 /** The retry interval while disk space or file descriptors are exhausted. */
@@ -21,6 +22,7 @@ interface QueueOwner {
   readonly directory: {
     /** Limits the files that the logs of the directory open at once. */
     readonly openFiles: { run<T>(operation: () => Promise<T>): Promise<T> };
+    readonly reads: PendingReads;
     onDiskError(error: DiskError, doing: string): void;
   };
   readonly context: { readonly world: World; readonly logger: Logger; readonly handles: FileHandles };
@@ -55,6 +57,11 @@ export class FileQueue {
 
   constructor(log: QueueOwner) {
     this.#log = log;
+  }
+
+  /** The reads in flight in the log's directory. */
+  get reads(): PendingReads {
+    return this.#log.directory.reads;
   }
 
   /** True if the directory has caught up with the state in memory. */

@@ -195,8 +195,9 @@ export class IndexFile {
   }
 
   async #readFile(path: string, size: number): Promise<Buffer | undefined> {
+    const { files } = this.#host;
     try {
-      return await this.#host.files.withFile(path, 'read', (file) => file.readAsync(0, size));
+      return await files.reads.track(files.withFile(path, 'read', (file) => file.readAsync(0, size)));
     } catch (error) {
       if (error instanceof DiskError && error.code === 'ENOENT') return undefined;
       throw error;

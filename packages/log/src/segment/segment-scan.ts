@@ -51,7 +51,7 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
   while (position < size) {
     const start = position;
     const wanted = Math.min(length, size - start);
-    const slice = await segment.use('read', (file) => file.readAsync(start, wanted));
+    const slice = await segment.read(start, wanted);
     if (slice.length < wanted) return { end: position, problem: 'unexpected end of file' };
     const whole = Chunks.of(slice);
     let at = 0;

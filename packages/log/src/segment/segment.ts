@@ -2,7 +2,7 @@
  * One log segment: the batches in `<base>.log` and their indexes. It tracks the accepted size and the written size
  * separately. A batch is indexed when it is written.
  */
-import { DiskError, type DiskFile, type OpenMode } from '@tidelog/core';
+import { DiskError, type DiskFile, type DiskPriority, type OpenMode } from '@tidelog/core';
 import { batchHeaderLength, readBatchHeader } from '@tidelog/protocol';
 import { Chunks } from '@tidelog/core';
 import { BatchScan } from './batch-scan.ts';
@@ -121,6 +121,11 @@ export class Segment {
     return this.#files.use(this.#path, mode, operation);
   }
 
+  /** Reads from the .log file. See `DiskFile.readAsync`. */
+  read(position: number, length: number, into?: Buffer, priority?: DiskPriority): Promise<Buffer> {
+    return this.#files.reads.track(this.use('read', (file) => file.readAsync(position, length, into, priority)));
+  }
+
   /**
    * The largest timestamp of the first batch, from which segment.ms is measured. -1 if there is none, or if the segment
    * predates this process and the timestamp has not been loaded.
@@ -132,7 +137,7 @@ export class Segment {
   /** Rejects with DiskError. */
   async loadFirstTimestamp(): Promise<void> {
     if (this.#firstTimestamp !== undefined) return;
-    const head = await this.use('read', (file) => file.readAsync(0, batchHeaderLength));
+    const head = await this.read(0, batchHeaderLength);
     this.#firstTimestamp ??= firstTimestampIn(head);
   }
 
@@ -370,7 +375,7 @@ export class Segment {
     for (let position = from; position < end;) {
       const start = position;
       const length = Math.min(scanBytes, end - start);
-      const scan = new BatchScan(await this.use('read', (file) => file.readAsync(start, length)));
+      const scan = new BatchScan(await this.read(start, length));
       for (; scan.readHeader(); scan.skip()) {
         if (scan.maxTimestamp > newest.timestamp) newest = { timestamp: scan.maxTimestamp, offset: scan.lastOffset };
       }

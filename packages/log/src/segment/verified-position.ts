@@ -9,7 +9,7 @@ import type { Segment } from './segment.ts';
 export async function verifiedPositionBefore(segment: Segment, offset: number): Promise<number> {
   const { position, isIndexed } = await segment.positionBefore(offset);
   if (!isIndexed) return position;
-  const head = await segment.use('read', (file) => file.readAsync(position, batchHeaderLength));
+  const head = await segment.read(position, batchHeaderLength);
   if (new BatchScan(head).mayPrecede(offset, segment.baseOffset)) return position;
   // Discard the indexes as corrupt, unless the segment was truncated during the read.
   if (position < segment.writtenBytes) segment.discardIndex(position);

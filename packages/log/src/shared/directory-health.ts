@@ -3,6 +3,7 @@ import type { DiskError, Millis, Uuid } from '@tidelog/core';
 import type { CheckpointEntry } from '../core/checkpoint-text.ts';
 import type { FreeSpaceMonitor } from './free-space-monitor.ts';
 import { LogOfflineError } from './log-offline-error.ts';
+import { PendingReads } from './pending-reads.ts';
 import { Semaphore } from './semaphore.ts';
 
 export interface LogDirectory {
@@ -35,6 +36,7 @@ export class DirectoryHealth {
   readonly explicitOnly: boolean;
   /** Tracks the free space on the directory's disk. */
   readonly freeSpace: FreeSpaceMonitor;
+  readonly reads: PendingReads = new PendingReads();
   /** Limits the files that logs open at once. Otherwise a failover could take one more descriptor for every log. */
   readonly openFiles: Semaphore = new Semaphore(maxConcurrentOpens);
   /** Serializes the removals of segments and logs, so that they do not take the disk's whole share of threads. */

@@ -238,6 +238,7 @@ export class HealthMonitor {
         error: offline ? (error ?? 'it is offline') : undefined,
         isFull: freeSpace !== 'normal' || (usableBytes >= 0 && usableBytes < minUsableBytes),
         pendingWriteMs: pendingWrites?.get(directoryId) ?? 0,
+        pendingReadMs: this.#role?.observer.pendingReadMs(path),
         writeTest: offline ? undefined : this.#writeTests.get(path)?.report,
       })),
       metadataDisk: diskFault && { ...diskFault, path: config.metadataLogDir },

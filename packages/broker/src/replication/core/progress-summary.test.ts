@@ -15,7 +15,7 @@ function reportOf(
 test('a delay of half the timeout makes a broker slow, and the whole timeout is a fault', () => {
   const after = (delayMs: number): ProgressReport =>
     reportOf((summary) => {
-      summary.addWrite(delayMs);
+      summary.addDiskDelay(delayMs);
       summary.addLeader(2, delayMs);
     });
   expect(after(1999)).toEqual(emptyProgressReport);
@@ -63,7 +63,7 @@ test('an event loop is stalled after three long delays, but not after one pause 
 test('a write delay just below the timeout is a fault if it recurs', () => {
   const summary = new ProgressSummary(1);
   const isStalled = (now: number, delayMs: number): boolean =>
-    reportOf(() => summary.addWrite(delayMs), { summary, now }).diskStalled;
+    reportOf(() => summary.addDiskDelay(delayMs), { summary, now }).diskStalled;
   expect([isStalled(3000, 3000), isStalled(3500, 3500), isStalled(7000, 2500)]).toEqual([false, false, false]);
   expect([isStalled(7500, 3000), isStalled(60_000, 3000)]).toEqual([true, false]);
 });

@@ -17,8 +17,8 @@ export const emptyProgressReport: ProgressReport = {
 };
 
 const stallsPerFault = 3;
-/** The fraction of the timeout from which a write delay is a fault if it recurs. */
-const longWrite = 0.75;
+/** The fraction of the timeout from which a disk delay is a fault if it recurs. */
+const longDelay = 0.75;
 
 interface FollowerSample {
   readonly lagMs: Millis;
@@ -33,8 +33,8 @@ export class ProgressSummary {
   #busyAt: Millis = -Infinity;
   /** The current series of event loop stalls, which ends after two timeouts without one. */
   #stalls = { count: 0, latestAt: -Infinity };
-  /** The current series of long write delays, which ends in the same way. */
-  #longWrites = { firstAt: -Infinity, latestAt: -Infinity };
+  /** The current series of long disk delays, which ends in the same way. */
+  #longDelays = { firstAt: -Infinity, latestAt: -Infinity };
   // The remaining fields describe only the current check.
   readonly #unresponsive = new Set<number>();
   readonly #lagging = new Set<number>();
@@ -59,13 +59,13 @@ export class ProgressSummary {
     this.#stalls = { count: this.#isRecent(this.#stalls.latestAt) ? this.#stalls.count + 1 : 1, latestAt: time.now };
   }
 
-  /** Adds the time for which an append has waited for the disk, or for which no file could be opened. */
-  addWrite(delayMs: Millis): void {
+  /** Adds the time for which an append or a read has waited for the disk, or for which no file could be opened. */
+  addDiskDelay(delayMs: Millis): void {
     this.#noteDelay(this.#localId, delayMs);
     const { now, timeoutMs } = this.#time;
-    if (delayMs < longWrite * timeoutMs) return;
-    const firstAt = this.#isRecent(this.#longWrites.latestAt) ? this.#longWrites.firstAt : now;
-    this.#longWrites = { firstAt, latestAt: now };
+    if (delayMs < longDelay * timeoutMs) return;
+    const firstAt = this.#isRecent(this.#longDelays.latestAt) ? this.#longDelays.firstAt : now;
+    this.#longDelays = { firstAt, latestAt: now };
     const hasRecurred = now - delayMs >= firstAt;
     this.#diskStalled ||= delayMs >= timeoutMs || hasRecurred;
   }

@@ -178,6 +178,7 @@ const diskFaults: [string, Partial<DirectoryReport>, string][] = [
   ['slow', { writeTest: { latencyMs: 3000, pendingMs: 1500 } }, 'disk-slow'],
   ['slow under load', { pendingWriteMs: 2500 }, 'disk-slow'],
   ['hung while idle', { writeTest: { ...tested, pendingMs: 12_000 } }, 'disk-hung'],
+  ['hung in a read', { pendingReadMs: 12_000 }, 'disk-hung'],
   ['full', { isFull: true }, 'disk-full'],
   ['out of inodes', failing('ENOSPC'), 'disk-full'],
   ['read-only', failing('EACCES'), 'disk-failed'],

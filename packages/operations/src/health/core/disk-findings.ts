@@ -44,15 +44,16 @@ function disksOf(examination: Examination): NodeDisks[] {
 }
 
 function directoryFinding(directory: DirectoryReport, node: NodeDisks): Finding | undefined {
-  const { path, error, isFull, usableBytes, pendingWriteMs, writeTest } = directory;
+  const { path, error, isFull, usableBytes, pendingWriteMs, pendingReadMs = 0, writeTest } = directory;
   const { nodeId, stallMs, healingTimeoutMs, isImpaired } = node;
   const subject = `The disk of node ${nodeId} (${path})`;
   if (error !== undefined) return finding('disk-failed', `${subject} has failed: ${error}.`, { nodeId });
   const { latencyMs = 0, pendingMs = 0 } = writeTest ?? {};
   const testMs = pendingMs >= maxPendingTestMs ? pendingMs : 0;
-  const waitMs = Math.max(pendingWriteMs, testMs);
+  const waitMs = Math.max(pendingWriteMs, testMs, pendingReadMs);
+  const operation = pendingReadMs > Math.max(pendingWriteMs, testMs, latencyMs) ? 'read' : 'write';
   if (waitMs >= stallMs / 3) {
-    return finding('disk-hung', `${subject} has not completed a write for ${duration(waitMs)}.`, { nodeId });
+    return finding('disk-hung', `${subject} has not completed a ${operation} for ${duration(waitMs)}.`, { nodeId });
   }
   if (isFull) {
     const free = `${Math.floor(usableBytes / 2 ** 20)} MiB free, see log.min.free.space`;
@@ -62,7 +63,9 @@ function directoryFinding(directory: DirectoryReport, node: NodeDisks): Finding 
   if (writeTest?.error !== undefined) return writeErrorFinding(subject, writeTest.error, nodeId);
   const slowestMs = Math.max(waitMs, latencyMs);
   if (slowestMs >= healingTimeoutMs / (isImpaired ? 4 : 2)) {
-    return finding('disk-slow', `${subject} needs at least ${duration(slowestMs)} to complete a write.`, { nodeId });
+    return finding('disk-slow', `${subject} needs at least ${duration(slowestMs)} to complete a ${operation}.`, {
+      nodeId,
+    });
   }
   if (testMs === 0) return undefined;
   const problem = `${subject} may be slow or hung: a test write has been pending for ${duration(testMs)}.`;

@@ -166,6 +166,8 @@ export interface DirectoryReport {
   readonly usableBytes: number;
   /** The longest time that a write has been pending without progress. */
   readonly pendingWriteMs: number;
+  /** The time for which the same read has been the oldest one in flight. */
+  readonly pendingReadMs?: number | undefined;
   /** Absent if the directory is offline. */
   readonly writeTest?: WriteTestReport | undefined;
 }
