@@ -348,6 +348,16 @@ test('an old recovery point is a finding even if all requests succeed', () => {
   expect(problems({ reports })).toEqual([expect.stringMatching(/^backup-lag: The backup lags.*41 seconds/)]);
 });
 
+test('the recovery point of a node with stale metadata does not count', () => {
+  const { metadata } = tiered(1);
+  const current = { ...tiered(1), metadata: { ...metadata, settledOffset: metadata.offset } };
+  const stale = {
+    ...tiered(2, { recoveryPointAgeMs: 41_000 }),
+    metadata: { ...metadata, offset: metadata.offset - 1 },
+  };
+  expect(problems({ reports: [current, stale, tiered(3)] })).toEqual([expect.stringMatching(/^metadata-stale/)]);
+});
+
 test.each([
   [{ bucket: 'read-only' }, /^bucket-read-only: .* has not been promoted/],
   [{ downloading: ['orders-0'] }, /^offline-partitions: .* downloaded from the bucket: orders-0/],

@@ -15,8 +15,12 @@ const worstFirst: readonly BucketState[] = ['not-owned', 'denied', 'unavailable'
 export function remoteFindings(reports: readonly NodeReport[]): Finding[] {
   const all = reports.flatMap(({ nodeId, stallMs, remote }) => (remote ? [{ nodeId, stallMs, ...remote }] : []));
   const inState = (state: BucketState): NodeRemoteReport[] => all.filter(({ bucket }) => bucket === state);
-  const lagging = all.filter(({ bucket, recoveryPointAgeMs = 0, tailIntervalMs, stallMs }) => {
-    return (bucket === 'ok' || bucket === 'unknown') && recoveryPointAgeMs > 2 * tailIntervalMs + stallMs;
+  // The recovery point is part of the metadata, so a node with stale metadata reports an outdated one.
+  const settledOffset = Math.max(...reports.map(({ metadata }) => metadata.settledOffset ?? -1));
+  const stale = reports.filter(({ metadata }) => metadata.offset < settledOffset).map(({ nodeId }) => nodeId);
+  const lagging = all.filter(({ nodeId, bucket, recoveryPointAgeMs = 0, tailIntervalMs, stallMs }) => {
+    const isOld = recoveryPointAgeMs > 2 * tailIntervalMs + stallMs;
+    return (bucket === 'ok' || bucket === 'unknown') && isOld && !stale.includes(nodeId);
   });
   return [
     ...describe('bucket-not-owned', inState('not-owned'), (nodes) => `Uploads are disabled on ${nodes}`),
