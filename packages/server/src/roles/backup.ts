@@ -74,11 +74,15 @@ export function backUpBroker(
   onStop(backup.addBroker(source));
 }
 
-/** Starts the controller's backup tasks, and returns the handlers of the backup's APIs. */
-export function backUpController(parts: NodeParts, controller: Controller): BoundHandler[] {
+/** Starts the controller's backup tasks. Returns the handlers of the backup's APIs, and stops the tasks on request. */
+export function backUpController(
+  parts: NodeParts,
+  controller: Controller,
+): { readonly handlers: BoundHandler[]; readonly stop: () => void } {
   const { world, config, backup, bucket, authorizer, realClusterId, onStop } = parts;
   const running = backup && bucket && { bucket, ...backup.addController(backupViewOf(controller), realClusterId) };
-  onStop(() => running?.stop());
+  const stop = (): void => running?.stop();
+  onStop(stop);
   const serve = <A extends Api>(
     api: A,
     operation: Operation,
@@ -106,7 +110,7 @@ export function backUpController(parts: NodeParts, controller: Controller): Boun
     };
     return { api, versions: [0, 0], pipelined: true, handle };
   };
-  return [
+  const handlers = [
     serve(BackupRound, 'CLUSTER_ACTION', (request, { checkpoints }) => checkpoints.handleRound(request)),
     serve(RestoreTopic, 'ALTER', (request, tasks) =>
       restoreTopic({ world, settings: config.settings, bucket: tasks.bucket, controller }, request),
@@ -118,6 +122,7 @@ export function backUpController(parts: NodeParts, controller: Controller): Boun
         : { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: outcome };
     }),
   ];
+  return { handlers, stop };
 }
 
 function backupViewOf(controller: Controller): BackupController {

@@ -38,7 +38,8 @@ export async function startController(parts: NodeParts, health: HealthMonitor): 
     settings: config.settings,
     bootstrapRecords,
   });
-  const others = [...quorumHandlers(raft, authorizer), ...backUpController(parts, controller)];
+  const backup = backUpController(parts, controller);
+  const others = [...quorumHandlers(raft, authorizer), ...backup.handlers];
   const maxRequestElements = (): number => config.settings.current['socket.request.max.elements'];
   const dispatcher = new Dispatcher({
     world,
@@ -73,6 +74,8 @@ export async function startController(parts: NodeParts, health: HealthMonitor): 
     await listener.start();
     parts.onStop(() => listener.stop());
   }
+  // A listener waits for its requests in flight, and the backup holds the brokers' requests between rounds.
+  parts.onStop(backup.stop);
   controller.start();
   parts.onStop(() => controller.stop());
   keepControllerRegistered(parts);
