@@ -27,6 +27,8 @@ export interface StoredBackup extends MetadataObject {
   /** The time of the newest consistent checkpoint up to the chosen one. */
   readonly recoveryPoint: Millis | null;
   readonly newest: CheckpointName;
+  /** The time of the newest checkpoint up to `at`, which may be partial. */
+  readonly latestTime: Millis;
   /** The unreadable objects of the checkpoints that would otherwise have been chosen. */
   readonly skipped: readonly Damage[];
 }
@@ -90,7 +92,7 @@ export async function readBackup(
       if (!acceptsPartial && later.length > maxImplicitRounds && latestTime - checkpoint.time > maxImplicitLossMs)
         throw choiceRequired(checkpoint.time, latestTime);
       const recoveryPoint = all.findLast((one) => one.isConsistent && one.key <= key)?.time ?? null;
-      return { ...metadata, checkpoint, recoveryPoint, newest, skipped: [...skipped.values()] };
+      return { ...metadata, checkpoint, recoveryPoint, newest, latestTime, skipped: [...skipped.values()] };
     } catch (error) {
       const damage = damageOf(objectFault(error));
       skipped.set(damage.key, damage);

@@ -32,7 +32,7 @@ interface VerifiedPartition {
 
 export interface Verification extends Pick<StoredBackup, 'clusterId' | 'recoveryPoint' | 'skipped'> {
   readonly generation: number;
-  /** The wall-clock time of the verified checkpoint, and that of the newest one. */
+  /** The wall-clock time of the verified checkpoint, and that of the newest one up to `at`. */
   readonly time: Millis;
   readonly newestTime: Millis;
   readonly isConsistent: boolean;
@@ -62,7 +62,7 @@ export async function verifyCheckpoint(
   backup: StoredBackup,
   { depth, onProgress }: Pick<VerifyOptions, 'onProgress'> & { readonly depth: Depth },
 ): Promise<Verification> {
-  const { checkpoint, image, clusterId, recoveryPoint, skipped, newest } = backup;
+  const { checkpoint, image, clusterId, recoveryPoint, skipped, latestTime } = backup;
   const entries = [...image.topics].flatMap(({ id: topicId, partitions }) =>
     Array.from(partitions.keys(), (partition) => restoredEntry(checkpoint, { topicId, partition })),
   );
@@ -99,7 +99,7 @@ export async function verifyCheckpoint(
     clusterId,
     generation: checkpoint.generation,
     time: checkpoint.time,
-    newestTime: newest.time,
+    newestTime: latestTime,
     isConsistent: checkpoint.isConsistent,
     recoveryPoint,
     partitions: partitions.sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition),

@@ -1,6 +1,6 @@
 import { BucketError, must } from '@tidelog/core';
-import { MemoryBucket, parseKey, segmentKey, verifyBackup } from '@tidelog/remote';
-import { expect, test, vi } from 'vitest';
+import { MemoryBucket, parseKey, ReliableBucket, segmentKey, verifyBackup } from '@tidelog/remote';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 const mebibyte = 1024 * 1024;
@@ -183,4 +183,38 @@ test('a job is not completed while the backup reads the high watermarks', async 
   expect(release()).toBe(true);
   expect(queues.stats()).toMatchObject([{ active: 0 }]);
   worker.stop();
+});
+
+test('the backup and the garbage collector make progress while every twentieth request fails', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, {
+    'remote.history.ms': 0,
+    'remote.gc.delay.ms': 10,
+  });
+  let requests = 0;
+  cluster.bucket.intercept = (request) => (++requests % 20 === 0 ? fail(request) : undefined);
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 10));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(8);
+  await cluster.kafka.admin.deleteTopics(['orders']);
+  await eventually(() => [...cluster.keys('segment'), ...cluster.keys('tail')]).toEqual([]);
+});
+
+test('tails count toward the copy quota, and verify fails if a segment is archived', async () => {
+  const bucket = new MemoryBucket();
+  await using cluster = await BackedUpCluster.start(bucket);
+  const put = vi.spyOn(ReliableBucket.prototype, 'put');
+  onTestFinished(() => put.mockRestore());
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 10));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(8);
+  await cluster.backedUp();
+  const tails = put.mock.calls.filter(([key]) => parseKey(key)?.kind === 'tail');
+  expect(new Set(tails.map(([, , options]) => options?.isThrottled))).toEqual(new Set([true]));
+
+  // The listing still has an archived object.
+  const archived = cluster.keys('segment')[0];
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key === archived) throw new BucketError('denied', key, 'InvalidObjectState');
+  };
+  await expect(verifyBackup(bucket)).rejects.toThrow('InvalidObjectState');
 });

@@ -67,7 +67,8 @@ test('an undelete ignores the topic policy, and does not silently omit a partial
   });
   await admin.deleteTopics(['orders']);
   await eventually(async () => (await readHistory(bucket)).deletedTopics).toHaveLength(1);
-  expect(await cluster.restoreTopic('orders')).toContain('--newest');
+  const { lastSeenAt } = must((await readHistory(bucket)).deletedTopics[0]);
+  for (const at of [-1, lastSeenAt]) expect(await cluster.restoreTopic('orders', { at })).toContain('--newest');
   expect(await cluster.restoreTopic('orders', { acceptsPartial: true })).toBe('');
   expect(await cluster.consume('orders')).toEqual(['0', '1']);
 });

@@ -89,8 +89,8 @@ async function findBackup({ world, bucket, settings }: RestoreTopicDeps, request
   at ??= all.at(-1)?.time;
   const backup = await readBackup(bucket, { ...request, at }, scheduler);
   if (backup === undefined) throw new NoCheckpointError('remote.storage.url has no backup yet');
-  if (request.at < 0 && !request.acceptsPartial && at !== undefined && backup.checkpoint.time !== at) {
-    // Without a chosen time, the operator expects all records that the backup has.
+  if (!request.acceptsPartial && at !== undefined && backup.checkpoint.time !== at) {
+    // The operator expects all records that the backup had at that time.
     const latest = (await readBackup(bucket, { at, acceptsPartial: true }, scheduler)) ?? backup;
     if (contentOf(latest, request.name) !== contentOf(backup, request.name))
       throw choiceRequired(backup.checkpoint.time, latest.checkpoint.time);

@@ -103,7 +103,7 @@ async function restoreTopic(site: Site): Promise<Guarantee> {
       cluster.request(routeTo.controller, RestoreTopic, { name, newName, at: time, configs: [] }, commandTimeouts);
     const { errorCode, errorMessage } = await site.run(`${name} is restored as ${newName}`, send);
     const consistentTime = /Choose --at (\S+)/.exec(errorMessage)?.[1];
-    if (time < 0 && consistentTime !== undefined) return restore(newName, Date.parse(consistentTime));
+    if (consistentTime !== undefined) return restore(newName, Date.parse(consistentTime));
     throwIfError('Restoring the topic', errorCode, errorMessage);
     await crashSometimes(site);
   };
