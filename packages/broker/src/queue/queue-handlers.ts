@@ -111,8 +111,7 @@ const handleAddJobs: Handle<typeof AddJobs> = async (deps, { queue: name, reques
 /** Returns the indexes of the duplicates. */
 function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], requestId: number): number[] {
   const { core } = queue;
-  if (jobs.some(({ key }) => core.isReserved(key)))
-    throw new ProtocolError(ErrorCode.CONCURRENT_TRANSACTIONS, 'an uncommitted record has the ID of a job');
+  for (const { key } of jobs) checkUnreserved(queue, key);
   const bytes = jobs.reduce((sum, { key }) => sum + (core.isUnfinished(key) ? 0 : indexBytesOf(key.length)), 0);
   if (bytes > 0) queue.checkCapacity(bytes);
   const add = (decision: Decision): number[] => {
@@ -121,6 +120,11 @@ function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], requestId: n
     return duplicates;
   };
   return queue.decide(add, { confirm: true });
+}
+
+function checkUnreserved({ core }: QueuePartition, id: Buffer): void {
+  if (core.isReserved(id))
+    throw new ProtocolError(ErrorCode.CONCURRENT_TRANSACTIONS, 'an uncommitted record has the ID of a job');
 }
 
 const handleAwaitJobs: Handle<typeof AwaitJobs> = async (
@@ -267,6 +271,9 @@ function alter(
 ): number {
   const { core } = queue;
   const { action, ids, limits, schedule, context } = request;
+  // The marker of a transaction arrives only after its commit has succeeded.
+  if (action === QueueAction.CANCEL || action === QueueAction.RESCHEDULE)
+    for (const id of ids ?? []) checkUnreserved(queue, Buffer.from(id));
   const named = (change: (id: Buffer) => boolean): number => (ids ?? []).filter((id) => change(Buffer.from(id))).length;
   const redrive = (id: Buffer): boolean => core.redrive(id, decision);
   const redriveOldest = (): number => {

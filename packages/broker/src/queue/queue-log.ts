@@ -7,15 +7,16 @@ import {
   buildBatch,
   ErrorCode,
   ProtocolError,
+  readControlRecord,
   recordCursor,
   recordsOf,
   verifyCrc,
-  type RecordCursor,
 } from '@tidelog/protocol';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { ShareLog } from '../share/share-log.ts';
+import type { QueueCore } from './core/queue-core.ts';
 
 export interface QueueLogDeps {
   readonly world: World;
@@ -26,10 +27,8 @@ export interface QueueLogDeps {
 interface Scan {
   readonly from: number;
   readonly to: number;
-  /** Skips aborted records. `to` must then not exceed the last stable offset. */
-  readonly readCommitted: boolean;
-  /** `isProduced` is false for the records that a leader has written, whose batches have no producer ID. */
-  readonly onRecord: (record: RecordCursor, isProduced: boolean) => void;
+  /** Skips the records that a leader has written, whose batches have no producer ID. */
+  readonly producedOnly: boolean;
 }
 
 type StoredRecord = Pick<BatchRecord, 'key' | 'value' | 'timestamp' | 'headers'>;
@@ -39,6 +38,7 @@ const lookupBytes = 32 * 1024;
 
 export class QueueLog {
   readonly #replica: Replica;
+  readonly #clock: World['clock'];
   readonly #scheduler: Scheduler;
   readonly #log: ShareLog;
   /** The records of the latest lookup's batch by offset, because jobs mostly run in the order of the log. */
@@ -47,25 +47,32 @@ export class QueueLog {
 
   constructor(deps: QueueLogDeps, replica: Replica) {
     this.#replica = replica;
+    this.#clock = deps.world.clock;
     this.#scheduler = Scheduler.of(deps.world);
     this.#log = new ShareLog(deps, replica, () => undefined);
   }
 
-  /** Visits the committed records in a range. Supports one scan at a time. */
-  async scan({ from, to, readCommitted, onRecord }: Scan): Promise<void> {
+  /** Applies a range of the log below the high watermark to the index. Supports one replay at a time. */
+  async replay(core: QueueCore, { from, to, producedOnly }: Scan): Promise<void> {
     for (let offset = from; offset < to && !this.#isClosed;) {
-      const { error, batches, release } = await this.#log.read(offset, scanBytes, { readCommitted });
+      const { error, batches, release } = await this.#log.read(offset, scanBytes, { readCommitted: false });
       if (error !== ErrorCode.NONE) throw new ProtocolError(error, `cannot read offset ${offset}`);
-      for (const { header, bytes, isVisible } of batches) {
-        if (!isVisible || header.baseOffset >= to) continue;
+      for (const { header, bytes } of batches) {
+        if (header.baseOffset >= to || header.recordCount === 0 || (producedOnly && header.producerId < 0)) continue;
         if (!verifyCrc(bytes, 0, header)) {
           // The log has not noticed the corruption. It does in this read, and an intact replica then takes over.
           const recheck = await this.#readVerified(header.baseOffset);
           if (recheck.kind === 'data') recheck.release?.();
           throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `the batch at offset ${header.baseOffset} is corrupt`);
         }
+        const wall = this.#clock.wall();
         for (const cursor = recordCursor(bytes, header); cursor.next();) {
-          if (cursor.offset >= offset && cursor.offset < to) onRecord(cursor, header.producerId >= 0);
+          if (cursor.offset < offset || cursor.offset >= to) continue;
+          if (header.isControl) {
+            const isCommit = readControlRecord(cursor.key())?.name === 'COMMIT';
+            await this.#scheduler.run(core.endTransaction(header.producerId, { isCommit, wall }));
+          } else if (header.isTransactional) core.replayTransactional(cursor, header.producerId);
+          else core.replay(cursor, wall);
         }
         if (this.#scheduler.mustYield) await this.#scheduler.yield();
       }

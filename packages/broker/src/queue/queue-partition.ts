@@ -1,6 +1,6 @@
 /** One job queue on its leader, from loading its log until the leader epoch ends or a write fails. */
 import { Chunks, errorMessage, type Deadline, type Millis, type RateLimitedLog } from '@tidelog/core';
-import { buildBatch, ErrorCode, errorName, ProtocolError, type RecordCursor } from '@tidelog/protocol';
+import { buildBatch, ErrorCode, errorName, ProtocolError } from '@tidelog/protocol';
 import type { Replica, ReplicaWatcher } from '../replication/replica.ts';
 import { lockBytes, QueueCore, reservationBytes } from './core/queue-core.ts';
 import { Decision, type JobRecord } from './core/queue-records.ts';
@@ -56,6 +56,8 @@ export class QueuePartition implements ReplicaWatcher {
   /** Resolves with the outcome of the latest write. Undefined once that is committed. */
   #lastWrite: Promise<ErrorCode> | undefined;
   #isIndexing = false;
+  /** The producers' batches below this offset are in the index. */
+  #replayedTo = 0;
   /** The end of the latest batch of a producer. */
   #appendedEnd = 0;
   #writtenAt: Millis;
@@ -99,9 +101,7 @@ export class QueuePartition implements ReplicaWatcher {
   /** True if the leader has nothing to commit, and no job to index, release or schedule right now. */
   get isCaughtUp(): boolean {
     const wall = this.#deps.world.clock.wall();
-    return (
-      this.#lastWrite === undefined && this.core.firstReservedOffset === Infinity && this.#nextEventAt(wall) > wall
-    );
+    return this.#lastWrite === undefined && !this.core.hasReservations && this.#nextEventAt(wall) > wall;
   }
 
   /** Waits briefly for the load, which takes only a moment for most queues. */
@@ -148,7 +148,8 @@ export class QueuePartition implements ReplicaWatcher {
 
   /** Must be called right after a producer's batch is appended. */
   onProduced(jobs: readonly JobRecord[], firstOffset: number): void {
-    for (const [index, { key }] of jobs.entries()) this.core.reserve(key, firstOffset + index);
+    if (!this.core.hasReservations) this.#replayedTo = firstOffset;
+    for (const { key } of jobs) this.core.reserve(key);
     this.#appendedEnd = this.replica.nextOffset;
     this.#reportBytes();
   }
@@ -239,7 +240,7 @@ export class QueuePartition implements ReplicaWatcher {
 
   onReplicaChanged(): void {
     if (this.replica.nextOffset < this.#appendedEnd) return this.fail('the log has lost appended records');
-    if (this.#isIndexing || !this.#hasStableReservation) return;
+    if (this.#isIndexing || !this.#mustReplay) return;
     this.#isIndexing = true;
     this.#deps.world.timers.endOfTurn(() => {
       this.#indexProduced().catch((error: unknown) => this.fail(errorMessage(error)));
@@ -272,14 +273,8 @@ export class QueuePartition implements ReplicaWatcher {
       await this.#deps.replicas.deadlines.wait(Math.min(waitMs, 100));
       if (this.#state === 'closed') return;
     }
-    const { logStartOffset, lastStableOffset, highWatermark } = replica;
-    const wall = clock.wall();
-    const onRecord = (record: RecordCursor): void => core.replay(record, wall);
-    await log.scan({ from: logStartOffset, to: lastStableOffset, readCommitted: true, onRecord });
-    // No leader has indexed a producer's record after the last stable offset, so no later record refers to one.
-    const onUnstable = (record: RecordCursor, isProduced: boolean): void =>
-      isProduced ? core.reserve(record.key() ?? Buffer.alloc(0), record.offset) : onRecord(record);
-    await log.scan({ from: lastStableOffset, to: highWatermark, readCommitted: false, onRecord: onUnstable });
+    this.#replayedTo = replica.highWatermark;
+    await log.replay(core, { from: replica.logStartOffset, to: this.#replayedTo, producedOnly: false });
     if (this.#state === 'closed') return;
     this.#state = 'loaded';
     this.#failure = undefined;
@@ -288,19 +283,15 @@ export class QueuePartition implements ReplicaWatcher {
     this.#onChanged();
   }
 
-  get #hasStableReservation(): boolean {
-    return this.isLoaded && this.core.firstReservedOffset < this.replica.lastStableOffset;
+  get #mustReplay(): boolean {
+    return this.isLoaded && this.core.hasReservations && this.#replayedTo < this.replica.highWatermark;
   }
 
   async #indexProduced(): Promise<void> {
-    const onRecord = (record: RecordCursor, isProduced: boolean): void => {
-      if (isProduced) this.core.replay(record, this.#deps.world.clock.wall());
-    };
-    while (this.#hasStableReservation) {
-      const from = this.core.firstReservedOffset;
-      const to = Math.min(this.replica.lastStableOffset, from + maxIndexedPerStep);
-      await this.log.scan({ from, to, readCommitted: true, onRecord });
-      this.core.releaseReservations(to);
+    while (this.#mustReplay) {
+      const from = this.#replayedTo;
+      const to = (this.#replayedTo = Math.min(this.replica.highWatermark, from + maxIndexedPerStep));
+      await this.log.replay(this.core, { from, to, producedOnly: true });
       this.#onChanged();
     }
     this.#isIndexing = false;

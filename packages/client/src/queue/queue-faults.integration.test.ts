@@ -35,6 +35,25 @@ test.concurrent('running jobs and an open transaction survive leader changes', a
   expect(starts).toEqual(['stop', 'kill', 'committed']);
 });
 
+test.concurrent('an open transaction does not hold up the jobs of others, even after a restart', async () => {
+  await using cluster = await createCluster();
+  await using kafka = connect(cluster);
+  const queue = kafka.queue<string>('jobs');
+  const runs: string[] = [];
+  const add = (value: string) =>
+    kafka.producer({ transactionalId: value }).transaction((transaction) => queue.add(value, { transaction }));
+  await kafka.producer({ transactionalId: 'open' }).transaction(async (transaction) => {
+    await queue.add('open', { transaction });
+    expect(await queue.cancel((await add('canceled')).id)).toBe(true);
+    await add('committed');
+    queue.work(({ value }) => runs.push(value));
+    await eventually(async () => expect([runs, await queue.counts()]).toMatchObject([['committed'], { pending: 0 }]));
+    await cluster.restart(1);
+  });
+  await cluster.waitForGroup('jobs');
+  expect(runs).toEqual(['committed', 'open']);
+});
+
 test.concurrent('a due job counts as waiting while the leader has too few in-sync replicas', async () => {
   await using cluster = await createCluster({ brokers: 3, settings: { 'min.insync.replicas': 3 } });
   await using kafka = connect(cluster);

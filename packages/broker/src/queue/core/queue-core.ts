@@ -91,6 +91,12 @@ interface TakeLimits extends Pick<AcquireRequest, 'maxJobs' | 'acceptsSuspect'> 
   readonly maxBytes: number;
 }
 
+interface TransactionalJob extends Record<'offset' | 'timestamp' | 'size', number> {
+  /** As Latin-1 text. */
+  readonly id: string;
+  readonly timing: JobTiming;
+}
+
 interface WorkerLocks {
   /** The rows of the worker's jobs, by token. */
   readonly rows: Map<number, number>;
@@ -154,8 +160,10 @@ export class QueueCore {
     windowStart: 0,
     windowCount: 0,
   };
-  /** The IDs of the producers' records that are not indexed yet, as Latin-1 text, with their ascending offsets. */
-  readonly #reserved = new Map<string, number>();
+  /** The IDs of the producers' records that are not indexed yet, as Latin-1 text. */
+  readonly #reserved = new Set<string>();
+  /** The jobs of each open transaction, by producer ID. */
+  readonly #transactions = new Map<number, TransactionalJob[]>();
   /** Where `findUnchanged` continues, so that a purge does not scan the rows again that it has freed. */
   #scannedRow = 0;
   readonly addReceipts: Receipts = new Receipts(keyPrefixes.addReceipt);
@@ -201,6 +209,7 @@ export class QueueCore {
     if (key === null) return;
     if (key[0] !== 0) {
       if (record.valueLength < 0) return this.#forget(key);
+      if (this.#reserved.size > 0) this.#reserved.delete(key.toString('latin1'));
       return this.#index(key, { offset, timestamp, size: record.end - record.start }, jobTimingOf(record), wall);
     }
     const value = record.value();
@@ -218,6 +227,27 @@ export class QueueCore {
     this.#apply(row, state, offset, wall);
   }
 
+  /** Keeps a job from the log until its transaction ends. */
+  replayTransactional(record: RecordCursor, producerId: number): void {
+    const { offset, timestamp } = record;
+    const id = record.key()?.toString('latin1') ?? '';
+    const jobs = this.#transactions.get(producerId) ?? [];
+    jobs.push({ id, offset, timestamp, size: record.end - record.start, timing: jobTimingOf(record) });
+    this.#transactions.set(producerId, jobs);
+    this.#reserved.add(id);
+  }
+
+  /** Applies a transaction marker. The queue may change whenever the generator yields. */
+  *endTransaction(producerId: number, { isCommit, wall }: { isCommit: boolean; wall: Millis }): Generator<undefined> {
+    const jobs = this.#transactions.get(producerId) ?? [];
+    this.#transactions.delete(producerId);
+    for (const [index, job] of jobs.entries()) {
+      if (index % maxJobsPerStep === maxJobsPerStep - 1) yield;
+      this.#reserved.delete(job.id);
+      if (isCommit) this.#index(Buffer.from(job.id, 'latin1'), job, job.timing, wall);
+    }
+  }
+
   /** Gives every lock its full duration, after a time in which the workers could not renew them. */
   restartLocks(monotonic: Millis): void {
     for (const [id, worker] of this.#workers) {
@@ -232,28 +262,20 @@ export class QueueCore {
     if (worker !== undefined) worker.expiresAt = monotonic + worker.lockMs;
   }
 
-  /** The offset of the first reserved record, or Infinity. */
-  get firstReservedOffset(): number {
-    return this.#reserved.values().next().value ?? Infinity;
+  get hasReservations(): boolean {
+    return this.#reserved.size > 0;
   }
 
   /**
-   * Reserves the ID of a producer's record until the last stable offset passes it. No other job can have the ID
-   * meanwhile, because that job's tombstone would delete the record.
+   * Reserves the ID of a producer's record until it is indexed or aborted. No other job can have the ID meanwhile,
+   * because that job's tombstone would delete the record.
    */
-  reserve(id: Buffer, offset: number): void {
-    this.#reserved.set(id.toString('latin1'), offset);
+  reserve(id: Buffer): void {
+    this.#reserved.add(id.toString('latin1'));
   }
 
   isReserved(id: Buffer): boolean {
     return this.#reserved.size > 0 && this.#reserved.has(id.toString('latin1'));
-  }
-
-  releaseReservations(endOffset: number): void {
-    for (const [id, offset] of this.#reserved) {
-      if (offset >= endOffset) return;
-      this.#reserved.delete(id);
-    }
   }
 
   isUnfinished(id: Buffer): boolean {
