@@ -38,6 +38,8 @@ const wakeAgainMs: Millis = 20;
 /** Queues share connections, so a response must not wait long for one of them. */
 const commitTimeoutMs: Millis = 5000;
 const confirmIntervalMs: Millis = 5000;
+/** A broker that leads only briefly with a wrong clock does not reset the schedules. */
+const clockCheckMs: Millis = 60_000;
 const minIdleWriteMs: Millis = 60_000;
 /** A queue can have this many locks and workers even if other queues have used up the budget. */
 const minLocks = 32;
@@ -67,6 +69,7 @@ export class QueuePartition implements ReplicaWatcher {
   #reportedLockBytes = 0;
   #timer: Deadline | undefined;
   #lockCheckAt: Millis = 0;
+  #clockCheckAt: Millis;
   readonly replica: Replica;
   readonly core: QueueCore;
   readonly log: QueueLog;
@@ -77,6 +80,7 @@ export class QueuePartition implements ReplicaWatcher {
     this.#leaderEpoch = replica.leaderEpoch;
     this.#writtenAt = deps.world.clock.wall();
     this.#appendedAt = deps.world.clock.monotonic();
+    this.#clockCheckAt = this.#appendedAt + clockCheckMs;
     this.replica = replica;
     this.core = new QueueCore(deps.world.random.below(2 ** 31), () => this.#maxLocks);
     this.log = new QueueLog(deps, replica);
@@ -224,6 +228,10 @@ export class QueuePartition implements ReplicaWatcher {
       return this.#arm(tickMs);
     }
     const tick = (decision: Decision): number => {
+      if (now >= this.#clockCheckAt) {
+        this.#clockCheckAt = now + clockCheckMs;
+        core.schedules.onClockChecked(decision.wall);
+      }
       if (this.#canSchedule) core.fireSchedules(decision, this.#deps.throttleSchedule);
       // Only an append rolls the active segment, and compaction cannot remove finished jobs before that.
       if (decision.wall - this.#writtenAt > Math.max(replica.log?.config.segmentMs ?? 0, minIdleWriteMs))

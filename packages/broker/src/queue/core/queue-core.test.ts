@@ -160,6 +160,21 @@ test('locks and workers stay within their limit, and idle workers do not use it 
   expect([queue.core.lockCount, queue.status]).toMatchObject([32, { active: 12 }]);
 });
 
+test.for([
+  { aheadMs: 600_000, nextAt: 660_000 },
+  { aheadMs: 86_400_000, nextAt: 180_000 },
+])('a schedule continues at $nextAt after a clock was $aheadMs ms ahead', ({ aheadMs, nextAt }) => {
+  const queue = new Scenario();
+  queue.schedule('* * * * *', 'UTC');
+  queue.wait(aheadMs);
+  queue.now = 120_000;
+  queue.schedule('* * * * *', 'UTC');
+  queue.failOver();
+  queue.core.schedules.onClockChecked(queue.now);
+  queue.wait(0);
+  expect([queue.status, queue.core.schedules.nextAt]).toMatchObject([{ waiting: 1 }, nextAt]);
+});
+
 test('a throttled schedule waits, and then adds one job', () => {
   const queue = new Scenario();
   queue.schedule('* * * * * *', 'UTC');

@@ -64,6 +64,8 @@ export const ScheduleValue = data('ScheduleValue', {
     ...scheduleFields,
     template: bytes(),
     nextAt: int64(),
+    // The wall time at which `nextAt` was computed.
+    computedAt: int64({ default: 0, tag: 2 }),
     // The client that declared the schedule. The jobs count toward its produce quota.
     principal: string({ default: '', tag: 0 }),
     clientId: string({ default: '', tag: 1 }),

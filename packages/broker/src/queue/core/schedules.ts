@@ -13,7 +13,7 @@ import {
 } from './queue-records.ts';
 
 type Schedule = ValueOf<typeof ScheduleValue>;
-type Definition = Omit<Schedule, 'nextAt'>;
+type Definition = Omit<Schedule, 'nextAt' | 'computedAt'>;
 /** Charges one job of a schedule to its quota and returns 0, or returns how long the schedule must wait. */
 export type Throttle = (schedule: Schedule) => Millis;
 
@@ -23,6 +23,8 @@ const maxTemplateBytes = 16 * 1024;
 const maxTextBytes = 200;
 /** The longest time between two leap days. */
 const searchedYears = 8;
+/** A clock that moves back by more than this was wrong. After a smaller step, occurrences are not repeated. */
+const correctionMs: Millis = 3_600_000;
 const minIntervalMs: Millis = 1000;
 /** What a schedule counts toward the broker's budget. It is generous, so that the budget also bounds their CPU use. */
 export const scheduleBytes: number = 64 * 1024;
@@ -68,7 +70,17 @@ export class Schedules {
     const isSame = old?.cron === cron && old.timeZone === timeZone && old.everyMs === everyMs;
     const nextAt = isSame ? old.nextAt : nextOccurrence({ ...definition, nextAt: decision.wall }, decision.wall);
     if (typeof nextAt === 'string') throw invalid(`invalid schedule "${cron || everyMs}": ${nextAt}`);
-    decision.write(this.#change(id, { ...definition, nextAt }, decision));
+    const computedAt = isSame ? old.computedAt : decision.wall;
+    decision.write(this.#change(id, { ...definition, nextAt, computedAt }, decision));
+  }
+
+  /** Makes the schedules due whose next occurrence was computed by a clock that was far ahead. */
+  onClockChecked(wall: Millis): void {
+    for (const [id, entry] of this.#byId) {
+      if (entry.value.computedAt <= wall + correctionMs) continue;
+      this.#byTime.remove(entry);
+      this.#byId.set(id, this.#byTime.add(entry.value, wall));
+    }
   }
 
   remove(id: string, decision: Decision): boolean {
@@ -87,7 +99,10 @@ export class Schedules {
     if (delayMs > 0) return void this.#byId.set(schedule.id, this.#byTime.add(schedule, decision.wall + delayMs));
     const key = Buffer.from(`${schedule.id}:${schedule.nextAt}`);
     const next = nextOccurrence(schedule, decision.wall);
-    const renewal = this.#change(schedule.id, { ...schedule, nextAt: typeof next === 'string' ? -1 : next }, decision);
+    const nextAt = typeof next === 'string' ? -1 : next;
+    const renewal = this.#change(schedule.id, { ...schedule, nextAt, computedAt: decision.wall }, decision);
+    // After a correction of the clock, no occurrence is due.
+    if (schedule.nextAt < 0 || schedule.nextAt > decision.wall) return void decision.write(renewal);
     return { job: { ...must(jobOf(schedule)), key, timestamp: decision.wall }, renewal };
   }
 
@@ -112,7 +127,10 @@ function jobOf({ template }: Definition): JobRecord | undefined {
 }
 
 /** Returns the first occurrence after `now`, or the reason why there is none. */
-function nextOccurrence({ cron, timeZone, everyMs, nextAt }: Schedule, now: Millis): Millis | string {
+function nextOccurrence(
+  { cron, timeZone, everyMs, nextAt }: Omit<Schedule, 'computedAt'>,
+  now: Millis,
+): Millis | string {
   if (cron === '') return Math.min(nextAt + everyMs * (Math.floor((now - nextAt) / everyMs) + 1), maxTime);
   const fields = cron.trim().split(/\s+/);
   if (fields.length === 5) fields.unshift('0');
