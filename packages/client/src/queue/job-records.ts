@@ -16,6 +16,8 @@ import { wireDelayOf, type Delay } from './core/due-time.ts';
 import type { JobOptions } from './options.ts';
 
 const maxRequestBytes = 512 * 1024;
+/** Half of the leader's limit. */
+const maxRequestHeaders = 10_000;
 
 export const toBytes = (value: Bytes): Uint8Array | null => (typeof value === 'string' ? Buffer.from(value) : value);
 
@@ -36,12 +38,14 @@ export function applicationHeadersOf(record: BatchRecord): MessageHeaders {
 
 /** Splits records into the contents of successive requests. */
 export function* requestsOf(records: readonly RecordInput[]): Generator<RecordInput[]> {
-  let [start, bytes] = [0, 0];
+  let [start, bytes, headers] = [0, 0, 0];
   for (const [index, record] of records.entries()) {
     bytes += maxSizeOfRecord(record);
-    if (bytes < maxRequestBytes && index + 1 < Math.min(start + maxJobsPerRequest, records.length)) continue;
+    headers += record.headers?.length ?? 0;
+    const isFull = bytes >= maxRequestBytes || headers >= maxRequestHeaders;
+    if (!isFull && index + 1 < Math.min(start + maxJobsPerRequest, records.length)) continue;
     yield records.slice(start, index + 1);
-    [start, bytes] = [index + 1, 0];
+    [start, bytes, headers] = [index + 1, 0, 0];
   }
 }
 

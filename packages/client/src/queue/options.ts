@@ -245,8 +245,9 @@ export function checkLimits(limits: QueueLimits): void {
 }
 
 export function checkedJobId(id: unknown): string {
-  if (typeof id === 'string' && id !== '' && !id.startsWith('\0') && Buffer.byteLength(id) <= maxJobIdBytes) return id;
-  throw invalid(`Invalid ID ${String(id)}: expected a string of 1 to ${maxJobIdBytes} bytes without a leading NUL`);
+  // All lone surrogates have the same encoding, so different IDs would be duplicates.
+  if (typeof id === 'string' && /^[^\0\p{Cs}]\P{Cs}*$/u.test(id) && Buffer.byteLength(id) <= maxJobIdBytes) return id;
+  throw invalid(`Invalid ID ${String(id)}: expected Unicode text of 1 to ${maxJobIdBytes} bytes without a leading NUL`);
 }
 
 function checkJobOptions({ name = '', attempts, priority, timeoutMs }: JobOptions & QueueCallOptions): void {

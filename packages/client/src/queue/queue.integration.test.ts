@@ -354,7 +354,8 @@ test.concurrent('rejects the records and topic changes that could corrupt a queu
   await using kafka = client();
   await kafka.queue('guarded').add('job', { id: 'taken' });
   const invalid = { code: 'INVALID_RECORD' };
-  for (const record of [{ key: '\0q' }, { key: 'taken' }, { key: 'tombstone', value: null }, { key: null }])
+  const binary = { key: Buffer.from([0xff]) };
+  for (const record of [binary, { key: '\0q' }, { key: 'taken' }, { key: 'tombstone', value: null }, { key: null }])
     await expect(kafka.producer().send('guarded', { value: '1', ...record })).rejects.toMatchObject(invalid);
   await expect(kafka.producer({ idempotent: false }).send('guarded', { key: 'a', value: '1' })).rejects.toMatchObject(
     invalid,
@@ -382,6 +383,15 @@ test.concurrent('a standard share consumer completes, retries, rejects and relea
   });
   await untilCounts(queue, { delayed: 1, dead: 2 });
   expect(seen.sort()).toEqual(['accept 2', 'reject 2', 'release 2', 'release 3', 'release 4', 'release 5']);
+});
+
+test.concurrent('accepts many jobs with many headers, and fractional durations', async () => {
+  await using kafka = client();
+  const queue = kafka.queue('headers');
+  await queue.add(range(500), { headers: Object.fromEntries(range(50).map((index) => [index, ''])) });
+  await queue.setLimits({ rate: { max: 1, perMs: 1000 / 3 } });
+  await queue.schedule('s', 1, { everyMs: dayMs + 0.5 });
+  expect(await queue.describe()).toMatchObject({ waiting: 500, limits: { rate: { perMs: 334 } } });
 });
 
 test.concurrent('adds the holes of an array as null, and rejects a value that JSON cannot represent', async () => {
@@ -536,6 +546,7 @@ test('rejects invalid names, options and delays', async () => {
   }
   const queue = kafka.queue('a');
   for (const concurrency of [0, 1.5, Infinity]) expect(() => queue.work(forever, { concurrency })).toThrow(invalid);
+  await expect(queue.add('job', { id: 'a\ud83d' })).rejects.toThrow(invalid);
   const delays = [-1, NaN, Infinity, '5'].map((delayMs) => ({ delayMs }));
   for (const options of [...delays, { at: new Date(NaN) }, { at: 1, delayMs: 1 }, { delay: 1 }]) {
     await expect(queue.add('job', options as never)).rejects.toThrow(invalid);

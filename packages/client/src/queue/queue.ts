@@ -273,7 +273,7 @@ export class Queue<Value = unknown, Input = Value> {
   async setLimits(given: QueueLimits, options: QueueCallOptions = {}): Promise<void> {
     checkLimits(given);
     const { concurrency = 0, rate } = given;
-    const limits = { concurrency, rateMax: rate?.max ?? 0, rateWindowMs: rate?.perMs ?? 0 };
+    const limits = { concurrency, rateMax: rate?.max ?? 0, rateWindowMs: Math.ceil(rate?.perMs ?? 0) };
     await this.#alter({ action: QueueAction.SET_LIMITS, limits }, { ...options, create: true });
   }
 
@@ -294,7 +294,7 @@ export class Queue<Value = unknown, Input = Value> {
     const key = Buffer.from(checkedJobId(id));
     const bytes = toBytes(await serialize(this.#typed, 'value', value));
     const template = buildBatch({ records: [{ key, value: bytes, timestamp: 0, headers: recordHeadersOf(options) }] });
-    const schedule = { id, cron, timeZone, everyMs, template };
+    const schedule = { id, cron, timeZone, everyMs: Math.ceil(everyMs), template };
     await this.#alter({ action: QueueAction.SCHEDULE, schedule }, { ...options, create: true });
   }
 

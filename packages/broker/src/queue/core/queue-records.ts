@@ -82,6 +82,9 @@ export const SettingsValue = data('SettingsValue', {
   fields: { isPaused: boolean(), ...queueLimitFields, windowStart: int64(), windowCount: int32() },
 });
 
+const isUtf8 = (text: Buffer): boolean =>
+  text.every((byte) => byte < 0x80) || text.equals(Buffer.from(text.toString()));
+
 export const decodeValue = <Value>(type: Message<Value>, value: Buffer): Value => type.decode(Chunks.of(value), 0);
 
 export interface JobRecord {
@@ -118,8 +121,8 @@ export function parseJobs(batch: Chunks, limits: { readonly maxJobs: number; rea
     if (cursor.headerCount > maxHeaders || headerCount > maxHeadersPerBatch)
       throw invalid(`a job can have at most ${maxHeaders} headers, and a batch ${maxHeadersPerBatch}`);
     const { key, value, timestamp, headers } = new BatchRecord(cursor);
-    if (key === null || !key[0] || key.length > maxJobIdBytes)
-      throw invalid(`the key of a job is its ID, which must have 1 to ${maxJobIdBytes} bytes and no leading NUL`);
+    if (key === null || !key[0] || key.length > maxJobIdBytes || !isUtf8(key))
+      throw invalid(`the key of a job is its ID, which must have 1 to ${maxJobIdBytes} UTF-8 bytes and no leading NUL`);
     if (value === null) throw invalid('the value of a job must not be null');
     const { priority } = jobHeaderOf(headers);
     if (priority < jobPriorities.highest || priority > jobPriorities.lowest)
