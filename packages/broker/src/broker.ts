@@ -141,7 +141,7 @@ export class Broker {
       topicCreation: this.#topicCreation,
     });
     this.shares = this.#createShares();
-    this.queues = new QueueManager({ ...options, replicas, remoteReads: this.remoteReads });
+    this.queues = new QueueManager({ ...options, replicas });
     const recordAges = (this.#recordAges = new RecordAges({ world, replicas, remoteReads: this.remoteReads }));
     this.lags = new GroupLags({ world, logger, replicas, peers, nodeId, recordAges, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);

@@ -10,19 +10,9 @@ import {
   readControlRecord,
   recordCursor,
   recordsOf,
-  verifyCrc,
 } from '@tidelog/protocol';
-import type { RemoteReads } from '../fetch/remote-reads.ts';
 import type { Replica } from '../replication/replica.ts';
-import type { Replicas } from '../replication/replicas.ts';
-import { ShareLog } from '../share/share-log.ts';
 import type { QueueCore } from './core/queue-core.ts';
-
-export interface QueueLogDeps {
-  readonly world: World;
-  readonly replicas: Replicas;
-  readonly remoteReads: RemoteReads;
-}
 
 interface Scan {
   readonly from: number;
@@ -40,31 +30,26 @@ export class QueueLog {
   readonly #replica: Replica;
   readonly #clock: World['clock'];
   readonly #scheduler: Scheduler;
-  readonly #log: ShareLog;
   /** The records of the latest lookup's batch by offset, because jobs mostly run in the order of the log. */
   #cached = new Map<number, BatchRecord>();
   #isClosed = false;
 
-  constructor(deps: QueueLogDeps, replica: Replica) {
+  constructor(world: World, replica: Replica) {
     this.#replica = replica;
-    this.#clock = deps.world.clock;
-    this.#scheduler = Scheduler.of(deps.world);
-    this.#log = new ShareLog(deps, replica, () => undefined);
+    this.#clock = world.clock;
+    this.#scheduler = Scheduler.of(world);
   }
 
-  /** Applies a range of the log below the high watermark to the index. Supports one replay at a time. */
+  /** Applies a range of the log below the high watermark to the index. */
   async replay(core: QueueCore, { from, to, producedOnly }: Scan): Promise<void> {
     for (let offset = from; offset < to && !this.#isClosed;) {
-      const { error, batches, release } = await this.#log.read(offset, scanBytes, { readCommitted: false });
-      if (error !== ErrorCode.NONE) throw new ProtocolError(error, `cannot read offset ${offset}`);
+      if (this.#scheduler.mustYield) await this.#scheduler.yield();
+      const read = await this.#read(offset, scanBytes);
+      if (read.kind === 'error') throw new ProtocolError(read.error, read.detail);
+      if (read.kind !== 'data') throw new ProtocolError(ErrorCode.OFFSET_OUT_OF_RANGE, `cannot read offset ${offset}`);
+      const batches = [...batchesOf(read.records)];
       for (const { header, bytes } of batches) {
         if (header.baseOffset >= to || header.recordCount === 0 || (producedOnly && header.producerId < 0)) continue;
-        if (!verifyCrc(bytes, 0, header)) {
-          // The log has not noticed the corruption. It does in this read, and an intact replica then takes over.
-          const recheck = await this.#readVerified(header.baseOffset);
-          if (recheck.kind === 'data') recheck.release?.();
-          throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `the batch at offset ${header.baseOffset} is corrupt`);
-        }
         const wall = this.#clock.wall();
         for (const cursor = recordCursor(bytes, header); cursor.next();) {
           if (cursor.offset < offset || cursor.offset >= to) continue;
@@ -78,7 +63,7 @@ export class QueueLog {
       }
       // If there is no batch, compaction has removed the rest of the range.
       offset = batches.at(-1)?.header.nextOffset ?? to;
-      release?.();
+      read.release?.();
     }
   }
 
@@ -101,22 +86,17 @@ export class QueueLog {
 
   close(): void {
     this.#isClosed = true;
-    this.#log.close();
   }
 
-  #readVerified(offset: number): ReadOutcome | Promise<ReadOutcome> {
-    return this.#replica.read({
-      offset,
-      maxBytes: lookupBytes,
-      minOneBatch: true,
-      upTo: 'highWatermark',
-      rechecks: true,
-    });
+  /** The log reports a corrupt batch, so that an intact replica takes over. Cold consumers must not delay a queue. */
+  #read(offset: number, maxBytes: number): ReadOutcome | Promise<ReadOutcome> {
+    const how = { minOneBatch: true, upTo: 'highWatermark', rechecks: true, priority: 'normal' } as const;
+    return this.#replica.read({ offset, maxBytes, allowCachedRead: true, ...how });
   }
 
   async #readBatch(offset: number): Promise<Map<number, BatchRecord>> {
     if (this.#scheduler.mustYield) await this.#scheduler.yield();
-    const read = await this.#readVerified(offset);
+    const read = await this.#read(offset, lookupBytes);
     const { log, inSyncReplicas } = this.#replica;
     if (read.kind === 'error' && (read.detail !== log?.corruption?.message || inSyncReplicas.length > 1))
       throw new ProtocolError(read.error, read.detail);

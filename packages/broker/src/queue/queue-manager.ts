@@ -9,10 +9,9 @@ import type { Replica, ReplicaAppend } from '../replication/replica.ts';
 import type { QueueStatus } from './core/queue-core.ts';
 import { parseJobs } from './core/queue-records.ts';
 import type { Throttle } from './core/schedules.ts';
-import type { QueueLogDeps } from './queue-log.ts';
 import { QueuePartition, type QueuePartitionDeps } from './queue-partition.ts';
 
-interface QueueManagerOptions extends QueueLogDeps {
+interface QueueManagerOptions extends Pick<QueuePartitionDeps, 'world' | 'replicas'> {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly settings: Settings;
@@ -42,7 +41,7 @@ export class QueueManager {
   /** By topic ID. */
   readonly #queues = new Map<string, QueuePartition>();
 
-  constructor({ world, logger, metrics, settings, quotas, replicas, remoteReads }: QueueManagerOptions) {
+  constructor({ world, logger, metrics, settings, quotas, replicas }: QueueManagerOptions) {
     const limit = settings.stateLimit('job_queues');
     const budget = { used: 0, max: limit.max };
     const lockLimit = settings.stateLimit('job_locks');
@@ -60,7 +59,7 @@ export class QueueManager {
       return delayMs;
     };
     const log = new RateLimitedLog(world, logger);
-    this.#deps = { world, replicas, remoteReads, budget, lockBudget, throttleSchedule, onFailed, log };
+    this.#deps = { world, replicas, budget, lockBudget, throttleSchedule, onFailed, log };
     replicas.addLeadershipListener({
       onElected: ({ topic, topicId, partition }) => {
         const replica = partition === 0 && isJobQueue(replicas.image, topic) ? replicas.getById(topicId, 0) : undefined;

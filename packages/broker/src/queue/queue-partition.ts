@@ -1,18 +1,21 @@
 /** One job queue on its leader, from loading its log until the leader epoch ends or a write fails. */
-import { Chunks, errorMessage, type Deadline, type Millis, type RateLimitedLog } from '@tidelog/core';
+import { Chunks, errorMessage, type Deadline, type Millis, type RateLimitedLog, type World } from '@tidelog/core';
 import { buildBatch, ErrorCode, errorName, ProtocolError } from '@tidelog/protocol';
 import type { Replica, ReplicaWatcher } from '../replication/replica.ts';
+import type { Replicas } from '../replication/replicas.ts';
 import { lockBytes, QueueCore, reservationBytes } from './core/queue-core.ts';
 import { Decision, type JobRecord } from './core/queue-records.ts';
 import type { Throttle } from './core/schedules.ts';
-import { QueueLog, type QueueLogDeps } from './queue-log.ts';
+import { QueueLog } from './queue-log.ts';
 
 interface Budget {
   used: number;
   readonly max: () => number;
 }
 
-export interface QueuePartitionDeps extends QueueLogDeps {
+export interface QueuePartitionDeps {
+  readonly world: World;
+  readonly replicas: Replicas;
   readonly log: RateLimitedLog;
   /** The memory of the indexes of all queues on this broker. */
   readonly budget: Budget;
@@ -83,7 +86,7 @@ export class QueuePartition implements ReplicaWatcher {
     this.#clockCheckAt = this.#appendedAt + clockCheckMs;
     this.replica = replica;
     this.core = new QueueCore(deps.world.random.below(2 ** 31), () => this.#maxLocks);
-    this.log = new QueueLog(deps, replica);
+    this.log = new QueueLog(deps.world, replica);
     this.#loading = this.#load().catch((error: unknown) => this.fail(errorMessage(error)));
     replica.watch(this);
   }

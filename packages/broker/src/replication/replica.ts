@@ -71,6 +71,8 @@ export interface ReplicaRead {
   readonly allowRegion?: boolean;
   /** See `ReadOptions.rechecks`. */
   readonly rechecks?: boolean;
+  /** The priority of file reads. Defaults to `low`, except for reads up to the log end. */
+  readonly priority?: 'normal' | 'low';
 }
 
 /** The services and callbacks that the broker provides to a replica. */
@@ -289,7 +291,7 @@ export class Replica implements ReplicaIdentity {
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: 'the log directory is offline' };
     }
     // Only followers and coordinators read beyond the high watermark.
-    const priority = options.upTo === 'logEnd' ? 'normal' : 'low';
+    const { priority = options.upTo === 'logEnd' ? 'normal' : 'low' } = options;
     return log.read({ ...options, upTo: this.endOf(options.upTo), priority });
   }
 

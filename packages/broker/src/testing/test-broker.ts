@@ -130,7 +130,6 @@ export class TestBroker {
         world,
         settings,
         replicas,
-        remoteReads: this.remoteReads,
         logger: silentLogger,
         metrics: noMetrics,
         quotas: quotasWith(world.clock),

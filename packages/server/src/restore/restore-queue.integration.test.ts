@@ -2,7 +2,7 @@
 import type { Kafka } from '@tidelog/client';
 import { must } from '@tidelog/core';
 import { MemoryBucket } from '@tidelog/remote';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';
 
 const dayMs = 86_400_000;
@@ -58,6 +58,14 @@ test('a restored cluster and a restored topic have the whole state of a queue', 
   worker.stop({ graceMs: 0 });
   await using restored = await BackedUpCluster.restore(cluster.bucket);
   await check(restored.kafka, 'jobs');
+});
+
+test('a queue reads its log ahead of cold consumers', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.queue('jobs').add('job', { id: 'job' });
+  using read = vi.spyOn(must(cluster.node().broker?.broker.replicas.get('jobs', 0)?.log), 'read');
+  await cluster.kafka.queue('jobs').get('job');
+  expect(read).toHaveBeenCalledWith(expect.objectContaining({ rechecks: true, priority: 'normal' }));
 });
 
 test.for(['delivery', 'replay'])('an intact replica takes over if the %s finds a corrupt batch', async (when) => {
