@@ -31,7 +31,7 @@ import {
   type Decision,
   type JobRecord,
 } from './core/queue-records.ts';
-import { scheduleBytes } from './core/schedules.ts';
+import { scheduleBytesOf, type Definition } from './core/schedules.ts';
 import { isJobQueue } from './queue-manager.ts';
 import type { JobWaiter, QueuePartition } from './queue-partition.ts';
 import {
@@ -301,14 +301,23 @@ function alter(
     case QueueAction.SCHEDULE:
       if (schedule === null) throw invalid('the request has no schedule');
       checkRange('everyMs', schedule.everyMs, maxTime);
-      if (!core.schedules.has(schedule.id)) queue.checkCapacity(scheduleBytes);
-      core.schedules.declare({ ...schedule, principal: context.principal, clientId: context.clientId ?? '' }, decision);
+      declare(queue, { ...schedule, ...ownerOf(context) }, decision);
       return 1;
     case QueueAction.UNSCHEDULE:
       return named((id) => core.schedules.remove(id.toString(), decision));
     default:
       throw invalid(`unknown action ${action}`);
   }
+}
+
+function declare(queue: QueuePartition, schedule: Definition, decision: Decision): void {
+  const growth = scheduleBytesOf(schedule) - queue.core.schedules.bytesOf(schedule.id);
+  if (growth > 0) queue.checkCapacity(growth);
+  queue.core.schedules.declare(schedule, decision);
+}
+
+function ownerOf({ principal, clientId, remoteAddress, listenerName }: RequestContext) {
+  return { principal, clientId: clientId ?? '', remoteAddress, listenerName };
 }
 
 /** Rejects the request if the client is over its quota already, for example through other connections. */

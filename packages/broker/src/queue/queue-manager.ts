@@ -4,17 +4,18 @@ import { RateLimitedLog, registerLimit, type Chunks, type Logger, type Metrics, 
 import type { AppendOutcome } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, jobStates, ProtocolError, readBatchHeader } from '@tidelog/protocol';
-import type { ClientQuotas } from '@tidelog/security';
+import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import type { Replica, ReplicaAppend } from '../replication/replica.ts';
 import type { QueueStatus } from './core/queue-core.ts';
 import { parseJobs } from './core/queue-records.ts';
-import type { Throttle } from './core/schedules.ts';
+import type { Schedule } from './core/schedules.ts';
 import { QueuePartition, type QueuePartitionDeps } from './queue-partition.ts';
 
 interface QueueManagerOptions extends Pick<QueuePartitionDeps, 'world' | 'replicas'> {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly settings: Settings;
+  readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
 }
 
@@ -30,6 +31,7 @@ export interface QueueError {
 }
 
 const reloadDelayMs: Millis = 1000;
+const deniedRetryMs: Millis = 10_000;
 const maxProducedJobsPerBatch = 10_000;
 
 export function isJobQueue({ configs }: MetadataImage, topic: string): boolean {
@@ -41,7 +43,7 @@ export class QueueManager {
   /** By topic ID. */
   readonly #queues = new Map<string, QueuePartition>();
 
-  constructor({ world, logger, metrics, settings, quotas, replicas }: QueueManagerOptions) {
+  constructor({ world, logger, metrics, settings, authorizer, quotas, replicas }: QueueManagerOptions) {
     const limit = settings.stateLimit('job_queues');
     const budget = { used: 0, max: limit.max };
     const lockLimit = settings.stateLimit('job_locks');
@@ -52,13 +54,18 @@ export class QueueManager {
         if (this.#queues.get(queue.replica.topicId) === queue) this.#load(queue.replica, queue.failure);
       });
     };
-    const throttleSchedule: Throttle = (schedule) => {
+    const log = new RateLimitedLog(world, logger);
+    const throttleSchedule = (queue: string, schedule: Schedule): Millis => {
+      if (!authorizer.authorize(schedule, 'WRITE', { type: 'TOPIC', name: queue })) {
+        const text = 'a schedule adds no jobs, because its principal lacks Write. Declare it again, or remove it';
+        log.write('warn', 'queue-schedule', { queue, schedule: schedule.id, principal: schedule.principal }, text);
+        return deniedRetryMs;
+      }
       const delayMs = quotas.admissionDelayMs('producer_byte_rate', schedule);
       // An occurrence writes the template twice: in the job and in the schedule.
       if (delayMs === 0) quotas.charge('producer_byte_rate', schedule, 2 * schedule.template.length);
       return delayMs;
     };
-    const log = new RateLimitedLog(world, logger);
     this.#deps = { world, replicas, budget, lockBudget, throttleSchedule, onFailed, log };
     replicas.addLeadershipListener({
       onElected: ({ topic, topicId, partition }) => {

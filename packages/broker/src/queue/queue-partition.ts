@@ -1,11 +1,19 @@
 /** One job queue on its leader, from loading its log until the leader epoch ends or a write fails. */
-import { Chunks, errorMessage, type Deadline, type Millis, type RateLimitedLog, type World } from '@tidelog/core';
+import {
+  Chunks,
+  errorMessage,
+  Scheduler,
+  type Deadline,
+  type Millis,
+  type RateLimitedLog,
+  type World,
+} from '@tidelog/core';
 import { buildBatch, ErrorCode, errorName, ProtocolError } from '@tidelog/protocol';
 import type { Replica, ReplicaWatcher } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { lockBytes, QueueCore, reservationBytes } from './core/queue-core.ts';
 import { Decision, type JobRecord } from './core/queue-records.ts';
-import type { Throttle } from './core/schedules.ts';
+import type { Schedule } from './core/schedules.ts';
 import { QueueLog } from './queue-log.ts';
 
 interface Budget {
@@ -21,7 +29,8 @@ export interface QueuePartitionDeps {
   readonly budget: Budget;
   /** The heap that their locks and workers take. */
   readonly lockBudget: Budget;
-  readonly throttleSchedule: Throttle;
+  /** See `Throttle`. */
+  readonly throttleSchedule: (queue: string, schedule: Schedule) => Millis;
   /** Called after the queue has closed itself because its state may differ from its log. */
   readonly onFailed: (queue: QueuePartition) => void;
 }
@@ -235,7 +244,8 @@ export class QueuePartition implements ReplicaWatcher {
         this.#clockCheckAt = now + clockCheckMs;
         core.schedules.onClockChecked(decision.wall);
       }
-      if (this.#canSchedule) core.fireSchedules(decision, this.#deps.throttleSchedule);
+      if (this.#canSchedule)
+        core.fireSchedules(decision, (schedule) => this.#deps.throttleSchedule(replica.topic, schedule));
       // Only an append rolls the active segment, and compaction cannot remove finished jobs before that.
       if (decision.wall - this.#writtenAt > Math.max(replica.log?.config.segmentMs ?? 0, minIdleWriteMs))
         core.configure({}, decision);
@@ -353,10 +363,15 @@ export class QueuePartition implements ReplicaWatcher {
     const { deadlines } = this.#deps.replicas;
     if (this.#deps.world.clock.monotonic() + delayMs >= (this.#timer?.deadline ?? Infinity)) return;
     deadlines.cancel(this.#timer);
-    this.#timer = deadlines.after(delayMs, () => {
-      this.#timer = undefined;
-      this.onTime();
-    });
+    this.#timer = deadlines.after(delayMs, () => void this.#onTimer());
+  }
+
+  /** The timers of many queues can expire together. Until this one has had its turn, `#arm` sets no other. */
+  async #onTimer(): Promise<void> {
+    const scheduler = Scheduler.of(this.#deps.world);
+    if (scheduler.mustYield) await scheduler.yield();
+    this.#timer = undefined;
+    this.onTime();
   }
 
   /** Accepted schedules continue until the queue is a tenth above the size at which it rejects new jobs. */

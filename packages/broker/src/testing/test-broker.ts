@@ -132,6 +132,7 @@ export class TestBroker {
         replicas,
         logger: silentLogger,
         metrics: noMetrics,
+        authorizer: options.authorizer ?? allowAll,
         quotas: quotasWith(world.clock),
       }),
       transactions,

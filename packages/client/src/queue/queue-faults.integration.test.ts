@@ -75,6 +75,23 @@ test.concurrent('an idle leader commits a record for reads, which a replaced lea
   await eventually(async () => expect([await queue.get('job'), (await logEnd()) > before]).toEqual([undefined, true]));
 });
 
+test.concurrent('a schedule is overdue while its principal lacks the Write permission', async () => {
+  const settings = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  };
+  await using cluster = await createCluster({ settings });
+  await using kafka = connect(cluster);
+  const queue = kafka.queue('jobs');
+  await queue.schedule('daily', 'job', { everyMs: dayMs });
+  const acl = { principal: 'User:ANONYMOUS', resourceType: 'TOPIC', resourceName: 'jobs', operation: 'READ' } as const;
+  await kafka.admin.createAcls([acl]);
+  await eventually(() => expect(queue.cancel('none')).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED'));
+  await cluster.clock.advance({ days: 2 });
+  const { waiting, oldestDueAgeMs } = must(await queue.describe());
+  expect([waiting, oldestDueAgeMs >= dayMs]).toEqual([0, true]);
+});
+
 test.concurrent('a full queue rejects new jobs, but retries its own and leaves space for other queues', async () => {
   await using cluster = await createCluster({ settings: { 'max.state.bytes': 'job_queues:200000' } });
   await using kafka = connect(cluster);

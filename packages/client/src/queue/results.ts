@@ -67,7 +67,7 @@ export interface JobSchedule {
 
 /** The result of `Queue.describe`, including the number of jobs in each state. */
 export interface QueueDescription extends Readonly<Record<JobState, number>> {
-  /** How long the oldest waiting job has been due, in milliseconds. It is 0 if no job is waiting. */
+  /** How long the oldest waiting job or delayed occurrence of a schedule has been due, in milliseconds, or 0. */
   readonly oldestDueAgeMs: number;
   /** The workers that have contacted the leader within their `lockMs`. */
   readonly workers: number;

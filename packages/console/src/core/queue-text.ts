@@ -24,7 +24,11 @@ export function queueState({ name, status }: QueueSummary): QueueState {
   if (isPaused) return state('warn', 'paused', `is paused and has ${jobs}`);
   if (workers === 0 && waiting > 0) return state('warn', 'no workers', `has ${jobs} and no workers`);
   if (oldestDueAgeMs >= overdueMs)
-    return state('warn', 'overdue', `has ${jobs}, and the oldest has been due for ${durationText(oldestDueAgeMs)}`);
+    return state(
+      'warn',
+      'overdue',
+      `has ${jobs}, and a job or schedule has been due for ${durationText(oldestDueAgeMs)}`,
+    );
   if (dead > 0) return state('warn', 'dead jobs', `has ${countOf(dead, 'dead job')}`);
   if (workers === 0) return state('quiet', 'no workers', 'has no waiting jobs and no workers');
   return state('good', waiting + active === 0 ? 'idle' : 'working', `has ${jobs} and ${countOf(workers, 'worker')}`);

@@ -37,12 +37,19 @@ export class ShareObserver {
 
   #queues(): QueueReport[] {
     const { queues } = this.#broker;
-    const backlogged = queues.stats().filter(({ waiting, isPaused }) => waiting > 0 && !isPaused);
+    const backlogged = queues
+      .stats()
+      .filter(({ waiting, oldestDueAgeMs, isPaused }) => waiting + oldestDueAgeMs > 0 && !isPaused);
     backlogged.sort((a, b) => b.oldestDueAgeMs - a.oldestDueAgeMs);
     return [
       ...queues.unloaded().map((one) => ({ ...one, unloadedMs: this.#lastedMs(`load ${one.queue}`) })),
       ...backlogged.map(({ queue, waiting, oldestDueAgeMs, workers }) => {
-        return { queue, waiting, oldestDueAgeMs, unattendedMs: workers > 0 ? -1 : this.#lastedMs(`queue ${queue}`) };
+        return {
+          queue,
+          waiting,
+          oldestDueAgeMs,
+          unattendedMs: workers > 0 || waiting === 0 ? -1 : this.#lastedMs(`queue ${queue}`),
+        };
       }),
     ];
   }

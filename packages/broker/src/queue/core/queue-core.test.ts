@@ -5,6 +5,7 @@ import { QueueCore, type AcquiredJob, type AcquireRequest } from './queue-core.t
 import { Decision, type JobRecord } from './queue-records.ts';
 
 const lockMs = 30_000;
+const owner = { principal: '', clientId: '', remoteAddress: '', listenerName: '' };
 const jobOf = (id: string): JobRecord => ({ key: Buffer.from(id), value: Buffer.from('1'), timestamp: 0, headers: [] });
 
 /** A queue with its log. */
@@ -65,7 +66,7 @@ class Scenario {
 
   schedule(cron: string, timeZone: string): void {
     const template = buildBatch({ records: [jobOf('s')] });
-    const definition = { id: 's', cron, timeZone, everyMs: 0, template, principal: '', clientId: '' };
+    const definition = { id: 's', cron, timeZone, everyMs: 0, template, ...owner };
     this.decide((decision) => this.core.schedules.declare(definition, decision));
   }
 
@@ -175,6 +176,14 @@ test.for([
   expect([queue.status, queue.core.schedules.nextAt]).toMatchObject([{ waiting: 1 }, nextAt]);
 });
 
+test('only a schedule that can fire more than once a minute counts much toward the budget', () => {
+  const queue = new Scenario();
+  queue.schedule('* * * * * *', 'UTC');
+  expect(queue.core.usedBytes).toBeGreaterThan(64 * 1024);
+  queue.schedule('0 9 * * *', 'UTC');
+  expect(queue.core.usedBytes).toBeLessThan(5 * 1024);
+});
+
 test('a throttled schedule waits, and then adds one job', () => {
   const queue = new Scenario();
   queue.schedule('* * * * * *', 'UTC');
@@ -182,7 +191,7 @@ test('a throttled schedule waits, and then adds one job', () => {
   queue.wait(1000);
   queue.throttleMs = 0;
   queue.wait(4999);
-  expect(queue.status).toMatchObject({ waiting: 0 });
+  expect(queue.status).toMatchObject({ waiting: 0, oldestDueAgeMs: 4999 });
   queue.wait(1);
   expect([queue.status, queue.core.schedules.nextAt]).toMatchObject([{ waiting: 1 }, 7000]);
 });

@@ -32,7 +32,7 @@ import {
   type JobRecord,
 } from './queue-records.ts';
 import { Receipts } from './receipts.ts';
-import { scheduleBytes, Schedules, type Throttle } from './schedules.ts';
+import { Schedules, type Throttle } from './schedules.ts';
 
 export type JobState = (typeof jobStates)[number];
 type StateChange = EncodeOf<typeof JobStateValue>;
@@ -199,7 +199,7 @@ export class QueueCore {
   }
 
   get #otherBytes(): number {
-    return this.schedules.size * scheduleBytes + this.#reserved.size * reservationBytes;
+    return this.schedules.bytes + this.#reserved.size * reservationBytes;
   }
 
   /** Applies a record from the log. After the last one, call `restartLocks`. */
@@ -485,7 +485,8 @@ export class QueueCore {
   }
 
   status(wall: Millis): QueueStatus {
-    const oldest = Math.min(...[...listsOf.waiting, List.DELAYED].map((list) => this.#firstTime(list)));
+    const dueTimes = [...listsOf.waiting, List.DELAYED].map((list) => this.#firstTime(list));
+    const oldest = Math.min(...dueTimes, this.schedules.earliestOccurrence);
     return {
       waiting: this.#count(listsOf.waiting),
       delayed: this.#count(listsOf.delayed),

@@ -66,9 +66,11 @@ export const ScheduleValue = data('ScheduleValue', {
     nextAt: int64(),
     // The wall time at which `nextAt` was computed.
     computedAt: int64({ default: 0, tag: 2 }),
-    // The client that declared the schedule. The jobs count toward its produce quota.
+    // The client that declared the schedule. The jobs need its permission and count toward its produce quota.
     principal: string({ default: '', tag: 0 }),
     clientId: string({ default: '', tag: 1 }),
+    remoteAddress: string({ default: '', tag: 3 }),
+    listenerName: string({ default: '', tag: 4 }),
   },
 });
 

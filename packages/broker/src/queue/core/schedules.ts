@@ -12,8 +12,8 @@ import {
   type JobRecord,
 } from './queue-records.ts';
 
-type Schedule = ValueOf<typeof ScheduleValue>;
-type Definition = Omit<Schedule, 'nextAt' | 'computedAt'>;
+export type Schedule = ValueOf<typeof ScheduleValue>;
+export type Definition = Omit<Schedule, 'nextAt' | 'computedAt'>;
 /** Charges one job of a schedule to its quota and returns 0, or returns how long the schedule must wait. */
 export type Throttle = (schedule: Schedule) => Millis;
 
@@ -26,14 +26,30 @@ const searchedYears = 8;
 /** A clock that moves back by more than this was wrong. After a smaller step, occurrences are not repeated. */
 const correctionMs: Millis = 3_600_000;
 const minIntervalMs: Millis = 1000;
-/** What a schedule counts toward the broker's budget. It is generous, so that the budget also bounds their CPU use. */
-export const scheduleBytes: number = 64 * 1024;
+
+/** What a schedule counts toward the broker's budget. A frequent one counts more, so that this also bounds CPU use. */
+export function scheduleBytesOf({ cron, everyMs, template, principal, clientId }: Definition): number {
+  const isFrequent = cron === '' ? everyMs < 60_000 : cron.trim().split(/\s+/).length > 5;
+  return (isFrequent ? 64 : 4) * 1024 + template.length + 2 * (principal.length + clientId.length);
+}
 
 const invalid = (detail: string): ProtocolError => new ProtocolError(ErrorCode.INVALID_REQUEST, detail);
 
 export class Schedules {
   readonly #byId = new Map<string, DeadlineEntry<Schedule>>();
   readonly #byTime = new DeadlineQueue<Schedule>();
+  #bytes = 0;
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** The earliest next occurrence, even of a schedule that is throttled. */
+  get earliestOccurrence(): Millis {
+    let earliest = Infinity;
+    for (const { value } of this.#byId.values()) if (value.nextAt >= 0) earliest = Math.min(earliest, value.nextAt);
+    return earliest;
+  }
 
   get size(): number {
     return this.#byId.size;
@@ -43,8 +59,9 @@ export class Schedules {
     return this.#byTime.nextDeadline();
   }
 
-  has(id: string): boolean {
-    return this.#byId.has(id);
+  bytesOf(id: string): number {
+    const entry = this.#byId.get(id);
+    return entry === undefined ? 0 : scheduleBytesOf(entry.value);
   }
 
   list(): Schedule[] {
@@ -84,7 +101,7 @@ export class Schedules {
   }
 
   remove(id: string, decision: Decision): boolean {
-    if (!this.has(id)) return false;
+    if (!this.#byId.has(id)) return false;
     decision.write(this.#change(id, undefined, decision));
     return true;
   }
@@ -115,6 +132,7 @@ export class Schedules {
   #set(id: string, schedule: Schedule | undefined): void {
     const old = this.#byId.get(id);
     if (old !== undefined) this.#byTime.remove(old);
+    this.#bytes += (schedule === undefined ? 0 : scheduleBytesOf(schedule)) - this.bytesOf(id);
     if (schedule === undefined) return void this.#byId.delete(id);
     // The template must not retain the request or the log read that it came from.
     const copy = { ...schedule, template: Buffer.from(schedule.template) };

@@ -54,5 +54,6 @@ function queueFindings(report: QueueReport, stallMs: number): Finding[] {
       finding('queue-without-workers', `${jobs} and has had no workers for ${duration(unattendedMs)}.`, { group }),
     ];
   if (oldestDueAgeMs < overdueMs) return [];
-  return [finding('queue-overdue', `${jobs}, and the oldest has been due for ${duration(oldestDueAgeMs)}.`, { group })];
+  const problem = `${jobs}, and a job or schedule has been due for ${duration(oldestDueAgeMs)}.`;
+  return [finding('queue-overdue', problem, { group })];
 }
