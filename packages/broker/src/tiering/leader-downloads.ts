@@ -3,7 +3,14 @@
  * election or the loss of files. The replica stays offline until the download is complete. Otherwise it would give new
  * records offsets that are already used in the bucket. See docs/design/backup.md.
  */
-import { OffsetRewind, offsetsTopic, ShareStateRewind, shareStateTopic } from '@tidelog/coordinator';
+import {
+  OffsetRewind,
+  offsetsTopic,
+  ShareStateRewind,
+  shareStateTopic,
+  transactionKey,
+  transactionTopic,
+} from '@tidelog/coordinator';
 import {
   backoffMs,
   BucketError,
@@ -12,16 +19,19 @@ import {
   PeriodicTask,
   RateLimitedLog,
   Scheduler,
+  sleep,
   type Logger,
   type NextRun,
   type World,
 } from '@tidelog/core';
-import type { PartitionLog } from '@tidelog/log';
+import { Semaphore, type PartitionLog } from '@tidelog/log';
 import { hasRemoteData, initialRemotePointer, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import {
   entryAt,
+  findUnsafeSetting,
   isBackedUp,
   loadAhead,
+  parseKey,
   partitionId,
   readCheckpoint,
   readSegment,
@@ -29,16 +39,18 @@ import {
   tailStartOf,
   type Checkpoint,
   type CheckpointEntry,
+  type EntryTransaction,
   type TailPiece,
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
-import { planDownload, type DownloadPlan } from './core/download-plan.ts';
+import { planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
+import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { RestoredLog } from './restored-log.ts';
 import { expectsCheckpoints, type RemoteStorage } from './tiering-deps.ts';
 
-export interface LeaderDownloadsDeps {
+export interface LeaderDownloadsDeps extends LostTransactionsDeps {
   readonly world: World;
   readonly logger: Logger;
   readonly storage: RemoteStorage;
@@ -52,11 +64,15 @@ interface Download {
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
   plan: DownloadPlan;
+  /** The open transactions at the end of the backup that have committed. */
+  commits: readonly EntryTransaction[];
 }
 
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
 const concurrentLogs = 32;
 const pollMs = 20;
+/** How long the other partitions wait for the compacted ones, so that their tails can be read together. */
+const wholeLogWaitMs = 500;
 
 export class LeaderDownloads {
   readonly #deps: LeaderDownloadsDeps;
@@ -67,6 +83,9 @@ export class LeaderDownloads {
   readonly #downloadedIn = new WeakMap<Replica, number>();
   /** The checkpoints that the current attempt has requested. */
   readonly #checkpoints = new Map<string, Promise<Checkpoint>>();
+  /** A compacted log can take hours, so its restart has separate slots and can outlast an attempt. */
+  readonly #wholeLogSlots = new Semaphore(concurrentLogs);
+  readonly #restarting = new Set<Replica>();
   #attempts = 0;
 
   constructor(deps: LeaderDownloadsDeps) {
@@ -75,7 +94,10 @@ export class LeaderDownloads {
     this.#task = new PeriodicTask(deps.world, { intervalMs: pollMs, run: () => this.#run() });
   }
 
-  /** Returns true if an elected replica may lead now. Otherwise it downloads records, and is then assigned again. */
+  /**
+   * Returns true if an elected replica may lead now. Otherwise it hands over to another ISR member. The last member
+   * downloads records instead, and is then assigned again.
+   */
   mayLead(replica: Replica, partition: PartitionImage): boolean {
     const { log, topicId } = replica;
     const { leaderEpoch, remote } = partition;
@@ -83,10 +105,14 @@ export class LeaderDownloads {
     if (this.#waiting.get(replica)?.leaderEpoch === leaderEpoch) return false;
     const backup = this.#deps.replicas.image.remoteTopics.get(topicId);
     const plan = this.#downloadedIn.get(replica) === leaderEpoch ? undefined : planDownload(log, partition, backup);
+    if (partition.isr.length > 1 && (plan !== undefined || startsAfterRemoteEnd(log))) {
+      log.tier.reportLoss();
+      return false;
+    }
     if (plan !== undefined) {
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
       const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
-      this.#waiting.set(replica, { replica, restored, leaderEpoch, plan });
+      this.#waiting.set(replica, { replica, restored, leaderEpoch, plan, commits: [] });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -126,12 +152,13 @@ export class LeaderDownloads {
     const { world, storage, replicas } = this.#deps;
     if (!replicas.isSettled) return { delayMs: pollMs };
     const scheduler = Scheduler.of(world);
-    const ready = new Map<CheckpointEntry, Download>();
-    const preparations = loadAhead([...this.#waiting.values()], concurrentLogs, async (download) => {
-      const entry = await this.#prepare(download).catch((error: unknown) => this.#onFailed(error, download));
-      if (entry !== undefined) ready.set(entry, download);
-    });
-    await Array.fromAsync(preparations);
+    const found = new Map<Download, CheckpointEntry>();
+    for (const download of [...this.#waiting.values()].filter(({ replica }) => !this.#restarting.has(replica))) {
+      const entry = await this.#findEntry(download).catch((error: unknown) => this.#onFailed(error, download));
+      if (entry !== undefined) found.set(download, entry);
+    }
+    await this.#findCommits(found);
+    const ready = await this.#prepareAll(found);
     const append = (group: Iterable<readonly [CheckpointEntry, readonly TailPiece[]]>): Promise<unknown> =>
       Array.fromAsync(
         loadAhead(group, concurrentLogs, async ([entry, pieces]) => {
@@ -168,15 +195,21 @@ export class LeaderDownloads {
     return checkpoint;
   }
 
-  /** Brings the log to the remote end. Returns the entry with the remaining records, or undefined to retry later. */
-  async #prepare(download: Download): Promise<CheckpointEntry | undefined> {
+  /** Returns the entry to download, or undefined to retry later. */
+  async #findEntry(download: Download): Promise<CheckpointEntry | undefined> {
     const {
       storage,
       replicas: { image },
     } = this.#deps;
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return undefined;
-    const committedEnd = image.remoteTopics.get(log.topicId)?.endOffsets[log.partition] ?? 0;
+    const backup = image.remoteTopics.get(log.topicId);
+    // In a restored cluster, unlike in a restored topic, the broker's server.properties may be new.
+    if (download.plan.isRestore && backup?.originTopicId === log.topicId) {
+      const unsafe = findUnsafeSetting((await this.#load(backup.originKey)).settings, this.#deps.settings);
+      if (unsafe !== undefined) throw new Error(unsafe);
+    }
+    const committedEnd = backup?.endOffsets[log.partition] ?? 0;
     const entry = await entryOf(log, image, (key) => this.#load(key));
     // The controller commits an end offset before it writes the checkpoint. If that fails, the next round corrects it.
     if (entry.endOffset < committedEnd && expectsCheckpoints(storage)) return undefined;
@@ -187,13 +220,68 @@ export class LeaderDownloads {
       this.#lead(download);
       return undefined;
     }
-    if (download.plan.kind === 'append') return entry;
+    return entry;
+  }
+
+  /**
+   * Sets the commits of each download, and removes the downloads that must wait for a transaction coordinator. This
+   * precedes any change to the logs, because a complete log no longer shows after a crash that it has lost records.
+   */
+  async #findCommits(found: Map<Download, CheckpointEntry>): Promise<void> {
+    const lost = [...found].filter(
+      ([{ plan, replica }]) => plan.hasLostEnd && !plan.isRestore && replica.topic !== transactionTopic,
+    );
+    const open = lost.flatMap(([, { transactions }]) => transactions.filter(({ startedAt }) => startedAt >= 0));
+    let committed = new Set<string>();
+    try {
+      if (lost.length > 0)
+        committed = await resolveTransactions(
+          this.#deps,
+          lost.map(([{ replica }]) => replica),
+          open,
+        );
+    } catch (error) {
+      for (const [download] of lost) {
+        found.delete(download);
+        this.#onFailed(error, download);
+      }
+    }
+    for (const [download, { transactions }] of found) {
+      const hasCommitted = (one: EntryTransaction): boolean =>
+        !download.plan.isRestore && committed.has(transactionKey(one));
+      download.commits = transactions.filter((one) => one.isCommitting || hasCommitted(one));
+    }
+  }
+
+  /** Brings the logs to their remote ends. Returns those that are ready for their tails. */
+  async #prepareAll(found: ReadonlyMap<Download, CheckpointEntry>): Promise<Map<CheckpointEntry, Download>> {
+    const restart = ([download, entry]: readonly [Download, CheckpointEntry]): Promise<void> =>
+      this.#restart(download, entry).catch((error: unknown) => this.#onFailed(error, download));
+    const pending = [...found].filter(([{ plan }]) => plan.kind !== 'append');
+    pending.sort(([, a], [, b]) => a.pointer.sizeInBytes - b.pointer.sizeInBytes);
+    const byKind = Map.groupBy(pending, ([{ restored }]) => restored.log.config.keepsWholeLog);
+    const wholeLogs = (byKind.get(true) ?? []).map(async ([download, entry]) => {
+      this.#restarting.add(download.replica);
+      await this.#wholeLogSlots.run(() => restart([download, entry]));
+      this.#restarting.delete(download.replica);
+      if (download.plan.kind === 'append') this.#task.wake();
+    });
+    await Array.fromAsync(loadAhead(byKind.get(false) ?? [], concurrentLogs, restart));
+    if (wholeLogs.length > 0) await Promise.race([Promise.all(wholeLogs), sleep(this.#deps.world, wholeLogWaitMs)]);
+    return new Map(
+      [...found].flatMap(([download, entry]) => (download.plan.kind === 'append' ? [[entry, download]] : [])),
+    );
+  }
+
+  /** Restarts the log at the remote end. After a success, the plan is to append. */
+  async #restart(download: Download, entry: CheckpointEntry): Promise<void> {
+    const { log, isCanceled } = download.restored;
+    if (isCanceled()) return;
     if (download.plan.kind === 'rebuild') await this.#checkIntact(log, entry);
     download.plan = { ...download.plan, kind: 'restart' };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
-    if (!(await restartAtRemoteEnd(log, { ...storage, pointer, unless: isCanceled }))) return undefined;
-    download.plan = { ...download.plan, kind: 'append' };
-    return entry;
+    if (await restartAtRemoteEnd(log, { ...this.#deps.storage, pointer, unless: isCanceled }))
+      download.plan = { ...download.plan, kind: 'append' };
   }
 
   /** Reads the backup of a log once before the log is discarded, which may be the last copy of some records. */
@@ -254,7 +342,7 @@ export class LeaderDownloads {
       timestamp: Math.floor(world.clock.wall()),
     };
     if (isRestore || (plan.hasLostEnd && log.nextOffset === entry.endOffset))
-      await restored.endTransactions(entry.committingProducerIds, stamp);
+      await restored.endTransactions(download.commits, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const { partitions } = await this.#load(must(image.remoteTopics.get(log.topicId)).originKey);
       const endOf = (topicId: string, index: number): number | undefined =>
@@ -284,13 +372,17 @@ export class LeaderDownloads {
 
   #onFailed(error: unknown, { replica: { topic, partition }, restored }: Download): undefined {
     if (restored.isCanceled()) return;
-    const isLost = error instanceof BucketError && error.isObjectFault;
-    const advice = isLost
-      ? 'Put the object back, or set remote.skip.corrupt=true to continue without its records'
-      : 'Retrying';
+    const advice = adviceFor(error);
     const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
+}
+
+function adviceFor(error: unknown): string {
+  if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';
+  return parseKey(error.key)?.kind === 'checkpoint'
+    ? 'If this persists after a restore, repeat the restore, which then uses another checkpoint'
+    : 'Put the object back, or set remote.skip.corrupt=true to continue without its records';
 }
 
 /** Returns a partition's entry in the newest checkpoint, or else in its origin, for the current pointer. */

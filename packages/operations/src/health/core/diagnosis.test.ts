@@ -178,6 +178,7 @@ const diskFaults: [string, Partial<DirectoryReport>, string][] = [
   ['slow', { writeTest: { latencyMs: 3000, pendingMs: 1500 } }, 'disk-slow'],
   ['slow under load', { pendingWriteMs: 2500 }, 'disk-slow'],
   ['hung while idle', { writeTest: { ...tested, pendingMs: 12_000 } }, 'disk-hung'],
+  ['hung in a read', { pendingReadMs: 12_000 }, 'disk-hung'],
   ['full', { isFull: true }, 'disk-full'],
   ['out of inodes', failing('ENOSPC'), 'disk-full'],
   ['read-only', failing('EACCES'), 'disk-failed'],
@@ -345,6 +346,16 @@ test('a bucket outage is one finding that names the nodes, the error and the old
 test('an old recovery point is a finding even if all requests succeed', () => {
   const reports = [tiered(1), tiered(2, { recoveryPointAgeMs: 41_000 }), tiered(3)];
   expect(problems({ reports })).toEqual([expect.stringMatching(/^backup-lag: The backup lags.*41 seconds/)]);
+});
+
+test('the recovery point of a node with stale metadata does not count', () => {
+  const { metadata } = tiered(1);
+  const current = { ...tiered(1), metadata: { ...metadata, settledOffset: metadata.offset } };
+  const stale = {
+    ...tiered(2, { recoveryPointAgeMs: 41_000 }),
+    metadata: { ...metadata, offset: metadata.offset - 1 },
+  };
+  expect(problems({ reports: [current, stale, tiered(3)] })).toEqual([expect.stringMatching(/^metadata-stale/)]);
 });
 
 test.each([

@@ -15,12 +15,18 @@ import { isBackedUp, isTiered } from './partitions.ts';
 export interface RoundResult {
   /** The metadata after the brokers had read their high watermarks. */
   readonly image: MetadataImage;
+  /** The metadata at the start of the round. */
+  readonly startImage: MetadataImage;
+  /** For each broker that has reported, the topics whose new partitions may have records but no entry. */
+  readonly unreportedTopics: ReadonlyMap<number, ReadonlySet<string>>;
   /** The entries of the previous checkpoint and those that the brokers have reported, by `partitionId`. */
   readonly previous: ReadonlyMap<string, CheckpointEntry>;
   readonly reported: ReadonlyMap<string, CheckpointEntry>;
   /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
   readonly wasHeld: boolean;
-  readonly committingProducerIds: readonly number[];
+  readonly committingProducerIds: ReadonlySet<number>;
+  /** By producer ID, the start time of each transaction that was unfinished while the offsets were read. */
+  readonly transactionStarts: ReadonlyMap<number, number>;
 }
 
 export class CheckpointDraft {
@@ -37,17 +43,28 @@ export class CheckpointDraft {
     this.#latest = latest;
     for (const topic of round.image.topics) {
       const entries = isTiered(round.image, topic) ? this.#entriesOf(topic) : [];
+      const known = latest.remoteTopics.get(topic.id);
+      if (this.#lacksOrigin(entries, known)) {
+        this.incompleteTopics.push(topic.name);
+        continue;
+      }
       for (const entry of entries) this.partitions.set(partitionId(entry), entry);
       const isComplete = !isBackedUp(round.image, topic) || entries.every((entry) => entry.isComplete);
       if (!isComplete) this.incompleteTopics.push(topic.name);
       if (latest.topics.getById(topic.id) === undefined) continue;
-      const known = latest.remoteTopics.get(topic.id);
-      const record = remoteTopicRecord(topic.id, entries, isComplete && hasLeaders(topic) ? undefined : known);
+      const keepsOrigin = known !== undefined && !(isComplete && hasLeaders(topic));
+      const origin = keepsOrigin ? known : { inheritedOffsets: known?.inheritedOffsets ?? [] };
+      const record = remoteTopicRecord(topic.id, entries, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
     }
-    const { committingProducerIds } = round;
-    for (const [id, entry] of this.isConsistent() ? this.partitions : []) {
-      if (entry.hasOpenTransaction) this.partitions.set(id, { ...entry, committingProducerIds });
+    for (const [id, entry] of this.partitions) {
+      if (!entry.isComplete || entry.transactions.length === 0) continue;
+      const transactions = entry.transactions.map((one) => ({
+        ...one,
+        startedAt: round.transactionStarts.get(one.producerId) ?? one.startedAt,
+        isCommitting: one.isCommitting || (this.isConsistent() && round.committingProducerIds.has(one.producerId)),
+      }));
+      this.partitions.set(id, { ...entry, transactions });
     }
   }
 
@@ -55,8 +72,19 @@ export class CheckpointDraft {
     return this.incompleteTopics.length === 0 && this.#round.wasHeld;
   }
 
+  /** Returns true for a restored topic whose origin is unreadable. Its leaders must not start with fewer records. */
+  #lacksOrigin(entries: readonly CheckpointEntry[], known: RemoteTopicImage | undefined): boolean {
+    if (known === undefined || known.originKey === '') return false;
+    return entries.some(
+      (entry) =>
+        !this.#round.previous.has(partitionId(entry)) && entry.endOffset < (known.endOffsets[entry.partition] ?? 0),
+    );
+  }
+
   #entriesOf({ id: topicId, partitions }: TopicImage): CheckpointEntry[] {
-    const { previous, reported } = this.#round;
+    const { previous, reported, startImage, unreportedTopics } = this.#round;
+    const atStart = startImage.topics.getById(topicId);
+    const isWatched = atStart === undefined || isBackedUp(startImage, atStart);
     return Array.from(partitions, ([partition, sampled]) => {
       const id = partitionId({ topicId, partition });
       const { remote = initialRemotePointer } = sampled;
@@ -64,7 +92,16 @@ export class CheckpointDraft {
       // A later leader has compared its log with the committed offsets, so its predecessor must not add to them.
       const { leaderEpoch } = this.#latest.topics.partition(topicId, partition) ?? sampled;
       const isCurrent = entry?.leaderEpoch === leaderEpoch && entry.pointer.incarnation === remote.incarnation;
-      return isCurrent ? entry : entryAt({ topicId, partition }, remote, previous.get(id));
+      if (isCurrent) return entry;
+      const unchanged = entryAt({ topicId, partition }, remote, previous.get(id));
+      // The first leader of a new partition had no records when the high watermarks were read.
+      const isEmpty =
+        isWatched &&
+        entry === undefined &&
+        leaderEpoch === 0 &&
+        unchanged.endOffset === 0 &&
+        unreportedTopics.get(sampled.leader)?.has(topicId) === false;
+      return { ...unchanged, isComplete: isEmpty };
     });
   }
 }
