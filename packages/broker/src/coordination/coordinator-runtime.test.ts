@@ -228,6 +228,18 @@ test('a coordinator serves requests after loading, and a new leader takes over i
   expect(await commit(second, 7)).toBe('NONE');
 });
 
+test('a load verifies even the batches that this process has written', async () => {
+  const cluster = await clusterOf(2);
+  const first = coordinatorOn(cluster, cluster.broker(1));
+  const second = coordinatorOn(cluster, cluster.broker(2));
+  createTopics(cluster, [1, 2]);
+  await eventually(() => commit(first, 5), 'NONE');
+  using read = vi.spyOn(must(cluster.broker(2).replicas.get('__consumer_offsets', 0)?.log), 'read');
+  cluster.controller.elect(offsetsId, 0, { leader: 2 });
+  await eventually(() => fetch(second), 5);
+  expect(read).toHaveBeenCalledWith(expect.objectContaining({ offset: 0, rechecks: true }));
+});
+
 test('all commits from one event loop iteration are written as one batch', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));

@@ -63,6 +63,8 @@ interface CoordinatorRead {
   readonly maxBytes: number;
   readonly minOneBatch: boolean;
   readonly upTo: 'logEnd';
+  /** See `ReadOptions.rechecks`. */
+  readonly rechecks?: boolean;
 }
 
 /** A coordinator's append that waits until its records are replicated. */

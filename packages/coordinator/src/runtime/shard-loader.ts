@@ -45,7 +45,14 @@ export async function loadShard(options: LoadOptions): Promise<Loaded | undefine
       if (isCancelled()) return undefined;
       continue;
     }
-    const outcome = await replica.read({ offset, maxBytes: bufferBytes, minOneBatch: true, upTo: 'logEnd' });
+    // Data can become corrupt after this process has written or verified it.
+    const outcome = await replica.read({
+      offset,
+      maxBytes: bufferBytes,
+      minOneBatch: true,
+      upTo: 'logEnd',
+      rechecks: true,
+    });
     if (isCancelled()) return undefined;
     const read = dataOf(outcome, replica);
     let next = offset;
