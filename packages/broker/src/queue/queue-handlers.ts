@@ -31,7 +31,7 @@ import {
   type Decision,
   type JobRecord,
 } from './core/queue-records.ts';
-import { scheduleBytes } from './core/schedules.ts';
+import { scheduleBytesOf, type Definition } from './core/schedules.ts';
 import { isJobQueue } from './queue-manager.ts';
 import type { JobWaiter, QueuePartition } from './queue-partition.ts';
 import {
@@ -111,8 +111,7 @@ const handleAddJobs: Handle<typeof AddJobs> = async (deps, { queue: name, reques
 /** Returns the indexes of the duplicates. */
 function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], requestId: number): number[] {
   const { core } = queue;
-  if (jobs.some(({ key }) => core.isReserved(key)))
-    throw new ProtocolError(ErrorCode.CONCURRENT_TRANSACTIONS, 'an uncommitted record has the ID of a job');
+  for (const { key } of jobs) checkUnreserved(queue, key);
   const bytes = jobs.reduce((sum, { key }) => sum + (core.isUnfinished(key) ? 0 : indexBytesOf(key.length)), 0);
   if (bytes > 0) queue.checkCapacity(bytes);
   const add = (decision: Decision): number[] => {
@@ -121,6 +120,11 @@ function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], requestId: n
     return duplicates;
   };
   return queue.decide(add, { confirm: true });
+}
+
+function checkUnreserved({ core }: QueuePartition, id: Buffer): void {
+  if (core.isReserved(id))
+    throw new ProtocolError(ErrorCode.CONCURRENT_TRANSACTIONS, 'an uncommitted record has the ID of a job');
 }
 
 const handleAwaitJobs: Handle<typeof AwaitJobs> = async (
@@ -267,6 +271,9 @@ function alter(
 ): number {
   const { core } = queue;
   const { action, ids, limits, schedule, context } = request;
+  // The marker of a transaction arrives only after its commit has succeeded.
+  if (action === QueueAction.CANCEL || action === QueueAction.RESCHEDULE)
+    for (const id of ids ?? []) checkUnreserved(queue, Buffer.from(id));
   const named = (change: (id: Buffer) => boolean): number => (ids ?? []).filter((id) => change(Buffer.from(id))).length;
   const redrive = (id: Buffer): boolean => core.redrive(id, decision);
   const redriveOldest = (): number => {
@@ -294,14 +301,23 @@ function alter(
     case QueueAction.SCHEDULE:
       if (schedule === null) throw invalid('the request has no schedule');
       checkRange('everyMs', schedule.everyMs, maxTime);
-      if (!core.schedules.has(schedule.id)) queue.checkCapacity(scheduleBytes);
-      core.schedules.declare({ ...schedule, principal: context.principal, clientId: context.clientId ?? '' }, decision);
+      declare(queue, { ...schedule, ...ownerOf(context) }, decision);
       return 1;
     case QueueAction.UNSCHEDULE:
       return named((id) => core.schedules.remove(id.toString(), decision));
     default:
       throw invalid(`unknown action ${action}`);
   }
+}
+
+function declare(queue: QueuePartition, schedule: Definition, decision: Decision): void {
+  const growth = scheduleBytesOf(schedule) - queue.core.schedules.bytesOf(schedule.id);
+  if (growth > 0) queue.checkCapacity(growth);
+  queue.core.schedules.declare(schedule, decision);
+}
+
+function ownerOf({ principal, clientId, remoteAddress, listenerName }: RequestContext) {
+  return { principal, clientId: clientId ?? '', remoteAddress, listenerName };
 }
 
 /** Rejects the request if the client is over its quota already, for example through other connections. */

@@ -7,29 +7,18 @@ import {
   buildBatch,
   ErrorCode,
   ProtocolError,
+  readControlRecord,
   recordCursor,
   recordsOf,
-  verifyCrc,
-  type RecordCursor,
 } from '@tidelog/protocol';
-import type { RemoteReads } from '../fetch/remote-reads.ts';
 import type { Replica } from '../replication/replica.ts';
-import type { Replicas } from '../replication/replicas.ts';
-import { ShareLog } from '../share/share-log.ts';
-
-export interface QueueLogDeps {
-  readonly world: World;
-  readonly replicas: Replicas;
-  readonly remoteReads: RemoteReads;
-}
+import type { QueueCore } from './core/queue-core.ts';
 
 interface Scan {
   readonly from: number;
   readonly to: number;
-  /** Skips aborted records. `to` must then not exceed the last stable offset. */
-  readonly readCommitted: boolean;
-  /** `isProduced` is false for the records that a leader has written, whose batches have no producer ID. */
-  readonly onRecord: (record: RecordCursor, isProduced: boolean) => void;
+  /** Skips the records that a leader has written, whose batches have no producer ID. */
+  readonly producedOnly: boolean;
 }
 
 type StoredRecord = Pick<BatchRecord, 'key' | 'value' | 'timestamp' | 'headers'>;
@@ -39,39 +28,42 @@ const lookupBytes = 32 * 1024;
 
 export class QueueLog {
   readonly #replica: Replica;
+  readonly #clock: World['clock'];
   readonly #scheduler: Scheduler;
-  readonly #log: ShareLog;
   /** The records of the latest lookup's batch by offset, because jobs mostly run in the order of the log. */
   #cached = new Map<number, BatchRecord>();
   #isClosed = false;
 
-  constructor(deps: QueueLogDeps, replica: Replica) {
+  constructor(world: World, replica: Replica) {
     this.#replica = replica;
-    this.#scheduler = Scheduler.of(deps.world);
-    this.#log = new ShareLog(deps, replica, () => undefined);
+    this.#clock = world.clock;
+    this.#scheduler = Scheduler.of(world);
   }
 
-  /** Visits the committed records in a range. Supports one scan at a time. */
-  async scan({ from, to, readCommitted, onRecord }: Scan): Promise<void> {
+  /** Applies a range of the log below the high watermark to the index. */
+  async replay(core: QueueCore, { from, to, producedOnly }: Scan): Promise<void> {
     for (let offset = from; offset < to && !this.#isClosed;) {
-      const { error, batches, release } = await this.#log.read(offset, scanBytes, { readCommitted });
-      if (error !== ErrorCode.NONE) throw new ProtocolError(error, `cannot read offset ${offset}`);
-      for (const { header, bytes, isVisible } of batches) {
-        if (!isVisible || header.baseOffset >= to) continue;
-        if (!verifyCrc(bytes, 0, header)) {
-          // The log has not noticed the corruption. It does in this read, and an intact replica then takes over.
-          const recheck = await this.#readVerified(header.baseOffset);
-          if (recheck.kind === 'data') recheck.release?.();
-          throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `the batch at offset ${header.baseOffset} is corrupt`);
-        }
+      if (this.#scheduler.mustYield) await this.#scheduler.yield();
+      const read = await this.#read(offset, scanBytes);
+      if (read.kind === 'error') throw new ProtocolError(read.error, read.detail);
+      if (read.kind !== 'data') throw new ProtocolError(ErrorCode.OFFSET_OUT_OF_RANGE, `cannot read offset ${offset}`);
+      const batches = [...batchesOf(read.records)];
+      for (const { header, bytes } of batches) {
+        if (header.baseOffset >= to || header.recordCount === 0 || (producedOnly && header.producerId < 0)) continue;
+        const wall = this.#clock.wall();
         for (const cursor = recordCursor(bytes, header); cursor.next();) {
-          if (cursor.offset >= offset && cursor.offset < to) onRecord(cursor, header.producerId >= 0);
+          if (cursor.offset < offset || cursor.offset >= to) continue;
+          if (header.isControl) {
+            const isCommit = readControlRecord(cursor.key())?.name === 'COMMIT';
+            await this.#scheduler.run(core.endTransaction(header.producerId, { isCommit, wall }));
+          } else if (header.isTransactional) core.replayTransactional(cursor, header.producerId);
+          else core.replay(cursor, wall);
         }
         if (this.#scheduler.mustYield) await this.#scheduler.yield();
       }
       // If there is no batch, compaction has removed the rest of the range.
       offset = batches.at(-1)?.header.nextOffset ?? to;
-      release?.();
+      read.release?.();
     }
   }
 
@@ -94,22 +86,17 @@ export class QueueLog {
 
   close(): void {
     this.#isClosed = true;
-    this.#log.close();
   }
 
-  #readVerified(offset: number): ReadOutcome | Promise<ReadOutcome> {
-    return this.#replica.read({
-      offset,
-      maxBytes: lookupBytes,
-      minOneBatch: true,
-      upTo: 'highWatermark',
-      rechecks: true,
-    });
+  /** The log reports a corrupt batch, so that an intact replica takes over. Cold consumers must not delay a queue. */
+  #read(offset: number, maxBytes: number): ReadOutcome | Promise<ReadOutcome> {
+    const how = { minOneBatch: true, upTo: 'highWatermark', rechecks: true, priority: 'normal' } as const;
+    return this.#replica.read({ offset, maxBytes, allowCachedRead: true, ...how });
   }
 
   async #readBatch(offset: number): Promise<Map<number, BatchRecord>> {
     if (this.#scheduler.mustYield) await this.#scheduler.yield();
-    const read = await this.#readVerified(offset);
+    const read = await this.#read(offset, lookupBytes);
     const { log, inSyncReplicas } = this.#replica;
     if (read.kind === 'error' && (read.detail !== log?.corruption?.message || inSyncReplicas.length > 1))
       throw new ProtocolError(read.error, read.detail);

@@ -35,6 +35,25 @@ test.concurrent('running jobs and an open transaction survive leader changes', a
   expect(starts).toEqual(['stop', 'kill', 'committed']);
 });
 
+test.concurrent('an open transaction does not hold up the jobs of others, even after a restart', async () => {
+  await using cluster = await createCluster();
+  await using kafka = connect(cluster);
+  const queue = kafka.queue<string>('jobs');
+  const runs: string[] = [];
+  const add = (value: string) =>
+    kafka.producer({ transactionalId: value }).transaction((transaction) => queue.add(value, { transaction }));
+  await kafka.producer({ transactionalId: 'open' }).transaction(async (transaction) => {
+    await queue.add('open', { transaction });
+    expect(await queue.cancel((await add('canceled')).id)).toBe(true);
+    await add('committed');
+    queue.work(({ value }) => runs.push(value));
+    await eventually(async () => expect([runs, await queue.counts()]).toMatchObject([['committed'], { pending: 0 }]));
+    await cluster.restart(1);
+  });
+  await cluster.waitForGroup('jobs');
+  expect(runs).toEqual(['committed', 'open']);
+});
+
 test.concurrent('a due job counts as waiting while the leader has too few in-sync replicas', async () => {
   await using cluster = await createCluster({ brokers: 3, settings: { 'min.insync.replicas': 3 } });
   await using kafka = connect(cluster);
@@ -54,6 +73,23 @@ test.concurrent('an idle leader commits a record for reads, which a replaced lea
   const logEnd = async () => (await cluster.records('jobs', { format: 'buffer' })).length;
   const before = await logEnd();
   await eventually(async () => expect([await queue.get('job'), (await logEnd()) > before]).toEqual([undefined, true]));
+});
+
+test.concurrent('a schedule is overdue while its principal lacks the Write permission', async () => {
+  const settings = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  };
+  await using cluster = await createCluster({ settings });
+  await using kafka = connect(cluster);
+  const queue = kafka.queue('jobs');
+  await queue.schedule('daily', 'job', { everyMs: dayMs });
+  const acl = { principal: 'User:ANONYMOUS', resourceType: 'TOPIC', resourceName: 'jobs', operation: 'READ' } as const;
+  await kafka.admin.createAcls([acl]);
+  await eventually(() => expect(queue.cancel('none')).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED'));
+  await cluster.clock.advance({ days: 2 });
+  const { waiting, oldestDueAgeMs } = must(await queue.describe());
+  expect([waiting, oldestDueAgeMs >= dayMs]).toEqual([0, true]);
 });
 
 test.concurrent('a full queue rejects new jobs, but retries its own and leaves space for other queues', async () => {

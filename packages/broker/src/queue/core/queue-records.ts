@@ -64,9 +64,13 @@ export const ScheduleValue = data('ScheduleValue', {
     ...scheduleFields,
     template: bytes(),
     nextAt: int64(),
-    // The client that declared the schedule. The jobs count toward its produce quota.
+    // The wall time at which `nextAt` was computed.
+    computedAt: int64({ default: 0, tag: 2 }),
+    // The client that declared the schedule. The jobs need its permission and count toward its produce quota.
     principal: string({ default: '', tag: 0 }),
     clientId: string({ default: '', tag: 1 }),
+    remoteAddress: string({ default: '', tag: 3 }),
+    listenerName: string({ default: '', tag: 4 }),
   },
 });
 
@@ -79,6 +83,9 @@ export const SettingsValue = data('SettingsValue', {
   ...format,
   fields: { isPaused: boolean(), ...queueLimitFields, windowStart: int64(), windowCount: int32() },
 });
+
+const isUtf8 = (text: Buffer): boolean =>
+  text.every((byte) => byte < 0x80) || text.equals(Buffer.from(text.toString()));
 
 export const decodeValue = <Value>(type: Message<Value>, value: Buffer): Value => type.decode(Chunks.of(value), 0);
 
@@ -116,8 +123,8 @@ export function parseJobs(batch: Chunks, limits: { readonly maxJobs: number; rea
     if (cursor.headerCount > maxHeaders || headerCount > maxHeadersPerBatch)
       throw invalid(`a job can have at most ${maxHeaders} headers, and a batch ${maxHeadersPerBatch}`);
     const { key, value, timestamp, headers } = new BatchRecord(cursor);
-    if (key === null || !key[0] || key.length > maxJobIdBytes)
-      throw invalid(`the key of a job is its ID, which must have 1 to ${maxJobIdBytes} bytes and no leading NUL`);
+    if (key === null || !key[0] || key.length > maxJobIdBytes || !isUtf8(key))
+      throw invalid(`the key of a job is its ID, which must have 1 to ${maxJobIdBytes} UTF-8 bytes and no leading NUL`);
     if (value === null) throw invalid('the value of a job must not be null');
     const { priority } = jobHeaderOf(headers);
     if (priority < jobPriorities.highest || priority > jobPriorities.lowest)
