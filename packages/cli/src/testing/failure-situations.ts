@@ -211,6 +211,15 @@ const nodeSituations: readonly Situation[] = [
     expected: [is('certificate-expiring', /listener SSL on node 1 expires in 4 days/, /Replace the key store/)],
   },
   {
+    name: 'a transaction topic that predates a higher minimum ISR',
+    settings: () => ({ 'transaction.state.log.min.isr': 2 }),
+    inflict: async ({ kafka }) => {
+      const config = { 'min.insync.replicas': 1, 'cleanup.policy': 'compact' };
+      await kafka.admin.createTopics({ __transaction_state: { partitions: 1, config } });
+    },
+    expected: [is('misconfiguration', /__transaction_state has min.insync.replicas=1/, /min.insync.replicas=2/)],
+  },
+  {
     name: 'too few brokers for the offsets topic',
     settings: () => ({ 'offsets.topic.replication.factor': 3, 'share.coordinator.state.topic.replication.factor': 2 }),
     expected: [

@@ -50,6 +50,7 @@ export function summarizeMetadata(image: MetadataImage, options: SummaryOptions)
   return {
     metadata: {
       internalTopics,
+      lowMinIsrs: lowMinIsrs(image, settings, minIsrOf),
       emptyBrokers: emptyBrokers(image),
       partitions: summarizePartitions(topics, minIsrOf),
       settings: Object.fromEntries(checkedSettings.map((key) => [key, settings[key]])),
@@ -58,6 +59,20 @@ export function summarizeMetadata(image: MetadataImage, options: SummaryOptions)
     reassignments,
     replicationThrottle: throttle < Number.MAX_SAFE_INTEGER ? throttle : undefined,
   };
+}
+
+/** These topics keep the minimum that applied at their creation, for example while the cluster had one node. */
+function lowMinIsrs(
+  { topics }: MetadataImage,
+  settings: BrokerSettings,
+  minIsrOf: (topic: string) => number,
+): NonNullable<MetadataSummary['lowMinIsrs']> {
+  return [
+    { topic: transactionTopic, expected: settings['transaction.state.log.min.isr'] },
+    { topic: shareStateTopic, expected: settings['share.coordinator.state.topic.min.isr'] },
+  ]
+    .map((one) => ({ ...one, actual: minIsrOf(one.topic) }))
+    .filter(({ topic, actual, expected }) => topics.get(topic) !== undefined && actual < expected);
 }
 
 function emptyBrokers(image: MetadataImage): number[] {

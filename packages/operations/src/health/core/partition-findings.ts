@@ -119,6 +119,11 @@ function settingFindings(report: NodeReport, ofNodes: readonly Finding[]): Findi
     const remedy = `Set ${key}=${brokers.length} on every broker and restart them, or add brokers.`;
     findings.push(finding('internal-topic', problem, { remedy }));
   }
+  for (const { topic, actual, expected } of metadata.lowMinIsrs ?? []) {
+    const problem = `${topic} has min.insync.replicas=${actual}, but the broker's settings require ${expected}.`;
+    const remedy = `Run "tidelog configs alter ${topic} --add-config min.insync.replicas=${expected}".`;
+    findings.push(finding('misconfiguration', problem, { remedy }));
+  }
   const [inSync = 1, replicas = 1] = [settings['min.insync.replicas'], settings['default.replication.factor']];
   if (inSync > replicas) {
     // Writes still succeed, because the effective minimum ISR size is capped at the replication factor.
