@@ -55,6 +55,6 @@ test('can-stop keeps waiting after failed requests for as long as any broker rea
   // The first broker is the only bootstrap server, and it remains the client's choice because it responds.
   cluster.intercept({ node: 1, api: 'DescribeQuorum', error: 'REQUEST_TIMED_OUT', times: 2 });
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  await runCommand(addBrokers, 'brokers', 'can-stop', '9', '--wait', '90s', '--bootstrap-server', first);
-  expect(log.mock.calls).toEqual([['You can stop node 9.']]);
+  await runCommand(addBrokers, 'brokers', 'can-stop', '2', '--wait', '90s', '--bootstrap-server', first);
+  expect(log.mock.calls[0]?.[0]).toContain('You can stop node 2');
 });

@@ -1,7 +1,7 @@
 /** `tidelog brokers can-stop` and `can-remove`: checks for scripts that restart or remove nodes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaError, type Kafka } from '@tidelog/client';
-import { checkRemoval, checkStop, hasActiveController, readRedundancy, type SafetyCheck } from '@tidelog/operations';
+import { checkRemoval, checkStop, findConnectedBroker, readRedundancy, type SafetyCheck } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
@@ -47,7 +47,7 @@ async function canStop(kafka: Kafka, nodeId: number, flags: StopFlags): Promise<
     } catch (error) {
       if (!(error instanceof KafkaError) || performance.now() >= deadline) throw error;
       // Requests to a degraded cluster can fail. Keep waiting for as long as there is a quorum to protect.
-      if (!(await hasActiveController(kafka))) throw error;
+      await findConnectedBroker(kafka.cluster);
       return { obstacles: [`the cluster's state is unknown: ${error.message}`], warnings: [] };
     }
   };

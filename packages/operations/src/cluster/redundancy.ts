@@ -1,9 +1,9 @@
 /** Reads the in-sync members of the metadata quorum and of every partition that the caller may describe. */
 import { partitionName, routeTo, type Kafka } from '@tidelog/client';
 import { must, type Millis } from '@tidelog/core';
-import { DescribeQuorum, ErrorCode } from '@tidelog/protocol';
 import { readReport } from '../health/examine.ts';
 import type { Redundancy, ReplicaSet } from './core/stop-safety.ts';
+import { readCurrentMetadata } from './current-metadata.ts';
 
 /** The default of controller.quorum.fetch.timeout.ms. */
 const maxVoterLagMs: Millis = 2000;
@@ -12,8 +12,8 @@ const maxVoterLagMs: Millis = 2000;
 export async function readRedundancy(kafka: Kafka): Promise<Redundancy> {
   const { admin, cluster } = kafka;
   const quorum = await readQuorum(kafka);
-  await cluster.metadata.refreshAll();
-  const topics = [...cluster.metadata.image.topics.values()];
+  const { brokers } = await admin.describeCluster({ includeFencedBrokers: true });
+  const { topics } = await readCurrentMetadata(cluster);
   const key = 'min.insync.replicas';
   const configs = await admin.describeConfigs(
     topics.map(({ name }) => ({ topic: name })),
@@ -25,23 +25,7 @@ export async function readRedundancy(kafka: Kafka): Promise<Redundancy> {
       return { name: partitionName({ topic, partition }), members, inSync, required };
     });
   });
-  return { quorum, partitions };
-}
-
-/** Returns true if any broker reaches an active controller. One broker may be partitioned from a healthy quorum. */
-export async function hasActiveController({ cluster }: Kafka): Promise<boolean> {
-  const request = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
-  const checkVia = async (brokerId: number): Promise<void> => {
-    const { topics } = await cluster.request(routeTo.broker(brokerId), DescribeQuorum, request);
-    if (topics[0]?.partitions[0]?.errorCode !== ErrorCode.NONE) throw new Error('no active controller');
-  };
-  return await cluster
-    .connect()
-    .then(() => Promise.any([...cluster.metadata.image.brokers.keys()].map(checkVia)))
-    .then(
-      () => true,
-      () => false,
-    );
+  return { quorum, partitions, brokers: brokers.map(({ nodeId }) => nodeId) };
 }
 
 async function readQuorum({ admin, cluster }: Kafka): Promise<ReplicaSet> {

@@ -14,6 +14,8 @@ export interface ReplicaSet {
 export interface Redundancy {
   readonly quorum: ReplicaSet;
   readonly partitions: readonly ReplicaSet[];
+  /** The IDs of the registered brokers, including fenced ones. */
+  readonly brokers: readonly number[];
 }
 
 export interface SafetyCheck {
@@ -23,7 +25,10 @@ export interface SafetyCheck {
   readonly warnings: readonly string[];
 }
 
-export function checkStop({ quorum, partitions }: Redundancy, nodeId: number): SafetyCheck {
+/** @throws {Error} If the node is not part of the cluster, because a mistyped ID must not pass the check. */
+export function checkStop({ quorum, partitions, brokers }: Redundancy, nodeId: number): SafetyCheck {
+  const nodes = [...new Set([...quorum.members, ...brokers])].toSorted((a, b) => a - b);
+  if (!nodes.includes(nodeId)) throw new Error(`node ${nodeId} does not exist: the nodes are ${nodes.join(', ')}`);
   const obstacles: string[] = [];
   const warnings: string[] = [];
   for (const { name, members, inSync, required } of [quorum, ...partitions]) {
