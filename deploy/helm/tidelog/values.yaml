@@ -55,7 +55,7 @@ rbac:
 # The volume of each node. To change the size, see "Enlarging volumes" in README.md.
 storage:
   size: 20Gi
-  # By default, the cluster's default storage class is used.
+  # By default, the cluster's default storage class is used. '-' selects volumes without a class.
   className: ''
 
 # Tiered storage and continuous backup in an S3-compatible bucket.
@@ -188,7 +188,8 @@ updateStrategy:
 # A pod waits until it is safe to stop, but reserves the last 90 seconds for its controlled shutdown.
 terminationGracePeriodSeconds: 600
 
-# /healthz also responds during log recovery.
+# `enabled: false` removes a probe, and a handler such as `exec` replaces the default. /healthz also responds during
+# log recovery.
 startupProbe:
   periodSeconds: 1
   failureThreshold: 60

@@ -172,6 +172,16 @@ test('adding brokers does not restart the existing pods or change their settings
   expect(find(five, 'ConfigMap').data).toMatchObject(must(find(three, 'ConfigMap').data));
 });
 
+test("probes and the storage class follow Bitnami's conventions", requireHelm, async () => {
+  const exec = { command: ['true'] };
+  const values = { livenessProbe: { enabled: false }, readinessProbe: { exec }, storage: { className: '-' } };
+  const { spec } = must((await render(values)).find(({ kind }) => kind === 'StatefulSet'));
+  expect(spec).toHaveProperty('volumeClaimTemplates.0.spec.storageClassName', '');
+  expect(spec).toHaveProperty('template.spec.containers.0.readinessProbe.exec', exec);
+  expect(spec).not.toHaveProperty('template.spec.containers.0.readinessProbe.httpGet');
+  expect(spec).not.toHaveProperty('template.spec.containers.0.livenessProbe');
+});
+
 test('the conventional values reach the pods and all resources', requireHelm, async () => {
   const manifests = await render(customized);
   const common = { name: expect.stringMatching(/^events/), labels: { team: 'data' }, annotations: { owner: 'data' } };

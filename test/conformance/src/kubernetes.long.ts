@@ -42,7 +42,7 @@ test('a secured cluster keeps accepting writes during routine operations', requi
     await expect(release.shell('helm rollback tidelog 1 -n streaming')).rejects.toThrow('broker 3 holds');
     // Helm leaves a rejected rollback pending.
     await release.shell('helm rollback tidelog 2 -n streaming');
-    await expect(release.upgrade('sasl.mechanisms={PLAIN}')).rejects.toThrow('The upgrade was rejected');
+    await rejectIncompatibleSecurity(release);
   });
   await measure('draining to three', () => release.follow('Removing brokers'));
   await measure('the certificate renewal', () => renewCertificate(release));
@@ -61,6 +61,17 @@ test('a secured cluster keeps accepting writes during routine operations', requi
   expect(Math.max(...stalls)).toBeLessThan(maxStallMs);
   expect(JSON.parse(await release.tidelog('brokers list --json')).brokers).toHaveLength(3);
 });
+
+/** With each of these changes, a restarted node and the running nodes would not accept each other. */
+async function rejectIncompatibleSecurity(release: KubernetesRelease): Promise<void> {
+  await expect(release.upgrade('sasl.mechanisms={PLAIN,SCRAM-SHA-512}')).rejects.toThrow('The upgrade was rejected');
+  await expect(release.upgrade('sasl.mechanisms={PLAIN}')).rejects.toThrow('must include SCRAM-SHA-512');
+  await expect(release.upgrade('sasl.nodeUser=admin')).rejects.toThrow('still authenticates as tidelog');
+  await release.kubectl('exec -i tidelog-0 -- tidelog users set guest <<<guest-password');
+  await release.kubectl('create secret generic guests --from-literal=users=guest=guest-password');
+  const asGuest = 'sasl.secretName=guests,sasl.nodeUser=guest,sasl.standbyNodeUser=tidelog';
+  await expect(release.upgrade(asGuest)).rejects.toThrow(/CLUSTER_AUTHORIZATION_FAILED.*The upgrade was rejected/s);
+}
 
 async function renewCertificate(release: KubernetesRelease): Promise<void> {
   await release.follow('Certificate', 1);
@@ -126,6 +137,15 @@ describe('a release with three nodes', requireKubernetes, () => {
     await poll(() => allowedEvictions(release)).toBe('1');
   });
 
+  test('a pod that is lost during a rollback returns, and the rollback completes', async () => {
+    const rollout = 'rollout status statefulset/tidelog --timeout 5m';
+    await release.upgrade('config.num\\.partitions=2,updateStrategy.type=RollingUpdate');
+    await release.kubectl(rollout);
+    await release.shell('helm rollback tidelog 1 -n streaming');
+    await release.kubectl('delete pod tidelog-0 --grace-period=1');
+    await release.kubectl(rollout);
+  });
+
   test('enlarging the volumes restarts no pod', async (context) => {
     const name = await release.kubectl('get pvc data-tidelog-0 -o jsonpath={.spec.storageClassName}');
     const canExpand = await release.kubectl(`get storageclass ${name} -o jsonpath={.allowVolumeExpansion}`);
@@ -148,10 +168,12 @@ test(
     await release.follow('Certificate');
     await quickStart(release);
     expect(await release.tidelog(`${greetings} --group readers`)).toContain('hello, world');
+    await release.tidelog('consume greetings --share-group workers --timeout-ms 5000');
     await expect(release.evict('tidelog-0')).rejects.toThrow('disruption budget');
     await expect(release.upgrade('replicas=3')).rejects.toThrow('Growing from one node to three');
 
     await release.follow('Growing from one node to three');
+    expect(await release.tidelog('configs describe __share_group_state')).toMatch(/min\.insync\.replicas\W+2/);
     await poll(() => release.tidelog('brokers can-stop 0')).toBe('You can stop node 0.\n');
     await release.kubectl('delete pvc/data-tidelog-0 pod/tidelog-0');
     await poll(() => allowedEvictions(release)).toBe('1');

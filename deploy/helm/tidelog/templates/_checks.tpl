@@ -28,9 +28,37 @@ Kubernetes rejects is partly applied. An upgrade that fails here changes nothing
 {{- if ne $oldSize $.Values.storage.size }}
 {{- fail (printf "cannot change storage.size from %s to %s: follow \"Enlarging volumes\" in the chart's README" $oldSize $.Values.storage.size) }}
 {{- end }}
-{{- $oldClass := .spec.storageClassName | default "" }}
+{{- $oldClass := ternary (.spec.storageClassName | default "-") "" (hasKey .spec "storageClassName") }}
 {{- if ne $oldClass (include "tidelog.storageClass" $) }}
 {{- fail (printf "cannot change storage.className from %q to %q: a volume keeps its class" $oldClass (include "tidelog.storageClass" $)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* During the rolling restart, the restarted nodes must accept the others. The upgrade Job checks the other direction. */}}
+{{- define "tidelog.checkRunningNodes" -}}
+{{- $sasl := .Values.sasl }}
+{{- $allowed := concat .Values.authorization.superUsers (list (print "User:" $sasl.nodeUser) (print "User:" $sasl.standbyNodeUser)) }}
+{{- /* The highest pod restarts first, so no restarted node has to accept it. */}}
+{{- range $id := until (ternary 0 (int (sub .Values.replicas 1)) (empty $sasl.secretName)) }}
+{{- $name := printf "%s-%d" (include "tidelog.name" $) $id }}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace $name }}
+{{- $isReady := false }}
+{{- range dig "status" "conditions" list $pod }}
+{{- if and (eq .type "Ready") (eq .status "True") }}{{ $isReady = not $pod.metadata.deletionTimestamp }}{{ end }}
+{{- end }}
+{{- range dig "spec" "volumes" list $pod }}
+{{- if and $isReady (eq .name "config") }}
+{{- $client := lookup "v1" "ConfigMap" $.Release.Namespace .configMap.name | dig "data" "client.properties" "" }}
+{{- $mechanism := regexFind `(?m)^sasl\.mechanism=.*$` $client | trimPrefix "sasl.mechanism=" }}
+{{- if and $mechanism (not (has $mechanism $sasl.mechanisms)) }}
+{{- fail (printf "sasl.mechanisms must include %s, which %s still uses" $mechanism $name) }}
+{{- end }}
+{{- $user := regexFind `(?m)^sasl\.username=.*$` $client | trimPrefix "sasl.username=" }}
+{{- if and $user $.Values.authorization.enabled (not (has (print "User:" $user) $allowed)) }}
+{{- fail (printf "%s still authenticates as %s: follow \"Rotating the nodes' password\" in the chart's README" $name $user) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

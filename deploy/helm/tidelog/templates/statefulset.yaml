@@ -1,4 +1,5 @@
 {{- include "tidelog.checkInstalled" . }}
+{{- include "tidelog.checkRunningNodes" . }}
 {{- $container := include "tidelog.container" (dict "root" . "pod" "$(POD_NAME)") }}
 {{- $ownPods := dict "matchLabels" (include "tidelog.selector" . | fromYaml) }}
 {{- $racks := .Values.rackAwareness }}
@@ -10,7 +11,10 @@ spec:
   replicas: {{ .Values.replicas }}
   # Start all pods at once, because none becomes ready without a quorum, and the first start needs all controllers.
   podManagementPolicy: Parallel
-  updateStrategy: {{- toYaml .Values.updateStrategy | nindent 4 }}
+  # Without a partition, a pod that is lost during an update would be recreated from the old revision, whose ConfigMap a
+  # rollback deletes.
+  {{- $partition := ternary (dict "rollingUpdate" (dict "partition" 0)) dict (eq .Values.updateStrategy.type "RollingUpdate") }}
+  updateStrategy: {{- mergeOverwrite $partition .Values.updateStrategy | toYaml | nindent 4 }}
   selector: {{- toYaml $ownPods | nindent 4 }}
   template:
     metadata:
@@ -96,7 +100,11 @@ spec:
             {{- end }}
             - { name: http, containerPort: 8080 }
           {{- range $probe, $path := dict "startupProbe" "/healthz" "livenessProbe" "/healthz" "readinessProbe" "/readyz" }}
-          {{ $probe }}: {{- merge (dict "httpGet" (dict "path" $path "port" "http")) (get $.Values $probe | default dict) | toYaml | nindent 12 }}
+          {{- $given := get $.Values $probe | default dict }}
+          {{- if dig "enabled" true $given }}
+          {{- $handler := ternary (dict "httpGet" (dict "path" $path "port" "http")) dict (empty (pick $given "exec" "tcpSocket" "grpc")) }}
+          {{ $probe }}: {{- mergeOverwrite $handler (omit $given "enabled") | toYaml | nindent 12 }}
+          {{- end }}
           {{- end }}
           {{- if gt (int .Values.replicas) 1 }}
           # Rolling updates and "kubectl delete" ignore the disruption budget, so the pod checks for itself. The sleep
@@ -138,7 +146,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with include "tidelog.storageClass" . }}
-        storageClassName: {{ quote . }}
+        storageClassName: {{ ternary "" . (eq . "-") | quote }}
         {{- end }}
         resources:
           requests:

@@ -51,6 +51,8 @@ spec:
               {{- /* A cluster that is down must accept the upgrade or rollback that repairs it. */}}
               {{- if and $isServing (eq $operation "upgrade") }}
               echo 'Checking that the running nodes accept the new TLS and SASL settings'
+              # Unlike the next command, this one needs a permission on the cluster.
+              tidelog users list --timeout 15s >/dev/null
               features=$(tidelog features describe --timeout 15s)
               if grep -Eq '^ *remote.storage.version +[0-9]+ +[0-9]+ +[1-9]' <<<"$features" &&
                 ! grep -q '^remote.storage.url=' /etc/tidelog/config/server.properties && [[ -z $KAFKA_REMOTE_STORAGE_URL ]]; then
