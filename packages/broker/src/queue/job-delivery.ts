@@ -49,6 +49,7 @@ export interface DeliveredJobs {
 }
 
 const maxLockMs: Millis = 3_600_000;
+const maxWorkerIdLength = 64;
 const maxToken = 2 ** 52;
 const noJobs: DeliveredJobs = { jobs: [], records: Chunks.empty, acquiredRecords: [] };
 
@@ -59,7 +60,7 @@ export async function fetchAsWorker(
   context: RequestContext,
 ): Promise<ResponseInputOf<typeof ShareFetch>> {
   const { memberId: workerId, worker } = request;
-  const { lockMs, nextToken, acceptsSuspect, isAlone } = worker;
+  const { lockMs, nextToken, acceptsSuspect, isAlone, suspectToken } = worker;
   const empty = { acquisitionLockTimeoutMs: lockMs, responses: [], nodeEndpoints: [] };
   try {
     const queue = await open(deps, context, request.groupId, 'READ');
@@ -67,17 +68,22 @@ export async function fetchAsWorker(
     const outcomes = outcomesOf(request, worker, replica.topicId);
     const held = worker.held.map(({ token }) => token);
     const maxJobs = Math.min(request.maxRecords, maxJobsPerRequest);
-    const report = { workerId, lockMs, nextToken, acceptsSuspect, isAlone, held, outcomes, maxJobs };
+    const report = { workerId, lockMs, nextToken, acceptsSuspect, isAlone, suspectToken, held, outcomes, maxJobs };
     const quotaDelayMs = Math.min(Math.ceil(deps.quotas.admissionDelayMs('consumer_byte_rate', context)), 1000);
     const maxBytes = quotaDelayMs > 0 ? 0 : reserve(request, context);
-    const { lost, acquired } = queue.decide(
-      (decision) => ({ lost: core.report(report, decision), acquired: core.acquire(report, maxBytes, decision) }),
-      { confirm: held.length > 0 },
-    );
+    const respond = async () => {
+      const { lost, acquired } = queue.decide(
+        (decision) => ({ lost: core.report(report, decision), acquired: core.acquire(report, maxBytes, decision) }),
+        { confirm: held.length > 0 },
+      );
+      core.restartLocksOf(workerId, Infinity);
+      return { lost, ...(await deliver(deps, queue, acquired, context)) };
+    };
     // The worker cannot renew its locks while it waits for this response.
     core.restartLocksOf(workerId, Infinity);
     const restart = (): void => core.restartLocksOf(workerId, deps.world.clock.monotonic());
-    const { jobs, records, acquiredRecords } = await deliver(deps, queue, acquired, context).finally(restart);
+    const responding = outcomes.length > 0 ? deps.queues.afterHold(respond) : respond();
+    const { lost, jobs, records, acquiredRecords } = await responding.finally(restart);
     // The errors that a worker makes the leader store count too.
     const errorBytes = worker.failures.reduce((sum, { error, stack }) => sum + error.length + stack.length, 0);
     deps.quotas.charge('consumer_byte_rate', context, records.byteLength + errorBytes);
@@ -140,7 +146,7 @@ export async function fetchAsMember(
   }
 }
 
-/** Applies all of a member's acknowledgements or none, synchronously. Resolves when they are committed. */
+/** Applies all of a member's acknowledgements or none, in the order of the calls. Resolves when they are committed. */
 export async function acknowledgeAsMember(
   deps: Deps,
   acknowledgements: readonly Acknowledgement[],
@@ -150,10 +156,13 @@ export async function acknowledgeAsMember(
   if ('errorCode' in queue) return { error: queue.errorCode, detail: queue.errorMessage };
   try {
     const rules = rulesOf(deps, member);
-    const isApplied = queue.decide((decision) => queue.core.acknowledge(rules, acknowledgements, decision), {
-      confirm: true,
+    const isApplied = await deps.queues.afterHold(async () => {
+      const applied = queue.decide((decision) => queue.core.acknowledge(rules, acknowledgements, decision), {
+        confirm: true,
+      });
+      await queue.committed();
+      return applied;
     });
-    await queue.committed();
     if (isApplied) return { error: ErrorCode.NONE };
     return { error: ErrorCode.INVALID_RECORD_STATE, detail: 'the member does not hold all of these jobs' };
   } catch (error) {
@@ -180,10 +189,11 @@ function reserve({ maxBytes }: Request, context: RequestContext): number {
 
 /** Validates a worker's request, and combines its acknowledgements with their tokens and failures. */
 function outcomesOf(
-  { topics }: Request,
+  { topics, memberId }: Request & ShareMember,
   { lockMs, nextToken, held, failures }: WorkerFields,
   topicId: string,
 ): JobReport[] {
+  checkRange('the length of the worker ID', memberId.length, maxWorkerIdLength);
   checkRange('lockMs', lockMs, maxLockMs);
   checkRange('nextToken', nextToken, maxToken);
   checkRange('the number of held jobs', Math.max(held.length, failures.length), 2 * maxActiveJobs);

@@ -1,12 +1,15 @@
 /** The job queues that this broker leads. Each is loaded on election, so that its schedules fire without any client. */
 import { overrideOf, type Settings } from '@tidelog/config';
+import { CommitHold } from '@tidelog/coordinator';
 import { RateLimitedLog, registerLimit, type Chunks, type Logger, type Metrics, type Millis } from '@tidelog/core';
 import type { AppendOutcome } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, jobStates, ProtocolError, readBatchHeader } from '@tidelog/protocol';
+import type { ClientQuotas } from '@tidelog/security';
 import type { Replica, ReplicaAppend } from '../replication/replica.ts';
 import type { QueueStatus } from './core/queue-core.ts';
 import { parseJobs } from './core/queue-records.ts';
+import type { Throttle } from './core/schedules.ts';
 import type { QueueLogDeps } from './queue-log.ts';
 import { QueuePartition, type QueuePartitionDeps } from './queue-partition.ts';
 
@@ -14,6 +17,7 @@ interface QueueManagerOptions extends QueueLogDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly settings: Settings;
+  readonly quotas: ClientQuotas;
 }
 
 export interface QueueStats extends QueueStatus {
@@ -36,18 +40,29 @@ export function isJobQueue({ configs }: MetadataImage, topic: string): boolean {
 
 export class QueueManager {
   readonly #deps: QueuePartitionDeps;
+  #hold: CommitHold | undefined;
   /** By topic ID. */
   readonly #queues = new Map<string, QueuePartition>();
 
-  constructor({ world, logger, metrics, settings, replicas, remoteReads }: QueueManagerOptions) {
+  constructor({ world, logger, metrics, settings, quotas, replicas, remoteReads }: QueueManagerOptions) {
     const limit = settings.stateLimit('job_queues');
     const budget = { used: 0, max: limit.max };
+    const lockLimit = settings.stateLimit('job_locks');
+    const lockBudget = { used: 0, max: lockLimit.max };
+    registerLimit(metrics, { ...lockLimit, measure: () => lockBudget.used });
     const onFailed = (queue: QueuePartition): void => {
       replicas.deadlines.after(reloadDelayMs, () => {
-        if (this.#queues.get(queue.replica.topicId) === queue) this.#load(queue.replica);
+        if (this.#queues.get(queue.replica.topicId) === queue) this.#load(queue.replica, queue.failure);
       });
     };
-    this.#deps = { world, replicas, remoteReads, budget, onFailed, log: new RateLimitedLog(world, logger) };
+    const throttleSchedule: Throttle = (schedule) => {
+      const delayMs = quotas.admissionDelayMs('producer_byte_rate', schedule);
+      // An occurrence writes the template twice: in the job and in the schedule.
+      if (delayMs === 0) quotas.charge('producer_byte_rate', schedule, 2 * schedule.template.length);
+      return delayMs;
+    };
+    const log = new RateLimitedLog(world, logger);
+    this.#deps = { world, replicas, remoteReads, budget, lockBudget, throttleSchedule, onFailed, log };
     replicas.addLeadershipListener({
       onElected: ({ topic, topicId, partition }) => {
         const replica = partition === 0 && isJobQueue(replicas.image, topic) ? replicas.getById(topicId, 0) : undefined;
@@ -100,14 +115,36 @@ export class QueueManager {
     }
   }
 
-  /** Releases the jobs of a standard share consumer, if the group belongs to a queue. */
-  releaseMember(groupId: string, memberId: string): void {
-    this.#queues.get(this.#deps.replicas.image.topics.get(groupId)?.id ?? '')?.onSessionClosed(memberId);
+  /**
+   * Delays acknowledgements for at most `maxMs`, so that a backup cannot have a job's completion without its output.
+   * Call the result to end the hold. It returns false if the hold has expired while an acknowledgement was waiting.
+   */
+  holdAcknowledgements(maxMs: Millis): () => boolean {
+    const hold = new CommitHold(this.#deps.world.timers, maxMs);
+    this.#hold = hold;
+    return () => {
+      if (this.#hold === hold) this.#hold = undefined;
+      return hold.release();
+    };
   }
 
-  /** Returns the names of the queues that this broker leads but cannot serve yet. */
-  unloaded(): string[] {
-    return [...this.#queues.values()].flatMap(({ isLoaded, replica }) => (isLoaded ? [] : replica.topic));
+  /** Runs `action` at once, or when the hold ends. */
+  afterHold<Result>(action: () => Promise<Result>): Promise<Result> {
+    const hold = this.#hold;
+    return hold === undefined ? action() : new Promise((resolve) => hold.defer(() => resolve(action())));
+  }
+
+  /** Releases the jobs of a standard share consumer, if the group belongs to a queue. */
+  releaseMember(groupId: string, memberId: string): void {
+    const queue = this.#queues.get(this.#deps.replicas.image.topics.get(groupId)?.id ?? '');
+    // The member's last acknowledgements come first.
+    if (queue !== undefined) void this.afterHold(async () => queue.onSessionClosed(memberId));
+  }
+
+  /** Returns the queues that this broker leads but cannot serve yet. */
+  unloaded(): { readonly queue: string; readonly failure: string | undefined }[] {
+    const unloaded = [...this.#queues.values()].filter(({ isLoaded }) => !isLoaded);
+    return unloaded.map(({ replica, failure }) => ({ queue: replica.topic, failure }));
   }
 
   /** Describes the loaded queues. */
@@ -126,9 +163,9 @@ export class QueueManager {
     for (const topicId of this.#queues.keys()) this.#unload(topicId);
   }
 
-  #load(replica: Replica): void {
+  #load(replica: Replica, previousFailure?: string): void {
     this.#unload(replica.topicId);
-    this.#queues.set(replica.topicId, new QueuePartition(this.#deps, replica));
+    this.#queues.set(replica.topicId, new QueuePartition(this.#deps, replica, previousFailure));
   }
 
   #unload(topicId: string): void {

@@ -2,14 +2,23 @@
 import { Chunks, errorMessage, type Deadline, type Millis, type RateLimitedLog } from '@tidelog/core';
 import { buildBatch, ErrorCode, errorName, ProtocolError, type RecordCursor } from '@tidelog/protocol';
 import type { Replica, ReplicaWatcher } from '../replication/replica.ts';
-import { QueueCore, reservationBytes } from './core/queue-core.ts';
+import { lockBytes, QueueCore, reservationBytes } from './core/queue-core.ts';
 import { Decision, type JobRecord } from './core/queue-records.ts';
+import type { Throttle } from './core/schedules.ts';
 import { QueueLog, type QueueLogDeps } from './queue-log.ts';
+
+interface Budget {
+  used: number;
+  readonly max: () => number;
+}
 
 export interface QueuePartitionDeps extends QueueLogDeps {
   readonly log: RateLimitedLog;
-  /** The memory of all queues on this broker. */
-  readonly budget: { used: number; readonly max: () => number };
+  /** The memory of the indexes of all queues on this broker. */
+  readonly budget: Budget;
+  /** The heap that their locks and workers take. */
+  readonly lockBudget: Budget;
+  readonly throttleSchedule: Throttle;
   /** Called after the queue has closed itself because its state may differ from its log. */
   readonly onFailed: (queue: QueuePartition) => void;
 }
@@ -28,7 +37,10 @@ const stallMs: Millis = 2000;
 const wakeAgainMs: Millis = 20;
 /** Queues share connections, so a response must not wait long for one of them. */
 const commitTimeoutMs: Millis = 5000;
+const confirmIntervalMs: Millis = 5000;
 const minIdleWriteMs: Millis = 60_000;
+/** A queue can have this many locks and workers even if other queues have used up the budget. */
+const minLocks = 32;
 const loadWaitMs: Millis = 200;
 const maxIndexedPerStep = 10_000;
 const maxJobBytes = 16 * 1024 * 1024;
@@ -47,19 +59,24 @@ export class QueuePartition implements ReplicaWatcher {
   /** The end of the latest batch of a producer. */
   #appendedEnd = 0;
   #writtenAt: Millis;
+  /** The same by the monotonic clock. */
+  #appendedAt: Millis;
   #reportedBytes = 0;
+  #reportedLockBytes = 0;
   #timer: Deadline | undefined;
   #lockCheckAt: Millis = 0;
   readonly replica: Replica;
   readonly core: QueueCore;
   readonly log: QueueLog;
 
-  constructor(deps: QueuePartitionDeps, replica: Replica) {
+  constructor(deps: QueuePartitionDeps, replica: Replica, previousFailure?: string) {
+    this.#failure = previousFailure;
     this.#deps = deps;
     this.#leaderEpoch = replica.leaderEpoch;
     this.#writtenAt = deps.world.clock.wall();
+    this.#appendedAt = deps.world.clock.monotonic();
     this.replica = replica;
-    this.core = new QueueCore(deps.world.random.below(2 ** 31));
+    this.core = new QueueCore(deps.world.random.below(2 ** 31), () => this.#maxLocks);
     this.log = new QueueLog(deps, replica);
     this.#loading = this.#load().catch((error: unknown) => this.fail(errorMessage(error)));
     replica.watch(this);
@@ -67,6 +84,11 @@ export class QueuePartition implements ReplicaWatcher {
 
   get isLoaded(): boolean {
     return this.#state === 'loaded';
+  }
+
+  /** Why the queue was last discarded or could not be loaded. */
+  get failure(): string | undefined {
+    return this.#failure;
   }
 
   get maxJobBytes(): number {
@@ -96,11 +118,10 @@ export class QueuePartition implements ReplicaWatcher {
 
   /**
    * Returns the broker's budget that is needed for this index to grow by `bytes`. A queue may use half of the memory
-   * that the others leave, so that one full queue does not block them.
+   * that the other queues and its own free rows leave, so that one full queue does not block them.
    */
   claimedBytes(bytes = 0): number {
-    const { used } = this.#deps.budget;
-    return Math.max(used, used - this.#reportedBytes + 2 * (this.core.usedBytes + bytes));
+    return this.#deps.budget.used + this.core.usedBytes + 2 * bytes;
   }
 
   /** Throws a ProtocolError unless the index can grow by `bytes` and the disk has space. */
@@ -159,9 +180,15 @@ export class QueuePartition implements ReplicaWatcher {
     return result;
   }
 
-  /** Resolves when all decisions so far are committed. Rejects with a retriable ProtocolError. */
+  /**
+   * Resolves when all decisions so far are committed. Rejects with a retriable ProtocolError. It first writes a record
+   * if the latest is old, so that a replaced leader soon stops serving reads and idle workers.
+   */
   async committed(): Promise<void> {
     this.checkLoaded();
+    const isOverdue = this.#deps.world.clock.monotonic() - this.#appendedAt > confirmIntervalMs;
+    if (isOverdue && this.replica.core.checkAppend(-1) === ErrorCode.NONE)
+      this.decide(() => undefined, { confirm: true });
     if (this.#lastWrite === undefined) return;
     const { deadlines } = this.#deps.replicas;
     const { promise, resolve } = Promise.withResolvers<ErrorCode>();
@@ -196,7 +223,7 @@ export class QueuePartition implements ReplicaWatcher {
       return this.#arm(tickMs);
     }
     const tick = (decision: Decision): number => {
-      if (this.#canSchedule) core.fireSchedules(decision);
+      if (this.#canSchedule) core.fireSchedules(decision, this.#deps.throttleSchedule);
       // Only an append rolls the active segment, and compaction cannot remove finished jobs before that.
       if (decision.wall - this.#writtenAt > Math.max(replica.log?.config.segmentMs ?? 0, minIdleWriteMs))
         core.configure({}, decision);
@@ -255,6 +282,7 @@ export class QueuePartition implements ReplicaWatcher {
     await log.scan({ from: lastStableOffset, to: highWatermark, readCommitted: false, onRecord: onUnstable });
     if (this.#state === 'closed') return;
     this.#state = 'loaded';
+    this.#failure = undefined;
     core.restartLocks(clock.monotonic());
     this.onReplicaChanged();
     this.#onChanged();
@@ -278,11 +306,12 @@ export class QueuePartition implements ReplicaWatcher {
     this.#isIndexing = false;
   }
 
-  #append({ batches, wall }: Decision): void {
+  #append({ batches, wall, monotonic }: Decision): void {
     if (batches.length === 0) return;
     const { promise, resolve } = Promise.withResolvers<ErrorCode>();
     this.#lastWrite = promise;
     this.#writtenAt = wall;
+    this.#appendedAt = monotonic;
     const onAcknowledged = (error: ErrorCode): void => {
       if (error !== ErrorCode.NONE) this.fail(`a write failed with ${errorName(error)}`);
       else if (this.#lastWrite === promise) this.#lastWrite = undefined;
@@ -336,8 +365,8 @@ export class QueuePartition implements ReplicaWatcher {
   #hasMemory(bytes: number): boolean {
     const { used, max } = this.#deps.budget;
     const own = this.core.usedBytes + bytes;
-    // Reusing free rows takes no memory, even if a failover has put the broker over its budget.
-    if (2 * own <= this.core.allocatedBytes && used <= 2 * max()) return true;
+    // Reusing free rows takes little memory, even if a failover has put the broker over its budget.
+    if (8 * own <= this.core.allocatedBytes && used <= 2 * max()) return true;
     return this.claimedBytes(bytes) <= max();
   }
 
@@ -345,5 +374,13 @@ export class QueuePartition implements ReplicaWatcher {
     const bytes = this.isLoaded ? this.core.allocatedBytes : 0;
     this.#deps.budget.used += bytes - this.#reportedBytes;
     this.#reportedBytes = bytes;
+    const ofLocks = this.isLoaded ? this.core.lockCount * lockBytes : 0;
+    this.#deps.lockBudget.used += ofLocks - this.#reportedLockBytes;
+    this.#reportedLockBytes = ofLocks;
+  }
+
+  get #maxLocks(): number {
+    const { used, max } = this.#deps.lockBudget;
+    return Math.max(minLocks, Math.floor((max() - used + this.#reportedLockBytes) / 2 / lockBytes));
   }
 }

@@ -17,7 +17,7 @@ import {
 } from '@tidelog/core';
 import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
-import type { ControllerChannel } from '@tidelog/net';
+import type { ControllerChannel, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import { maxTopicSeries, type TopicMetrics } from '../topic-metrics.ts';
@@ -26,7 +26,7 @@ import { ObjectAudit } from './object-audit.ts';
 import { PointerSender } from './pointer-sender.ts';
 import { applyTotalRetention, hasRetentionLimit, neededManifest } from './remote-retention.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
-import { Uploader } from './uploader.ts';
+import { backupEndOf, Uploader } from './uploader.ts';
 
 /** The replicas of the broker. */
 interface TieredReplicas {
@@ -42,6 +42,7 @@ export interface RemoteLogManagerDeps {
   readonly metrics: Metrics;
   readonly storage: RemoteStorage;
   readonly controller: ControllerChannel;
+  readonly peers: PeerConnections;
   readonly nodeId: number;
   readonly settings: Settings;
   readonly brokerEpoch: () => number;
@@ -115,11 +116,14 @@ export class RemoteLogManager {
    * was elected leader but must first download records.
    */
   onAssigned(replica: Replica, image: PartitionImage): boolean {
-    const { log } = replica;
+    const { log, topicId, partition } = replica;
+    log?.tier.setInherited(this.#deps.replicas.image.remoteTopics.get(topicId)?.inheritedOffsets[partition] ?? 0);
     if (log !== undefined && (image.remote === undefined || log.tier.remote !== image.remote)) {
       log.tier.setRemote(image.remote);
       if (image.remote !== undefined) this.#onMoved(replica, log);
     }
+    const hasOtherCopy = image.isr.some((id) => id !== this.#deps.nodeId);
+    if (hasOtherCopy && log?.config.remoteStorageEnable === true && log.tier.hasLostSegment) log.tier.reportLoss();
     return image.leader !== this.#deps.nodeId || this.#downloads.mayLead(replica, image);
   }
 
@@ -200,6 +204,7 @@ export class RemoteLogManager {
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
     const maxAgeMs = this.#audit.mustSeal(log) ? -1 : this.#deps.settings.current['remote.segment.max.age.ms'];
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);
+    else if (log.tier.activeSegmentOffset < backupEndOf(log, this.#deps.replicas.image)) log.tier.rollIfOld(-1);
     // Run local retention now, because the periodic check is too infrequent for a busy partition or a nearly full disk.
     const hasMoved = canDeleteUploaded(log) && this.#moved.delete(log);
     if (hasMoved || log.tier.needsSpace) void log.runRetention();

@@ -1,6 +1,6 @@
 /** A queue worker. It has one ShareFetch request in flight, which reports outcomes, renews locks and acquires jobs. */
 import { Deadlines, randomUuid, RateLimitedLog, type Deadline, type Millis, type Uuid } from '@tidelog/core';
-import { DescribeQueue, jobIsolation, JobOutcome, maxJobsPerRequest } from '@tidelog/protocol';
+import { DescribeQueue, suspectInterruptions, JobOutcome, maxJobsPerRequest } from '@tidelog/protocol';
 import { RetryBackoff } from '../cluster/core/backoff.ts';
 import { awaitClosed } from '../consumer/close-warning.ts';
 import { unresponsiveAfterMs, type ConsumerHealth } from '../consumer/health.ts';
@@ -72,6 +72,8 @@ export class Worker implements AsyncDisposable {
   #isBusy = false;
   /** When the first request since the last success was sent, and the latest error. */
   #pending: { readonly since: Millis; error?: unknown } | undefined;
+  /** When the latest successful request was sent. */
+  #renewedAt: Millis = 0;
   #fatalError: unknown;
   /**
    * Resolves when the worker has closed. Rejects with the `KafkaError` that kept it from starting, such as
@@ -230,6 +232,7 @@ export class Worker implements AsyncDisposable {
     const { cluster, leader, idle } = this.#host;
     const outcomes = this.#results.slice(0, maxJobsPerRequest).map(({ report }) => report);
     const hadSuspect = this.#suspect !== undefined;
+    const isAlone = hadSuspect ? idle.isolation.isAlone(this.#idle) : idle.isolation.workers.size === 1;
     const request = {
       workerId: this.#id,
       // A lock duration of 0 unregisters the worker.
@@ -237,13 +240,17 @@ export class Worker implements AsyncDisposable {
       nextToken: this.#nextToken,
       maxJobs: this.#freeSlots,
       acceptsSuspect,
-      isAlone: hadSuspect ? idle.isolation.isAlone(this.#idle) : idle.isolation.workers.size === 1,
+      isAlone,
+      suspectToken: this.#mayRunSuspect(isAlone && this.#held.size - outcomes.length <= 1)
+        ? (this.#suspect?.token ?? -1)
+        : -1,
       held: this.#held,
       outcomes,
     };
     this.#nextToken += request.maxJobs;
     this.#mustReport = false;
-    this.#pending ??= { since: cluster.world.clock.monotonic() };
+    const sentAt = cluster.world.clock.monotonic();
+    this.#pending ??= { since: sentAt };
     // A renewal that gets no response must leave time for another one.
     const requestTimeoutMs = Math.min(cluster.requestTimeoutMs, Math.max(this.#lockMs / 3, minRequestTimeoutMs));
     try {
@@ -252,6 +259,7 @@ export class Worker implements AsyncDisposable {
         await leader.sendOnce(DescribeQueue, { queue: leader.name }, { requestTimeoutMs });
       const response = await fetchJobs(leader, request, requestTimeoutMs);
       this.#onResponse(response, this.#results.splice(0, outcomes.length));
+      this.#renewedAt = sentAt;
       this.#startSuspect(request);
     } finally {
       if (!hadSuspect && this.#suspect === undefined) idle.isolation.release(this.#idle);
@@ -259,8 +267,9 @@ export class Worker implements AsyncDisposable {
   }
 
   #onResponse(response: FetchedJobs, results: readonly RunResult[]): void {
-    // After a failed request, an outcome whose lock is gone has most likely been applied by that request.
-    const rejected = new Set(this.#pending?.error === undefined ? response.lost : []);
+    // If an outcome's lock is gone before it could expire, a request whose response was lost has applied the outcome.
+    const canHaveExpired = this.#host.cluster.world.clock.monotonic() - this.#renewedAt >= this.#lockMs;
+    const rejected = new Set(this.#pending?.error === undefined || canHaveExpired ? response.lost : []);
     this.#pending = undefined;
     this.#backoff.reset();
     if (this.#state === 'starting') this.#state = 'working';
@@ -281,19 +290,23 @@ export class Worker implements AsyncDisposable {
     }
     this.#held.set(delivery.token, delivery);
     this.#running.add(delivery);
-    if (delivery.interruptions < jobIsolation.suspect) return this.#start(delivery);
+    if (delivery.interruptions < suspectInterruptions) return this.#start(delivery);
     this.#suspect = delivery;
-    isolation.onAcquired(delivery.interruptions);
+    isolation.onAcquired(delivery);
     this.#mustReport = true;
     this.#suspectStartsAt = isolation.isExclusive ? this.#host.cluster.world.clock.monotonic() + this.#lockMs : 0;
   }
 
-  /** An exclusive suspect starts once the leader knows that it is alone, or after waiting for `lockMs`. */
-  #startSuspect({ isAlone }: { readonly isAlone: boolean }): void {
+  /** An exclusive suspect runs once it is alone, or after waiting for `lockMs`. */
+  #mayRunSuspect(isAlone: boolean): boolean {
+    return isAlone || this.#host.cluster.world.clock.monotonic() >= (this.#suspectStartsAt ?? 0);
+  }
+
+  /** An exclusive suspect starts only after a request has announced that, so that a crash counts against it. */
+  #startSuspect({ suspectToken }: { readonly suspectToken: number }): void {
     const suspect = this.#suspect;
     if (suspect === undefined || this.#suspectStartsAt === undefined) return;
-    if (!(isAlone && this.#held.size <= 1) && this.#host.cluster.world.clock.monotonic() < this.#suspectStartsAt)
-      return;
+    if (suspect.isExclusive && suspect.token !== suspectToken) return;
     this.#suspectStartsAt = undefined;
     this.#probation = this.#deadlines.after(probationMs(suspect.interruptions, this.#lockMs), () =>
       this.#endProbation(),

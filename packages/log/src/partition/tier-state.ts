@@ -21,6 +21,7 @@ export class TierState {
   #hasUnverifiedEpochs = false;
   #pinnedFrom = Infinity;
   #hasLostSegment = false;
+  #inheritedBelow = 0;
 
   constructor(log: TierStateHost) {
     this.#log = log;
@@ -58,7 +59,16 @@ export class TierState {
     this.#pinnedFrom = offset;
   }
 
-  /** True if a segment file between two others has disappeared. The gap would otherwise look like compaction. */
+  /** See `LogTier.setInherited`. */
+  get inheritedBelow(): number {
+    return this.#inheritedBelow;
+  }
+
+  setInherited(below: number): void {
+    this.#inheritedBelow = below;
+  }
+
+  /** True if a segment file between two others has disappeared. The next cleaning can hide the gap. */
   get hasLostSegment(): boolean {
     return this.#hasLostSegment;
   }

@@ -17,6 +17,7 @@ import { encodeMetadataObject } from '../format/metadata-object.ts';
 import { Stamps } from '../format/stamp.ts';
 import { BackupConflictError, createBackupTask } from './backup-context.ts';
 import { CheckpointDraft } from './core/checkpoint-draft.ts';
+import { historySettingNames } from './core/deletion-settings.ts';
 import { entryAt } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { reportTimeoutMs, RoundStep, stepTimeoutMs } from './core/round.ts';
@@ -45,7 +46,10 @@ interface Term {
 /** A round in which the brokers have read their high watermarks. */
 interface Cut extends Pick<Checkpoint, 'round' | 'time' | 'durationMs'> {
   readonly image: MetadataImage;
+  readonly startImage: MetadataImage;
 }
+
+type Report = RoundRequest['reports'][number] & Pick<RoundRequest, 'brokerId'>;
 
 const roundsPerImageCheck = 12;
 const partialRoundsPerWarning = 12;
@@ -141,7 +145,8 @@ export class CheckpointWriter {
       );
     };
     const [time, startedAt] = [Math.floor(world.clock.wall()), world.clock.monotonic()];
-    const round = controller.image.offset;
+    const startImage = controller.image;
+    const round = startImage.offset;
     using _round = this.#barrier.open(round);
     try {
       await this.#sendEntries(term, arrivals);
@@ -152,9 +157,12 @@ export class CheckpointWriter {
         time,
         durationMs: Math.ceil(world.clock.monotonic() - startedAt) + 1,
         image: controller.image,
+        startImage,
       };
       arrivals = await gather(RoundStep.REPORT, reportTimeoutMs(intervalMs));
-      const reports = arrivals.flatMap(({ request }) => request.reports);
+      const reports = arrivals.flatMap(({ request }) =>
+        request.reports.map((report) => ({ ...report, brokerId: request.brokerId })),
+      );
       if (await this.#write(term, cut, reports)) for (const { respond } of arrivals) respond(proceed);
     } finally {
       for (const { respond } of arrivals) respond(dropped);
@@ -207,7 +215,7 @@ export class CheckpointWriter {
   }
 
   /** Returns false if this controller may no longer write. */
-  async #write(term: Term, cut: Cut, reports: RoundRequest['reports']): Promise<boolean> {
+  async #write(term: Term, cut: Cut, reports: readonly Report[]): Promise<boolean> {
     const { bucket, controller, ownership, settings } = this.#context;
     const { epoch, generation } = term;
     const { image, round, time, durationMs } = cut;
@@ -218,10 +226,17 @@ export class CheckpointWriter {
     await this.#adoptOrigins(term, image);
     const result = {
       image,
+      startImage: cut.startImage,
       previous: term.entries,
+      unreportedTopics: new Map(
+        reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
+      ),
       reported,
       wasHeld: reports.every(({ wasHeld }) => wasHeld),
-      committingProducerIds: reports.flatMap(({ committingProducerIds }) => committingProducerIds),
+      committingProducerIds: new Set(reports.flatMap(({ committingProducerIds }) => committingProducerIds)),
+      transactionStarts: new Map(
+        reports.flatMap(({ transactions }) => transactions.map((one) => [one.producerId, one.startedAt] as const)),
+      ),
     };
     const before = controller.image.remoteCheckpoint ?? noProgress;
     const sequence = before.sequence + 1;
@@ -231,15 +246,17 @@ export class CheckpointWriter {
       return [...draft.records, { type: 'remoteCheckpoint', ...before, sequence }];
     });
     if (!isCommitted || draft === undefined || ownership.generation !== generation) return false;
-    const history = {
-      name: 'remote.history.ms',
-      value: String(Math.min(settings.current['remote.history.ms'], Number.MAX_SAFE_INTEGER)),
-    };
-    term.entries = draft.partitions;
-    if (reports[0] !== undefined) term.settings = [...reports[0].settings, history];
+    const history = historySettingNames.map((name) => ({
+      name,
+      value: String(Math.min(settings.current[name], Number.MAX_SAFE_INTEGER)),
+    }));
+    const { partitions } = draft;
+    const dropsTopic = term.entries.keys().some((id) => !partitions.has(id));
+    term.entries = partitions;
+    if (reports[0] !== undefined) term.settings = [...reports[0].settings, ...history];
     const isConsistent = draft.isConsistent();
     this.#reportIfPartial(draft);
-    const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot };
+    const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot, dropsTopic };
     const key = checkpointKey(name);
     const checkpoint: Checkpoint = {
       ...name,
@@ -248,7 +265,7 @@ export class CheckpointWriter {
       imageKey: await this.#uploadImage(term, cut, sequence),
       intervalMs: settings.current['remote.tail.interval.ms'],
       settings: term.settings,
-      partitions: draft.partitions,
+      partitions,
     };
     await writeCheckpoint(bucket, checkpoint, this.#scheduler);
     term.needsRoot = false;
@@ -264,7 +281,7 @@ export class CheckpointWriter {
     const cause =
       topics.length > 0
         ? 'some partitions have no leader or cannot upload all records'
-        : 'a transaction coordinator is unavailable or slow';
+        : 'a broker or a transaction coordinator is unavailable or slow';
     this.#context.logger.warn(
       { rounds: this.#partialRounds, topics },
       `the recovery point of the backup does not advance, because ${cause}`,

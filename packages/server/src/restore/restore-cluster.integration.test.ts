@@ -297,9 +297,8 @@ test("a restore keeps the deletion settings of the old cluster's server.properti
   await using restored = await BackedUpCluster.create(lost.bucket);
   await expect(restored.restore()).rejects.toThrow('set offsets.retention.minutes=100000');
   restored.settings = { ...offsetsRetention, 'log.retention.bytes': 1 };
-  expect(await restored.restore()).toHaveProperty('keptSettings', {
-    'log.retention.ms': '-1',
-    'log.retention.bytes': '-1',
+  expect(await restored.restore()).toMatchObject({
+    keptSettings: { 'log.retention.ms': '-1', 'log.retention.bytes': '-1' },
   });
   await restored.start();
   expect(restored.node().config.settings.current).toMatchObject({ 'log.retention.ms': -1, 'log.retention.bytes': -1 });
@@ -326,4 +325,56 @@ test('while one broker cannot upload, a restore has either consistent offsets or
     await using restored = await BackedUpCluster.restore(bucket, 1, { promotes: false, acceptsPartial });
     expect(await restored.kafka.admin.committedOffsets('pipeline')).toEqual({ input: { 0: Number(acceptsPartial) } });
   }
+});
+
+test('a partition that is added to a restored topic keeps its records in an election', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  await lost.kafka.admin.createTopics({ orders: {} });
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.restore(lost.bucket, 1, { promotes: false });
+  await restored.kafka.admin.createPartitions({ orders: 2 });
+  await restored.produce('orders', numbers(0, 3), 1);
+  await restored.stop(1);
+  await restored.start();
+  expect(await restored.consume('orders')).toEqual(numbers(0, 3));
+});
+
+test('a restore to an earlier time keeps the extended history', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  const { time: at } = must(await verifyBackup(lost.bucket));
+  await lost.kafka.admin.alterConfig({ broker: null }, { 'remote.history.ms': 604_800_000 });
+  await eventually(() => lost.node().config.settings.current['remote.history.ms']).toBe(604_800_000);
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.create(lost.bucket);
+  expect(await restored.restore({ at })).toMatchObject({ keptSettings: { 'remote.history.ms': '604800000' } });
+});
+
+test('the deletion settings are safe on a broker with another server.properties than the restore', async () => {
+  await using restored = await BackedUpCluster.create(await lostCluster());
+  await restored.restore();
+  restored.settings = { 'log.retention.ms': 1, 'offsets.retention.minutes': 1 };
+  await restored.start();
+  expect(restored.node().config.settings.current['log.retention.ms']).toBe(604_800_000);
+  await eventually(() => JSON.stringify(restored.lines)).toContain('set offsets.retention.minutes=10080');
+});
+
+test('a partition does not wait for the download of a compacted one', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  const config = { 'internal.segment.bytes': 300, 'cleanup.policy': 'compact' };
+  await lost.kafka.admin.createTopics({ large: { config }, orders: {} });
+  await lost.produce('large', numbers(0, 5));
+  await lost.produce('orders', ['a']);
+  await eventually(() => lost.partition('large')?.remote?.endOffset).toBe(4);
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.create(lost.bucket);
+  await restored.restore();
+  const { promise: downloaded, resolve } = Promise.withResolvers<void>();
+  lost.bucket.intercept = ({ key }) => (key.endsWith('.segment') ? downloaded : undefined);
+  await restored.start();
+  expect(await restored.consume('orders')).toEqual(['a']);
+  resolve();
+  expect(await restored.consume('large')).toEqual(numbers(0, 5));
 });

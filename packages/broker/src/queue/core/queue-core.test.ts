@@ -1,6 +1,6 @@
 import { Chunks, must } from '@tidelog/core';
 import { buildBatch, JobOutcome, recordCursor } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { QueueCore, type AcquiredJob, type AcquireRequest } from './queue-core.ts';
 import { Decision, type JobRecord } from './queue-records.ts';
 
@@ -11,8 +11,10 @@ const jobOf = (id: string): JobRecord => ({ key: Buffer.from(id), value: Buffer.
 class Scenario {
   readonly #log: JobRecord[] = [];
   #nextToken = 0;
-  core = new QueueCore(1);
+  maxLocks = Infinity;
+  core = new QueueCore(1, () => this.maxLocks);
   now = 0;
+  throttleMs = 0;
 
   constructor(...ids: string[]) {
     for (const id of ids) this.decide((decision) => this.core.add(jobOf(id), decision));
@@ -34,6 +36,7 @@ class Scenario {
       maxJobs: 10,
       acceptsSuspect: true,
       isAlone: true,
+      suspectToken: -1,
       held: [],
       outcomes: [],
       ...fields,
@@ -45,14 +48,15 @@ class Scenario {
   wait(ms: number): void {
     this.now += ms;
     this.decide((decision) => this.core.expireLocks(decision));
-    this.decide((decision) => this.core.fireSchedules(decision));
+    this.decide((decision) => this.core.fireSchedules(decision, () => this.throttleMs));
   }
 
   /** Replays the compacted log on a new leader. */
   failOver(): void {
-    this.core = new QueueCore(2);
+    this.core = new QueueCore(2, () => this.maxLocks);
+    const latest = new Map(this.#log.map((record) => [String(record.key), record]));
     for (const [offset, record] of this.#log.entries()) {
-      const isLatest = this.#log.findLast(({ key }) => key.equals(record.key)) === record;
+      const isLatest = latest.get(String(record.key)) === record;
       const cursor = recordCursor(Chunks.of(buildBatch({ baseOffset: offset, records: [record] })));
       if (isLatest && record.value !== null && cursor.next()) this.core.replay(cursor, this.now);
     }
@@ -60,7 +64,8 @@ class Scenario {
   }
 
   schedule(cron: string, timeZone: string): void {
-    const definition = { id: 's', cron, timeZone, everyMs: 0, template: buildBatch({ records: [jobOf('s')] }) };
+    const template = buildBatch({ records: [jobOf('s')] });
+    const definition = { id: 's', cron, timeZone, everyMs: 0, template, principal: '', clientId: '' };
     this.decide((decision) => this.core.schedules.declare(definition, decision));
   }
 
@@ -107,6 +112,80 @@ test('only interruptions of a job that runs alone can make it dead', () => {
   expect(queue.status).toMatchObject({ waiting: 1, dead: 1 });
 });
 
+test('a crashing job is dead although a long job of another queue always runs beside it', () => {
+  const queue = new Scenario('a');
+  for (let crash = 0; crash < 8; crash++) {
+    expect(queue.status).toMatchObject({ dead: 0 });
+    const { token, isExclusive } = must(queue.fetch({ isAlone: false })[0]);
+    if (isExclusive) queue.fetch({ isAlone: false, held: [token], suspectToken: token });
+    queue.wait(lockMs);
+    queue.failOver();
+  }
+  expect(queue.status).toMatchObject({ dead: 1 });
+});
+
+test('only the job that was the current suspect at a crash must run alone afterward', () => {
+  const queue = new Scenario('a', 'b', 'c');
+  /** Acquires the three jobs, of which a suspect takes a request of its own. */
+  const acquireAll = (): AcquiredJob[] => {
+    const jobs: AcquiredJob[] = [];
+    while (jobs.length < 3) jobs.push(...queue.fetch({ held: jobs.map(({ token }) => token), isAlone: false }));
+    return jobs;
+  };
+  for (let crash = 0; crash < 3; crash++) {
+    acquireAll();
+    queue.wait(lockMs);
+  }
+  queue.failOver();
+  expect(acquireAll().filter(({ isExclusive }) => isExclusive)).toHaveLength(1);
+});
+
+test('the memory of a burst is freed although some jobs stay, even during a scan', () => {
+  const ids = Array.from({ length: 10_000 }, (_, index) => String(index));
+  const queue = new Scenario(...ids);
+  queue.decide((decision) => queue.core.reschedule(Buffer.from('9999'), 500, decision));
+  const before = queue.core.get(Buffer.from('9999'));
+  const scan = queue.core.list('delayed', 10);
+  scan.next();
+  for (const id of ids.slice(1, -1)) queue.decide((decision) => queue.core.cancel(Buffer.from(id), decision));
+  expect(queue.core.allocatedBytes).toBeLessThan(100_000);
+  expect([scan.next().value, queue.fetch()]).toMatchObject([[before], [{ offset: 0 }]]);
+});
+
+test('locks and workers stay within their limit, and idle workers do not use it up', () => {
+  const queue = new Scenario(...Array.from({ length: 100 }, (_, index) => String(index)));
+  queue.maxLocks = 32;
+  for (let worker = 0; worker < 100; worker++) queue.fetch({ workerId: `idle ${worker}`, maxJobs: 0 });
+  for (let worker = 0; worker < 100; worker++) queue.fetch({ workerId: `busy ${worker}`, maxJobs: 1 });
+  expect([queue.core.lockCount, queue.status]).toMatchObject([32, { active: 12 }]);
+});
+
+test('a throttled schedule waits, and then adds one job', () => {
+  const queue = new Scenario();
+  queue.schedule('* * * * * *', 'UTC');
+  queue.throttleMs = 5000;
+  queue.wait(1000);
+  queue.throttleMs = 0;
+  queue.wait(4999);
+  expect(queue.status).toMatchObject({ waiting: 0 });
+  queue.wait(1);
+  expect([queue.status, queue.core.schedules.nextAt]).toMatchObject([{ waiting: 1 }, 7000]);
+});
+
+test('a new leader knows up to which time receipts were overwritten', () => {
+  const queue = new Scenario();
+  const write = (requestId: number): void => {
+    queue.now = requestId;
+    queue.decide((decision) => queue.core.alterReceipts.write({ requestId, duplicates: [] }, decision));
+  };
+  write(1);
+  expect(queue.core.alterReceipts.forgottenUpTo).toBe(-Infinity);
+  for (let requestId = 2; requestId <= 16_385; requestId++) write(requestId);
+  queue.failOver();
+  const receipts = queue.core.alterReceipts;
+  expect([receipts.find(1), receipts.find(2), receipts.forgottenUpTo]).toEqual([undefined, 1, 2]);
+});
+
 test('a job whose record is unreadable is dead', () => {
   const queue = new Scenario('a', 'b');
   const [job] = queue.fetch();
@@ -142,4 +221,12 @@ test.for([
   ['* * * * *', 'Mars/Olympus'],
 ] as const)('rejects the schedule "%s" in %s', ([cron, timeZone]) => {
   expect(() => new Scenario().schedule(cron, timeZone)).toThrow('invalid schedule');
+});
+
+test('the spellings of a time zone share one cached formatter', () => {
+  const queue = new Scenario();
+  queue.schedule('0 9 * * *', 'Asia/Tokyo');
+  using formatter = vi.spyOn(Intl, 'DateTimeFormat');
+  queue.schedule('0 9 * * *', 'ASIA/tokyo');
+  expect(formatter).not.toHaveBeenCalled();
 });

@@ -31,7 +31,8 @@ export const keyPrefixes = {
   job: Buffer.alloc(0),
   state: Buffer.from('\0j'),
   schedule: Buffer.from('\0s'),
-  receipt: Buffer.from('\0r'),
+  addReceipt: Buffer.from('\0r'),
+  alterReceipt: Buffer.from('\0a'),
   settings: Buffer.from('\0q'),
 };
 
@@ -46,7 +47,7 @@ export const JobStateValue = data('JobStateValue', {
     time: int64(),
     attempt: int32(),
     interruptions: int8(),
-    // 1 if the job was alone in its process when it was last interrupted.
+    // The evidence from the latest interruptions that the job has caused them. See `Strikes`.
     strikes: int8(),
     // The lock of an active job. `lockMs` is 0 in other states.
     workerId: string({ default: '' }),
@@ -59,12 +60,19 @@ export const JobStateValue = data('JobStateValue', {
 
 export const ScheduleValue = data('ScheduleValue', {
   ...format,
-  fields: { ...scheduleFields, template: bytes(), nextAt: int64() },
+  fields: {
+    ...scheduleFields,
+    template: bytes(),
+    nextAt: int64(),
+    // The client that declared the schedule. The jobs count toward its produce quota.
+    principal: string({ default: '', tag: 0 }),
+    clientId: string({ default: '', tag: 1 }),
+  },
 });
 
 export const ReceiptValue = data('ReceiptValue', {
   ...format,
-  fields: { requestId: int64(), duplicates: array(int32()) },
+  fields: { requestId: int64(), duplicates: array(int32()), count: int32({ default: 0, tag: 0 }) },
 });
 
 export const SettingsValue = data('SettingsValue', {

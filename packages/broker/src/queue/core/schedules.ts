@@ -14,6 +14,8 @@ import {
 
 type Schedule = ValueOf<typeof ScheduleValue>;
 type Definition = Omit<Schedule, 'nextAt'>;
+/** Charges one job of a schedule to its quota and returns 0, or returns how long the schedule must wait. */
+export type Throttle = (schedule: Schedule) => Millis;
 
 const maxSchedules = 1000;
 const maxTemplateBytes = 16 * 1024;
@@ -75,9 +77,14 @@ export class Schedules {
     return true;
   }
 
-  /** Advances the earliest due schedule past now. The caller must write both records in one batch. */
-  fire(decision: Decision): { readonly job: JobRecord; readonly renewal: RecordInput } {
+  /**
+   * Advances the earliest due schedule past now. The caller must write both records in one batch. If `throttle` returns
+   * a delay, the schedule only waits for that time.
+   */
+  fire(decision: Decision, throttle: Throttle): { readonly job: JobRecord; readonly renewal: RecordInput } | undefined {
     const schedule = must(this.#byTime.popDue(decision.wall));
+    const delayMs = throttle(schedule);
+    if (delayMs > 0) return void this.#byId.set(schedule.id, this.#byTime.add(schedule, decision.wall + delayMs));
     const key = Buffer.from(`${schedule.id}:${schedule.nextAt}`);
     const next = nextOccurrence(schedule, decision.wall);
     const renewal = this.#change(schedule.id, { ...schedule, nextAt: typeof next === 'string' ? -1 : next }, decision);
@@ -113,7 +120,9 @@ function nextOccurrence({ cron, timeZone, everyMs, nextAt }: Schedule, now: Mill
   // Without a range of years, the search for an impossible date would block the event loop.
   const year = new Date(now).getUTCFullYear();
   try {
-    const pattern = new Cron(`${fields.join(' ')} ${year - 1}-${year + searchedYears}`, { timezone: timeZone });
+    // The library permanently caches a formatter for each spelling of a time zone.
+    const timezone = timeZone.toLowerCase();
+    const pattern = new Cron(`${fields.join(' ')} ${year - 1}-${year + searchedYears}`, { timezone });
     const next = pattern.nextRun(new Date(now))?.getTime() ?? now;
     return next > now ? next : `it has no occurrence in the next ${searchedYears} years`;
   } catch (error) {

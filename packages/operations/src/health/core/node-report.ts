@@ -168,6 +168,8 @@ export interface DirectoryReport {
   readonly usableBytes: number;
   /** The longest time that a write has been pending without progress. */
   readonly pendingWriteMs: number;
+  /** The time for which the same read has been the oldest one in flight. */
+  readonly pendingReadMs?: number | undefined;
   /** Absent if the directory is offline. */
   readonly writeTest?: WriteTestReport | undefined;
 }
@@ -260,7 +262,7 @@ export interface SharePartitionReport {
 }
 
 export type QueueReport = { readonly queue: string } & (
-  | { readonly unloadedMs: number }
+  | { readonly unloadedMs: number; readonly failure?: string | undefined }
   /** `unattendedMs` is the time for which the queue has had waiting jobs and no workers, or -1. */
   | { readonly waiting: number; readonly oldestDueAgeMs: number; readonly unattendedMs: number }
 );
