@@ -1,24 +1,36 @@
 /** One job queue on its leader, from loading its log until the leader epoch ends or a write fails. */
-import { Chunks, errorMessage, type Deadline, type Millis, type RateLimitedLog } from '@tidelog/core';
-import { buildBatch, ErrorCode, errorName, ProtocolError, type RecordCursor } from '@tidelog/protocol';
+import {
+  Chunks,
+  errorMessage,
+  Scheduler,
+  type Deadline,
+  type Millis,
+  type RateLimitedLog,
+  type World,
+} from '@tidelog/core';
+import { buildBatch, ErrorCode, errorName, ProtocolError } from '@tidelog/protocol';
 import type { Replica, ReplicaWatcher } from '../replication/replica.ts';
+import type { Replicas } from '../replication/replicas.ts';
 import { lockBytes, QueueCore, reservationBytes } from './core/queue-core.ts';
 import { Decision, type JobRecord } from './core/queue-records.ts';
-import type { Throttle } from './core/schedules.ts';
-import { QueueLog, type QueueLogDeps } from './queue-log.ts';
+import type { Schedule } from './core/schedules.ts';
+import { QueueLog } from './queue-log.ts';
 
 interface Budget {
   used: number;
   readonly max: () => number;
 }
 
-export interface QueuePartitionDeps extends QueueLogDeps {
+export interface QueuePartitionDeps {
+  readonly world: World;
+  readonly replicas: Replicas;
   readonly log: RateLimitedLog;
   /** The memory of the indexes of all queues on this broker. */
   readonly budget: Budget;
   /** The heap that their locks and workers take. */
   readonly lockBudget: Budget;
-  readonly throttleSchedule: Throttle;
+  /** See `Throttle`. */
+  readonly throttleSchedule: (queue: string, schedule: Schedule) => Millis;
   /** Called after the queue has closed itself because its state may differ from its log. */
   readonly onFailed: (queue: QueuePartition) => void;
 }
@@ -38,6 +50,8 @@ const wakeAgainMs: Millis = 20;
 /** Queues share connections, so a response must not wait long for one of them. */
 const commitTimeoutMs: Millis = 5000;
 const confirmIntervalMs: Millis = 5000;
+/** A broker that leads only briefly with a wrong clock does not reset the schedules. */
+const clockCheckMs: Millis = 60_000;
 const minIdleWriteMs: Millis = 60_000;
 /** A queue can have this many locks and workers even if other queues have used up the budget. */
 const minLocks = 32;
@@ -56,6 +70,8 @@ export class QueuePartition implements ReplicaWatcher {
   /** Resolves with the outcome of the latest write. Undefined once that is committed. */
   #lastWrite: Promise<ErrorCode> | undefined;
   #isIndexing = false;
+  /** The producers' batches below this offset are in the index. */
+  #replayedTo = 0;
   /** The end of the latest batch of a producer. */
   #appendedEnd = 0;
   #writtenAt: Millis;
@@ -65,6 +81,7 @@ export class QueuePartition implements ReplicaWatcher {
   #reportedLockBytes = 0;
   #timer: Deadline | undefined;
   #lockCheckAt: Millis = 0;
+  #clockCheckAt: Millis;
   readonly replica: Replica;
   readonly core: QueueCore;
   readonly log: QueueLog;
@@ -75,9 +92,10 @@ export class QueuePartition implements ReplicaWatcher {
     this.#leaderEpoch = replica.leaderEpoch;
     this.#writtenAt = deps.world.clock.wall();
     this.#appendedAt = deps.world.clock.monotonic();
+    this.#clockCheckAt = this.#appendedAt + clockCheckMs;
     this.replica = replica;
     this.core = new QueueCore(deps.world.random.below(2 ** 31), () => this.#maxLocks);
-    this.log = new QueueLog(deps, replica);
+    this.log = new QueueLog(deps.world, replica);
     this.#loading = this.#load().catch((error: unknown) => this.fail(errorMessage(error)));
     replica.watch(this);
   }
@@ -99,9 +117,7 @@ export class QueuePartition implements ReplicaWatcher {
   /** True if the leader has nothing to commit, and no job to index, release or schedule right now. */
   get isCaughtUp(): boolean {
     const wall = this.#deps.world.clock.wall();
-    return (
-      this.#lastWrite === undefined && this.core.firstReservedOffset === Infinity && this.#nextEventAt(wall) > wall
-    );
+    return this.#lastWrite === undefined && !this.core.hasReservations && this.#nextEventAt(wall) > wall;
   }
 
   /** Waits briefly for the load, which takes only a moment for most queues. */
@@ -148,7 +164,8 @@ export class QueuePartition implements ReplicaWatcher {
 
   /** Must be called right after a producer's batch is appended. */
   onProduced(jobs: readonly JobRecord[], firstOffset: number): void {
-    for (const [index, { key }] of jobs.entries()) this.core.reserve(key, firstOffset + index);
+    if (!this.core.hasReservations) this.#replayedTo = firstOffset;
+    for (const { key } of jobs) this.core.reserve(key);
     this.#appendedEnd = this.replica.nextOffset;
     this.#reportBytes();
   }
@@ -223,7 +240,12 @@ export class QueuePartition implements ReplicaWatcher {
       return this.#arm(tickMs);
     }
     const tick = (decision: Decision): number => {
-      if (this.#canSchedule) core.fireSchedules(decision, this.#deps.throttleSchedule);
+      if (now >= this.#clockCheckAt) {
+        this.#clockCheckAt = now + clockCheckMs;
+        core.schedules.onClockChecked(decision.wall);
+      }
+      if (this.#canSchedule)
+        core.fireSchedules(decision, (schedule) => this.#deps.throttleSchedule(replica.topic, schedule));
       // Only an append rolls the active segment, and compaction cannot remove finished jobs before that.
       if (decision.wall - this.#writtenAt > Math.max(replica.log?.config.segmentMs ?? 0, minIdleWriteMs))
         core.configure({}, decision);
@@ -239,7 +261,7 @@ export class QueuePartition implements ReplicaWatcher {
 
   onReplicaChanged(): void {
     if (this.replica.nextOffset < this.#appendedEnd) return this.fail('the log has lost appended records');
-    if (this.#isIndexing || !this.#hasStableReservation) return;
+    if (this.#isIndexing || !this.#mustReplay) return;
     this.#isIndexing = true;
     this.#deps.world.timers.endOfTurn(() => {
       this.#indexProduced().catch((error: unknown) => this.fail(errorMessage(error)));
@@ -272,14 +294,8 @@ export class QueuePartition implements ReplicaWatcher {
       await this.#deps.replicas.deadlines.wait(Math.min(waitMs, 100));
       if (this.#state === 'closed') return;
     }
-    const { logStartOffset, lastStableOffset, highWatermark } = replica;
-    const wall = clock.wall();
-    const onRecord = (record: RecordCursor): void => core.replay(record, wall);
-    await log.scan({ from: logStartOffset, to: lastStableOffset, readCommitted: true, onRecord });
-    // No leader has indexed a producer's record after the last stable offset, so no later record refers to one.
-    const onUnstable = (record: RecordCursor, isProduced: boolean): void =>
-      isProduced ? core.reserve(record.key() ?? Buffer.alloc(0), record.offset) : onRecord(record);
-    await log.scan({ from: lastStableOffset, to: highWatermark, readCommitted: false, onRecord: onUnstable });
+    this.#replayedTo = replica.highWatermark;
+    await log.replay(core, { from: replica.logStartOffset, to: this.#replayedTo, producedOnly: false });
     if (this.#state === 'closed') return;
     this.#state = 'loaded';
     this.#failure = undefined;
@@ -288,19 +304,15 @@ export class QueuePartition implements ReplicaWatcher {
     this.#onChanged();
   }
 
-  get #hasStableReservation(): boolean {
-    return this.isLoaded && this.core.firstReservedOffset < this.replica.lastStableOffset;
+  get #mustReplay(): boolean {
+    return this.isLoaded && this.core.hasReservations && this.#replayedTo < this.replica.highWatermark;
   }
 
   async #indexProduced(): Promise<void> {
-    const onRecord = (record: RecordCursor, isProduced: boolean): void => {
-      if (isProduced) this.core.replay(record, this.#deps.world.clock.wall());
-    };
-    while (this.#hasStableReservation) {
-      const from = this.core.firstReservedOffset;
-      const to = Math.min(this.replica.lastStableOffset, from + maxIndexedPerStep);
-      await this.log.scan({ from, to, readCommitted: true, onRecord });
-      this.core.releaseReservations(to);
+    while (this.#mustReplay) {
+      const from = this.#replayedTo;
+      const to = (this.#replayedTo = Math.min(this.replica.highWatermark, from + maxIndexedPerStep));
+      await this.log.replay(this.core, { from, to, producedOnly: true });
       this.#onChanged();
     }
     this.#isIndexing = false;
@@ -351,10 +363,15 @@ export class QueuePartition implements ReplicaWatcher {
     const { deadlines } = this.#deps.replicas;
     if (this.#deps.world.clock.monotonic() + delayMs >= (this.#timer?.deadline ?? Infinity)) return;
     deadlines.cancel(this.#timer);
-    this.#timer = deadlines.after(delayMs, () => {
-      this.#timer = undefined;
-      this.onTime();
-    });
+    this.#timer = deadlines.after(delayMs, () => void this.#onTimer());
+  }
+
+  /** The timers of many queues can expire together. Until this one has had its turn, `#arm` sets no other. */
+  async #onTimer(): Promise<void> {
+    const scheduler = Scheduler.of(this.#deps.world);
+    if (scheduler.mustYield) await scheduler.yield();
+    this.#timer = undefined;
+    this.onTime();
   }
 
   /** Accepted schedules continue until the queue is a tenth above the size at which it rejects new jobs. */
