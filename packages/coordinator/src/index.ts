@@ -53,6 +53,7 @@ export type {
   ShareStateWrite,
 } from './share/share-state-persister.ts';
 export { shareVersionOf } from './share/share-version.ts';
+export { ProducerRetirement } from './restore/core/producer-retirement.ts';
 export { CommitHold } from './transaction/commit-hold.ts';
 export { transactionKey, type TransactionStart } from './transaction/core/commit-search.ts';
 export { transactionStatuses, type TransactionStatus } from './transaction/core/transaction.ts';

@@ -6,6 +6,7 @@
 import {
   OffsetRewind,
   offsetsTopic,
+  ProducerRetirement,
   ShareStateRewind,
   shareStateTopic,
   transactionKey,
@@ -47,7 +48,7 @@ import { tieringBackoff } from './core/backoff.ts';
 import { planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
 import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
-import { RestoredLog } from './restored-log.ts';
+import { RestoredLog, type RecordStamp } from './restored-log.ts';
 import { expectsCheckpoints, type RemoteStorage } from './tiering-deps.ts';
 
 export interface LeaderDownloadsDeps extends LostTransactionsDeps {
@@ -63,6 +64,8 @@ interface Download {
   readonly replica: Replica;
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
+  /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
+  readonly isResumed: boolean;
   plan: DownloadPlan;
   /** The open transactions at the end of the backup that have committed. */
   commits: readonly EntryTransaction[];
@@ -112,7 +115,7 @@ export class LeaderDownloads {
     if (plan !== undefined) {
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
       const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
-      this.#waiting.set(replica, { replica, restored, leaderEpoch, plan, commits: [] });
+      this.#waiting.set(replica, { replica, restored, leaderEpoch, isResumed: log.tier.hasLostEnd, plan, commits: [] });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -120,10 +123,19 @@ export class LeaderDownloads {
         fields,
         'the elected replica lacks records that are in remote storage; downloading them',
       );
+      if (plan.kind === 'rebuild') {
+        this.#deps.logger.error(
+          { ...fields, backupEndOffset: backup?.endOffsets[log.partition] },
+          'the last in-sync replica has lost a segment. Its records from backupEndOffset on are lost, unless a ' +
+            'stray directory of another replica has them',
+        );
+      }
+      if (plan.hasLostEnd && !plan.isRestore) log.tier.setLostEnd({ isLost: true });
       this.#attempts = 0;
       this.#task.wake();
       return false;
     }
+    log.tier.setLostEnd({ isLost: false });
     if (remote === undefined) return true;
     // Uploaded records are committed, so raise the high watermark to the remote end. `setRemote` can then apply the
     // committed log start offset immediately.
@@ -223,10 +235,7 @@ export class LeaderDownloads {
     return entry;
   }
 
-  /**
-   * Sets the commits of each download, and removes the downloads that must wait for a transaction coordinator. This
-   * precedes any change to the logs, because a complete log no longer shows after a crash that it has lost records.
-   */
+  /** Sets the commits of each download, and removes the downloads that must wait for a transaction coordinator. */
   async #findCommits(found: Map<Download, CheckpointEntry>): Promise<void> {
     const lost = [...found].filter(
       ([{ plan, replica }]) => plan.hasLostEnd && !plan.isRestore && replica.topic !== transactionTopic,
@@ -341,8 +350,9 @@ export class LeaderDownloads {
       partitionLeaderEpoch: isRestore ? originEpoch : leaderEpoch,
       timestamp: Math.floor(world.clock.wall()),
     };
-    if (isRestore || (plan.hasLostEnd && log.nextOffset === entry.endOffset))
-      await restored.endTransactions(download.commits, stamp);
+    const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
+    if (isRestore || hasGoneBack) await restored.endTransactions(download.commits, stamp);
+    if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const { partitions } = await this.#load(must(image.remoteTopics.get(log.topicId)).originKey);
       const endOf = (topicId: string, index: number): number | undefined =>
@@ -356,11 +366,23 @@ export class LeaderDownloads {
           'lowered group offsets that were beyond the end of a restored partition',
         );
     }
-    if (log.config.flushBeforeAck) await log.flush();
+    if (log.config.flushBeforeAck || log.tier.hasLostEnd) await log.flush();
+    if (log.tier.hasLostEnd && !restored.isCanceled()) await log.tier.clearLostEnd();
     if (restored.isCanceled()) return;
     // The bucket has these records, so they are committed even before a follower has them.
     log.updateHighWatermark(isRestore ? log.logEndOffset : entry.endOffset);
     this.#lead(download);
+  }
+
+  async #retireProducers(restored: RestoredLog, stamp: RecordStamp): Promise<void> {
+    const { logger, replicas } = this.#deps;
+    const ends = { topics: replicas.image.topics, endOf: () => undefined, wallNow: stamp.timestamp };
+    const count = await restored.rewind(new ProducerRetirement(), ends, stamp);
+    logger.warn(
+      { topic: transactionTopic, partition: restored.log.partition, count },
+      'the transaction coordinator has lost its latest state, so its producers are fenced. Restart them, and run ' +
+        '"tidelog transactions find-hanging"',
+    );
   }
 
   #lead({ replica, restored, leaderEpoch }: Download): void {

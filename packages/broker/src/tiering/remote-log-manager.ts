@@ -4,6 +4,7 @@
  * retention. It never deletes from the bucket. See docs/design/tiered-storage.md.
  */
 import type { Settings } from '@tidelog/config';
+import { transactionTopic } from '@tidelog/coordinator';
 import {
   BucketError,
   PeriodicTask,
@@ -52,6 +53,8 @@ export interface RemoteLogManagerDeps {
 }
 
 const maxConcurrentRetentions = 16;
+/** The recovery point is by the controller's clock. */
+const clockMarginMs: Millis = 60_000;
 
 export class RemoteLogManager {
   readonly #deps: RemoteLogManagerDeps;
@@ -122,6 +125,9 @@ export class RemoteLogManager {
       log.tier.setRemote(image.remote);
       if (image.remote !== undefined) this.#onMoved(replica, log);
     }
+    // A follower gets its end from the leader instead.
+    if (image.leader >= 0 && image.leader !== this.#deps.nodeId) log?.tier.setLostEnd({ isLost: false });
+    this.#keepCommitRecords(replica);
     const hasOtherCopy = image.isr.some((id) => id !== this.#deps.nodeId);
     if (hasOtherCopy && log?.config.remoteStorageEnable === true && log.tier.hasLostSegment) log.tier.reportLoss();
     return image.leader !== this.#deps.nodeId || this.#downloads.mayLead(replica, image);
@@ -184,6 +190,12 @@ export class RemoteLogManager {
     return this.#deps.settings.current['remote.upload.check.interval.ms'];
   }
 
+  /** A partition that loses its end needs the outcomes of the transactions since the recovery point. */
+  #keepCommitRecords({ topic, log }: Replica): void {
+    const recoveryPoint = this.#deps.replicas.image.remoteCheckpoint?.recoveryPoint ?? 0;
+    if (topic === transactionTopic && recoveryPoint > 0) log?.tier.cleanOnlyBefore(recoveryPoint - clockMarginMs);
+  }
+
   #onMoved(replica: Replica, log: PartitionLog): void {
     if (replica.role === 'leader') replica.onLogStartMoved();
     this.#moved.add(log);
@@ -202,6 +214,7 @@ export class RemoteLogManager {
   #check(replica: Replica): void {
     const { log } = replica;
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
+    this.#keepCommitRecords(replica);
     const maxAgeMs = this.#audit.mustSeal(log) ? -1 : this.#deps.settings.current['remote.segment.max.age.ms'];
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);
     else if (log.tier.activeSegmentOffset < backupEndOf(log, this.#deps.replicas.image)) log.tier.rollIfOld(-1);

@@ -90,7 +90,7 @@ export class RestoredLog {
     await this.append(Chunks.join(markers));
   }
 
-  /** Replays a coordinator's log and appends the records that lower its positions. Returns their number. */
+  /** Replays a coordinator's log and appends the records that correct its state. Returns their number. */
   async rewind(rewind: Rewind, ends: RestoredEnds, stamp: RecordStamp): Promise<number> {
     const { log } = this;
     const upTo = log.logEndOffset;

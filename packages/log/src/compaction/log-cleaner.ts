@@ -195,10 +195,27 @@ async function loadFirstTimestamps(state: LogState): Promise<boolean> {
   }
 }
 
+const maxRecentBytes = 1024 ** 3;
+
+/** Returns the offset from which `LogTier.cleanOnlyBefore` keeps the segments as they are. */
+function recentFrom(state: LogState): number {
+  const { tier, segments } = state;
+  if (tier.cleansBefore === Infinity || state.needsSpace) return Infinity;
+  const first = segments.all.findIndex(({ modifiedAt }) => modifiedAt >= tier.cleansBefore);
+  const recent = first < 0 ? [] : segments.all.slice(first);
+  const bytes = recent.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0);
+  return bytes > maxRecentBytes ? Infinity : (recent[0]?.baseOffset ?? Infinity);
+}
+
 function planOf(state: LogState): CleaningPlan {
   const { offsets, config } = state;
   const { cleanPoint } = state.maintenance;
-  const lastStableOffset = Math.min(state.lastStableOffset, cleaningBound(state), state.tier.pinnedFrom);
+  const lastStableOffset = Math.min(
+    state.lastStableOffset,
+    cleaningBound(state),
+    state.tier.pinnedFrom,
+    recentFrom(state),
+  );
   const clock = state.context.aging.read();
   const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,

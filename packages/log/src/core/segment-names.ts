@@ -112,3 +112,5 @@ export function isDeletedDirectory(name: string): boolean {
 
 /** The empty file that marks a log from which a segment file has disappeared. */
 export const lostSegmentMarkerName = 'lost-segment';
+/** The empty file that marks a log whose lost end is being downloaded. */
+export const lostEndMarkerName = 'lost-end';

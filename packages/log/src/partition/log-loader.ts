@@ -4,6 +4,7 @@
  */
 import { DiskError, must } from '@tidelog/core';
 import {
+  lostEndMarkerName,
   lostSegmentMarkerName,
   offsetName,
   parseFileName,
@@ -30,6 +31,12 @@ export interface LogCheckpoints {
 
 /** The files that loading has left to LogSyncer. */
 type Loaded = Omit<UnsavedFiles, 'isMetadataUnsynced'>;
+
+/** The offsets [from, to). */
+interface Gap {
+  readonly from: number;
+  readonly to: number;
+}
 
 interface Recovered {
   readonly end: number;
@@ -81,7 +88,8 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   state.maintenance.mayLackTombstonesBelow(end);
   finishEpochs(state);
   state.tier.onLoaded();
-  if (hasGap(state.segments.all, localStart)) state.tier.setLostSegment({ isLost: true });
+  const gap = findGap(state.segments.all, localStart);
+  if (gap !== undefined) onSegmentLost(state, gap);
   if (!isRecovered && end > 0) {
     await loadProducers(state, snapshots);
     // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
@@ -152,7 +160,12 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
     segments.push(segment);
   }
   state.tier.setLostSegment({ isLost: names.includes(lostSegmentMarkerName) });
-  removeOrphans(state, others, bases);
+  state.tier.setLostEnd({ isLost: names.includes(lostEndMarkerName) });
+  const [firstBase = 0] = bases;
+  // Retention also removes first segments, but with their indexes. Below a remote marker, the pointer shows a loss.
+  const hasOrphanAtStart = removeOrphans(state, others, bases).some((offset) => offset < firstBase);
+  if (hasOrphanAtStart && logStartOffset < firstBase && state.tier.marker === undefined)
+    onSegmentLost(state, { from: logStartOffset, to: firstBase });
   if (segments.length === 0) {
     // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.
     // The first write creates the file, so that a restart before then notices the loss again.
@@ -224,8 +237,9 @@ function lastOffsetIn(bytes: Buffer, base: number): number {
   return last;
 }
 
-/** Removes index files that have no .log file. */
-function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): void {
+/** Removes index files that have no .log file, and returns their offsets. */
+function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): number[] {
+  const offsets: number[] = [];
   const known = new Set(bases);
   const indexes: ReadonlySet<string> = new Set([
     suffixes.index,
@@ -236,20 +250,28 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
   for (const name of names) {
     const parsed = parseFileName(name);
     if (parsed === undefined || !indexes.has(parsed.suffix) || known.has(parsed.offset)) continue;
+    offsets.push(parsed.offset);
     removeIfExists(state, `${state.path}/${name}`);
   }
+  return offsets;
 }
 
 /**
- * Returns true if a segment ends before the next one begins. A log rolls at its end offset, and the cleaner keeps the
+ * Finds a segment that ends before the next one begins. A log rolls at its end offset, and the cleaner keeps the
  * last batch of each segment that it writes, so compaction leaves gaps only inside a segment.
  */
-function hasGap(segments: readonly Segment[], localStart: number): boolean {
-  return segments.some(({ baseOffset, indexes }, index) => {
-    const previousEnd = segments[index - 1]?.indexes.nextOffset ?? baseOffset;
+function findGap(segments: readonly Segment[], localStart: number): Gap | undefined {
+  for (const [index, { baseOffset: to, indexes }] of segments.entries()) {
+    const from = segments[index - 1]?.indexes.nextOffset ?? to;
     // A follower must start a segment later if its relative offsets would otherwise overflow.
-    return Math.max(previousEnd, localStart) < baseOffset && indexes.nextOffset - previousEnd <= 2 ** 31;
-  });
+    if (Math.max(from, localStart) < to && indexes.nextOffset - from <= 2 ** 31) return { from, to };
+  }
+  return undefined;
+}
+
+function onSegmentLost({ context, name, tier }: LogState, { from, to }: Gap): void {
+  context.logger.error({ log: name }, `${name} has lost the segment with the offsets ${from} to ${to - 1}`);
+  tier.setLostSegment({ isLost: true });
 }
 
 /** Removes the leader epochs that are outside the log's offset range. */

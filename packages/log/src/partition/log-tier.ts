@@ -2,6 +2,7 @@
  * The local side of a tiered log (KIP-405). The owner of the log supplies the committed remote log, and uploads the
  * sealed segments. The log itself never accesses remote storage.
  */
+import type { Millis } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
 import type { OpenTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
@@ -55,7 +56,7 @@ export class LogTier {
     return this.#state.maintenance.isCleaning;
   }
 
-  /** True if a segment file between two others has disappeared, and the log has not been restarted since. */
+  /** True if a segment file has disappeared, and the log has not been restarted since. */
   get hasLostSegment(): boolean {
     return this.#state.tier.hasLostSegment;
   }
@@ -81,6 +82,28 @@ export class LogTier {
    */
   setInherited(below: number): void {
     this.#state.tier.setInherited(below);
+  }
+
+  get hasLostEnd(): boolean {
+    return this.#state.tier.hasLostEnd;
+  }
+
+  /** Records on disk that a download is unfinished. The log's length does not show that once it has the last tail. */
+  setLostEnd(loss: { readonly isLost: boolean }): void {
+    this.#state.tier.setLostEnd(loss);
+  }
+
+  /** Durably removes the record of a download, which must not resume once this replica has been the leader. */
+  async clearLostEnd(): Promise<void> {
+    const { tier, files, context, path } = this.#state;
+    tier.setLostEnd({ isLost: false });
+    await files.settled();
+    await context.world.disk.syncDirectory(path);
+  }
+
+  /** Keeps the cleaner from the segments that were written since the wall-clock time, until they exceed 1 GiB. */
+  cleanOnlyBefore(time: Millis): void {
+    this.#state.tier.cleanOnlyBefore(time);
   }
 
   /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */

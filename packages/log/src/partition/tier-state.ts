@@ -3,10 +3,10 @@
  * older records may be only there. The loader, retention, truncation and the cleaner read it. LogTier builds the
  * operations of tiered storage on it.
  */
-import { assert } from '@tidelog/core';
+import { assert, type Millis } from '@tidelog/core';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
-import { lostSegmentMarkerName, remoteMarkerName } from '../core/segment-names.ts';
+import { lostEndMarkerName, lostSegmentMarkerName, remoteMarkerName } from '../core/segment-names.ts';
 import { removeFiles, type LogFiles } from './segment-files.ts';
 
 /** The parts of the log's state that TierState needs. */
@@ -20,7 +20,9 @@ export class TierState {
   #marker: number | undefined;
   #hasUnverifiedEpochs = false;
   #pinnedFrom = Infinity;
-  #hasLostSegment = false;
+  /** The names of the empty files that record a loss. */
+  readonly #losses = new Set<string>();
+  #cleansBefore: Millis = Infinity;
   #inheritedBelow = 0;
 
   constructor(log: TierStateHost) {
@@ -68,17 +70,40 @@ export class TierState {
     this.#inheritedBelow = below;
   }
 
-  /** True if a segment file between two others has disappeared. The next cleaning can hide the gap. */
+  /** True if a segment file has disappeared. The next cleaning can hide the gap. */
   get hasLostSegment(): boolean {
-    return this.#hasLostSegment;
+    return this.#losses.has(lostSegmentMarkerName);
   }
 
   /** Creates or removes the file that preserves `hasLostSegment` across restarts. */
   setLostSegment({ isLost }: { readonly isLost: boolean }): void {
+    this.#setLoss(lostSegmentMarkerName, { isLost });
+  }
+
+  /** See `LogTier.setLostEnd`. */
+  get hasLostEnd(): boolean {
+    return this.#losses.has(lostEndMarkerName);
+  }
+
+  setLostEnd({ isLost }: { readonly isLost: boolean }): void {
+    this.#setLoss(lostEndMarkerName, { isLost });
+  }
+
+  /** See `LogTier.cleanOnlyBefore`. */
+  get cleansBefore(): Millis {
+    return this.#cleansBefore;
+  }
+
+  cleanOnlyBefore(time: Millis): void {
+    this.#cleansBefore = time;
+  }
+
+  #setLoss(name: string, { isLost }: { readonly isLost: boolean }): void {
     const log = this.#log;
-    if (this.#hasLostSegment === isLost) return;
-    this.#hasLostSegment = isLost;
-    const path = `${log.path}/${lostSegmentMarkerName}`;
+    if (this.#losses.has(name) === isLost) return;
+    if (isLost) this.#losses.add(name);
+    else this.#losses.delete(name);
+    const path = `${log.path}/${name}`;
     if (isLost) log.files.commit(log.files.creationOf(path));
     else removeFiles(log, [path]);
   }

@@ -32,7 +32,8 @@ export const BackupRound = api('BackupRound', {
     // The remaining fields are set in the response to the first step.
     generation: int32({ default: -1 }),
     round: int64({ default: -1 }),
-    holdsCommits: boolean({ default: false }),
+    // The time limit of the hold, or 0 for no hold.
+    holdMs: int32({ default: 0 }),
     entries: array(bytes()),
   },
 });

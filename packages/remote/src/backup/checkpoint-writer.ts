@@ -17,10 +17,10 @@ import { encodeMetadataObject } from '../format/metadata-object.ts';
 import { Stamps } from '../format/stamp.ts';
 import { BackupConflictError, createBackupTask } from './backup-context.ts';
 import { CheckpointDraft } from './core/checkpoint-draft.ts';
-import { historySettingNames } from './core/deletion-settings.ts';
+import { historySettingNames, leastDeleting } from './core/deletion-settings.ts';
 import { entryAt } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
-import { reportTimeoutMs, RoundStep, stepTimeoutMs } from './core/round.ts';
+import { holdLimitMs, maxHoldMs, reportTimeoutMs, RoundStep, stepTimeoutMs } from './core/round.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
 import {
   dropped,
@@ -47,6 +47,8 @@ interface Term {
 interface Cut extends Pick<Checkpoint, 'round' | 'time' | 'durationMs'> {
   readonly image: MetadataImage;
   readonly startImage: MetadataImage;
+  /** The last broker to read its high watermarks. */
+  readonly slowestBrokerId: number;
 }
 
 type Report = RoundRequest['reports'][number] & Pick<RoundRequest, 'brokerId'>;
@@ -63,6 +65,8 @@ export class CheckpointWriter {
   readonly #task: PeriodicTask;
   #term: Term | undefined;
   #partialRounds = 0;
+  /** The consecutive rounds that were partial only because of their hold. */
+  #failedHolds = 0;
 
   constructor(context: ControllerContext) {
     const { world, settings, ownership } = context;
@@ -158,6 +162,7 @@ export class CheckpointWriter {
         durationMs: Math.ceil(world.clock.monotonic() - startedAt) + 1,
         image: controller.image,
         startImage,
+        slowestBrokerId: this.#barrier.lastBrokerId,
       };
       arrivals = await gather(RoundStep.REPORT, reportTimeoutMs(intervalMs));
       const reports = arrivals.flatMap(({ request }) =>
@@ -208,9 +213,10 @@ export class CheckpointWriter {
         holdsCommits &&= byLeader.has(leader);
       }
     }
+    const holdMs = holdsCommits ? holdLimitMs(this.#failedHolds) : 0;
     const slices = await Array.fromAsync(byLeader.values(), (led) => encodeEntries(led, this.#scheduler));
     joined.forEach(({ respond }, index) =>
-      respond({ ...proceed, generation, round: image.offset, holdsCommits, entries: must(slices[index]) }),
+      respond({ ...proceed, generation, round: image.offset, holdMs, entries: must(slices[index]) }),
     );
   }
 
@@ -253,15 +259,19 @@ export class CheckpointWriter {
     const { partitions } = draft;
     const dropsTopic = term.entries.keys().some((id) => !partitions.has(id));
     term.entries = partitions;
-    if (reports[0] !== undefined) term.settings = [...reports[0].settings, ...history];
+    // An absent broker may have the values that delete least.
+    const absent = reports.length < image.cluster.brokers.size || reports.length === 0 ? term.settings : [];
+    term.settings = [...leastDeleting([...reports.flatMap((report) => report.settings), ...absent]), ...history];
     const isConsistent = draft.isConsistent();
-    this.#reportIfPartial(draft);
+    this.#reportIfPartial(draft, cut);
     const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot, dropsTopic };
     const key = checkpointKey(name);
+    const recoveryPoint = isConsistent ? time : before.recoveryPoint;
     const checkpoint: Checkpoint = {
       ...name,
       key,
       round,
+      recoveryPoint,
       imageKey: await this.#uploadImage(term, cut, sequence),
       intervalMs: settings.current['remote.tail.interval.ms'],
       settings: term.settings,
@@ -269,12 +279,19 @@ export class CheckpointWriter {
     };
     await writeCheckpoint(bucket, checkpoint, this.#scheduler);
     term.needsRoot = false;
-    const recoveryPoint = isConsistent ? time : before.recoveryPoint;
     return controller.commit(epoch, () => [{ type: 'remoteCheckpoint', sequence, key, recoveryPoint }]);
   }
 
   /** A single partial round is normal, for example during a leader election. */
-  #reportIfPartial(draft: CheckpointDraft): void {
+  #reportIfPartial(draft: CheckpointDraft, { slowestBrokerId, durationMs }: Cut): void {
+    this.#failedHolds = draft.isConsistent() || draft.incompleteTopics.length > 0 ? 0 : this.#failedHolds + 1;
+    if (holdLimitMs(this.#failedHolds) > maxHoldMs) {
+      this.#context.logger.warn(
+        { slowestBrokerId, durationMs },
+        `the rounds of the backup take more than ${maxHoldMs} ms, or a transaction coordinator is unavailable. The ` +
+          'next round delays commits for longer. Check the network and the load of the slowest broker',
+      );
+    }
     this.#partialRounds = draft.isConsistent() ? 0 : this.#partialRounds + 1;
     if (this.#partialRounds === 0 || this.#partialRounds % partialRoundsPerWarning !== 0) return;
     const topics = draft.incompleteTopics.slice(0, 10);

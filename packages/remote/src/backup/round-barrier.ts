@@ -22,9 +22,15 @@ export class RoundBarrier {
   readonly #waiting = new Map<number, Arrival>();
   #onArrival: (() => void) | undefined;
   #round = -1;
+  #lastBrokerId = -1;
 
   constructor(timers: Timers) {
     this.#timers = timers;
+  }
+
+  /** The broker whose request arrived last. */
+  get lastBrokerId(): number {
+    return this.#lastBrokerId;
   }
 
   arrive(request: RoundRequest): Promise<RoundResponse> {
@@ -32,6 +38,7 @@ export class RoundBarrier {
     return new Promise((respond) => {
       this.#waiting.get(request.brokerId)?.respond(dropped);
       this.#waiting.set(request.brokerId, { request, respond });
+      this.#lastBrokerId = request.brokerId;
       this.#onArrival?.();
     });
   }

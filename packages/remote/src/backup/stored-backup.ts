@@ -26,7 +26,6 @@ export interface StoredBackup extends MetadataObject {
   readonly checkpoint: Checkpoint;
   /** The time of the newest consistent checkpoint up to the chosen one. */
   readonly recoveryPoint: Millis | null;
-  readonly newest: CheckpointName;
   /** The time of the newest checkpoint up to `at`, which may be partial. */
   readonly latestTime: Millis;
   /** The unreadable objects of the checkpoints that would otherwise have been chosen. */
@@ -82,7 +81,7 @@ export async function readBackup(
   // The exact time of a checkpoint selects it, so that a time from a command's output can be used.
   const inTime = all.filter(({ time, durationMs }) => time + durationMs <= at || time === at);
   const skipped = new Map<string, Damage>();
-  for (const { key } of inTime.filter(({ isConsistent }) => isConsistent || acceptsPartial).reverse()) {
+  for (const { key } of (acceptsPartial ? inTime : await consistentAncestors(bucket, inTime, scheduler)).toReversed()) {
     try {
       const checkpoint = await readCheckpoint(bucket, key, scheduler);
       if (skipped.has(checkpoint.imageKey)) continue;
@@ -91,8 +90,8 @@ export async function readBackup(
       const { time: latestTime } = later.at(-1) ?? checkpoint;
       if (!acceptsPartial && later.length > maxImplicitRounds && latestTime - checkpoint.time > maxImplicitLossMs)
         throw choiceRequired(checkpoint.time, latestTime);
-      const recoveryPoint = all.findLast((one) => one.isConsistent && one.key <= key)?.time ?? null;
-      return { ...metadata, checkpoint, recoveryPoint, newest, latestTime, skipped: [...skipped.values()] };
+      const recoveryPoint = checkpoint.recoveryPoint === 0 ? null : checkpoint.recoveryPoint;
+      return { ...metadata, checkpoint, recoveryPoint, latestTime, skipped: [...skipped.values()] };
     } catch (error) {
       const damage = damageOf(objectFault(error));
       skipped.set(damage.key, damage);
@@ -105,6 +104,25 @@ export async function readBackup(
     throw new NoCheckpointError('no matching checkpoint is consistent: use --newest to accept a partial one');
   const oldest = new Date((all[0] ?? newest).time).toISOString();
   throw new NoCheckpointError(`the history begins at ${oldest}: choose a time that "tidelog remote history" lists`);
+}
+
+/**
+ * Returns the consistent checkpoints that the last one continues. Those of an earlier generation can also be from a
+ * cluster whose promotion was undone, or from after the time that was restored.
+ */
+async function consistentAncestors(
+  bucket: Bucket,
+  names: readonly CheckpointName[],
+  scheduler?: Scheduler,
+): Promise<CheckpointName[]> {
+  const consistent = names.filter(({ isConsistent }) => isConsistent);
+  const last =
+    consistent.at(-1)?.generation === names.at(-1)?.generation
+      ? undefined
+      : await readFirstCheckpoint(bucket, names.toReversed(), scheduler);
+  if (last === undefined) return consistent;
+  const { key } = consistent.findLast(({ time }) => time === last.recoveryPoint) ?? last;
+  return consistent.filter((one) => one.key <= key && one.time <= last.recoveryPoint);
 }
 
 /** Returns the error that makes the operator choose between a consistent checkpoint and a later partial one. */
@@ -175,12 +193,13 @@ export async function readHistory(bucket: Bucket): Promise<BackupHistory> {
 
 /**
  * Yields the tiered topics that a checkpoint has and the newest one lacks, most recently deleted first. The keys show
- * after which checkpoints a topic can have disappeared, so only those are read.
+ * after which checkpoints a topic can have disappeared, so only those are read. `existing` replaces the topic IDs of
+ * the newest checkpoint, which can still have a topic that was just deleted.
  */
 export async function* deletedTopics(
   bucket: Bucket,
   all: readonly CheckpointName[],
-  scheduler?: Scheduler,
+  { scheduler, existing }: { readonly scheduler?: Scheduler; readonly existing?: Iterable<Uuid> } = {},
 ): AsyncGenerator<DeletedTopic> {
   const newestFirst = all.toReversed();
   const candidates = newestFirst.entries().filter(([index, { sequence }]) => {
@@ -193,7 +212,7 @@ export async function* deletedTopics(
       checkpoint && (await readMetadataObject(bucket, checkpoint.imageKey, scheduler).catch(objectFault));
     return checkpoint && metadata && !(metadata instanceof BucketError) ? { checkpoint, ...metadata } : undefined;
   });
-  let seen: Set<Uuid> | undefined;
+  let seen = existing && new Set(existing);
   for await (const loaded of loads) {
     if (loaded === undefined) continue;
     const { checkpoint, image } = loaded;

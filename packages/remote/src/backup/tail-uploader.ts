@@ -142,7 +142,7 @@ export class TailUploader {
       for (const entry of entries) uploads.push(...this.#sample(entry));
       return this.#send({ step, round });
     };
-    const release = start.holdsCommits ? source.holdCommits(maxHoldMs) : undefined;
+    const release = start.holdMs > 0 ? source.holdCommits(start.holdMs) : undefined;
     const stillUnfinished = source.watchUnfinished();
     const sampled =
       (await finishStep(RoundStep.HOLD)) &&

@@ -53,6 +53,8 @@ export interface Setting {
 export interface Checkpoint extends CheckpointName {
   /** The metadata offset at which the round began. The stamps of the round's tails and image have this offset. */
   readonly round: number;
+  /** The time of this checkpoint if it is consistent, or else that of its last consistent ancestor, or 0. */
+  readonly recoveryPoint: Millis;
   readonly imageKey: string;
   readonly intervalMs: Millis;
   /** The values of the broker settings that govern deletion. */
@@ -104,6 +106,7 @@ const format = new ObjectFormat(
     fields: {
       key: string(),
       round: int64(),
+      recoveryPoint: int64(),
       imageKey: string(),
       intervalMs: int32(),
       settings: array({ name: string(), value: string() }),

@@ -68,17 +68,21 @@ test.each([
   },
 );
 
-test.each([0, 1])('an intact replica uploads the records that another one has lost with segment %i', async (index) => {
+test.each([
+  { index: 0, backedUp: 0 },
+  { index: 0, backedUp: 2 },
+  { index: 1, backedUp: 2 },
+])('an intact replica uploads the segment that another one has lost: %o', async ({ index, backedUp }) => {
   await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
   cluster.voters = [1];
   await cluster.start();
   await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config: compacted } });
-  await cluster.produce('orders', numbers(0, 2));
+  await cluster.produce('orders', numbers(0, backedUp));
   await cluster.backedUp();
   cluster.bucket.intercept = ({ key }) => {
     if (/^(tails|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
   };
-  await cluster.produce('orders', numbers(2, 10));
+  await cluster.produce('orders', numbers(backedUp, 10));
   const logOf = () => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log;
   const { path } = must(logOf()?.segments()[index]);
   await cluster.stop(2);

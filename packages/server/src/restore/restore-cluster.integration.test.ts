@@ -1,7 +1,7 @@
 import { BucketError, must } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import { MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
-import { expect, test, vi } from 'vitest';
+import { CheckpointDraft, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 const authorizer = {
@@ -377,4 +377,38 @@ test('a partition does not wait for the download of a compacted one', async () =
   expect(await restored.consume('orders')).toEqual(['a']);
   resolve();
   expect(await restored.consume('large')).toEqual(numbers(0, 5));
+});
+
+test('a restore that has already happened does nothing, even if no checkpoint matches', async () => {
+  await using restored = await BackedUpCluster.restore(await lostCluster());
+  await restored.backedUp();
+  restored.kill();
+  restored.loseDisk(1);
+  expect(await restored.restore({ fromGeneration: 1, at: 0 })).toMatchObject({ kind: 'alreadyRestored' });
+});
+
+test("a restore keeps the longest of the old brokers' retention settings", async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket(), 2);
+  await lost.kafka.admin.alterConfig({ broker: 1 }, { 'log.retention.ms': 1 });
+  await eventually(() => lost.node().config.settings.current['log.retention.ms']).toBe(1);
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.create(lost.bucket);
+  expect(await restored.restore()).toMatchObject({ keptSettings: { 'log.retention.ms': '604800000' } });
+});
+
+test('a restore does not fall back to a drill whose promotion was undone', async () => {
+  await using production = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket } = production;
+  await using drill = await BackedUpCluster.restore(bucket);
+  await drill.backedUp();
+  drill.kill();
+  await eventually(() => production.state).toBe('foreign');
+  const isConsistent = vi.spyOn(CheckpointDraft.prototype, 'isConsistent').mockReturnValue(false);
+  onTestFinished(() => isConsistent.mockRestore());
+  expect(await production.promote({ isForced: true })).toBe('');
+  await eventually(() => verifyBackup(bucket, { acceptsPartial: true })).toMatchObject({ generation: 3 });
+  const { generation, time } = must(await verifyBackup(bucket));
+  expect(generation).toBe(1);
+  expect(await verifyBackup(bucket, { acceptsPartial: true })).toMatchObject({ recoveryPoint: time });
 });

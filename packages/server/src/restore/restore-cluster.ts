@@ -103,15 +103,17 @@ async function restoreFrom(
   const { world, config, fromGeneration, promotes = false } = options;
   const { random } = world;
   const brokers = brokersOf(options);
+  // An init container runs this on every start, so a restore that has already happened must not be able to fail.
+  const all = await listCheckpoints(bucket);
+  const found = all.at(-1)?.generation ?? 0;
+  if (found > (fromGeneration ?? found)) return { kind: 'alreadyRestored', generation: found };
   const backup = await readBackup(bucket, options);
   if (backup === undefined) throw new StorageError(`${config.settings.current['remote.storage.url']} has no backup`);
   const { image, checkpoint } = backup;
-  const found = backup.newest.generation;
-  if (found > (fromGeneration ?? found)) return { kind: 'alreadyRestored', generation: found };
   if (found < (fromGeneration ?? found))
     throw new StorageError(`the backup is of generation ${found}, not ${fromGeneration}`);
   checkUnused(options, { isResumed });
-  const newest = await readFirstCheckpoint(bucket, (await listCheckpoints(bucket, checkpoint.key)).reverse());
+  const newest = await readFirstCheckpoint(bucket, all.toReversed());
   const keptSettings = keptSettingsOf(checkpoint, newest ?? checkpoint);
   const unsafe = config.isBroker ? findUnsafeSetting(checkpoint.settings, config.settings) : undefined;
   if (unsafe !== undefined) throw new StorageError(unsafe);

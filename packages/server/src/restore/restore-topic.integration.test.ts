@@ -73,6 +73,26 @@ test('an undelete ignores the topic policy, and does not silently omit a partial
   expect(await cluster.consume('orders')).toEqual(['0', '1']);
 });
 
+test('an undelete before the next checkpoint does not choose an earlier topic with the same name', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket, kafka } = cluster;
+  const fill = async (value: string): Promise<void> => {
+    await kafka.admin.createTopics({ orders: {} });
+    await cluster.produce('orders', [value]);
+    await cluster.backedUp();
+  };
+  await fill('earlier');
+  await kafka.admin.deleteTopics(['orders']);
+  await fill('current');
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put') throw new BucketError('denied', key, 'no access');
+  };
+  await kafka.admin.deleteTopics(['orders']);
+  expect(await cluster.restoreTopic('orders')).toBe('');
+  bucket.intercept = undefined;
+  expect(await cluster.consume('orders')).toEqual(['current']);
+});
+
 test('the history finds a deleted topic without reading every metadata image', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
   const { bucket, kafka } = cluster;

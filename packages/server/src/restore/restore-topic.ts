@@ -76,11 +76,17 @@ export async function restoreTopic(
   };
 }
 
-async function findBackup({ world, bucket, settings }: RestoreTopicDeps, request: Request): Promise<StoredBackup> {
+async function findBackup(
+  { world, bucket, settings, controller }: RestoreTopicDeps,
+  request: Request,
+): Promise<StoredBackup> {
   const scheduler = Scheduler.of(world);
   const all = await listCheckpoints(bucket);
+  const existing = Array.from(controller.image.topics, ({ id }) => id);
   let at = request.at < 0 ? undefined : request.at;
-  for await (const { topic, lastSeenAt } of at === undefined ? deletedTopics(bucket, all, scheduler) : []) {
+  for await (const { topic, lastSeenAt } of at === undefined
+    ? deletedTopics(bucket, all, { scheduler, existing })
+    : []) {
     if (topic !== request.name) continue;
     at = lastSeenAt;
     break;

@@ -52,7 +52,7 @@ export function planDownload(
     isUnclean &&
     endOffset > Math.max(localLogStartOffset, startOffset, remoteEnd) &&
     log.epochAt(endOffset - 1) !== offsets?.lastEpochs[log.partition];
-  const hasLostEnd = logEndOffset < endOffset || hasDiverged;
+  const hasLostEnd = logEndOffset < endOffset || hasDiverged || (offsets !== undefined && tier.hasLostEnd);
   const neededFrom = config.keepsWholeLog ? startOffset : Math.max(startOffset, remoteEnd);
   // The share coordinator prunes its log without moving the pointer.
   const hasLostStart =

@@ -36,6 +36,7 @@ import {
   lastClientEpoch,
   noPartitions,
   partitionsBytes,
+  retired,
   transactionalIdBytes,
   withPartitions,
   type Transaction,
@@ -379,8 +380,10 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       timeoutAt: Infinity,
       updatedAt: ctx.wall,
     };
-    this.timeline.set(this.transactions, transactionalId, next);
-    ctx.appendLater({ transactionalId, value: next });
+    const isRetired = ending.nextProducerId === retired;
+    if (isRetired) this.timeline.delete(this.transactions, transactionalId);
+    else this.timeline.set(this.transactions, transactionalId, next);
+    ctx.appendLater({ transactionalId, value: isRetired ? null : next });
     for (const deferred of this.#deferred.get(transactionalId)?.inputs ?? []) this.#addPartitions(deferred, ctx);
     this.#deferred.delete(transactionalId);
   }

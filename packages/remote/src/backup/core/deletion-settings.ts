@@ -44,3 +44,12 @@ export function findUnsafeSetting(former: readonly Setting[], { current }: Setti
       `set ${unsafe.name}=${unsafe.value} on all brokers`
   );
 }
+
+/** Returns one value per setting: the one that deletes least, or the first if the values have no order. */
+export function leastDeleting(values: readonly Setting[]): Setting[] {
+  const rank = ({ value }: Setting): number => (value === '-1' || value === 'false' ? Infinity : Number(value) || 0);
+  const ofBrokers = values.filter(({ name }) => !historySettingNames.some((one) => one === name));
+  return Array.from(Map.groupBy(ofBrokers, ({ name }) => name).values(), (all) =>
+    all.reduce((best, one) => (rank(one) > rank(best) ? one : best)),
+  );
+}

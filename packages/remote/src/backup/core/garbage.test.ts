@@ -23,6 +23,7 @@ const entry = withTail(entryAt(partition, { ...initialRemotePointer, manifestOff
 const horizon: Checkpoint = {
   ...nameAt(0, 9),
   round: 100,
+  recoveryPoint: 0,
   imageKey: '',
   intervalMs: 5000,
   settings: [],

@@ -8,6 +8,14 @@ export const RoundStep = { JOIN: 0, HOLD: 1, OFFSETS: 2, RECORDS: 3, REPORT: 4, 
 export const stepTimeoutMs: Millis = 2000;
 export const maxHoldMs: Millis = 1000;
 
+/**
+ * Returns the time limit of a hold. A slow broker makes every short hold expire, so an occasional long one keeps the
+ * recovery point advancing.
+ */
+export function holdLimitMs(failedHolds: number): Millis {
+  return failedHolds > 0 && failedHolds % 6 === 0 ? 3 * stepTimeoutMs : maxHoldMs;
+}
+
 /** Returns how long the controller waits for the reports. A broker starts no further tail after half of that time. */
 export function reportTimeoutMs(intervalMs: Millis): Millis {
   return Math.max(3 * intervalMs, 10_000);

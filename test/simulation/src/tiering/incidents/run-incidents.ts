@@ -99,6 +99,7 @@ export async function startSite(site: Site): Promise<void> {
     return [topic, { partitions: partitions.length, replicationFactor: settings.replicationFactor, config }] as const;
   });
   await site.run('the topics are created', ({ admin }) => admin.createTopics(Object.fromEntries(definitions)));
+  await site.awaitBackup();
 }
 
 async function runIncident(site: Site, name: IncidentName): Promise<void> {
