@@ -1,8 +1,8 @@
 /** Runs a few incidents, and checks that the backup's invariants detect their mutations. */
 import { LeaderDownloads } from '@tidelog/broker';
-import { TransactionCoordinator } from '@tidelog/coordinator';
+import { CommitHold, TransactionCoordinator } from '@tidelog/coordinator';
 import { SeededRandom } from '@tidelog/core';
-import { CheckpointDraft, listCheckpoints } from '@tidelog/remote';
+import { CheckpointDraft, listCheckpoints, NodeBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { wrap } from '../../mutating.ts';
 import { Violation } from '../../violation.ts';
@@ -77,6 +77,26 @@ test.each([
     incident: 'all disks are lost while commits are slow',
     invariant: 'transaction restored in part',
     apply: () => wrap(TransactionCoordinator.prototype, 'holdCommits', () => () => () => Promise.resolve([])),
+  },
+  {
+    name: 'a round does not hold the commits',
+    incident: 'all disks are lost while one broker is slow in the rounds',
+    invariant: 'transaction restored in part',
+    apply: () => wrap(CommitHold.prototype, 'defer', () => (action) => action()),
+  },
+  {
+    name: 'a round reads the group offsets after the records',
+    incident: 'all disks are lost while one broker is slow in the rounds',
+    invariant: 'restored group skips work',
+    apply: () =>
+      wrap(
+        NodeBackup.prototype,
+        'addBroker',
+        (original) =>
+          function (this: NodeBackup, source) {
+            return original.call(this, { ...source, isInternal: (topic) => !source.isInternal(topic) });
+          },
+      ),
   },
 ] as const)('detects the mutation: $name', { timeout }, async ({ incident, invariant, apply }) => {
   // Not every run has a record in the window that a mutation opens, and any change to the broker reorders the events.

@@ -5,8 +5,9 @@
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
 import { must, type Millis } from '@tidelog/core';
 import { RestoreTopic } from '@tidelog/protocol';
-import { verifyBackup } from '@tidelog/remote';
+import { CheckpointWriter, verifyBackup } from '@tidelog/remote';
 import { pick } from '../../faults/fault.ts';
+import { wrap } from '../../mutating.ts';
 import { Violation } from '../../violation.ts';
 import type { Volume } from '../../world/sim-disk.ts';
 import { epochMs } from '../../world/sim-timers.ts';
@@ -17,6 +18,7 @@ export const incidents = {
   'some disks are lost or rolled back': loseSomeDisks,
   'all disks are lost or rolled back': loseAllDisks,
   'all disks are lost while commits are slow': loseDuringCommit,
+  'all disks are lost while one broker is slow in the rounds': loseDuringSlowRounds,
   'the nodes fail one by one': loseNodesInSequence,
   'the cluster is restored to a past time': restorePastTime,
   'a topic is restored': restoreTopic,
@@ -77,6 +79,33 @@ async function loseDuringCommit(site: Site): Promise<Guarantee> {
   const { production, random } = site;
   for (const { faults } of must(pick(random, production.nodes)).dataVolumes) faults.delayMs = 100;
   await site.sleep(2000 + 2000 * random.next());
+  return restoreProduction(site, {});
+}
+
+/** One broker reads its high watermarks long after the others, so that the workload often commits in between. */
+async function loseDuringSlowRounds(site: Site): Promise<Guarantee> {
+  const { production, random } = site;
+  const slowId = must(pick(random, production.nodes)).id;
+  // Above a third of a second, the short holds expire. A slow link would also delay the commits themselves.
+  const delayMs = random.next() < 0.8 ? 300 : 450;
+  const delay = (): Promise<void> =>
+    new Promise((resolve) => production.scheduler.after(delayMs, undefined, 'packet', resolve));
+  const undo = wrap(
+    CheckpointWriter.prototype,
+    'handleRound',
+    (original) =>
+      async function (this: CheckpointWriter, request) {
+        const response = await original.call(this, request);
+        if (request.brokerId === slowId) await delay();
+        return response;
+      },
+  );
+  try {
+    await site.sleep(2000 + 2000 * random.next());
+    await site.awaitBackup();
+  } finally {
+    undo();
+  }
   return restoreProduction(site, {});
 }
 
