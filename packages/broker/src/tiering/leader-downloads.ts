@@ -65,7 +65,7 @@ interface Download {
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
-  readonly isResumed: boolean;
+  isResumed: boolean;
   plan: DownloadPlan;
   /** The open transactions at the end of the backup that have committed. */
   commits: readonly EntryTransaction[];
@@ -123,11 +123,11 @@ export class LeaderDownloads {
         fields,
         'the elected replica lacks records that are in remote storage; downloading them',
       );
-      if (plan.kind === 'rebuild') {
+      if (plan.kind === 'rebuild' && (backup?.endOffsets[log.partition] ?? 0) < log.logEndOffset) {
         this.#deps.logger.error(
           { ...fields, backupEndOffset: backup?.endOffsets[log.partition] },
-          'the last in-sync replica has lost a segment. Its records from backupEndOffset on are lost, unless a ' +
-            'stray directory of another replica has them',
+          'the last in-sync replica has lost a segment. If that segment had offsets from backupEndOffset on, ' +
+            'they are lost, unless a stray directory of another replica has them',
         );
       }
       if (plan.hasLostEnd && !plan.isRestore) log.tier.setLostEnd({ isLost: true });
@@ -351,6 +351,7 @@ export class LeaderDownloads {
       timestamp: Math.floor(world.clock.wall()),
     };
     const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
+    download.isResumed ||= hasGoneBack;
     if (isRestore || hasGoneBack) await restored.endTransactions(download.commits, stamp);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
@@ -377,7 +378,13 @@ export class LeaderDownloads {
   async #retireProducers(restored: RestoredLog, stamp: RecordStamp): Promise<void> {
     const { logger, replicas } = this.#deps;
     const ends = { topics: replicas.image.topics, endOf: () => undefined, wallNow: stamp.timestamp };
-    const count = await restored.rewind(new ProducerRetirement(), ends, stamp);
+    const retirement = new ProducerRetirement();
+    const count = await restored.rewind(retirement, ends, stamp);
+    for (const commit of retirement.unfinishedCommits()) {
+      const message =
+        'this transaction has committed, but may lack markers. If it hangs, aborting it hides its records';
+      logger.error(commit, message);
+    }
     logger.warn(
       { topic: transactionTopic, partition: restored.log.partition, count },
       'the transaction coordinator has lost its latest state, so its producers are fenced. Restart them, and run ' +

@@ -193,7 +193,8 @@ export class RemoteLogManager {
   /** A partition that loses its end needs the outcomes of the transactions since the recovery point. */
   #keepCommitRecords({ topic, log }: Replica): void {
     const recoveryPoint = this.#deps.replicas.image.remoteCheckpoint?.recoveryPoint ?? 0;
-    if (topic === transactionTopic && recoveryPoint > 0) log?.tier.cleanOnlyBefore(recoveryPoint - clockMarginMs);
+    if (topic !== transactionTopic || log === undefined) return;
+    log.tier.cleanOnlyBefore(recoveryPoint > 0 ? recoveryPoint - clockMarginMs : Infinity);
   }
 
   #onMoved(replica: Replica, log: PartitionLog): void {
@@ -213,8 +214,8 @@ export class RemoteLogManager {
 
   #check(replica: Replica): void {
     const { log } = replica;
-    if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
     this.#keepCommitRecords(replica);
+    if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
     const maxAgeMs = this.#audit.mustSeal(log) ? -1 : this.#deps.settings.current['remote.segment.max.age.ms'];
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);
     else if (log.tier.activeSegmentOffset < backupEndOf(log, this.#deps.replicas.image)) log.tier.rollIfOld(-1);

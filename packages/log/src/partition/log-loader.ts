@@ -162,9 +162,9 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   state.tier.setLostSegment({ isLost: names.includes(lostSegmentMarkerName) });
   state.tier.setLostEnd({ isLost: names.includes(lostEndMarkerName) });
   const [firstBase = 0] = bases;
-  // Retention also removes first segments, but with their indexes. Below a remote marker, the pointer shows a loss.
+  // A crash during retention leaves such indexes too. Below a remote marker, the pointer shows a loss.
   const hasOrphanAtStart = removeOrphans(state, others, bases).some((offset) => offset < firstBase);
-  if (hasOrphanAtStart && logStartOffset < firstBase && state.tier.marker === undefined)
+  if (facts.clean && hasOrphanAtStart && logStartOffset < firstBase && state.tier.marker === undefined)
     onSegmentLost(state, { from: logStartOffset, to: firstBase });
   if (segments.length === 0) {
     // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.

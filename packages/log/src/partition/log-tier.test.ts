@@ -53,6 +53,21 @@ test.each(['restart', 'kill', 'crash'] as const)(
   },
 );
 
+test.each([
+  { index: 0, how: 'restart', isLost: true },
+  // A crash during retention leaves the same files.
+  { index: 0, how: 'kill', isLost: false },
+  { index: 2, how: 'kill', isLost: true },
+] as const)('a missing segment file $index after a $how counts as lost: $isLost', async ({ index, how, isLost }) => {
+  const { fixture, log } = await open();
+  await fixture.world.run(fixture.store.checkpoint());
+  const path = log.segments()[index]?.path ?? '';
+  if (how === 'restart') await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
+  fixture.world.disk.remove(path);
+  await (how === 'restart' ? fixture.openStore() : fixture.kill());
+  expect(fixture.log().tier.hasLostSegment).toBe(isLost);
+});
+
 test('a log keeps its remote part when it moves to another directory', async () => {
   const { fixture, log } = await openWithLocalDeletion({ directories: ['/a', '/b'] });
   fixture.store.moves.start();

@@ -102,6 +102,8 @@ export class GarbageCollector {
     });
     const lists = [
       expired.filter(({ isConsistent }) => isConsistent),
+      // After an undone promotion, this is not the last consistent one.
+      expired.filter(({ isConsistent, time }) => isConsistent && time === horizon.recoveryPoint),
       all.toReversed(),
       ...roots.map(([index]) => all.values().drop(index)),
     ];

@@ -37,4 +37,5 @@ test.each([
   retirement.load({ offset: 0, producerId: -1, key: record.key, value: record.value });
   const { key, value } = must([...retirement.records()][0]);
   expect(decodeTransaction(key, value)).toMatchObject({ transactionalId: 'app', value: last });
+  expect([...retirement.unfinishedCommits()]).toHaveLength(Number(state.status === 'PrepareCommit' && last === null));
 });

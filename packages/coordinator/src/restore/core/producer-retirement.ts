@@ -20,6 +20,14 @@ export class ProducerRetirement implements Rewind {
   /** Does nothing, because writes to __transaction_state are never transactional. */
   loadMarker(): void {}
 
+  /** Yields the commits whose markers are not written again. */
+  *unfinishedCommits(): Generator<{ transactionalId: string; producerId: number; topics: string[] }> {
+    for (const [transactionalId, known] of this.#transactions) {
+      if (known.status === 'PrepareCommit' && lastStateOf(known) === null)
+        yield { transactionalId, producerId: known.producerId, topics: [...known.partitions.keys()] };
+    }
+  }
+
   *records(): Generator<EncodedRecord> {
     for (const [transactionalId, known] of this.#transactions)
       yield encodeTransaction({ transactionalId, value: lastStateOf(known) });

@@ -45,11 +45,14 @@ export function findUnsafeSetting(former: readonly Setting[], { current }: Setti
   );
 }
 
-/** Returns one value per setting: the one that deletes least, or the first if the values have no order. */
+/** Returns one value per setting: the one that deletes least, or the cleanup policies that all values have. */
 export function leastDeleting(values: readonly Setting[]): Setting[] {
   const rank = ({ value }: Setting): number => (value === '-1' || value === 'false' ? Infinity : Number(value) || 0);
   const ofBrokers = values.filter(({ name }) => !historySettingNames.some((one) => one === name));
-  return Array.from(Map.groupBy(ofBrokers, ({ name }) => name).values(), (all) =>
-    all.reduce((best, one) => (rank(one) > rank(best) ? one : best)),
-  );
+  const least = (best: Setting, one: Setting): Setting => {
+    if (one.name !== 'log.cleanup.policy') return rank(one) > rank(best) ? one : best;
+    const common = best.value.split(',').filter((policy) => one.value.includes(policy.trim()));
+    return { ...best, value: common.join() };
+  };
+  return Array.from(Map.groupBy(ofBrokers, ({ name }) => name).values(), (all) => all.reduce(least));
 }
