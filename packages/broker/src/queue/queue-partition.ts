@@ -333,6 +333,8 @@ export class QueuePartition implements ReplicaWatcher {
       const outcome = this.replica.append(Chunks.of(buildBatch({ records })), {
         acks: -1,
         origin: 'coordinator',
+        // max.message.bytes limits each job. A rejected batch would discard the index, again after every reload.
+        isVerbatim: true,
         expectedLeaderEpoch: this.#leaderEpoch,
         waiter: records === batches.at(-1) ? { settled: false, onAcknowledged } : undefined,
       });

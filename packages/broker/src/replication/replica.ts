@@ -41,6 +41,7 @@ export interface ReplicaAppend {
   readonly expectedLeaderEpoch?: number;
   readonly verificationGuard?: VerificationGuard | undefined;
   readonly transactionVersion?: number;
+  readonly isVerbatim?: boolean;
   readonly header?: BatchHeader | undefined;
   readonly decompressed?: Decompressed;
   readonly validated?: RecordErrors | undefined;

@@ -14,8 +14,6 @@ import type { QueueCallOptions } from './options.ts';
 const topicConfig = {
   'job.queue.enable': true,
   'cleanup.policy': 'compact',
-  // Compression could push a job that was accepted over max.message.bytes.
-  'compression.type': 'producer',
   'segment.bytes': 32 * 1024 * 1024,
   'segment.ms': 3_600_000,
   'min.cleanable.dirty.ratio': 0.2,

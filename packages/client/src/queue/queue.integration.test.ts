@@ -385,6 +385,16 @@ test.concurrent('a standard share consumer completes, retries, rejects and relea
   expect(seen.sort()).toEqual(['accept 2', 'reject 2', 'release 2', 'release 3', 'release 4', 'release 5']);
 });
 
+test.concurrent('a small max.message.bytes limits only the size of each job', async () => {
+  await using kafka = client();
+  const config = { 'job.queue.enable': true, 'cleanup.policy': 'compact', 'max.message.bytes': 500 };
+  await kafka.admin.createTopics({ small: { partitions: 1, config } });
+  const queue = kafka.queue<number>('small');
+  await expect(kafka.queue('small').add('x'.repeat(500))).rejects.toThrow('MESSAGE_TOO_LARGE');
+  await bury(queue, range(50));
+  expect(await queue.purge({ states: ['dead'] })).toBe(50);
+});
+
 test.concurrent('accepts many jobs with many headers, and fractional durations', async () => {
   await using kafka = client();
   const queue = kafka.queue('headers');

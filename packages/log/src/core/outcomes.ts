@@ -26,6 +26,8 @@ export interface AppendOptions {
    * in this partition.
    */
   readonly verificationGuard?: VerificationGuard | undefined;
+  /** Skips recompression and the size limits. The caller must bound the size itself. */
+  readonly isVerbatim?: boolean;
   /** The header of a client batch, if the caller has already parsed it. */
   readonly header?: BatchHeader | undefined;
   /** The result of `validateLargeBatch`. If it is set, the log does not scan the records again. */
