@@ -94,7 +94,10 @@ export class QueuePartition implements ReplicaWatcher {
     this.#appendedAt = deps.world.clock.monotonic();
     this.#clockCheckAt = this.#appendedAt + clockCheckMs;
     this.replica = replica;
-    this.core = new QueueCore(deps.world.random.below(2 ** 31), () => this.#maxLocks);
+    this.core = new QueueCore(deps.world.random.below(2 ** 31), {
+      maxLocks: () => this.#maxLocks,
+      hasFreeMemory: () => deps.budget.used < deps.budget.max(),
+    });
     this.log = new QueueLog(deps.world, replica);
     this.#loading = this.#load().catch((error: unknown) => this.fail(errorMessage(error)));
     replica.watch(this);

@@ -13,7 +13,9 @@ class Scenario {
   readonly #log: JobRecord[] = [];
   #nextToken = 0;
   maxLocks = Infinity;
-  core = new QueueCore(1, () => this.maxLocks);
+  hasFreeMemory = true;
+  readonly #limits = { maxLocks: () => this.maxLocks, hasFreeMemory: () => this.hasFreeMemory };
+  core = new QueueCore(1, this.#limits);
   now = 0;
   throttleMs = 0;
 
@@ -54,7 +56,7 @@ class Scenario {
 
   /** Replays the compacted log on a new leader. */
   failOver(): void {
-    this.core = new QueueCore(2, () => this.maxLocks);
+    this.core = new QueueCore(2, this.#limits);
     const latest = new Map(this.#log.map((record) => [String(record.key), record]));
     for (const [offset, record] of this.#log.entries()) {
       const isLatest = latest.get(String(record.key)) === record;
@@ -196,18 +198,19 @@ test('a throttled schedule waits, and then adds one job', () => {
   expect([queue.status, queue.core.schedules.nextAt]).toMatchObject([{ waiting: 1 }, 7000]);
 });
 
-test('a new leader knows up to which time receipts were overwritten', () => {
+test.for([16_384, 256])('a new leader knows up to which time a ring of %i receipts was overwritten', (size) => {
   const queue = new Scenario();
+  queue.hasFreeMemory = size > 256;
   const write = (requestId: number): void => {
     queue.now = requestId;
     queue.decide((decision) => queue.core.alterReceipts.write({ requestId, duplicates: [] }, decision));
   };
   write(1);
-  expect(queue.core.alterReceipts.forgottenUpTo).toBe(-Infinity);
-  for (let requestId = 2; requestId <= 16_385; requestId++) write(requestId);
+  expect(queue.core.alterReceipts.forgottenUpTo).toBe(-1);
+  for (let requestId = 2; requestId <= size + 1; requestId++) write(requestId);
   queue.failOver();
   const receipts = queue.core.alterReceipts;
-  expect([receipts.find(1), receipts.find(2), receipts.forgottenUpTo]).toEqual([undefined, 1, 2]);
+  expect([receipts.find(1), receipts.find(2), receipts.forgottenUpTo]).toEqual([undefined, 1, 1]);
 });
 
 test('a job whose record is unreadable is dead', () => {

@@ -87,6 +87,12 @@ export interface UnchangedJobs {
   readonly endOffset: number;
 }
 
+interface BrokerLimits {
+  /** Returns the limit on `lockCount`. */
+  readonly maxLocks: () => number;
+  readonly hasFreeMemory: () => boolean;
+}
+
 interface TakeLimits extends Pick<AcquireRequest, 'maxJobs' | 'acceptsSuspect'> {
   readonly maxBytes: number;
 }
@@ -166,12 +172,13 @@ export class QueueCore {
   readonly #transactions = new Map<number, TransactionalJob[]>();
   /** Where `findUnchanged` continues, so that a purge does not scan the rows again that it has freed. */
   #scannedRow = 0;
-  readonly addReceipts: Receipts = new Receipts(keyPrefixes.addReceipt);
-  readonly alterReceipts: Receipts = new Receipts(keyPrefixes.alterReceipt);
+  readonly addReceipts: Receipts;
+  readonly alterReceipts: Receipts;
   readonly schedules = new Schedules();
 
-  /** `maxLocks` returns the limit on `lockCount`. */
-  constructor(seed: number, maxLocks: () => number) {
+  constructor(seed: number, { maxLocks, hasFreeMemory }: BrokerLimits) {
+    this.addReceipts = new Receipts(keyPrefixes.addReceipt, hasFreeMemory);
+    this.alterReceipts = new Receipts(keyPrefixes.alterReceipt, hasFreeMemory);
     this.#maxLocks = maxLocks;
     this.#jobs = new JobTable(seed);
   }

@@ -76,7 +76,12 @@ export const ScheduleValue = data('ScheduleValue', {
 
 export const ReceiptValue = data('ReceiptValue', {
   ...format,
-  fields: { requestId: int64(), duplicates: array(int32()), count: int32({ default: 0, tag: 0 }) },
+  fields: {
+    requestId: int64(),
+    duplicates: array(int32()),
+    count: int32({ default: 0, tag: 0 }),
+    forgottenUpTo: int64({ default: -1, tag: 1 }),
+  },
 });
 
 export const SettingsValue = data('SettingsValue', {

@@ -7,25 +7,31 @@ import type { EncodeOf } from '@tidelog/protocol';
 import { decodeValue, ReceiptValue, type Decision } from './queue-records.ts';
 
 const maxReceipts = 16_384;
+/** A ring grows to this size even if the broker has no free memory. */
+const minReceipts = 256;
 
 export class Receipts {
   readonly #keyPrefix: Buffer;
+  readonly #hasFreeMemory: () => boolean;
   readonly #requestIds: number[] = [];
   readonly #offsets: number[] = [];
   readonly #times: Millis[] = [];
   #next = 0;
+  #forgottenUpTo: Millis = -1;
 
-  constructor(keyPrefix: Buffer) {
+  constructor(keyPrefix: Buffer, hasFreeMemory: () => boolean) {
     this.#keyPrefix = keyPrefix;
+    this.#hasFreeMemory = hasFreeMemory;
   }
 
+  /** Twice the size of the arrays, because they are on the heap and the budget is meant for memory outside it. */
   get bytes(): number {
-    return 24 * this.#offsets.length;
+    return 48 * this.#offsets.length;
   }
 
-  /** The wall time up to which receipts may have been overwritten. */
+  /** The wall time of the last receipt that was overwritten, or -1. */
   get forgottenUpTo(): Millis {
-    return this.#times[this.#next] ?? -Infinity;
+    return this.#forgottenUpTo;
   }
 
   /** Returns the offset of the request's receipt, if it has one. */
@@ -36,19 +42,27 @@ export class Receipts {
 
   /** Must follow the request's other records in the log. */
   write(receipt: EncodeOf<typeof ReceiptValue>, decision: Decision): void {
-    const key = Buffer.concat([this.#keyPrefix, Buffer.from(String(this.#next))]);
-    const offset = decision.write(decision.record(key, ReceiptValue.encode(receipt, 0)));
-    this.#set(this.#next, receipt.requestId, { offset, timestamp: decision.wall });
+    const isAtEnd = this.#next >= Math.max(minReceipts, this.#offsets.length);
+    const position = isAtEnd && (this.#next >= maxReceipts || !this.#hasFreeMemory()) ? 0 : this.#next;
+    const value = { ...receipt, forgottenUpTo: this.#times[position] ?? this.#forgottenUpTo };
+    const key = Buffer.concat([this.#keyPrefix, Buffer.from(String(position))]);
+    const offset = decision.write(decision.record(key, ReceiptValue.encode(value, 0)));
+    this.#set(position, value, { offset, timestamp: decision.wall });
   }
 
   replay(position: number, value: Buffer, record: Record<'offset' | 'timestamp', number>): void {
-    this.#set(position, decodeValue(ReceiptValue, value).requestId, record);
+    this.#set(position, decodeValue(ReceiptValue, value), record);
   }
 
-  #set(position: number, requestId: number, { offset, timestamp }: Record<'offset' | 'timestamp', number>): void {
+  #set(
+    position: number,
+    { requestId, forgottenUpTo }: Record<'requestId' | 'forgottenUpTo', number>,
+    { offset, timestamp }: Record<'offset' | 'timestamp', number>,
+  ): void {
     this.#requestIds[position] = requestId;
     this.#offsets[position] = offset;
     this.#times[position] = timestamp;
-    this.#next = (position + 1) % maxReceipts;
+    this.#forgottenUpTo = forgottenUpTo;
+    this.#next = position + 1;
   }
 }
