@@ -23,7 +23,7 @@ export function logConfigOf(effective: EffectiveConfigs) {
     retentionMs: values['retention.ms'],
     retentionBytes: values['retention.bytes'],
     cleanupPolicy: values['cleanup.policy'],
-    maxMessageBytes: Math.max(values['max.message.bytes'], values['job.queue.enable'] ? minQueueBatchBytes : 0),
+    maxMessageBytes: values['max.message.bytes'],
     ...decompressionLimits(effective, values),
     messageTimestampType: values['message.timestamp.type'],
     messageTimestampBeforeMaxMs: unlimited(values['message.timestamp.before.max.ms']),
@@ -44,9 +44,6 @@ export function logConfigOf(effective: EffectiveConfigs) {
     keepsWholeLog: values['cleanup.policy'].includes('compact'),
   };
 }
-
-/** The leader of a job queue must always be able to write its own records. */
-const minQueueBatchBytes = 64 * 1024;
 
 /** Bounds the size of an upload, and the data that a new replica of a tiered partition copies from the leader. */
 const maxTieredSegmentBytes = 128 * 1024 * 1024;

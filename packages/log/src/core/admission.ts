@@ -79,7 +79,7 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
   const header = options.header ?? readBatchHeader(records, 0);
   if (header === undefined)
     return reject(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes are too few for a record batch`);
-  const maxMessageBytes = options.isVerbatim === true ? Infinity : config.maxMessageBytes;
+  const { maxMessageBytes } = config;
   const unframed = validateClientFrame(header, { available: records.byteLength, maxMessageBytes });
   if (unframed !== undefined) return reject(unframed.error, unframed.detail);
   if (!verifyCrc(records, 0, header)) return reject(ErrorCode.CORRUPT_MESSAGE, 'the batch has an invalid CRC');
@@ -88,7 +88,7 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
   const errors = options.validated ?? validateRecords(records, header, validationOf(config, options));
   if (errors.error !== ErrorCode.NONE) return reject(errors.error, errors.detail, errors.recordErrors);
   const stamped = stampTime(records, header, config, options, errors.maxTimestamp);
-  return options.isVerbatim === true ? stamped : fits(recompressed(stamped, config), config);
+  return fits(recompressed(stamped, config), config);
 }
 
 /** Returns true if scanning the records of the batch in one step could block the event loop. */
@@ -136,7 +136,8 @@ export function checkCoordinatorBatch(
       `expected exactly one non-empty record batch in ${records.byteLength} bytes`,
     );
   }
-  return fits(recompressed(stampTime(records, header, config, options, header.maxTimestamp), config), config);
+  const stamped = stampTime(records, header, config, options, header.maxTimestamp);
+  return options.isVerbatim === true ? stamped : fits(recompressed(stamped, config), config);
 }
 
 function stampTime(

@@ -26,7 +26,7 @@ export interface AppendOptions {
    * in this partition.
    */
   readonly verificationGuard?: VerificationGuard | undefined;
-  /** Skips recompression and the size limits. The caller must bound the size itself. */
+  /** Skips recompression and the size limits for a coordinator's batch. The caller must bound the size itself. */
   readonly isVerbatim?: boolean;
   /** The header of a client batch, if the caller has already parsed it. */
   readonly header?: BatchHeader | undefined;
