@@ -238,6 +238,9 @@ async function deliver(
     const { offset, attempt, interruptions } = job;
     const record = stored[index];
     if (record === undefined) {
+      if (!queue.core.isActive(job)) continue;
+      // The index and the log disagree. A replay either finds the job or reveals the corruption.
+      if (queue.replica.log?.corruption === undefined) queue.fail(`the log has no record at offset ${offset}`);
       queue.decide((decision) => queue.core.onUnreadable(job, decision), { confirm: false });
       continue;
     }

@@ -91,7 +91,7 @@ export interface ReadOptions {
    * this, because it would not yield to the event loop between reads.
    */
   readonly allowCachedRead?: boolean | undefined;
-  /** Verifies the CRCs of all batches that are read from a file, even of those that this process has written. */
+  /** Verifies the CRCs and offsets of all batches that are read from a file, even if this process has written them. */
   readonly rechecks?: boolean;
   /** If true, the records may wrap a `SegmentRegion`, which can only be sent to a socket and must be released. */
   readonly allowRegion?: boolean | undefined;

@@ -58,3 +58,26 @@ test('the background checksum scan verifies an intact log only once', async () =
   expect(await fixture.world.run(log.scrubNext())).toBe(false);
   expect(log.corruption).toBeUndefined();
 });
+
+test.for([
+  { flipped: 'a high bit', position: 4, bit: 1, maxBytes: 10_000 },
+  { flipped: 'a bit that raises it', position: 7, bit: 2, maxBytes: 1 },
+  { flipped: 'a bit that lowers it', position: 7, bit: 1, maxBytes: 1 },
+])('a recheck detects $flipped in a base offset', async ({ position, bit, maxBytes }) => {
+  const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
+  const log = fixture.log();
+  const ends = [0];
+  for (let i = 0; i < 10; i++) {
+    await fixture.put(log, ['x'.repeat(10_000)]);
+    ends.push(log.sizeInBytes);
+  }
+  fixture.world.disk.flipBit(path, { position: (ends[3] ?? 0) + position, bit });
+  const firstOffsets: number[] = [];
+  for (let offset = 0; offset < 10 && log.corruption === undefined; offset++) {
+    const options = { offset, maxBytes, minOneBatch: true, upTo: 10, rechecks: true };
+    const outcome = await fixture.world.run(Promise.resolve(log.read(options)));
+    if (outcome.kind === 'data') firstOffsets.push(outcome.firstOffset);
+  }
+  expect(log.corruption?.message).toContain('out of order');
+  expect([0, 1, 2].join()).toContain(firstOffsets.join());
+});

@@ -5,7 +5,7 @@
  * that is never read.
  */
 import { Chunks, DiskError, must } from '@tidelog/core';
-import { ErrorCode } from '@tidelog/protocol';
+import { batchHeaderLength, ErrorCode } from '@tidelog/protocol';
 import type { ReadData, ReadOptions, ReadOutcome } from '../core/outcomes.ts';
 import type { AheadRead, FileBytes } from '../memory/read-ahead.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
@@ -60,7 +60,9 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
 export function readFromPageCache(state: LogState, options: ReadOptions): ReadData | undefined {
   if (options.allowCachedRead !== true || state.status.isClosed) return undefined;
   try {
-    return new SegmentRead(state, state.segments.floor(options.offset), options).runCached();
+    const { all } = state.segments;
+    const index = state.segments.floorIndex(options.offset);
+    return new SegmentRead(state, { segment: must(all[index]), next: all[index + 1] }, options).runCached();
   } catch (error) {
     if (error instanceof DiskError || error instanceof CorruptLogError) return undefined;
     throw error;
@@ -124,7 +126,7 @@ async function readSegments(state: LogState, options: ReadOptions): Promise<Read
   for (let index = state.segments.floorIndex(offset); index < segments.length; index++) {
     const segment = must(segments[index]);
     if (segment.baseOffset >= upTo) break;
-    const reader = new SegmentRead(state, segment, options);
+    const reader = new SegmentRead(state, { segment, next: segments[index + 1] }, options);
     const found = await reader.run();
     if (!state.segments.contains(segment)) return readAgain(state, options);
     if (found !== undefined) return found;
@@ -154,7 +156,17 @@ class SegmentRead {
    */
   #mustPrecede = false;
 
-  constructor(state: LogState, segment: Segment, options: ReadOptions) {
+  /** The bounds for the offsets of the next batch, which `rechecks` verifies because the CRC does not cover them. */
+  #lowestOffset: number;
+  readonly #nextSegmentOffset: number;
+
+  constructor(
+    state: LogState,
+    { segment, next }: { segment: Segment; next: Segment | undefined },
+    options: ReadOptions,
+  ) {
+    this.#lowestOffset = segment.baseOffset;
+    this.#nextSegmentOffset = next?.baseOffset ?? Infinity;
     this.#state = state;
     this.#segment = segment;
     this.#options = options;
@@ -177,8 +189,8 @@ class SegmentRead {
     const scan = new BatchScan(pooled.subarray(0, length));
     const isRead = file.readCached?.(position, scan.bytes) === true;
     if (isRead && (!isIndexed || scan.mayPrecede(offset, segment.baseOffset))) {
-      while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) scan.skip();
-      if (scan.readHeader() && scan.isComplete) {
+      while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) this.#skip(scan, position);
+      if (scan.readHeader() && this.#isWhole(scan, position)) {
         stats.fileReads++;
         stats.bytesFromFiles += length;
         this.#pooled = pooled;
@@ -217,27 +229,64 @@ class SegmentRead {
   async #from(start: number): Promise<ReadData | undefined | 'lost'> {
     const { offset, maxBytes } = this.#options;
     let position = start;
+    this.#lowestOffset = this.#segment.baseOffset;
     let length = maxBytes + slackBytes;
     let isProbe = this.#mustPrecede && maxBytes >= probeThresholdBytes;
     for (; position < this.#segment.writtenBytes; isProbe = false) {
       const scan = new BatchScan(await this.#read(position, isProbe ? slackBytes : length));
       if (this.#mustPrecede && position === start && !scan.mayPrecede(offset, this.#segment.baseOffset)) return 'lost';
-      while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) scan.skip();
+      while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) this.#skip(scan, position);
       if (!scan.readHeader()) {
         if (scan.at === 0) return 'lost';
         position += scan.at;
       } else if (scan.lastOffset < offset) {
         // This batch precedes the offset and extends past the buffer, so skip it.
-        position += scan.at + scan.sizeInBytes;
-      } else if ((scan.isComplete && !isProbe) || !this.#mustBeWhole(scan)) {
+        this.#skip(scan, position);
+        position += scan.at;
+      } else if ((this.#isWhole(scan, position) && !isProbe) || !this.#mustBeWhole(scan)) {
         return this.#collect(scan, position);
       } else {
         position += scan.at;
-        length = Math.max(length, scan.sizeInBytes);
+        length = Math.max(length, scan.sizeInBytes + this.#lookaheadBytes);
         if (position + scan.sizeInBytes > this.#segment.writtenBytes) return 'lost';
       }
     }
     return position > this.#segment.writtenBytes ? 'lost' : undefined;
+  }
+
+  /** Only the following header shows that a batch's offsets are not too high. */
+  get #lookaheadBytes(): number {
+    return this.#options.rechecks === true ? batchHeaderLength : 0;
+  }
+
+  #isWhole(scan: BatchScan, position: number): boolean {
+    const end = scan.at + scan.sizeInBytes;
+    return end + this.#lookaheadBytes <= scan.bytes.length || (scan.isComplete && this.#endsSegment(scan, position));
+  }
+
+  #endsSegment({ bytes }: BatchScan, position: number): boolean {
+    return position + bytes.length >= this.#segment.writtenBytes;
+  }
+
+  /** With `rechecks`, returns false unless the batch lies within its segment and between its neighbors. */
+  #hasValidOffsets(scan: BatchScan): boolean {
+    if (this.#options.rechecks !== true) return true;
+    const following = new BatchScan(scan.bytes, scan.at + scan.sizeInBytes);
+    const end = Math.min(this.#nextSegmentOffset, this.#state.offsets.next);
+    if (scan.baseOffset < this.#lowestOffset || scan.lastOffset >= end) return false;
+    return !following.readHeader() || following.baseOffset > scan.lastOffset;
+  }
+
+  #checkOffsets(scan: BatchScan, position: number): void {
+    if (this.#hasValidOffsets(scan)) return;
+    const problem = `the batch with base offset ${scan.baseOffset} or the next one is out of order`;
+    throw corruptionAt(this.#segment.path, position + scan.at, problem);
+  }
+
+  #skip(scan: BatchScan, position: number): void {
+    this.#checkOffsets(scan, position);
+    this.#lowestOffset = scan.lastOffset + 1;
+    scan.skip();
   }
 
   #mustBeWhole({ sizeInBytes }: BatchScan): boolean {
@@ -274,6 +323,7 @@ class SegmentRead {
     const firstOffset = scan.baseOffset;
     const tooSmall = scan.sizeInBytes > maxBytes && !minOneBatch;
     const limit = tooSmall ? 0 : Math.max(maxBytes, scan.sizeInBytes);
+    this.#checkOffsets(scan, position);
     if (scan.baseOffset >= upTo || limit === 0) {
       return { kind: 'data', records: Chunks.empty, firstOffset: offset, logStartOffset, fromMemory: false };
     }
@@ -281,13 +331,14 @@ class SegmentRead {
     const isChecked = this.#options.rechecks !== true && checked.has(position + start, position + scan.bytes.length);
     let next = offset;
     while (scan.readHeader()) {
-      if (scan.baseOffset >= upTo || !scan.isComplete || scan.at + scan.sizeInBytes - start > limit) break;
+      if (scan.baseOffset >= upTo || scan.at + scan.sizeInBytes - start > limit) break;
+      if (!this.#isWhole(scan, position) || !this.#hasValidOffsets(scan)) break;
       if (!isChecked && !scan.hasValidCrc) {
         if (scan.at > start) break;
         const problem = `the batch at offset ${scan.baseOffset} has an invalid CRC`;
         throw corruptionAt(this.#segment.path, position + start, problem);
       }
-      next = scan.lastOffset + 1;
+      next = this.#lowestOffset = scan.lastOffset + 1;
       scan.skip();
     }
     if (!isChecked) checked.add(position + start, position + scan.at);

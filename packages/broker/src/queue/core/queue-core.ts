@@ -376,9 +376,12 @@ export class QueueCore {
     if (this.#workers.get(memberId)?.rows.size === 0) this.#workers.delete(memberId);
   }
 
-  /** Makes a job dead whose record is corrupt, so that it does not block the others. */
+  isActive({ row, offset }: AcquiredJob): boolean {
+    return this.#jobs.listOf(row) === List.ACTIVE && this.#jobs.offsetOf(row) === offset;
+  }
+
+  /** Makes an active job dead whose record is corrupt, so that it does not block the others. */
   onUnreadable({ row, offset }: AcquiredJob, decision: Decision): void {
-    if (this.#jobs.listOf(row) !== List.ACTIVE || this.#jobs.offsetOf(row) !== offset) return;
     this.#memberLocks.delete(offset);
     const error = `The leader cannot read the job's record at offset ${offset}. Redrive it once the log is repaired`;
     this.#finish(row, { outcome: JobOutcome.DEAD, error }, decision);
