@@ -42,6 +42,7 @@ export function logConfigOf(effective: EffectiveConfigs) {
     localRetentionMs: localRetention(values['local.retention.ms'], values['retention.ms']),
     localRetentionBytes: localRetention(values['local.retention.bytes'], values['retention.bytes']),
     keepsWholeLog: values['cleanup.policy'].includes('compact'),
+    compactsForSpace: values['job.queue.enable'],
   };
 }
 

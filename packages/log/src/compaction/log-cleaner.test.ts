@@ -1,9 +1,10 @@
 /** Tests when the cleaner runs, when it aborts, and what it checkpoints. */
 import { Chunks, must } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { decodeOffsets } from '../core/checkpoint-text.ts';
 import type { PartitionLog } from '../partition/partition-log.ts';
+import { FreeSpaceMonitor } from '../shared/free-space-monitor.ts';
 import { readBack } from '../testing/compaction-model.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 
@@ -187,4 +188,18 @@ test('a tombstone keeps its timestamp when delete.retention.ms is unlimited', as
   log.updateHighWatermark(2);
   expect(await clean(fixture)).toBe(true);
   expect(await fixture.world.run(log.offsetForTimestamp(0, { upTo: 2 }))).toMatchObject({ offset: 0, timestamp });
+});
+
+test.for([true, false])('compactsForSpace=%s on a nearly full disk without appends', async (compactsForSpace) => {
+  const config = { cleanupPolicy: ['compact'], fileDeleteDelayMs: 0, compactsForSpace } as const;
+  const fixture = await LogFixture.open({ config });
+  const log = fixture.log();
+  await put(fixture, log, 20);
+  vi.spyOn(FreeSpaceMonitor.prototype, 'isFilling', 'get').mockReturnValue(true);
+  onTestFinished(() => void vi.restoreAllMocks());
+  await fixture.world.advance(61_000);
+  await clean(fixture);
+  await fixture.world.advance(1000);
+  await clean(fixture);
+  expect((await readBack(fixture, log)).entries).toHaveLength(compactsForSpace ? 2 : 20);
 });

@@ -25,7 +25,12 @@ export interface LogCleanerOptions {
   readonly config: Partial<CleanerConfig> | undefined;
   readonly metrics: Metrics | undefined;
   readonly logs: () => Iterable<LogState>;
+  /** Seals the active segment of a log if it is older than `maxAgeMs`. */
+  readonly rollIfOld: (state: LogState, maxAgeMs: number) => void;
 }
+
+/** Limits how often a full disk makes the cleaner rewrite a log. */
+const urgentSegmentMs = 60_000;
 
 interface Candidate {
   readonly state: LogState;
@@ -121,10 +126,14 @@ export class LogCleaner {
     for (const state of this.#options.logs()) {
       if (!isCleanable(state) || this.#failed.has(state)) continue;
       if (state.config.maxCompactionLagMs !== Infinity && !(await loadFirstTimestamps(state))) continue;
+      const isUrgent = state.config.compactsForSpace && state.directory.freeSpace.isFilling;
+      // A full disk can stop all appends, so the roll must not wait for one.
+      if (isUrgent && isCleanable(state)) this.#options.rollIfOld(state, urgentSegmentMs);
       const plan = planOf(state);
       if (plan.cleanableBytes > 0 && plan.dirtyRatio > maxDirtyRatio) maxDirtyRatio = plan.dirtyRatio;
       if (plan.overdueMs > maxOverdueMs) maxOverdueMs = plan.overdueMs;
-      if (isDue(plan, state.config) && (best === undefined || isFilthier(plan, best.plan))) best = { state, plan };
+      const isWanted = isUrgent ? plan.cleanableBytes > 0 : isDue(plan, state.config);
+      if (isWanted && (best === undefined || isFilthier(plan, best.plan))) best = { state, plan };
       if (scheduler.mustYield) await scheduler.yield();
     }
     this.#metrics.maxDirtyRatio = maxDirtyRatio;

@@ -50,6 +50,8 @@ export interface LogConfig {
   readonly localRetentionBytes: number;
   /** If true, uploaded segments stay on disk, and remote storage is only a backup. */
   readonly keepsWholeLog: boolean;
+  /** If true, a disk that is about to fill up makes the cleaner compact all records that are a minute old. */
+  readonly compactsForSpace: boolean;
 }
 
 const dayMs = 86_400_000;
@@ -83,6 +85,7 @@ export const defaultLogConfig: LogConfig = {
   localRetentionMs: 7 * dayMs,
   localRetentionBytes: -1,
   keepsWholeLog: false,
+  compactsForSpace: false,
 };
 
 /** Returns the decompression limit for stored batches, which may have been accepted under a higher limit. */

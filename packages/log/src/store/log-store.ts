@@ -73,7 +73,9 @@ export class LogStore {
     this.#context = createContext(options, this.aging, () => this.logs());
     this.stats = this.#context.stats;
     const logs = (): Iterable<LogState> => statesOf(this.#logs.values());
-    this.cleaner = new LogCleaner({ world, logger, metrics, config: config.cleaner, logs });
+    const rollIfOld = ({ name }: LogState, maxAgeMs: number): void =>
+      this.#logs.get(name)?.log.tier.rollIfOld(maxAgeMs);
+    this.cleaner = new LogCleaner({ world, logger, metrics, config: config.cleaner, logs, rollIfOld });
     this.logDirs = new LogDirectories(options);
     this.#remover = new LogRemover(this.#context, this.cleaner.points, this.logDirs.all);
     this.moves = new LogMoves({
