@@ -11,6 +11,7 @@ import {
   type Job,
   type Queue,
   type QueueCounts,
+  type RequestEvent,
   type StoredJob,
 } from '../index.ts';
 import { eventually } from '../testing/share-groups.ts';
@@ -441,6 +442,23 @@ test('lost responses cause no false duplicate, no second run and no interruption
   await queue.resume();
   await untilCounts(queue, {});
   expect(runs).toEqual(['old', 'new'].map((id) => [id, 0]));
+});
+
+test('a worker acquires fewer jobs after each lost response', async () => {
+  const maxRecords: unknown[] = [];
+  const onSent = ({ api, request }: RequestEvent): void => {
+    if (api.name === 'ShareFetch') maxRecords.push((request as { maxRecords: number }).maxRecords);
+  };
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger, requestListener: { onSent } });
+  const queue = kafka.queue('slow-link');
+  await queue.pause();
+  await queue.add(range(20));
+  await queue.work(() => undefined, { concurrency: 16 }).ready();
+  await queue.describe();
+  using loss = servers.intercept({ api: 'ShareFetch', times: 1, disconnect: 'after' });
+  await queue.resume();
+  await untilCounts(queue, {});
+  expect([loss.requests.length, maxRecords.join()]).toEqual([1, expect.stringContaining('16,0,8,')]);
 });
 
 test('a worker does not report a completion whose lock expired during an outage', async () => {

@@ -63,6 +63,8 @@ export class Worker implements AsyncDisposable {
   #suspectStartsAt: Millis | undefined;
   #probation: Deadline | undefined;
   #nextToken = 0;
+  /** The most jobs to acquire at once. It shrinks after a failure, because the response may have been too slow. */
+  #maxJobs = maxJobsPerRequest;
   #hasJobs = true;
   #hasSuspects = false;
   #isThrottled = false;
@@ -238,7 +240,8 @@ export class Worker implements AsyncDisposable {
       // A lock duration of 0 unregisters the worker.
       lockMs: this.#state === 'leaving' && outcomes.length === this.#results.length ? 0 : this.#lockMs,
       nextToken: this.#nextToken,
-      maxJobs: this.#freeSlots,
+      // After a failure, other workers get a chance to take the jobs that this request releases.
+      maxJobs: this.#pending?.error === undefined ? Math.min(this.#freeSlots, this.#maxJobs) : 0,
       acceptsSuspect,
       isAlone,
       suspectToken: this.#mayRunSuspect(isAlone && this.#held.size - outcomes.length <= 1)
@@ -260,7 +263,15 @@ export class Worker implements AsyncDisposable {
       const response = await fetchJobs(leader, request, requestTimeoutMs);
       this.#onResponse(response, this.#results.splice(0, outcomes.length));
       this.#renewedAt = sentAt;
+      if (
+        response.deliveries.length >= this.#maxJobs &&
+        cluster.world.clock.monotonic() - sentAt < requestTimeoutMs / 4
+      )
+        this.#maxJobs *= 2;
       this.#startSuspect(request);
+    } catch (error) {
+      if (request.maxJobs > 0) this.#maxJobs = Math.ceil(request.maxJobs / 2);
+      throw error;
     } finally {
       if (!hadSuspect && this.#suspect === undefined) idle.isolation.release(this.#idle);
     }
