@@ -19,6 +19,7 @@ import {
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
+import { clusterResource } from '@tidelog/security';
 import { indexBytesOf } from './core/job-table.ts';
 import type { JobState, UnchangedJobs } from './core/queue-core.ts';
 import {
@@ -218,6 +219,8 @@ const operations: Readonly<Record<number, Operation>> = {
 const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, context) => {
   const { requestId, ids, schedule } = request;
   const queue = await open(deps, context, request.queue, operations[request.action] ?? 'WRITE');
+  if (request.owner !== null && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource))
+    throw new ProtocolError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'a request with an owner needs CLUSTER_ACTION');
   checkRange('the number of IDs', ids?.length ?? 0, maxJobsPerRequest);
   const bytes = (ids ?? []).reduce((sum, id) => sum + indexBytesOf(id.length), schedule?.template.length ?? 0);
   charge(deps, context, 'producer_byte_rate', bytes);
@@ -301,7 +304,7 @@ function alter(
     case QueueAction.SCHEDULE:
       if (schedule === null) throw invalid('the request has no schedule');
       checkRange('everyMs', schedule.everyMs, maxTime);
-      declare(queue, { ...schedule, ...ownerOf(context) }, decision);
+      declare(queue, { ...schedule, ...ownerOf(context), ...request.owner }, decision);
       return 1;
     case QueueAction.UNSCHEDULE:
       return named((id) => core.schedules.remove(id.toString(), decision));

@@ -7,6 +7,10 @@ import { Kafka, routeTo, type RequestEvent } from '../index.ts';
 import { eventually } from '../testing/share-groups.ts';
 
 const dayMs = 86_400_000;
+const withAuthorizer = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'allow.everyone.if.no.acl.found': true,
+};
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const connect = ({ bootstrap }: TestCluster): Kafka =>
   new Kafka({ brokers: bootstrap, logger: silentLogger, retryBackoffMs: 10, retryBackoffMaxMs: 100 });
@@ -76,11 +80,7 @@ test.concurrent('an idle leader commits a record for reads, which a replaced lea
 });
 
 test.concurrent('a schedule is overdue while its principal lacks the Write permission', async () => {
-  const settings = {
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'allow.everyone.if.no.acl.found': true,
-  };
-  await using cluster = await createCluster({ settings });
+  await using cluster = await createCluster({ settings: withAuthorizer });
   await using kafka = connect(cluster);
   const queue = kafka.queue('jobs');
   await queue.schedule('daily', 'job', { everyMs: dayMs });
@@ -90,6 +90,25 @@ test.concurrent('a schedule is overdue while its principal lacks the Write permi
   await cluster.clock.advance({ days: 2 });
   const { waiting, oldestDueAgeMs } = must(await queue.describe());
   expect([waiting, oldestDueAgeMs >= dayMs]).toEqual([0, true]);
+});
+
+test.concurrent("a schedule for another user needs that user's permission, and CLUSTER_ACTION", async () => {
+  await using cluster = await createCluster({ settings: withAuthorizer });
+  await using kafka = connect(cluster);
+  const queue = kafka.queue('jobs');
+  const declare = (id: string) =>
+    queue.scheduleFor({ principal: `User:${id}`, remoteAddress: '::1' }, { id, value: 1 }, { everyMs: dayMs });
+  await Promise.all([declare('allowed'), declare('revoked')]);
+  const onQueue = { resourceType: 'TOPIC', resourceName: 'jobs', operation: 'WRITE' } as const;
+  await kafka.admin.createAcls([
+    { ...onQueue, principal: 'User:allowed' },
+    { ...onQueue, principal: 'User:ANONYMOUS' },
+    { resourceType: 'CLUSTER', resourceName: 'kafka-cluster', operation: 'DESCRIBE', principal: 'User:ANONYMOUS' },
+  ]);
+  await eventually(() => expect(declare('revoked')).rejects.toThrow('CLUSTER_AUTHORIZATION_FAILED'));
+  await cluster.clock.advance({ days: 1, minutes: 1 });
+  await eventually(async () => expect(await queue.describe()).toMatchObject({ waiting: 1 }));
+  expect((await queue.describe())?.oldestDueAgeMs).toBeGreaterThanOrEqual(60_000);
 });
 
 test.concurrent('a full queue rejects new jobs, but retries its own and leaves space for other queues', async () => {

@@ -288,14 +288,23 @@ export class Queue<Value = unknown, Input = Value> {
    * await emails.schedule('digest', digest, { cron: '0 9 * * MON', timeZone: 'Europe/Berlin' });
    * ```
    */
-  async schedule(id: string, value: Input, options: ScheduleOptions): Promise<void> {
+  schedule(id: string, value: Input, options: ScheduleOptions): Promise<void> {
+    return this.scheduleFor(null, { id, value }, options);
+  }
+
+  /** @internal Like {@link schedule}, but the jobs need the permission of `owner`. That requires CLUSTER_ACTION. */
+  async scheduleFor(
+    owner: { readonly principal: string; readonly remoteAddress: string } | null,
+    { id, value }: { readonly id: string; readonly value: Input },
+    options: ScheduleOptions,
+  ): Promise<void> {
     checkScheduleOptions(options);
     const { cron = '', timeZone = cron && 'UTC', everyMs = 0 } = options;
     const key = Buffer.from(checkedJobId(id));
     const bytes = toBytes(await serialize(this.#typed, 'value', value));
     const template = buildBatch({ records: [{ key, value: bytes, timestamp: 0, headers: recordHeadersOf(options) }] });
     const schedule = { id, cron, timeZone, everyMs: Math.ceil(everyMs), template };
-    await this.#alter({ action: QueueAction.SCHEDULE, schedule }, { ...options, create: true });
+    await this.#alter({ action: QueueAction.SCHEDULE, schedule, owner }, { ...options, create: true });
   }
 
   /** Removes a schedule, but not the jobs that it has added. Resolves with false if there is no such schedule. */

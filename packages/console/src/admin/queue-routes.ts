@@ -71,7 +71,7 @@ export function addQueueRoutes(app: FastifyInstance, context: AdminContext): voi
 }
 
 /** The bodies of these requests contain a job's value, so the write log omits them. */
-function addCreationRoutes(app: FastifyInstance, { kafka }: AdminContext): void {
+function addCreationRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
   app.post<OfQueue & { Body: NewJob }>(
     '/queues/:queue/jobs',
     describe({ summary: 'Add a job', needs: 'WRITE TOPIC', body: NewJob, response: ById, status: 201 }),
@@ -90,9 +90,10 @@ function addCreationRoutes(app: FastifyInstance, { kafka }: AdminContext): void 
       body: NewSchedule,
       response: emptyResponse,
     }),
-    async ({ params, body: { id, value, ...options } }) => {
-      const queue = await existingQueue(kafka, params.queue);
-      await queue.schedule(id, Buffer.from(value), options);
+    async (request) => {
+      const { id, value, ...options } = request.body;
+      const queue = await existingQueue(kafka, request.params.queue);
+      await queue.scheduleFor(viewerOf(request).context, { id, value: Buffer.from(value) }, options);
       return {};
     },
   );

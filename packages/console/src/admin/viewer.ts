@@ -37,6 +37,10 @@ export class Viewer implements Visibility {
     this.#context = { principal, remoteAddress, listenerName: 'admin.listeners' };
   }
 
+  get context(): AuthorizationContext {
+    return this.#context;
+  }
+
   canDescribe(type: 'TOPIC' | 'GROUP', name: string): boolean {
     return this.may('DESCRIBE', { type, name });
   }

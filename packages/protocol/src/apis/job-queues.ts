@@ -200,6 +200,8 @@ export const AlterQueue = api('AlterQueue', {
     limits: struct(queueLimitFields, { nullable: true, default: null }),
     // `template` is a batch with the job record to add at each occurrence.
     schedule: struct({ ...scheduleFields, template: bytes() }, { nullable: true, default: null }),
+    // The user for whom a broker's console declares the schedule. This requires CLUSTER_ACTION, like an Envelope.
+    owner: struct({ principal: string(), remoteAddress: string() }, { nullable: true, default: null }),
   },
   // `count` is the number of jobs or schedules that were changed. With `hasMore`, a purge needs another request.
   response: { ...result, count: int32({ default: 0 }), hasMore: boolean({ default: false }), logEnd },
