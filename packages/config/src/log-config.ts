@@ -23,7 +23,7 @@ export function logConfigOf(effective: EffectiveConfigs) {
     retentionMs: values['retention.ms'],
     retentionBytes: values['retention.bytes'],
     cleanupPolicy: values['cleanup.policy'],
-    maxMessageBytes: Math.max(values['max.message.bytes'], values['job.queue.enable'] ? minQueueBatchBytes : 0),
+    maxMessageBytes: values['max.message.bytes'],
     ...decompressionLimits(effective, values),
     messageTimestampType: values['message.timestamp.type'],
     messageTimestampBeforeMaxMs: unlimited(values['message.timestamp.before.max.ms']),
@@ -42,11 +42,9 @@ export function logConfigOf(effective: EffectiveConfigs) {
     localRetentionMs: localRetention(values['local.retention.ms'], values['retention.ms']),
     localRetentionBytes: localRetention(values['local.retention.bytes'], values['retention.bytes']),
     keepsWholeLog: values['cleanup.policy'].includes('compact'),
+    compactsForSpace: values['job.queue.enable'],
   };
 }
-
-/** The leader of a job queue must always be able to write its own records. */
-const minQueueBatchBytes = 64 * 1024;
 
 /** Bounds the size of an upload, and the data that a new replica of a tiered partition copies from the leader. */
 const maxTieredSegmentBytes = 128 * 1024 * 1024;

@@ -94,7 +94,10 @@ export class QueuePartition implements ReplicaWatcher {
     this.#appendedAt = deps.world.clock.monotonic();
     this.#clockCheckAt = this.#appendedAt + clockCheckMs;
     this.replica = replica;
-    this.core = new QueueCore(deps.world.random.below(2 ** 31), () => this.#maxLocks);
+    this.core = new QueueCore(deps.world.random.below(2 ** 31), {
+      maxLocks: () => this.#maxLocks,
+      hasFreeMemory: () => deps.budget.used < deps.budget.max(),
+    });
     this.log = new QueueLog(deps.world, replica);
     this.#loading = this.#load().catch((error: unknown) => this.fail(errorMessage(error)));
     replica.watch(this);
@@ -333,6 +336,8 @@ export class QueuePartition implements ReplicaWatcher {
       const outcome = this.replica.append(Chunks.of(buildBatch({ records })), {
         acks: -1,
         origin: 'coordinator',
+        // max.message.bytes limits each job. A rejected batch would discard the index, again after every reload.
+        isVerbatim: true,
         expectedLeaderEpoch: this.#leaderEpoch,
         waiter: records === batches.at(-1) ? { settled: false, onAcknowledged } : undefined,
       });

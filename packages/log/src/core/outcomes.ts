@@ -26,6 +26,8 @@ export interface AppendOptions {
    * in this partition.
    */
   readonly verificationGuard?: VerificationGuard | undefined;
+  /** Skips recompression and the size limits for a coordinator's batch. The caller must bound the size itself. */
+  readonly isVerbatim?: boolean;
   /** The header of a client batch, if the caller has already parsed it. */
   readonly header?: BatchHeader | undefined;
   /** The result of `validateLargeBatch`. If it is set, the log does not scan the records again. */
@@ -89,7 +91,7 @@ export interface ReadOptions {
    * this, because it would not yield to the event loop between reads.
    */
   readonly allowCachedRead?: boolean | undefined;
-  /** Verifies the CRCs of all batches that are read from a file, even of those that this process has written. */
+  /** Verifies the CRCs and offsets of all batches that are read from a file, even if this process has written them. */
   readonly rechecks?: boolean;
   /** If true, the records may wrap a `SegmentRegion`, which can only be sent to a socket and must be released. */
   readonly allowRegion?: boolean | undefined;
