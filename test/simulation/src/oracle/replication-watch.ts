@@ -18,6 +18,7 @@
 import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
 import { minInsyncReplicasOf } from '../cluster/settings.ts';
+import { headersOf } from './deleted-records.ts';
 import type { ObservedCluster } from './partition-views.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { quorumLeader } from '../cluster/voters.ts';
@@ -89,6 +90,7 @@ export class ReplicationWatch {
     if (this.#cluster.scheduler.now - known.hiddenAt >= maxResponseDelayMs) return false;
     // The leader may have committed the record while it was starting up and could not be inspected. Check instead that
     // min.insync.replicas replicas have had the record. If that minimum is 1, the leader alone is enough.
+    if (offset >= known.replicatedEnd) this.#readStartingNodes(known);
     if (minInsyncReplicasOf(topic, this.#cluster.settings) > 1 && offset >= known.replicatedEnd) return false;
     this.#cluster.exempt('commit by a starting leader');
     return true;
@@ -189,7 +191,7 @@ export class ReplicationWatch {
 
   #poll(known: Replication): void {
     const { topic, partition, ends } = known;
-    const { nodes, settings, scheduler } = this.#cluster;
+    const { nodes, scheduler } = this.#cluster;
     let leader = -1;
     const seen = new Map<number, number>();
     // Keep the maximum, because a deposed leader has older follower offsets than its successor (seed 23004883).
@@ -216,6 +218,18 @@ export class ReplicationWatch {
       // 25002064).
       if (leader < 0 || quorumLeader(this.#cluster) === undefined) known.hiddenAt = scheduler.now;
     }
+    this.#updateEnds(known, seen);
+  }
+
+  /** If the leader and its followers are all starting, only their disks show what they have replicated. */
+  #readStartingNodes(known: Replication): void {
+    const starting = this.#cluster.nodes.filter(({ state }) => state === 'starting');
+    this.#updateEnds(known, new Map(starting.map((node) => [node.id, storedEndOf(node, known)])));
+  }
+
+  #updateEnds(known: Replication, seen: ReadonlyMap<number, number>): void {
+    const { topic, ends } = known;
+    const { settings } = this.#cluster;
     const news = [...seen].filter(([id, end]) => ends.get(id) !== end);
     if (news.length === 0) return;
     for (const [id, end] of news) ends.set(id, end);
@@ -232,6 +246,19 @@ export class ReplicationWatch {
     }
     return replication;
   }
+}
+
+/** Returns the end offset of the last batch in a node's segment files, or 0 if there is none. */
+function storedEndOf({ dataVolumes }: SimNode, { topic, partition }: Replication): number {
+  const ends = dataVolumes.flatMap((volume) => {
+    const { disk, mountPoint } = volume;
+    const directory = `${mountPoint}/${topic}-${partition}`;
+    if (disk.stat(directory) === undefined) return [];
+    const segments = disk.list(directory).filter((name) => name.endsWith('.log'));
+    const read = (name: string): Buffer => volume.withoutFaults(() => disk.readFile(`${directory}/${name}`));
+    return segments.map((name) => headersOf(read(name)).at(-1)?.nextOffset ?? 0);
+  });
+  return Math.max(0, ...ends);
 }
 
 function keyOf({ topicId, partition }: Replica, node: number, brokerEpoch: number): string {
