@@ -90,9 +90,8 @@ function addCreationRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminConte
       body: NewSchedule,
       response: emptyResponse,
     }),
-    async (request) => {
-      const { id, value, ...options } = request.body;
-      const queue = await existingQueue(kafka, request.params.queue);
+    async ({ params, body: { id, value, ...options } }, { request }) => {
+      const queue = await existingQueue(kafka, params.queue);
       await queue.scheduleFor(viewerOf(request).context, { id, value: Buffer.from(value) }, options);
       return {};
     },
