@@ -191,7 +191,7 @@ test('a tombstone keeps its timestamp when delete.retention.ms is unlimited', as
 });
 
 test.for([true, false])('compactsForSpace=%s on a nearly full disk without appends', async (compactsForSpace) => {
-  const config = { cleanupPolicy: ['compact'], fileDeleteDelayMs: 0, compactsForSpace } as const;
+  const config = { cleanupPolicy: ['compact'], compactsForSpace } as const;
   const fixture = await LogFixture.open({ config });
   const log = fixture.log();
   await put(fixture, log, 20);
@@ -202,4 +202,5 @@ test.for([true, false])('compactsForSpace=%s on a nearly full disk without appen
   await fixture.world.advance(1000);
   await clean(fixture);
   expect((await readBack(fixture, log)).entries).toHaveLength(compactsForSpace ? 2 : 20);
+  expect(JSON.stringify(fixture.world.disk.list(log.path))).not.toContain('.deleted');
 });

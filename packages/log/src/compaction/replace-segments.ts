@@ -25,7 +25,9 @@ export async function replaceSegments(state: LogState, old: readonly Segment[], 
   renameSegment(state, fresh, { suffix: '', logFirst: true });
   state.segments.replaceCompacted(old, fresh);
   const toRemove = old.flatMap((segment) => segment.paths());
-  state.files.commit(async () => removeLater(state, toRemove, state.config.fileDeleteDelayMs));
+  // With the delay, a cleaning would need free space for everything that it copies meanwhile.
+  const delayMs = state.directory.freeSpace.isFilling ? 0 : state.config.fileDeleteDelayMs;
+  state.files.commit(async () => removeLater(state, toRemove, delayMs));
   await state.files.settled();
   await state.context.world.disk.syncDirectory(state.path);
 }
