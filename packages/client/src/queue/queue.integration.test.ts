@@ -444,6 +444,23 @@ test('lost responses cause no false duplicate, no second run and no interruption
   expect(runs).toEqual(['old', 'new'].map((id) => [id, 0]));
 });
 
+test('a worker stays unhealthy while only its acquisitions fail', async () => {
+  await using kafka = client();
+  const queue = kafka.queue('unreadable');
+  await queue.add('job');
+  const send = kafka.cluster.requestOnce.bind(kafka.cluster);
+  const health: boolean[] = [];
+  const spy = vi.spyOn(kafka.cluster, 'requestOnce').mockImplementation((...args) => {
+    const [, api, build] = args;
+    if (api.name !== 'ShareFetch' || (build as () => { maxRecords: number })().maxRecords === 0) return send(...args);
+    if (health.push(worker.health().isHealthy) === 3) spy.mockRestore();
+    return Promise.reject(new KafkaError('UNKNOWN_SERVER_ERROR', 'the job is unreadable'));
+  });
+  const worker = queue.work(() => undefined);
+  await untilCounts(queue, {});
+  expect([health, worker.health().isHealthy]).toEqual([[true, false, false], true]);
+});
+
 test('a worker acquires fewer jobs after each lost response', async () => {
   const maxRecords: unknown[] = [];
   const onSent = ({ api, request }: RequestEvent): void => {

@@ -68,12 +68,16 @@ export class Worker implements AsyncDisposable {
   #hasJobs = true;
   #hasSuspects = false;
   #isThrottled = false;
+  /** False until a request has failed, because the first retry needs no backoff. */
+  #isBackingOff = false;
   /** True if the leader needs the list of held jobs, to renew their locks or to release the others. */
   #mustReport = false;
   /** True while a request is scheduled, in flight or backing off. */
   #isBusy = false;
   /** When the first request since the last success was sent, and the latest error. */
   #pending: { readonly since: Millis; error?: unknown } | undefined;
+  /** The same since an acquisition failed. A successful request that acquires nothing does not reset it. */
+  #failedAcquisition: { readonly since: Millis; error?: unknown } | undefined;
   /** When the latest successful request was sent. */
   #renewedAt: Millis = 0;
   #fatalError: unknown;
@@ -127,7 +131,8 @@ export class Worker implements AsyncDisposable {
   health(): ConsumerHealth {
     const { problems } = this.#runner;
     const now = this.#host.cluster.world.clock.monotonic();
-    const { since = now, error } = this.#pending ?? {};
+    const { since = now } = this.#failedAcquisition ?? this.#pending ?? {};
+    const error = this.#pending?.error ?? this.#failedAcquisition?.error;
     if (this.#fatalError !== undefined) problems.push(`The worker has stopped: ${errorText(this.#fatalError)}`);
     else if (now - since > unresponsiveAfterMs || (error !== undefined && !isRetriableError(error))) {
       const seconds = Math.round((now - since) / 1000);
@@ -261,6 +266,8 @@ export class Worker implements AsyncDisposable {
       if (this.#state === 'starting')
         await leader.sendOnce(DescribeQueue, { queue: leader.name }, { requestTimeoutMs });
       const response = await fetchJobs(leader, request, requestTimeoutMs);
+      if (request.maxJobs > 0 || this.#freeSlots === 0 || !(response.hasJobs || response.hasSuspects))
+        this.#failedAcquisition = undefined;
       this.#onResponse(response, this.#results.splice(0, outcomes.length));
       this.#renewedAt = sentAt;
       if (
@@ -270,7 +277,10 @@ export class Worker implements AsyncDisposable {
         this.#maxJobs *= 2;
       this.#startSuspect(request);
     } catch (error) {
-      if (request.maxJobs > 0) this.#maxJobs = Math.ceil(request.maxJobs / 2);
+      if (request.maxJobs > 0) {
+        this.#maxJobs = Math.ceil(request.maxJobs / 2);
+        this.#failedAcquisition = { since: this.#failedAcquisition?.since ?? sentAt, error };
+      }
       throw error;
     } finally {
       if (!hadSuspect && this.#suspect === undefined) idle.isolation.release(this.#idle);
@@ -282,7 +292,8 @@ export class Worker implements AsyncDisposable {
     const canHaveExpired = this.#host.cluster.world.clock.monotonic() - this.#renewedAt >= this.#lockMs;
     const rejected = new Set(this.#pending?.error === undefined || canHaveExpired ? response.lost : []);
     this.#pending = undefined;
-    this.#backoff.reset();
+    this.#isBackingOff = this.#failedAcquisition !== undefined;
+    if (!this.#isBackingOff) this.#backoff.reset();
     if (this.#state === 'starting') this.#state = 'working';
     this.#ready.resolve();
     ({ hasJobs: this.#hasJobs, hasSuspects: this.#hasSuspects } = response);
@@ -379,7 +390,8 @@ export class Worker implements AsyncDisposable {
   /** Creates a missing queue, or waits for the backoff. */
   async #recover(failure: unknown): Promise<void> {
     this.#mustReport = true;
-    const isFirstFailure = this.#pending?.error === undefined;
+    const isFirstFailure = !this.#isBackingOff;
+    this.#isBackingOff = true;
     let error = failure;
     if (isMissingQueue(failure)) {
       if (this.#state === 'leaving') return this.#finish();
@@ -420,7 +432,7 @@ export class Worker implements AsyncDisposable {
   #finish(error?: unknown): void {
     this.#state = 'closed';
     this.#fatalError = error;
-    this.#pending = undefined;
+    this.#pending = this.#failedAcquisition = undefined;
     this.#deadlines.close();
     this.#runner.close();
     this.#host.idle.remove(this.#idle);
