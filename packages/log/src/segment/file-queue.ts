@@ -9,7 +9,7 @@
  * - Reads, writes and syncs of an open file do not occupy the queue, so an append waits only if its file is not open.
  */
 import { DiskError, type DiskFile, type Logger, type OpenMode, type World } from '@tidelog/core';
-import type { PendingReads } from '../shared/pending-reads.ts';
+import type { PendingReads } from './pending-reads.ts';
 import type { FileHandles } from './file-handles.ts';
 
 /** The retry interval while disk space or file descriptors are exhausted. */

@@ -3,7 +3,7 @@ import type { DiskError, Millis, Uuid } from '@tidelog/core';
 import type { CheckpointEntry } from '../core/checkpoint-text.ts';
 import type { FreeSpaceMonitor } from './free-space-monitor.ts';
 import { LogOfflineError } from './log-offline-error.ts';
-import { PendingReads } from './pending-reads.ts';
+import { PendingReads } from '../segment/pending-reads.ts';
 import { Semaphore } from './semaphore.ts';
 
 export interface LogDirectory {
