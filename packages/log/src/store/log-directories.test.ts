@@ -26,3 +26,20 @@ test('a cordoned directory receives new logs only if all directories are cordone
   fixture.store.logDirs.cordon(['*']);
   expect([2, 3].map((partition) => placeOf(fixture, partition))).toEqual(['a', 'b']);
 });
+
+test('no log is still being recovered after the store has opened with a failed directory', async () => {
+  const fixture = await LogFixture.open();
+  const { world } = fixture;
+  for (let partition = 0; partition < 10; partition++) await fixture.put(fixture.log(partition), ['a']);
+  const paths: string[] = [];
+  world.disk.fault = (operation, path) => {
+    paths.push(path);
+    return operation === 'read' && path.startsWith('/data/t-1/') ? 'EIO' : undefined;
+  };
+  world.disk.killProcess();
+  await fixture.openStore();
+  expect(fixture.store.directories()).toMatchObject([{ offline: true }]);
+  paths.length = 0;
+  await world.settle();
+  expect(paths).toEqual([]);
+});

@@ -68,7 +68,13 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
     }
   };
   const workers = clean ? 1 : Math.max(1, load.concurrency);
-  await Promise.all(Array.from({ length: workers }, worker));
+  const loading = Array.from({ length: workers }, worker);
+  await Promise.all(loading).catch(async (error: unknown) => {
+    // Loading blocks the event loop, so the other workers must end before the node starts without this directory.
+    found.length = 0;
+    await Promise.allSettled(loading);
+    throw error;
+  });
   return { loaded, moves: names.flatMap((name) => parseMoveDirectory(name) ?? []) };
 }
 
