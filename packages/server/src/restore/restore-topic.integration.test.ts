@@ -67,9 +67,30 @@ test('an undelete ignores the topic policy, and does not silently omit a partial
   });
   await admin.deleteTopics(['orders']);
   await eventually(async () => (await readHistory(bucket)).deletedTopics).toHaveLength(1);
-  expect(await cluster.restoreTopic('orders')).toContain('--newest');
+  const { lastSeenAt } = must((await readHistory(bucket)).deletedTopics[0]);
+  for (const at of [-1, lastSeenAt]) expect(await cluster.restoreTopic('orders', { at })).toContain('--newest');
   expect(await cluster.restoreTopic('orders', { acceptsPartial: true })).toBe('');
   expect(await cluster.consume('orders')).toEqual(['0', '1']);
+});
+
+test('an undelete before the next checkpoint does not choose an earlier topic with the same name', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket, kafka } = cluster;
+  const fill = async (value: string): Promise<void> => {
+    await kafka.admin.createTopics({ orders: {} });
+    await cluster.produce('orders', [value]);
+    await cluster.backedUp();
+  };
+  await fill('earlier');
+  await kafka.admin.deleteTopics(['orders']);
+  await fill('current');
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put') throw new BucketError('denied', key, 'no access');
+  };
+  await kafka.admin.deleteTopics(['orders']);
+  expect(await cluster.restoreTopic('orders')).toBe('');
+  bucket.intercept = undefined;
+  expect(await cluster.consume('orders')).toEqual(['current']);
 });
 
 test('the history finds a deleted topic without reading every metadata image', async () => {

@@ -76,11 +76,17 @@ export async function restoreTopic(
   };
 }
 
-async function findBackup({ world, bucket, settings }: RestoreTopicDeps, request: Request): Promise<StoredBackup> {
+async function findBackup(
+  { world, bucket, settings, controller }: RestoreTopicDeps,
+  request: Request,
+): Promise<StoredBackup> {
   const scheduler = Scheduler.of(world);
   const all = await listCheckpoints(bucket);
+  const existing = Array.from(controller.image.topics, ({ id }) => id);
   let at = request.at < 0 ? undefined : request.at;
-  for await (const { topic, lastSeenAt } of at === undefined ? deletedTopics(bucket, all, scheduler) : []) {
+  for await (const { topic, lastSeenAt } of at === undefined
+    ? deletedTopics(bucket, all, { scheduler, existing })
+    : []) {
     if (topic !== request.name) continue;
     at = lastSeenAt;
     break;
@@ -89,8 +95,8 @@ async function findBackup({ world, bucket, settings }: RestoreTopicDeps, request
   at ??= all.at(-1)?.time;
   const backup = await readBackup(bucket, { ...request, at }, scheduler);
   if (backup === undefined) throw new NoCheckpointError('remote.storage.url has no backup yet');
-  if (request.at < 0 && !request.acceptsPartial && at !== undefined && backup.checkpoint.time !== at) {
-    // Without a chosen time, the operator expects all records that the backup has.
+  if (!request.acceptsPartial && at !== undefined && backup.checkpoint.time !== at) {
+    // The operator expects all records that the backup had at that time.
     const latest = (await readBackup(bucket, { at, acceptsPartial: true }, scheduler)) ?? backup;
     if (contentOf(latest, request.name) !== contentOf(backup, request.name))
       throw choiceRequired(backup.checkpoint.time, latest.checkpoint.time);
