@@ -110,6 +110,29 @@ export const alertScenarios: readonly Scenario[] = [
     alerts: [
       { alert: 'TidelogHealthMetricsMissing', labels: nodeA, from: 15 },
       { alert: 'TidelogHealthMetricsMissing', labels: nodeB, from: 10 },
+      { alert: 'TidelogClusterNotStarting', from: 15 },
+    ],
+  },
+  {
+    name: 'all nodes keep crashing while they load their logs',
+    series: {
+      'up{instance="a"}': '1 1 0 '.repeat(20),
+      'up{instance="b"}': '0 1 1 '.repeat(20),
+      [finding('unknown', 'a')]: '_x60',
+      [finding('unknown', 'b')]: '_x60',
+    },
+    alerts: [{ alert: 'TidelogClusterNotStarting', from: 5 }],
+  },
+  {
+    name: 'all nodes keep crashing after their startup',
+    series: {
+      'process_start_time_seconds{instance="a"}': '0+1x60',
+      'process_start_time_seconds{instance="b"}': '0+1x60',
+    },
+    alerts: [
+      { alert: 'TidelogNodeRestarting', labels: nodeA, from: 5 },
+      { alert: 'TidelogNodeRestarting', labels: nodeB, from: 5 },
+      { alert: 'TidelogClusterNotStarting', from: 9 },
     ],
   },
   {

@@ -397,6 +397,19 @@ groups:
           summary: No node of the cluster responds to Prometheus
           description: Start the nodes. If they are running, check the scrape targets and the network, because the other alerts have no data.
           runbook_url: docs/troubleshooting.md#cluster-down
+      # A node responds to scrapes while it loads its logs, but reports no health findings until it has loaded them.
+      - alert: TidelogClusterNotStarting
+        expr: >-
+          group by (kafka_cluster) (max_over_time(up{job="tidelog"}[5m]) == 1)
+          unless group by (kafka_cluster) (last_over_time(tidelog_health_findings{job="tidelog"}[5m]))
+          or count by (kafka_cluster) (changes(process_start_time_seconds{job="tidelog"}[15m]) > 3)
+          > count by (kafka_cluster) (up{job="tidelog"}) / 2
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: No node completes its startup, or most nodes keep restarting
+          description: Check the log of each node's previous run, and whether it exceeds its memory limit.
+          runbook_url: docs/troubleshooting.md#node-down
       - alert: TidelogBrokerDown
         expr: up{job="tidelog"} == 0
         for: 30s
