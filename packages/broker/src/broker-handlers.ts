@@ -107,11 +107,13 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
   const { world, logger, clientImage: image, authorizer, clusterId, settings, topicCreation } = parts;
   const pick = (count: number): number => world.random.below(count);
   const coordinators = coordinatorKinds(parts);
+  const isImageStale = (): boolean =>
+    parts.replicas.withdrawal !== 'none' || parts.replicas.isolation.hasSessionExpired;
   return [
     bind(metadata, {
       clusterId,
       image,
-      isImageStale: () => parts.replicas.isolation.hasSessionExpired,
+      isImageStale,
       authorizer,
       quotas: parts.quotas,
       topicCreation,
@@ -126,6 +128,7 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
     bind(describeCluster, { clusterId, image, authorizer, pick }),
     bind(describeTopicPartitions, {
       image,
+      isImageStale,
       authorizer,
       maxPartitions: settings.current['max.request.partition.size.limit'],
     }),

@@ -1,7 +1,15 @@
 import { Chunks, createNodeWorld, type World } from '@tidelog/core';
 import { defaultLogConfig, type PartitionLog } from '@tidelog/log';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
-import { buildBatch, CreateTopics, ErrorCode, Fetch, Metadata, Produce } from '@tidelog/protocol';
+import {
+  buildBatch,
+  CreateTopics,
+  DescribeTopicPartitions,
+  ErrorCode,
+  Fetch,
+  Metadata,
+  Produce,
+} from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { pause, until } from './testing/client.ts';
 import { batchOf } from './testing/records.ts';
@@ -158,6 +166,8 @@ test('a broker that a heartbeat response has fenced stops leading before its met
   standalone.onHeartbeat = () => ({ isCaughtUp: false, isFenced: true });
   await until(() => broker.state === 'fenced', 'the broker to be fenced');
   expect(await errors()).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.LEADER_NOT_AVAILABLE]);
+  const unknown = await standalone.request(DescribeTopicPartitions, { topics: [{ name: 'new' }], cursor: null });
+  expect(unknown.topics[0]?.errorCode).toBe(ErrorCode.LEADER_NOT_AVAILABLE);
   standalone.onHeartbeat = () => ({ isCaughtUp: true, isFenced: false });
   await until(() => broker.state === 'running', 'the broker to be unfenced');
   // The broker is the leader again. It was registered without listeners.
@@ -215,6 +225,11 @@ test('a broker without a session is unready, and lets clients retry requests tha
   const lookUp = async () =>
     (await node.request(Metadata, { topics: [{ name: 'new' }], allowAutoTopicCreation: false })).topics[0]?.errorCode;
   await until(() => node.broker.notReady() === undefined, 'the broker to be ready');
+  // The heartbeat interval can exceed this broker's session timeout if the controller has a longer one.
+  await until(() => node.heartbeats.length > 2, 'a completed heartbeat');
+  skippedMs += 25 * 3_600_000;
+  expect(node.broker.replicas.isolation.isHeartbeatOverdue).toBe(false);
+  skippedMs -= 25 * 3_600_000;
   node.onHeartbeat = () => {
     skippedMs += 4 * 3_600_000;
     return expect.unreachable('the heartbeat is lost');

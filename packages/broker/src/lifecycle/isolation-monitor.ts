@@ -30,6 +30,7 @@ export class IsolationMonitor {
   /** The earliest time of the next poll, or Infinity while one is in flight. */
   #pollAt: Millis = -Infinity;
   #isIsolated = false;
+  #hasHeartbeatFailed = false;
   /** The time of each follower's latest Fetch request. */
   readonly #fetchedAt = new Map<number, Millis>();
 
@@ -41,10 +42,10 @@ export class IsolationMonitor {
     return this.#isIsolated;
   }
 
-  /** True if no heartbeat has succeeded for so long that a working controller has fenced this broker. */
+  /** True if the heartbeats have failed for so long that a working controller has fenced this broker. */
   get isHeartbeatOverdue(): boolean {
     const { clock, sessionTimeoutMs } = this.#deps;
-    return clock.monotonic() - this.#contactAt >= sessionTimeoutMs;
+    return this.#hasHeartbeatFailed && clock.monotonic() - this.#contactAt >= sessionTimeoutMs;
   }
 
   /** Like `isHeartbeatOverdue`, but false for an overloaded broker, whose requests time out on any network. */
@@ -59,6 +60,7 @@ export class IsolationMonitor {
   onHeartbeat({ hasSucceeded }: { readonly hasSucceeded: boolean }): void {
     const { clock, sessionTimeoutMs, onChecked } = this.#deps;
     const now = clock.monotonic();
+    this.#hasHeartbeatFailed = !hasSucceeded;
     if (hasSucceeded) {
       this.#contactAt = now;
       this.#isIsolated = false;

@@ -11,6 +11,8 @@ import { isInternalTopic } from '../../internal-topics.ts';
 
 export interface DescribeTopicPartitionsDeps {
   readonly image: () => MetadataImage;
+  /** See `MetadataDeps`. */
+  readonly isImageStale?: () => boolean;
   readonly authorizer: Authorizer;
   /** max.request.partition.size.limit */
   readonly maxPartitions: number;
@@ -48,7 +50,8 @@ function* describePage(
     }
     const topic = image.topics.get(name);
     if (topic === undefined) {
-      topics.push(failed(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+      const error = deps.isImageStale?.() ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      topics.push(failed(name, error));
       continue;
     }
     if (remaining === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };

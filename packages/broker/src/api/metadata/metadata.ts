@@ -21,7 +21,7 @@ import { distinctItems } from '../duplicate-items.ts';
 export interface MetadataDeps {
   readonly clusterId: string;
   readonly image: () => MetadataImage;
-  /** Returns true if the broker has lost the controller, so that the image may lack topics that exist. */
+  /** Returns true if the broker has lost the controller or is fenced, so that the image may lack topics that exist. */
   readonly isImageStale?: () => boolean;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
