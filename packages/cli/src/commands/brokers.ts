@@ -1,7 +1,13 @@
 /** `tidelog brokers`: lists brokers, rebalances their replicas, and drains them before they are decommissioned. */
 import type { Kafka } from '@tidelog/client';
 import { counted } from '@tidelog/core';
-import { drainGoal, readClusterSnapshot, rebalanceGoal, unplaceableReason } from '@tidelog/operations';
+import {
+  checkAllTopicsVisible,
+  drainGoal,
+  readClusterSnapshot,
+  rebalanceGoal,
+  unplaceableReason,
+} from '@tidelog/operations';
 import type { Command } from 'commander';
 import { cordonBrokers, cordonedKey } from '../drain/cordon.ts';
 import { addSafetyChecks } from '../drain/safety-checks.ts';
@@ -32,6 +38,7 @@ export function addBrokers(program: Command): void {
 }
 
 async function rebalance(kafka: Kafka, flags: GoalFlags): Promise<void> {
+  await checkAllTopicsVisible(kafka);
   const snapshot = await readClusterSnapshot(kafka);
   const goal = rebalanceGoal(snapshot);
   for (const { id } of snapshot.brokers.filter(({ isCordoned }) => isCordoned)) {
@@ -48,6 +55,7 @@ async function rebalance(kafka: Kafka, flags: GoalFlags): Promise<void> {
 
 async function drain(kafka: Kafka, texts: readonly string[], flags: GoalFlags): Promise<void> {
   const drained = await knownBrokers(kafka, texts);
+  await checkAllTopicsVisible(kafka);
   const snapshot = await readClusterSnapshot(kafka);
   const goal = drainGoal(drained);
   const [unplaceable] = goal.plan(snapshot, { isFirstRound: true }).unplaceable;

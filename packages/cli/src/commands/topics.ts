@@ -1,7 +1,13 @@
 /** `tidelog topics`: creates, lists, describes, alters and deletes topics, like kafka-topics, and restores them. */
 import { KafkaError, settle, type Admin, type Kafka, type TopicDescription } from '@tidelog/client';
 import { counted } from '@tidelog/core';
-import { isOffline, isUnderReplicated, readClusterSnapshot, replicationFactorGoal } from '@tidelog/operations';
+import {
+  checkAllTopicsVisible,
+  isOffline,
+  isUnderReplicated,
+  readClusterSnapshot,
+  replicationFactorGoal,
+} from '@tidelog/operations';
 import { Option, type Command } from 'commander';
 import type { RestoreTopicFlags } from '../recovery/backup-requests.ts';
 import { previewGoal, printOutcome, runGoal, withGoalOptions, type GoalFlags } from '../reassign/run-goal.ts';
@@ -300,11 +306,10 @@ async function addPartitions({ admin }: Kafka, text: string, flags: AlterFlags):
 async function changeReplicationFactor(kafka: Kafka, text: string, flags: AlterFlags): Promise<void> {
   const factor = Number(flags.replicationFactor);
   if (factor < 1) throw new Error(`invalid --replication-factor ${factor}: expected at least 1`);
-  const { admin } = kafka;
-  const names = await (flags.all === true
-    ? admin.listTopics({ internal: true })
-    : namesOf(admin, text, { internal: false }));
+  if (flags.all === true) await checkAllTopicsVisible(kafka);
+  const named = flags.all === true ? undefined : await namesOf(kafka.admin, text, { internal: false });
   const snapshot = await readClusterSnapshot(kafka);
+  const names = named ?? [...new Set(snapshot.partitions.map(({ topic }) => topic))];
   const goal = replicationFactorGoal(snapshot, new Set(names), factor);
   await previewGoal(kafka, goal, snapshot, flags);
   if (flags.dryRun === true) return;

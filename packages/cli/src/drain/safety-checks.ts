@@ -16,7 +16,7 @@ const pollIntervalMs = 1000;
 const maxListed = 10;
 
 const helpWith = (example: string): string => `
-Exits with status 1 if the operation is unsafe. Checks only the topics that you may describe.
+Exits with status 1 if the operation is unsafe. Needs permission to describe all topics and their configuration.
 
 Example:
   ${example}`;

@@ -3,10 +3,22 @@
  * still responds to Metadata requests, but omits newer topics and shows outdated ISRs.
  */
 import { setMaxListeners } from 'node:events';
-import { brokerError, routeTo, type Broker, type Cluster, type Topic } from '@tidelog/client';
+import {
+  brokerError,
+  routeTo,
+  type Broker,
+  type Cluster,
+  type Kafka,
+  type RequestTarget,
+  type Topic,
+} from '@tidelog/client';
+import { counted, zeroUuid } from '@tidelog/core';
 import { DescribeQuorum, ErrorCode, Metadata } from '@tidelog/protocol';
+import { readLogDirs } from './log-dirs.ts';
 
 export interface CurrentMetadata {
+  /** The broker that responded. Send the other reads of the same decision to it. */
+  readonly source: RequestTarget;
   /** The unfenced brokers. */
   readonly brokers: readonly Broker[];
   readonly topics: readonly Topic[];
@@ -14,13 +26,13 @@ export interface CurrentMetadata {
 
 /** @throws {KafkaError} if no broker reaches an active controller. */
 export async function readCurrentMetadata(cluster: Cluster): Promise<CurrentMetadata> {
-  const broker = routeTo.broker(await findConnectedBroker(cluster));
+  const source = routeTo.broker(await findConnectedBroker(cluster));
   const request = { topics: null, allowAutoTopicCreation: false };
   // Do not wait for offline partitions.
-  const response = await cluster.request(broker, Metadata, request, { retryOn: () => false });
+  const response = await cluster.request(source, Metadata, request, { retryOn: () => false });
   const { image } = cluster.metadata;
   image.update(response, { complete: true });
-  return { brokers: [...image.brokers.values()], topics: [...image.topics.values()] };
+  return { source, brokers: [...image.brokers.values()], topics: [...image.topics.values()] };
 }
 
 /**
@@ -48,4 +60,26 @@ export async function findConnectedBroker(cluster: Cluster): Promise<number> {
   } finally {
     others.abort();
   }
+}
+
+/**
+ * Metadata responses silently omit the topics that the caller may not describe, but DescribeLogDirs lists their logs.
+ *
+ * @throws {Error} If a broker stores such a topic.
+ */
+export async function checkAllTopicsVisible({ admin, cluster }: Kafka): Promise<void> {
+  const logs = [...(await readLogDirs(admin)).values()].flatMap(({ sizes }) => [...sizes.keys()]);
+  const stored = new Set(logs.map((name) => name.slice(0, name.lastIndexOf('-'))));
+  for (const name of await admin.listTopics({ internal: true })) stored.delete(name);
+  if (stored.size === 0) return;
+  // A topic that was just deleted is unlisted too.
+  const request = {
+    topics: Array.from(stored, (name) => ({ name, topicId: zeroUuid })),
+    allowAutoTopicCreation: false,
+  };
+  const { topics } = await cluster.request(routeTo.anyBroker, Metadata, request, { retryOn: () => false });
+  const hidden = topics.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED).length;
+  if (hidden === 0) return;
+  const problem = `the brokers store ${counted(hidden, 'topic')} that you may not describe`;
+  throw new Error(`${problem} (TOPIC_AUTHORIZATION_FAILED): this command needs the Describe permission on all topics`);
 }

@@ -1,31 +1,57 @@
-/** Reads the in-sync members of the metadata quorum and of every partition that the caller may describe. */
-import { partitionName, routeTo, type Kafka } from '@tidelog/client';
+/** Reads the in-sync members of the metadata quorum and of every partition. */
+import {
+  partitionName,
+  routeTo,
+  throwIfError,
+  type Cluster,
+  type Kafka,
+  type RequestTarget,
+  type Topic,
+} from '@tidelog/client';
 import { must, type Millis } from '@tidelog/core';
+import { DescribeCluster, DescribeConfigs } from '@tidelog/protocol';
 import { readReport } from '../health/examine.ts';
 import type { Redundancy, ReplicaSet } from './core/stop-safety.ts';
-import { readCurrentMetadata } from './current-metadata.ts';
+import { checkAllTopicsVisible, readCurrentMetadata } from './current-metadata.ts';
 
 /** The default of controller.quorum.fetch.timeout.ms. */
 const maxVoterLagMs: Millis = 2000;
+const topicResourceType = 2;
 
 /** @throws {KafkaError} if the cluster is unreachable or has no active controller. */
 export async function readRedundancy(kafka: Kafka): Promise<Redundancy> {
-  const { admin, cluster } = kafka;
+  const { cluster } = kafka;
+  await checkAllTopicsVisible(kafka);
   const quorum = await readQuorum(kafka);
-  const { brokers } = await admin.describeCluster({ includeFencedBrokers: true });
-  const { topics } = await readCurrentMetadata(cluster);
-  const key = 'min.insync.replicas';
-  const configs = await admin.describeConfigs(
-    topics.map(({ name }) => ({ topic: name })),
-    { keys: [key] },
-  );
-  const partitions = topics.flatMap(({ name: topic, partitions }, index) => {
-    const required = Number(must(configs[index]?.entries[key]).value);
+  const { source, topics } = await readCurrentMetadata(cluster);
+  const request = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
+  const { brokers, errorCode, errorMessage } = await cluster.request(source, DescribeCluster, request);
+  throwIfError('Cannot describe the cluster', errorCode, errorMessage);
+  const minIsrs = await readMinIsrs(cluster, source, topics);
+  const partitions = topics.flatMap(({ name: topic, partitions }) => {
+    const required = must(minIsrs.get(topic));
     return partitions.map(({ partition, replicas: members, inSyncReplicas: inSync }) => {
       return { name: partitionName({ topic, partition }), members, inSync, required };
     });
   });
-  return { quorum, partitions, brokers: brokers.map(({ nodeId }) => nodeId) };
+  return { quorum, partitions, brokers: brokers.map(({ brokerId }) => brokerId) };
+}
+
+async function readMinIsrs(
+  cluster: Cluster,
+  from: RequestTarget,
+  topics: readonly Topic[],
+): Promise<Map<string, number>> {
+  const resources = topics.map(({ name }) => {
+    return { resourceType: topicResourceType, resourceName: name, configurationKeys: ['min.insync.replicas'] };
+  });
+  const { results } = await cluster.request(from, DescribeConfigs, { resources });
+  return new Map(
+    results.map(({ resourceName, configs, errorCode, errorMessage }) => {
+      throwIfError(`Cannot describe the configuration of topic ${resourceName}`, errorCode, errorMessage);
+      return [resourceName, Number(must(configs[0]).value)];
+    }),
+  );
 }
 
 async function readQuorum({ admin, cluster }: Kafka): Promise<ReplicaSet> {

@@ -63,6 +63,10 @@ async function minIsrWarnings(
           },
         ];
       }
+      if (after === minIsr && after < before && after > 1) {
+        const message = `${topic} will have no spare replica with ${key}=${minIsr}, so a restart blocks its writes.`;
+        return [{ topic, message }];
+      }
     }
     return [];
   });
