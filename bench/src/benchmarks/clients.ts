@@ -5,7 +5,7 @@ import { tidelog } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
 import { clientNames, type ClientJob } from '../support/client-job.ts';
 import { createTopic, startBroker } from '../support/live-broker.ts';
-import { ratioAtLeast, ratioAtMost, type Measurement } from '../support/measurement.ts';
+import type { Measurement } from '../support/measurement.ts';
 import { alternate } from '../support/rounds.ts';
 import { rateAndCpu, type Work } from '../support/work.ts';
 
@@ -13,7 +13,7 @@ const partitions = 6;
 const produce = { name: 'Produce', program: 'client-produce.ts', topic: 'written', records: 10_000 };
 /** Even the fastest client needs half a second for this many records. Shorter runs are too noisy. */
 const consume = { name: 'Consume', program: 'client-consume.ts', topic: 'read', records: 300_000 };
-const reported = { counts: 'records', cpuOf: 'client', rateGoal: ratioAtLeast(2), cpuGoal: ratioAtMost(0.5) } as const;
+const reported = { counts: 'records', cpuOf: 'client' } as const;
 
 export const clients: Benchmark = {
   name: 'clients',

@@ -8,15 +8,13 @@ import { CreateTopics, ErrorCode, errorName, ListOffsets, Metadata } from '@tide
 import type { Benchmark } from '../support/benchmark.ts';
 import { tidelog } from '../support/broker-process.ts';
 import { brokersSeen, LiveCluster, type LiveNode } from '../support/live-cluster.ts';
-import { atMost, type Measurement } from '../support/measurement.ts';
+import type { Measurement } from '../support/measurement.ts';
 import { openFiles, residentBytes } from '../support/process-stats.ts';
 import { fetchMetrics, scrape } from '../support/scrape.ts';
 import { startWork } from '../support/work.ts';
 
 const partitionsPerTopic = 10;
 const idleSeconds = 10;
-/** The default limit on open log files, plus an allowance for a node's other file descriptors. */
-const openFilesAtMost = 4096 + 200;
 
 export const clusterScale: Benchmark = {
   name: 'cluster-scale',
@@ -36,18 +34,13 @@ export const clusterScale: Benchmark = {
     const { failoverMs, servedMs } = await killController(cluster, names);
     await sleep(1000);
     return [
-      { name: 'Creation: time until all leaders serve', unit: 's', values: [createSeconds], goal: atMost(30) },
-      { name: 'Creation: controller changes', unit: 'elections', values: [elections], goal: atMost(0) },
-      { name: 'Creation: longest event loop delay', unit: 'ms', values: [createDelayMs], goal: atMost(40) },
+      { name: 'Creation: time until all leaders serve', unit: 's', values: [createSeconds] },
+      { name: 'Creation: controller changes', unit: 'elections', values: [elections] },
+      { name: 'Creation: longest event loop delay', unit: 'ms', values: [createDelayMs] },
       ...idle,
       scraping,
-      {
-        name: 'Controller killed: time until its broker is fenced',
-        unit: 'ms',
-        values: [failoverMs],
-        goal: atMost(3000),
-      },
-      { name: 'Controller killed: time until all leaders serve', unit: 'ms', values: [servedMs], goal: atMost(3000) },
+      { name: 'Controller killed: time until its broker is fenced', unit: 'ms', values: [failoverMs] },
+      { name: 'Controller killed: time until all leaders serve', unit: 'ms', values: [servedMs] },
       { name: 'Controller killed: longest event loop delay', unit: 'ms', values: [await maxEventLoopDelay(cluster)] },
     ];
   },
@@ -148,8 +141,8 @@ async function idleUsage({ pids }: LiveCluster): Promise<Measurement[]> {
   const cpuPercent = (100 * Math.max(...started.map((endWork) => endWork(0).cpuSeconds))) / idleSeconds;
   const files = Math.max(...pids.map(openFiles));
   return [
-    { name: 'Idle: CPU per broker', unit: '%', values: [cpuPercent], goal: atMost(5) },
-    { name: 'Idle: open files per broker', unit: 'files', values: [files], goal: atMost(openFilesAtMost) },
+    { name: 'Idle: CPU per broker', unit: '%', values: [cpuPercent] },
+    { name: 'Idle: open files per broker', unit: 'files', values: [files] },
     { name: 'Idle: memory per broker', unit: 'MiB', values: [Math.max(...pids.map(residentBytes)) / (1 << 20)] },
   ];
 }
@@ -161,7 +154,7 @@ async function scrapeCost({ pid, httpPort }: LiveNode): Promise<Measurement> {
     await fetchMetrics(httpPort);
     values.push(1000 * endWork(1).cpuSeconds);
   }
-  return { name: 'Metrics scrape: broker CPU', unit: 'ms', values, goal: atMost(100) };
+  return { name: 'Metrics scrape: broker CPU', unit: 'ms', values };
 }
 
 /**

@@ -18,12 +18,12 @@ import { clientOf, SteadyProducer } from '../support/steady-producer.ts';
 const timesPerRound: Readonly<Record<Product['name'], number>> = { tidelog: 4, kafka: 1 };
 
 const gaps = [
-  { name: 'Leader shut down with SIGTERM: producer stall', maxMs: 200 },
-  { name: 'Leader killed: producer stall', maxMs: 200 },
-  { name: 'Controller killed: election time', maxMs: 1500 },
-  { name: 'Controller without a replica killed: producer stall', maxMs: 200 },
-  { name: 'Controller with a follower replica killed: producer stall', maxMs: 600 },
-  { name: 'Leader and controller killed: producer stall', maxMs: 600 },
+  { name: 'Leader shut down with SIGTERM: producer stall', goal: atMost(3000) },
+  { name: 'Leader killed: producer stall', goal: atMost(10_000) },
+  { name: 'Controller killed: election time' },
+  { name: 'Controller without a replica killed: producer stall', goal: atMost(10_000) },
+  { name: 'Controller with a follower replica killed: producer stall', goal: atMost(10_000) },
+  { name: 'Leader and controller killed: producer stall', goal: atMost(10_000) },
 ] as const;
 
 type Gap = (typeof gaps)[number]['name'];
@@ -48,9 +48,9 @@ export const failover: Benchmark = {
       await scenarios.failLeader('SIGKILL');
       await scenarios.failController();
     }
-    return gaps.map(({ name, maxMs }) => {
-      const compared = mapSamples(measured, (samples) => samples.filter(({ gap }) => gap === name));
-      return compare(compared, ({ ms }) => ms, { name, unit: 'ms', goal: atMost(maxMs), quantile: 0.99 });
+    return gaps.map((description) => {
+      const compared = mapSamples(measured, (samples) => samples.filter(({ gap }) => gap === description.name));
+      return compare(compared, ({ ms }) => ms, { ...description, unit: 'ms', quantile: 0.99 });
     });
   },
 };

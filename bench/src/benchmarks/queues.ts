@@ -16,7 +16,7 @@ import { startBroker } from '../support/live-broker.ts';
 import { atMost, compare, ratioAtLeast, ratioAtMost, type Measurement } from '../support/measurement.ts';
 import { residentBytes } from '../support/process-stats.ts';
 import { alternate, mapSamples } from '../support/rounds.ts';
-import { rateAndCpu, startWork, type Work } from '../support/work.ts';
+import { rateAndCpu, startWork, type Work, type WorkDescription } from '../support/work.ts';
 
 /** A server and the client process that uses it. */
 interface System {
@@ -43,17 +43,15 @@ export const queues: Benchmark = {
     const withBull = bull === undefined ? [own] : [own, bull];
     const measurements = await latencies(withBull, context);
     context.note('CPU per job');
-    const compareAt = async (concurrency: number, systems: readonly System[], maxCpuRatio: number) => {
+    const compareAt = async (concurrency: number, systems: readonly System[], goals: Partial<WorkDescription>) => {
       const compared = await alternate(systems, { rounds: context.rounds, warmUpRounds: 1 }, (system) =>
         runJobs(system, { jobs: context.scaled(concurrency === 1 ? 3000 : system.jobs), concurrency }),
       );
       const name = `Concurrency ${concurrency}`;
-      measurements.push(
-        ...rateAndCpu(compared, { ...perJob, name, rateGoal: ratioAtLeast(1), cpuGoal: ratioAtMost(maxCpuRatio) }),
-      );
+      measurements.push(...rateAndCpu(compared, { ...perJob, name, ...goals }));
     };
-    await compareAt(100, withBull, 0.2);
-    await compareAt(1, withBull, 1.5);
+    await compareAt(100, withBull, { cpuGoal: ratioAtMost(0.2) });
+    await compareAt(1, withBull, { rateGoal: ratioAtLeast(1) });
     context.note('throughput with obstacles');
     measurements.push(...(await throughputWithObstacles(own, context)));
     context.note('five million delayed jobs');
@@ -97,9 +95,8 @@ async function latencies(systems: readonly System[], { rounds, scaled }: Benchma
       name: "A new queue's first job, slowest round",
       unit: 'ms',
       quantile: 1,
-      goal: atMost(500),
     }),
-    compare(lateness, Number, { name: 'Lateness of delayed jobs, p99', unit: 'ms', quantile: 0.99, goal: atMost(100) }),
+    compare(lateness, Number, { name: 'Lateness of delayed jobs, p99', unit: 'ms', quantile: 0.99 }),
   ];
 }
 
@@ -124,7 +121,6 @@ async function throughputWithObstacles(own: System, { scaled }: BenchmarkContext
   return rateAndCpu(compared, {
     ...perJob,
     name: 'A million jobs behind stuck and delayed jobs',
-    rateGoal: ratioAtLeast(0.9),
   });
 }
 

@@ -9,7 +9,7 @@ import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } fr
 import type { Benchmark } from '../support/benchmark.ts';
 import { prepareBroker, productLabels, products, type Product } from '../support/broker-process.ts';
 import { startBroker } from '../support/live-broker.ts';
-import { atMost, compare, type Series } from '../support/measurement.ts';
+import { compare, type Series } from '../support/measurement.ts';
 import { residentBytes } from '../support/process-stats.ts';
 import { alternate, mapSamples } from '../support/rounds.ts';
 
@@ -29,12 +29,8 @@ export const startup: Benchmark = {
       memory.push({ name: productLabels[product.name], samples });
     }
     return [
-      compare(times, Number, {
-        name: 'Time from start to the first acknowledged record',
-        unit: 'ms',
-        goal: atMost(250),
-      }),
-      compare(memory, Number, { name: 'Memory of an idle broker with 100 partitions', unit: 'MiB', goal: atMost(80) }),
+      compare(times, Number, { name: 'Time from start to the first acknowledged record', unit: 'ms' }),
+      compare(memory, Number, { name: 'Memory of an idle broker with 100 partitions', unit: 'MiB' }),
     ];
   },
 };

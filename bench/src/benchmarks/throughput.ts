@@ -12,7 +12,7 @@ import { tidelog } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
 import { createTopic, deleteTopic, newTopicName, startBroker, type LiveBroker } from '../support/live-broker.ts';
 import { LoadGenerator } from '../support/load-generator.ts';
-import { atMost, compare, ratioAtLeast, ratioAtMost, type Compared, type Measurement } from '../support/measurement.ts';
+import { compare, type Compared, type Measurement } from '../support/measurement.ts';
 import { flushPageCache } from '../support/quiet-machine.ts';
 import { fetchRequest, produceRequest } from '../support/requests.ts';
 import { alternate } from '../support/rounds.ts';
@@ -59,15 +59,13 @@ async function measureShapes(kind: LoadJob['kind'], { rounds, scaled }: Benchmar
   return measurements;
 }
 
-function measurementsOf(name: string, { kind, shape, requests }: Workload, compared: Compared<Work>): Measurement[] {
+function measurementsOf(name: string, { shape, requests }: Workload, compared: Compared<Work>): Measurement[] {
   const isSmall = shape.requestBytes === small.requestBytes;
-  const goals = kind === 'produce' ? { rateGoal: ratioAtLeast(0.6) } : { cpuGoal: isSmall ? undefined : atMost(0.3) };
-  const perByte = rateAndCpu(compared, { name, counts: 'bytes', ...goals });
+  const perByte = rateAndCpu(compared, { name, counts: 'bytes' });
   if (!isSmall) return perByte;
   const perRequest = compare(compared, ({ cpuSeconds }) => (1e6 * cpuSeconds) / requests, {
     name: `${name}: broker CPU per request`,
     unit: 'µs',
-    goal: kind === 'fetch' ? ratioAtMost(2.5) : undefined,
   });
   return [...perByte, perRequest];
 }

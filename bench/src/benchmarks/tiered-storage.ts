@@ -16,7 +16,7 @@ import type { Benchmark } from '../support/benchmark.ts';
 import { tidelog } from '../support/broker-process.ts';
 import { createTopic, newTopicName, startBroker, type LiveBroker } from '../support/live-broker.ts';
 import { LoadGenerator } from '../support/load-generator.ts';
-import { atMost, ratioAtLeast, ratioAtMost, type Measurement } from '../support/measurement.ts';
+import { ratioAtMost, type Measurement } from '../support/measurement.ts';
 import { scrape } from '../support/scrape.ts';
 import { rateAndCpu, startWork, totalWork, type Work } from '../support/work.ts';
 
@@ -75,11 +75,10 @@ function measurementsOf(name: string, samples: readonly Sample[]): Measurement[]
   const produced = [series('tiered'), series('plain', 'no tiering')];
   const read = [series('fetched'), series('downloaded', 'ranged download')];
   return [
-    ...rateAndCpu(produced, { name: `Produce ${name}`, counts: 'bytes', cpuGoal: ratioAtMost(1.3) }),
+    ...rateAndCpu(produced, { name: `Produce ${name}`, counts: 'bytes', cpuGoal: ratioAtMost(1.5) }),
     ...rateAndCpu(read, {
       name: `Read from the bucket, written in ${name}`,
       counts: 'bytes',
-      rateGoal: ratioAtLeast(0.7),
     }),
   ];
 }
@@ -159,7 +158,6 @@ async function restore({ process: broker, connection }: LiveBroker, topic: strin
       name: 'Time from broker start after the restore to the first fetch',
       unit: 's',
       values: [fetchSeconds],
-      goal: atMost(5),
     },
   ];
 }

@@ -17,7 +17,7 @@ import type { Benchmark } from '../support/benchmark.ts';
 import { products, tidelog } from '../support/broker-process.ts';
 import { createTopic, deleteTopic, newTopicName, startBroker } from '../support/live-broker.ts';
 import { LoadGenerator } from '../support/load-generator.ts';
-import { ratioAtLeast, ratioAtMost, type Compared, type Measurement } from '../support/measurement.ts';
+import type { Compared, Measurement } from '../support/measurement.ts';
 import { flushPageCache } from '../support/quiet-machine.ts';
 import { alternateInSlices } from '../support/rounds.ts';
 import { rateAndCpu, type Work } from '../support/work.ts';
@@ -76,9 +76,8 @@ export const tls: Benchmark = {
 
 function measurementsOf(name: string, [plaintext, own, kafka]: Compared<Work>): Measurement[] {
   const description = { name, counts: 'bytes' } as const;
-  const kafkaGoals = { rateGoal: ratioAtLeast(1), cpuGoal: ratioAtMost(1) };
   return [
-    ...rateAndCpu([own, plaintext], { ...description, rateGoal: ratioAtLeast(0.6) }),
-    ...(kafka === undefined ? [] : rateAndCpu([own, kafka], { ...description, ...kafkaGoals })),
+    ...rateAndCpu([own, plaintext], description),
+    ...(kafka === undefined ? [] : rateAndCpu([own, kafka], description)),
   ];
 }

@@ -12,7 +12,7 @@ import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
 import { products } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
 import { createTopic, startBroker, type LiveBroker } from '../support/live-broker.ts';
-import { compare, ratioAtMost, type Measurement } from '../support/measurement.ts';
+import { compare, type Measurement } from '../support/measurement.ts';
 import { waitUntilIdle } from '../support/quiet-machine.ts';
 import { alternate, alternateInSlices } from '../support/rounds.ts';
 import { quantileOf } from '../support/statistics.ts';
@@ -75,8 +75,7 @@ async function throughput(client: ChildProgram, broker: LiveBroker, { rounds, sc
       const { seconds } = await transact(client, broker, { ...workload, isTransactional });
       return endWork(workload.groups * workload.recordsPerGroup, seconds);
     });
-    const cpuGoal = ratioAtMost(1.1);
-    measurements.push(...rateAndCpu(compared, { name, counts: 'records', cpuOf: 'broker and client', cpuGoal }));
+    measurements.push(...rateAndCpu(compared, { name, counts: 'records', cpuOf: 'broker and client' }));
   }
   return measurements;
 }

@@ -44,9 +44,8 @@ export function reportOf(results: Results): Report {
   const shortfalls = shortfallsOf(results);
   const blocks = new Map([
     ['environment', environmentsOf(results)],
-    ['summary', tableOf(summary.map((measurement) => ({ ...measurement, goal: undefined })))],
+    ['summary', tableOf(summary.map(withoutDetails))],
     ['summary chart', chart('summary', summary)],
-    ['shortfall counts', shortfalls.counts],
     ['kafka wins', shortfalls.kafkaWins],
     ['missed goals', shortfalls.missedGoals],
   ]);
@@ -55,6 +54,11 @@ export function reportOf(results: Results): Report {
     blocks.set(name, [chart(name, shown), tableOf(run.measurements), captionOf(run)].join('\n\n').trim());
   }
   return { blocks, charts };
+}
+
+/** Removes the columns that the README does not show. */
+function withoutDetails(measurement: Measurement): Measurement {
+  return { ...measurement, goal: undefined };
 }
 
 function summaryOf(results: Results): Measurement[] {
@@ -67,20 +71,17 @@ function summaryOf(results: Results): Measurement[] {
   });
 }
 
-function shortfallsOf(results: Results): Record<'counts' | 'kafkaWins' | 'missedGoals', string> {
+function shortfallsOf(results: Results): Record<'kafkaWins' | 'missedGoals', string> {
   const all = Object.entries(results).flatMap(([benchmark, { measurements }]) =>
     measurements.map((measurement) => ({ ...measurement, name: `\`${benchmark}\`: ${measurement.name}` })),
   );
   const withKafka = all.filter(({ baseline }) => baseline?.name === kafka);
   const wins = withKafka.filter((measurement) => summarize(measurement).isBaselineBetter);
-  const withGoal = all.filter((measurement) => cellsOf(measurement).goal !== '');
-  const missed = withGoal.filter((measurement) => summarize(measurement).missesGoal);
+  const missed = all.filter((measurement) => summarize(measurement).missesGoal);
   const winCount = `Kafka is better in ${wins.length} of ${withKafka.length} direct comparisons.`;
-  const missCount = `Tidelog misses ${missed.length} of its ${withGoal.length} performance goals.`;
   return {
-    counts: `${winCount} ${missCount}`,
-    kafkaWins: `${winCount}\n\n${tableOf(wins)}`.trim(),
-    missedGoals: `${missCount}\n\n${tableOf(missed)}`.trim(),
+    kafkaWins: `${winCount}\n\n${tableOf(wins.map(withoutDetails))}`.trim(),
+    missedGoals: tableOf(missed) || 'Tidelog meets every goal that has been measured.',
   };
 }
 

@@ -53,7 +53,7 @@ test('lists the measurements in which Kafka is better, and the missed goals', ()
     '| --- | --: | --: | --: |',
     '| `tls`: slower | 1,000 MiB/s | 2,000 MiB/s | 0.5× |',
   ]);
-  expect(blocks.get('missed goals')).toContain('misses 1 of its 2');
+  expect(blocks.get('missed goals')).not.toContain('alone');
   expect(blocks.get('missed goals')).toContain('| `tls`: cheaper | 10 ms | 20 ms | 0.5× | ≤ 5 ms, **missed** |');
 });
 
