@@ -1,32 +1,43 @@
 /**
  * Measures three nodes on one machine with replication factor 3, `min.insync.replicas=2` and acks=all. Runs Apache
- * Kafka's perf tools with the same options against Tidelog and Apache Kafka alternately, with a new topic for each run.
+ * Kafka's perf tools with the same options against Tidelog and Apache Kafka alternately.
  * Also measures end-to-end latency on the idle cluster.
  *
  * On two cores, the consumer tool limits the consume throughput: its single thread computes for three quarters of the
  * run, and its JIT compilers use the other core.
  */
 import type { Benchmark } from '../support/benchmark.ts';
-import { tidelog } from '../support/broker-process.ts';
+import { deleteQuickly, tidelog } from '../support/broker-process.ts';
+import {
+  compareClusters,
+  createSharedTopic,
+  withTopic,
+  type ClusterComparison,
+} from '../support/cluster-comparison.ts';
 import { endToEndLatencies } from '../support/end-to-end.ts';
 import { findKafka, type KafkaJars } from '../support/kafka-jars.ts';
-import { deleteTopic, newTopicName } from '../support/live-broker.ts';
-import { createReplicated, LiveCluster } from '../support/live-cluster.ts';
-import { compare, ratioAtMost, type Measurement } from '../support/measurement.ts';
+import { LiveCluster } from '../support/live-cluster.ts';
+import { compare, ratioAtMost, type Goal, type Measurement } from '../support/measurement.ts';
 import { consumePerf, producePerf, type PerfLoad } from '../support/perf-tools.ts';
-import { waitUntilIdle } from '../support/quiet-machine.ts';
-import { alternate, mapSamples } from '../support/rounds.ts';
 import { quantileOf } from '../support/statistics.ts';
+import { withJitShare } from '../support/warm-up.ts';
 import { rateAndCpu, startWork, type Work } from '../support/work.ts';
 
+interface Load extends PerfLoad {
+  readonly name: string;
+  readonly cpuGoal?: Goal;
+}
+
+interface Comparison extends ClusterComparison {
+  readonly jars: KafkaJars;
+}
+
 /** Each workload takes ten seconds or more, because the tools need the first seconds to warm up. */
-const loads = [
-  { name: '100 B', recordBytes: 100, records: 2_000_000, cpuGoal: undefined },
+const loads: readonly Load[] = [
+  { name: '100 B', recordBytes: 100, records: 2_000_000 },
   { name: '1 KiB', recordBytes: 1024, records: 400_000, cpuGoal: ratioAtMost(0.25) },
-  { name: '10 KiB', recordBytes: 10_240, records: 50_000, cpuGoal: undefined },
-] as const;
-/** All workloads run the same code in the brokers, so one of them is enough to warm it up. */
-const warmUpLoad = loads[1];
+  { name: '10 KiB', recordBytes: 10_240, records: 25_000 },
+];
 const partitions = 6;
 const latencies = 5000;
 const settings = ['acks=all', 'enable.idempotence=true'];
@@ -34,71 +45,60 @@ const settings = ['acks=all', 'enable.idempotence=true'];
 export const replication: Benchmark = {
   name: 'replication',
   description: 'three replicas with acks=all: throughput and end-to-end latency, compared with Apache Kafka',
-  async run({ rounds, scaled, skip, note }) {
+  async run(context) {
     const jars = findKafka();
     if ('missing' in jars) {
-      skip(`all measurements, which use Apache Kafka's tools: ${jars.missing}`);
+      context.skip(`all measurements, which use Apache Kafka's tools: ${jars.missing}`);
       return [];
     }
-    await using ours = await LiveCluster.start(tidelog);
-    await using theirs = await LiveCluster.start({ name: 'kafka', jars });
-    const clusters = [ours, theirs];
-    const machine = { jars, quiet: () => waitUntilIdle([...ours.pids, ...theirs.pids]) };
-    const run = (cluster: LiveCluster, { recordBytes, records }: PerfLoad): Promise<Sample> =>
-      withTopic(cluster, (topic) => measure(cluster, topic, { recordBytes, records: scaled(records) }, machine));
-    note('warm-up');
-    for (const cluster of clusters) await run(cluster, warmUpLoad);
+    await using ours = await LiveCluster.start(tidelog, deleteQuickly);
+    await using theirs = await LiveCluster.start({ name: 'kafka', jars }, deleteQuickly);
+    const comparison = { ...context, clusters: [ours, theirs], jars };
     const measurements: Measurement[] = [];
-    for (const { name, cpuGoal, ...load } of loads) {
-      note(name);
-      const compared = await alternate(clusters, { rounds }, (cluster) => run(cluster, load));
-      const produced = mapSamples(compared, (samples) => samples.map((sample) => sample.produced));
-      const consumed = mapSamples(compared, (samples) => samples.map((sample) => sample.consumed));
-      measurements.push(
-        ...rateAndCpu(produced, { name: `Produce ${name}`, counts: 'records', cpuGoal }),
-        ...rateAndCpu(consumed, { name: `Consume ${name}`, counts: 'records' }),
-      );
+    for (const load of loads) {
+      const scaled = { ...load, records: context.scaled(load.records) };
+      measurements.push(...(await produce(comparison, scaled)), ...(await consume(comparison, scaled)));
     }
-    note('end-to-end latency');
-    const latency = await alternate(clusters, { rounds, warmUpRounds: 1 }, async (cluster) => {
-      await machine.quiet();
-      return await withTopic(cluster, (topic) => endToEndLatencies(cluster, topic, scaled(latencies)));
-    });
-    const p99 = { name: 'End-to-end latency, p99', unit: 'ms' };
-    return [...measurements, compare(latency, (ms) => quantileOf(ms, 0.99), p99)];
+    return [...measurements, ...(await idleLatency(comparison))];
   },
 };
 
-/** Calls `use` with a new topic name and deletes the topic afterwards. */
-async function withTopic<T>(cluster: LiveCluster, use: (topic: string) => Promise<T>): Promise<T> {
-  const topic = newTopicName();
-  const result = await use(topic);
-  await deleteTopic(cluster.first.connection, topic);
-  return result;
+async function produce(comparison: Comparison, load: Load): Promise<Measurement[]> {
+  const description = { name: `Produce ${load.name}`, counts: 'records', cpuGoal: load.cpuGoal } as const;
+  comparison.note(description.name);
+  const { compared, jitShare } = await compareClusters(comparison, (cluster) =>
+    withTopic(cluster, { partitions }, (topic) => {
+      const target = { bootstrap: cluster.bootstrap, topic, jars: comparison.jars };
+      return workOf(cluster, load, () => producePerf(target, load, settings));
+    }),
+  );
+  return withJitShare(jitShare, rateAndCpu(compared, description));
 }
 
-interface Sample {
-  readonly produced: Work;
-  readonly consumed: Work;
+async function consume(comparison: Comparison, load: Load): Promise<Measurement[]> {
+  const { clusters, jars, note } = comparison;
+  const description = { name: `Consume ${load.name}`, counts: 'records' } as const;
+  note(description.name);
+  await using topic = await createSharedTopic(clusters, { partitions });
+  const targetOf = ({ bootstrap }: LiveCluster) => ({ bootstrap, topic: topic.name, jars });
+  for (const cluster of clusters) await producePerf(targetOf(cluster), load, settings);
+  const { compared, jitShare } = await compareClusters(comparison, (cluster) =>
+    workOf(cluster, load, () => consumePerf(targetOf(cluster), load.records)),
+  );
+  return withJitShare(jitShare, rateAndCpu(compared, description));
 }
 
-interface Machine {
-  readonly jars: KafkaJars;
-  /** Resolves when both clusters have finished the background work of the previous run. */
-  readonly quiet: () => Promise<void>;
+async function idleLatency(comparison: Comparison): Promise<Measurement[]> {
+  const description = { name: 'End-to-end latency, p99', unit: 'ms' };
+  comparison.note(description.name);
+  const { compared, jitShare } = await compareClusters(comparison, (cluster) =>
+    withTopic(cluster, { partitions: 1 }, (topic) => endToEndLatencies(cluster, topic, comparison.scaled(latencies))),
+  );
+  return withJitShare(jitShare, [compare(compared, (ms) => quantileOf(ms, 0.99), description)]);
 }
 
-async function measure(cluster: LiveCluster, topic: string, load: PerfLoad, { jars, quiet }: Machine): Promise<Sample> {
-  await createReplicated(cluster.first.connection, topic, partitions);
-  const target = { bootstrap: cluster.bootstrap, topic, jars };
-  const workOf = async (runTool: () => Promise<number>): Promise<Work> => {
-    await quiet();
-    const endWork = startWork(cluster.pids);
-    const perSecond = await runTool();
-    return endWork(load.records, load.records / perSecond);
-  };
-  return {
-    produced: await workOf(() => producePerf(target, load, settings)),
-    consumed: await workOf(() => consumePerf(target, load.records)),
-  };
+/** Measures the brokers while a tool runs. The tool reports its rate in records per second. */
+async function workOf({ pids }: LiveCluster, { records }: PerfLoad, runTool: () => Promise<number>): Promise<Work> {
+  const endWork = startWork(pids);
+  return endWork(records, records / (await runTool()));
 }

@@ -16,6 +16,7 @@ import { compare, type Measurement } from '../support/measurement.ts';
 import { waitUntilIdle } from '../support/quiet-machine.ts';
 import { alternate, alternateInSlices } from '../support/rounds.ts';
 import { quantileOf } from '../support/statistics.ts';
+import { warmUp, withJitShare } from '../support/warm-up.ts';
 import { rateAndCpu, startWork } from '../support/work.ts';
 
 const topic = 'transactions';
@@ -38,7 +39,8 @@ export const transactions: Benchmark = {
     for (const product of products(context)) {
       const broker = stack.use(await startBroker(product));
       await createTopic(broker.connection, topic, 6);
-      await transact(client, broker, { ...smallTransactions, groups: context.scaled(warmUpGroups) });
+      if (product.name === 'tidelog')
+        await transact(client, broker, { ...smallTransactions, groups: context.scaled(warmUpGroups) });
       brokers.push(broker);
     }
     const latency = await commitLatency(client, brokers, context);
@@ -51,14 +53,17 @@ function transact(client: ChildProgram, { port }: LiveBroker, job: Omit<Transact
 }
 
 async function commitLatency(client: ChildProgram, brokers: readonly LiveBroker[], context: BenchmarkContext) {
+  const run = (broker: LiveBroker) => transact(client, broker, { ...smallTransactions, groups: context.scaled(2000) });
+  const jitShare = await warmUp(brokers, context, run);
   const compared = await alternate(brokers, context, async (broker) => {
     await waitUntilIdle(brokers.map(({ pid }) => pid));
-    return await transact(client, broker, { ...smallTransactions, groups: context.scaled(2000) });
+    return await run(broker);
   });
-  return [50, 99].map((percentile) => {
+  const percentiles = [50, 99].map((percentile) => {
     const description = { name: `Commit latency, p${percentile}`, unit: 'ms' };
     return compare(compared, ({ commitMs }) => quantileOf(commitMs, percentile / 100), description);
   });
+  return withJitShare(jitShare, percentiles);
 }
 
 async function throughput(client: ChildProgram, broker: LiveBroker, { rounds, scaled }: BenchmarkContext) {

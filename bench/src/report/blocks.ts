@@ -1,10 +1,8 @@
 /** Turns benchmark results into the Markdown blocks and the charts of README.md and docs/performance.md. */
-import { summarize, type Measurement } from '../support/measurement.ts';
+import { kafkaLabel, maxJitShare, summarize, type Measurement } from '../support/measurement.ts';
 import { chartOf } from './chart.ts';
 import { cellsOf, type Cells } from './format.ts';
 import type { Results, Run } from './results.ts';
-
-const kafka = 'Apache Kafka';
 
 /** The rows of the summary: the benchmark, the name of its measurement, and the label in the summary. */
 const headlines = [
@@ -23,6 +21,9 @@ const charted: Readonly<Record<string, RegExp>> = {
   failover: /producer stall/,
   fetch: /^1 KiB.*broker CPU$/,
 };
+
+/** These benchmarks measure processes that have just started, so they have no warm-up. */
+const withoutWarmUp = new Set(['startup', 'failover']);
 
 export interface Report {
   /** Markdown by block name. */
@@ -44,6 +45,7 @@ export function reportOf(results: Results): Report {
   const shortfalls = shortfallsOf(results);
   const blocks = new Map([
     ['environment', environmentsOf(results)],
+    ['warm-up', warmUpOf(results)],
     ['summary', tableOf(summary.map(withoutDetails))],
     ['summary chart', chart('summary', summary)],
     ['kafka wins', shortfalls.kafkaWins],
@@ -58,7 +60,7 @@ export function reportOf(results: Results): Report {
 
 /** Removes the columns that the README does not show. */
 function withoutDetails(measurement: Measurement): Measurement {
-  return { ...measurement, goal: undefined };
+  return { ...measurement, goal: undefined, jitShare: undefined };
 }
 
 function summaryOf(results: Results): Measurement[] {
@@ -75,7 +77,7 @@ function shortfallsOf(results: Results): Record<'kafkaWins' | 'missedGoals', str
   const all = Object.entries(results).flatMap(([benchmark, { measurements }]) =>
     measurements.map((measurement) => ({ ...measurement, name: `\`${benchmark}\`: ${measurement.name}` })),
   );
-  const withKafka = all.filter(({ baseline }) => baseline?.name === kafka);
+  const withKafka = all.filter(({ baseline }) => baseline?.name === kafkaLabel);
   const wins = withKafka.filter((measurement) => summarize(measurement).isBaselineBetter);
   const missed = all.filter((measurement) => summarize(measurement).missesGoal);
   const winCount = `Kafka is better in ${wins.length} of ${withKafka.length} direct comparisons.`;
@@ -85,11 +87,26 @@ function shortfallsOf(results: Results): Record<'kafkaWins' | 'missedGoals', str
   };
 }
 
+/** Names the benchmarks whose results come from a Kafka that was not shown to be warmed up. */
+function warmUpOf(results: Results): string {
+  const isCold = ({ baseline, jitShare = 1 }: Measurement) => baseline?.name === kafkaLabel && jitShare >= maxJitShare;
+  const cold = Object.entries(results)
+    .filter(([name, { measurements }]) => !withoutWarmUp.has(name) && measurements.some(isCold))
+    .map(([name]) => `\`${name}\``);
+  const criterion = `JIT compilation took less than ${100 * maxJitShare}% of its CPU time`;
+  if (cold.length === 0) return `Before each throughput, CPU and latency comparison, Kafka ran until ${criterion}.`;
+  return [
+    '**Throughput, CPU and latency comparisons with Kafka used a warm-up that is too short, so they favor Tidelog.**',
+    `Kafka was measured without waiting until ${criterion}. Its throughput can double during`,
+    `that time. This affects results of ${new Intl.ListFormat('en-US').format(cold.toSorted())}.`,
+  ].join('\n');
+}
+
 function environmentsOf(results: Results): string {
   const runs = Object.values(results);
   const dates = [...new Set(runs.map(({ date }) => date))].toSorted().join(' and ');
   const sentences = runs.map(({ machine, node, kafka: version }) => {
-    const software = `Node.js ${node} and ${kafka} ${version}`;
+    const software = `Node.js ${node} and ${kafkaLabel} ${version}`;
     return `Measured on ${dates} with ${software}.\nThe brokers and the clients shared one machine: ${machine}.`;
   });
   return [...new Set(sentences)].join('\n\n');
@@ -113,6 +130,7 @@ function tableOf(measurements: readonly Measurement[]): string {
     column('Baseline', '---', (row) => (isShared ? '' : row.baselineName)),
     column(isShared ? capitalized(baseline) : 'Baseline result', '--:', (row) => row.baselineValue),
     column('Ratio', '--:', (row) => row.ratio),
+    column("Kafka's JIT share", '--:', (row) => row.jitShare),
     column('Goal', '---', ({ goal, verdict }) => (verdict === 'missed' ? `${goal}, **missed**` : goal)),
   ].filter((cells) => cells.slice(2).some(Boolean));
   return Array.from({ length: rows.length + 2 }, (_, i) => `| ${columns.map((cells) => cells[i]).join(' | ')} |`).join(

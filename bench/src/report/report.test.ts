@@ -57,6 +57,14 @@ test('lists the measurements in which Kafka is better, and the missed goals', ()
   expect(blocks.get('missed goals')).toContain('| `tls`: cheaper | 10 ms | 20 ms | 0.5× | ≤ 5 ms, **missed** |');
 });
 
+test('warns about the benchmarks in which Kafka was not warmed up', () => {
+  const run = (jitShare?: number) => runOf('2027-01-01', { ...versusKafka('time', 'ms', 1, 2), jitShare });
+  const { blocks } = reportOf({ tls: run(), queues: run(0.2), transactions: run(0.031), failover: run() });
+  expect(blocks.get('warm-up')).toMatch(/favor Tidelog.*results of `queues` and `tls`\.$/s);
+  expect(blocks.get('transactions')).toContain('| time | 1 ms | 2 ms | 0.5× | 3.1% |');
+  expect(reportOf({ transactions: run(0.031) }).blocks.get('warm-up')).not.toContain('favor');
+});
+
 test('replaces the generated blocks and keeps the handwritten text', () => {
   const block = (name: string, text: string) => `<!-- generated: ${name} -->\n\n${text}\n\n<!-- end generated -->`;
   const filled = fillBlocks(`${block('a', 'old')} kept ${block('b', 'old')}`, new Map([['a', 'new']]));

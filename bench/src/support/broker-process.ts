@@ -6,6 +6,7 @@ import type { NodeSettings } from '@tidelog/config';
 import { apacheKafka, ProcessCluster, tidelogBundle, type NodeProcess, type Runtime } from '@tidelog/harness';
 import type { BenchmarkContext } from './benchmark.ts';
 import { findKafka, javaArguments, type KafkaJars } from './kafka-jars.ts';
+import { kafkaLabel } from './measurement.ts';
 
 /** Extra flags for the brokers, for example `TIDELOG_BENCH_NODE_FLAGS=--cpu-prof npm run bench -- --only produce`. */
 export const nodeFlags = (process.env['TIDELOG_BENCH_NODE_FLAGS'] ?? '').split(' ').filter((flag) => flag !== '');
@@ -15,7 +16,10 @@ export type Product = { readonly name: 'tidelog' } | { readonly name: 'kafka'; r
 
 export const tidelog: Product = { name: 'tidelog' };
 
-export const productLabels = { tidelog: 'Tidelog', kafka: 'Apache Kafka' } as const;
+export const productLabels = { tidelog: 'Tidelog', kafka: kafkaLabel } as const;
+
+/** Removes the files of a deleted topic promptly. Otherwise a long warm-up would fill the page cache. */
+export const deleteQuickly = { 'log.segment.delete.delay.ms': 500 };
 
 /** Returns Tidelog, followed by Apache Kafka if Java and its jars are available. */
 export function products({ skip }: BenchmarkContext): readonly Product[] {
@@ -27,7 +31,7 @@ export function products({ skip }: BenchmarkContext): readonly Product[] {
 
 /** Returns a single node that is formatted but not started. */
 export async function prepareBroker(product: Product, settings: NodeSettings = {}): Promise<NodeProcess> {
-  const cluster = await prepare(1, runtimeOf(product, '1G'), {
+  const cluster = await prepare(1, runtimeOf(product), {
     'offsets.topic.replication.factor': 1,
     'transaction.state.log.replication.factor': 1,
     'transaction.state.log.min.isr': 1,
@@ -38,7 +42,7 @@ export async function prepareBroker(product: Product, settings: NodeSettings = {
 
 /** Returns three nodes that are formatted but not started. */
 export function prepareCluster(product: Product, settings: NodeSettings = {}): Promise<ProcessCluster> {
-  return prepare(3, runtimeOf(product, '512M'), {
+  return prepare(3, runtimeOf(product), {
     'default.replication.factor': 3,
     'min.insync.replicas': 2,
     'offsets.topic.replication.factor': 3,
@@ -52,7 +56,7 @@ async function prepare(brokers: number, runtime: Runtime, settings: NodeSettings
   return cluster;
 }
 
-function runtimeOf(product: Product, kafkaHeap: string): Runtime {
-  if (product.name === 'kafka') return apacheKafka(javaArguments(product.jars, kafkaHeap));
+function runtimeOf(product: Product): Runtime {
+  if (product.name === 'kafka') return apacheKafka(javaArguments(product.jars));
   return tidelogBundle(nodeFlags);
 }

@@ -3,14 +3,13 @@ import { Chunks } from '@tidelog/core';
 import { connectTo } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { buildBatch, ErrorCode, errorName, Fetch, Produce } from '@tidelog/protocol';
-import { createReplicated, type LiveCluster } from './live-cluster.ts';
+import type { LiveCluster } from './live-cluster.ts';
 
-/** Number of initial records that warm up connections and code and are not measured. */
-const warmup = 500;
+/** Number of initial records that open the connections and are not measured. */
+const warmup = 10;
 
-/** Returns the latency of each record in milliseconds. */
+/** Returns the latency of each record in milliseconds. The topic must be empty. */
 export async function endToEndLatencies(cluster: LiveCluster, topic: string, records: number): Promise<number[]> {
-  await createReplicated(cluster.first.connection, topic, 1);
   const { port } = await cluster.leaderOf(topic);
   const [producer, consumer] = [connectTo(port), connectTo(port)];
   try {

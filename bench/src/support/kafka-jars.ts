@@ -26,6 +26,8 @@ export function javaArguments({ classPath }: KafkaJars, heap = '1G'): string[] {
     '-XX:MaxGCPauseMillis=20',
     '-XX:InitiatingHeapOccupancyPercent=35',
     '-XX:+ExplicitGCInvokesConcurrent',
+    // An idle compiler thread must not exit, because its CPU time would disappear from `jitSeconds`.
+    '-XX:-UseDynamicNumberOfCompilerThreads',
     '-Djava.awt.headless=true',
     `-Dlog4j2.configurationFile=${logging}`,
     '-cp',

@@ -11,6 +11,8 @@ export interface LiveBroker extends AsyncDisposable {
   readonly name: string;
   readonly process: NodeProcess;
   readonly pid: number;
+  /** Contains only `pid`, so that a broker can be used in place of a cluster. */
+  readonly pids: readonly number[];
   readonly port: number;
   readonly connection: Connection;
 }
@@ -24,12 +26,14 @@ export async function startBroker(
   await using stack = new AsyncDisposableStack();
   const process = stack.use(await prepareBroker(product, settings));
   process.spawn();
+  // On a busy machine, a JVM can take longer to start than `firstAcknowledgedRecord` waits.
+  if (product.name === 'kafka') await process.ready();
   const { pid, port } = process;
   const connection = stack.adopt(connectTo(port, security), (opened) => opened.close());
   await firstAcknowledgedRecord(connection, 'warm');
   const owned = stack.move();
   const name = productLabels[product.name];
-  return { name, process, pid, port, connection, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+  return { name, process, pid, pids: [pid], port, connection, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
 
 let topicCount = 0;

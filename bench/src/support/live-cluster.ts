@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo, createTopics, logEndOffset, type ProcessCluster } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
-import { DescribeQuorum, Metadata } from '@tidelog/protocol';
+import { DescribeQuorum, ErrorCode, Metadata } from '@tidelog/protocol';
 import { prepareCluster, productLabels, type Product } from './broker-process.ts';
 
 export interface LiveNode {
@@ -70,6 +70,15 @@ export class LiveCluster implements AsyncDisposable {
     for (;;) {
       for (const node of this.running) if ((await logEndOffset(node.connection, name)) === 0) return node;
       await sleep(20);
+    }
+  }
+
+  /** Waits until the metadata of every broker contains a new topic. */
+  async waitUntilKnown(name: string): Promise<void> {
+    const request = { topics: [{ name }], allowAutoTopicCreation: false };
+    for (const { connection } of this.running) {
+      const errorCode = async () => (await connection.send(Metadata, request, { version: 9 })).topics[0]?.errorCode;
+      while ((await errorCode()) !== ErrorCode.NONE) await sleep(20);
     }
   }
 

@@ -4,6 +4,11 @@
  */
 import { medianOf, quantileOf } from './statistics.ts';
 
+export const kafkaLabel = 'Apache Kafka';
+
+/** Kafka counts as warmed up when JIT compilation takes less than this share of its CPU time. */
+export const maxJitShare = 0.05;
+
 export interface Goal {
   readonly kind: 'atLeast' | 'atMost';
   readonly value: number;
@@ -23,6 +28,8 @@ export interface Measurement {
   /** Another product, a limit program, or Tidelog without the feature that is measured. */
   readonly baseline?: { readonly name: string; readonly values: readonly number[] } | undefined;
   readonly goal?: Goal | undefined;
+  /** If the baseline is Kafka, the share of its CPU time that JIT compilation took at the end of the warm-up. */
+  readonly jitShare?: number | undefined;
   /** The quantile to report, for example 0.99 for p99. Defaults to the median. */
   readonly quantile?: number | undefined;
 }

@@ -1,6 +1,7 @@
 /** Reads the statistics of another process on Linux: memory, CPU time, run queue wait time and open files. */
 import { dlopen } from 'node:ffi';
 import { readdirSync, readFileSync } from 'node:fs';
+import { sumOf } from './statistics.ts';
 
 const libc = dlopen(null, {
   clock_getcpuclockid: { arguments: ['i32', 'pointer'], return: 'i32' },
@@ -24,6 +25,23 @@ export function cpuSeconds(pid: number): number {
   if (libc.clock_getcpuclockid(pid, clockId) !== 0 || libc.clock_gettime(clockId[0] ?? 0, time) !== 0)
     throw new Error(`cannot read the CPU clock of process ${pid}`);
   return Number(time[0]) + Number(time[1]) / 1e9;
+}
+
+/** Returns the CPU time of a JVM's C1 and C2 compiler threads, in seconds. */
+export function jitSeconds(pid: number): number {
+  const compilers = readdirSync(`/proc/${pid}/task`).filter((id) => /^C[12] Compiler/.test(threadName(pid, id)));
+  if (compilers.length === 0) throw new Error(`process ${pid} has no C1 or C2 compiler thread: use a HotSpot JVM`);
+  return sumOf(compilers.map((id) => Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, 'utf8')))) / 1e9;
+}
+
+/** Returns an empty name if the thread has exited. */
+function threadName(pid: number, threadId: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/task/${threadId}/comm`, 'utf8');
+  } catch (error) {
+    if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return '';
+    throw error;
+  }
 }
 
 /**
