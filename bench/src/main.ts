@@ -13,6 +13,7 @@ import { fetchThroughput, produceThroughput } from './benchmarks/throughput.ts';
 import { tieredStorage } from './benchmarks/tiered-storage.ts';
 import { tls } from './benchmarks/tls.ts';
 import { transactions } from './benchmarks/transactions.ts';
+import { workloads } from './benchmarks/workloads.ts';
 import { parseOptions, type Options } from './options.ts';
 import { currentEnvironment } from './report/environment.ts';
 import { recordRun, resultsDirectory, type Run } from './report/results.ts';
@@ -23,6 +24,7 @@ import { cleanUpOnExit } from './support/clean-up.ts';
 import { summarize } from './support/measurement.ts';
 
 const benchmarks: readonly Benchmark[] = [
+  workloads,
   replication,
   peak,
   produceThroughput,

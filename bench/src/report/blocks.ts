@@ -10,13 +10,18 @@ const headlines = [
   ['replication', 'Produce 1 KiB: broker CPU', 'Broker CPU time for produce, 1 KiB records'],
   ['replication', 'Consume 1 KiB: throughput', 'Consume throughput, 1 KiB records'],
   ['replication', 'End-to-end latency, p99', 'End-to-end latency, p99, idle cluster'],
+  ['workloads', 'Keyed: latency, p50', 'End-to-end latency, p50, 5,000 keyed records/s'],
+  ['workloads', 'Keyed: latency, p99', 'End-to-end latency, p99, 5,000 keyed records/s'],
+  ['workloads', 'Keyed: highest rate with p99 below 50 ms', 'Highest keyed rate with p99 below 50 ms'],
   ['peak', '@tidelog/client, uncompressed: throughput', 'Highest produce rate, 100 B records, tuned @tidelog/client'],
   ['startup', 'Time from start to the first acknowledged record'],
   ['startup', 'Memory of an idle broker with 100 partitions'],
+  ['workloads', 'Keyed: memory of the largest broker', 'Memory of a broker at 5,000 keyed records/s'],
 ] as const;
 
 /** The measurements that each benchmark's chart shows. */
 const charted: Readonly<Record<string, RegExp>> = {
+  workloads: /latency, p99$/,
   replication: /throughput$/,
   failover: /producer stall/,
   fetch: /^1 KiB.*broker CPU$/,

@@ -57,6 +57,13 @@ test('lists the measurements in which Kafka is better, and the missed goals', ()
   expect(blocks.get('missed goals')).toContain('| `tls`: cheaper | 10 ms | 20 ms | 0.5× | ≤ 5 ms, **missed** |');
 });
 
+test('the summary shows latency and memory under load only when they have been measured', () => {
+  const names = ['latency, p50', 'latency, p99', 'highest rate with p99 below 50 ms', 'memory of the largest broker'];
+  const workloads = runOf('2027-01-01', ...names.map((name) => versusKafka(`Keyed: ${name}`, 'ms', 1, 2)));
+  expect(reportOf({ workloads }).blocks.get('summary')).toMatch(/latency, p99, 5,000 keyed.*Memory of a broker at/s);
+  expect(reportOf({}).blocks.get('summary')).toBe('');
+});
+
 test('warns about the benchmarks in which Kafka was not warmed up', () => {
   const run = (jitShare?: number) => runOf('2027-01-01', { ...versusKafka('time', 'ms', 1, 2), jitShare });
   const { blocks } = reportOf({ tls: run(), queues: run(0.2), transactions: run(0.031), failover: run() });
