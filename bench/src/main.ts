@@ -8,6 +8,7 @@ import { failover } from './benchmarks/failover.ts';
 import { peak } from './benchmarks/peak.ts';
 import { queues } from './benchmarks/queues.ts';
 import { replication } from './benchmarks/replication.ts';
+import { soak } from './benchmarks/soak.ts';
 import { startup } from './benchmarks/startup.ts';
 import { fetchThroughput, produceThroughput } from './benchmarks/throughput.ts';
 import { tieredStorage } from './benchmarks/tiered-storage.ts';
@@ -38,6 +39,7 @@ const benchmarks: readonly Benchmark[] = [
   attackResilience,
   clusterScale,
   clients,
+  soak,
 ];
 
 const help = `Usage: npm run bench -- [options]
@@ -45,6 +47,8 @@ const help = `Usage: npm run bench -- [options]
   --only produce,fetch  run only the listed benchmarks
   --rounds 3            repeat each measurement this many times
   --scale 0.05          shrink the workloads, to check quickly that a benchmark works
+  --minutes 120         the duration of the soak test
+  --snapshots DIR       write heap snapshots in the middle and at the end of the soak test
   --record              store the results in bench/results, for "npm run generate"
   --no-build            use the existing bundle instead of rebuilding it
 
@@ -57,6 +61,8 @@ const flags = readFlags(help, {
   only: { type: 'string' },
   rounds: { type: 'string', default: '3' },
   scale: { type: 'string', default: '1' },
+  minutes: { type: 'string', default: '120' },
+  snapshots: { type: 'string' },
   record: { type: 'boolean', default: false },
   'no-build': { type: 'boolean', default: false },
 });
@@ -80,7 +86,7 @@ for (const benchmark of benchmarks.filter(({ name }) => options.names.includes(n
 // A failed benchmark may have left a process or a connection open.
 process.exit();
 
-async function runBenchmark(benchmark: Benchmark, { rounds, scale }: Options): Promise<Run> {
+async function runBenchmark(benchmark: Benchmark, { rounds, scale, soak }: Options): Promise<Run> {
   const startedAt = performance.now();
   const elapsedSeconds = (): number => Math.round((performance.now() - startedAt) / 1000);
   const note = (what: string): void => console.error(`${benchmark.name}, ${elapsedSeconds()} s: ${what}`);
@@ -89,6 +95,7 @@ async function runBenchmark(benchmark: Benchmark, { rounds, scale }: Options): P
   const measurements = await benchmark.run({
     rounds,
     scaled: (count) => Math.ceil(count * scale),
+    soak,
     skip: (what) => void skipped.push(what),
     note,
   });

@@ -1,12 +1,18 @@
 import { expect, test } from 'vitest';
 import { parseOptions } from './options.ts';
 
-const known = ['produce', 'fetch'];
-const defaults = { rounds: '3', scale: '1', record: false };
+const known = ['produce', 'fetch', 'soak'];
+const defaults = { rounds: '3', scale: '1', minutes: '120', record: false };
 
-test('selects all benchmarks unless --only is given', () => {
-  expect(parseOptions(defaults, known, [])).toEqual({ names: known, rounds: 3, scale: 1, enforcesGoals: true });
-  expect(parseOptions({ ...defaults, only: 'fetch' }, known, []).names).toEqual(['fetch']);
+test('selects all benchmarks except the soak test unless --only is given', () => {
+  expect(parseOptions(defaults, known, [])).toEqual({
+    names: ['produce', 'fetch'],
+    rounds: 3,
+    scale: 1,
+    soak: { minutes: 120 },
+    enforcesGoals: true,
+  });
+  expect(parseOptions({ ...defaults, only: 'fetch,soak' }, known, []).names).toEqual(['fetch', 'soak']);
 });
 
 test('does not enforce the goals for a reduced workload', () => {
@@ -21,6 +27,7 @@ test.each([
   [{ rounds: 'many' }, 'invalid --rounds'],
   [{ scale: '0' }, 'invalid --scale'],
   [{ scale: 'half' }, 'invalid --scale'],
+  [{ minutes: '0' }, 'invalid --minutes'],
   [{ scale: '0.5', record: true }, '--record needs the standard workloads'],
 ])('rejects %o', (flags, message) => {
   expect(() => parseOptions({ ...defaults, ...flags }, known, [])).toThrow(message);

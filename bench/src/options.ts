@@ -1,9 +1,12 @@
 /** Validates the command-line flags of `npm run bench`. */
+import type { SoakOptions } from './support/benchmark.ts';
 
 export interface Flags {
   readonly only?: string | undefined;
   readonly rounds: string;
   readonly scale: string;
+  readonly minutes: string;
+  readonly snapshots?: string | undefined;
   readonly record: boolean;
 }
 
@@ -11,6 +14,7 @@ export interface Options {
   readonly names: readonly string[];
   readonly rounds: number;
   readonly scale: number;
+  readonly soak: SoakOptions;
   /** False for reduced workloads, which end before the brokers have warmed up and therefore miss the goals. */
   readonly enforcesGoals: boolean;
 }
@@ -21,7 +25,8 @@ export interface Options {
  * @throws {Error} If a value is invalid, or if `--record` would store results that are not comparable with others.
  */
 export function parseOptions(flags: Flags, known: readonly string[], nodeFlags: readonly string[]): Options {
-  const names = flags.only?.split(',') ?? known;
+  // The soak test takes longer than all other benchmarks together.
+  const names = flags.only?.split(',') ?? known.filter((name) => name !== 'soak');
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new Error(`unknown benchmark "${unknown}": expected one of ${known.join(', ')}`);
   const rounds = Number(flags.rounds);
@@ -30,7 +35,10 @@ export function parseOptions(flags: Flags, known: readonly string[], nodeFlags: 
   const scale = Number(flags.scale);
   if (!(scale > 0 && scale <= 1))
     throw new Error(`invalid --scale "${flags.scale}": expected more than 0 and at most 1`);
+  const minutes = Number(flags.minutes);
+  if (!(minutes > 0 && Number.isFinite(minutes)))
+    throw new Error(`invalid --minutes "${flags.minutes}": expected a positive number`);
   if (flags.record && (scale !== 1 || nodeFlags.length > 0))
     throw new Error('--record needs the standard workloads: remove --scale and TIDELOG_BENCH_NODE_FLAGS');
-  return { names, rounds, scale, enforcesGoals: scale === 1 };
+  return { names, rounds, scale, soak: { minutes, snapshots: flags.snapshots }, enforcesGoals: scale === 1 };
 }

@@ -12,7 +12,9 @@ import { kafkaLabel } from './measurement.ts';
 export const nodeFlags = (process.env['TIDELOG_BENCH_NODE_FLAGS'] ?? '').split(' ').filter((flag) => flag !== '');
 
 /** The broker implementation to measure. */
-export type Product = { readonly name: 'tidelog' } | { readonly name: 'kafka'; readonly jars: KafkaJars };
+export type Product =
+  | { readonly name: 'tidelog'; readonly nodeFlags?: readonly string[] }
+  | { readonly name: 'kafka'; readonly jars: KafkaJars };
 
 export const tidelog: Product = { name: 'tidelog' };
 
@@ -58,5 +60,5 @@ async function prepare(brokers: number, runtime: Runtime, settings: NodeSettings
 
 function runtimeOf(product: Product): Runtime {
   if (product.name === 'kafka') return apacheKafka(javaArguments(product.jars));
-  return tidelogBundle(nodeFlags);
+  return tidelogBundle([...nodeFlags, ...(product.nodeFlags ?? [])]);
 }

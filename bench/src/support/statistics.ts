@@ -21,3 +21,12 @@ export function spreadOf(values: readonly number[]): number {
 export function sumOf(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0);
 }
+
+/**
+ * Returns the growth rate of evenly spaced samples in their second half, in units per duration of all samples. It
+ * compares the medians of the last two quarters, which are a quarter of that duration apart.
+ */
+export function lateGrowthOf(samples: readonly number[]): number {
+  const quarter = Math.floor(samples.length / 4);
+  return 4 * (medianOf(samples.slice(-quarter)) - medianOf(samples.slice(-2 * quarter, -quarter)));
+}
