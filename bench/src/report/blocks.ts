@@ -1,10 +1,8 @@
 /** Turns benchmark results into the Markdown blocks and the charts of README.md and docs/performance.md. */
-import { summarize, type Measurement } from '../support/measurement.ts';
+import { kafkaLabel, maxJitShare, summarize, type Measurement } from '../support/measurement.ts';
 import { chartOf } from './chart.ts';
 import { cellsOf, type Cells } from './format.ts';
 import type { Results, Run } from './results.ts';
-
-const kafka = 'Apache Kafka';
 
 /** The rows of the summary: the benchmark, the name of its measurement, and the label in the summary. */
 const headlines = [
@@ -12,17 +10,25 @@ const headlines = [
   ['replication', 'Produce 1 KiB: broker CPU', 'Broker CPU time for produce, 1 KiB records'],
   ['replication', 'Consume 1 KiB: throughput', 'Consume throughput, 1 KiB records'],
   ['replication', 'End-to-end latency, p99', 'End-to-end latency, p99, idle cluster'],
+  ['workloads', 'Keyed: latency, p50', 'End-to-end latency, p50, 5,000 keyed records/s'],
+  ['workloads', 'Keyed: latency, p99', 'End-to-end latency, p99, 5,000 keyed records/s'],
+  ['workloads', 'Keyed: highest rate with p99 below 50 ms', 'Highest keyed rate with p99 below 50 ms'],
   ['peak', '@tidelog/client, uncompressed: throughput', 'Highest produce rate, 100 B records, tuned @tidelog/client'],
   ['startup', 'Time from start to the first acknowledged record'],
   ['startup', 'Memory of an idle broker with 100 partitions'],
+  ['workloads', 'Keyed: memory of the largest broker', 'Memory of a broker at 5,000 keyed records/s'],
 ] as const;
 
 /** The measurements that each benchmark's chart shows. */
 const charted: Readonly<Record<string, RegExp>> = {
+  workloads: /latency, p99$/,
   replication: /throughput$/,
   failover: /producer stall/,
   fetch: /^1 KiB.*broker CPU$/,
 };
+
+/** These benchmarks measure processes that have just started, so they have no warm-up. */
+const withoutWarmUp = new Set(['startup', 'failover']);
 
 export interface Report {
   /** Markdown by block name. */
@@ -44,9 +50,9 @@ export function reportOf(results: Results): Report {
   const shortfalls = shortfallsOf(results);
   const blocks = new Map([
     ['environment', environmentsOf(results)],
-    ['summary', tableOf(summary.map((measurement) => ({ ...measurement, goal: undefined })))],
+    ['warm-up', warmUpOf(results)],
+    ['summary', tableOf(summary.map(withoutDetails))],
     ['summary chart', chart('summary', summary)],
-    ['shortfall counts', shortfalls.counts],
     ['kafka wins', shortfalls.kafkaWins],
     ['missed goals', shortfalls.missedGoals],
   ]);
@@ -55,6 +61,11 @@ export function reportOf(results: Results): Report {
     blocks.set(name, [chart(name, shown), tableOf(run.measurements), captionOf(run)].join('\n\n').trim());
   }
   return { blocks, charts };
+}
+
+/** Removes the columns that the README does not show. */
+function withoutDetails(measurement: Measurement): Measurement {
+  return { ...measurement, goal: undefined, jitShare: undefined };
 }
 
 function summaryOf(results: Results): Measurement[] {
@@ -67,28 +78,40 @@ function summaryOf(results: Results): Measurement[] {
   });
 }
 
-function shortfallsOf(results: Results): Record<'counts' | 'kafkaWins' | 'missedGoals', string> {
+function shortfallsOf(results: Results): Record<'kafkaWins' | 'missedGoals', string> {
   const all = Object.entries(results).flatMap(([benchmark, { measurements }]) =>
     measurements.map((measurement) => ({ ...measurement, name: `\`${benchmark}\`: ${measurement.name}` })),
   );
-  const withKafka = all.filter(({ baseline }) => baseline?.name === kafka);
+  const withKafka = all.filter(({ baseline }) => baseline?.name === kafkaLabel);
   const wins = withKafka.filter((measurement) => summarize(measurement).isBaselineBetter);
-  const withGoal = all.filter((measurement) => cellsOf(measurement).goal !== '');
-  const missed = withGoal.filter((measurement) => summarize(measurement).missesGoal);
+  const missed = all.filter((measurement) => summarize(measurement).missesGoal);
   const winCount = `Kafka is better in ${wins.length} of ${withKafka.length} direct comparisons.`;
-  const missCount = `Tidelog misses ${missed.length} of its ${withGoal.length} performance goals.`;
   return {
-    counts: `${winCount} ${missCount}`,
-    kafkaWins: `${winCount}\n\n${tableOf(wins)}`.trim(),
-    missedGoals: `${missCount}\n\n${tableOf(missed)}`.trim(),
+    kafkaWins: `${winCount}\n\n${tableOf(wins.map(withoutDetails))}`.trim(),
+    missedGoals: tableOf(missed) || 'Tidelog meets every goal that has been measured.',
   };
+}
+
+/** Names the benchmarks whose results come from a Kafka that was not shown to be warmed up. */
+function warmUpOf(results: Results): string {
+  const isCold = ({ baseline, jitShare = 1 }: Measurement) => baseline?.name === kafkaLabel && jitShare >= maxJitShare;
+  const cold = Object.entries(results)
+    .filter(([name, { measurements }]) => !withoutWarmUp.has(name) && measurements.some(isCold))
+    .map(([name]) => `\`${name}\``);
+  const criterion = `JIT compilation took less than ${100 * maxJitShare}% of its CPU time`;
+  if (cold.length === 0) return `Before each throughput, CPU and latency comparison, Kafka ran until ${criterion}.`;
+  return [
+    '**Throughput, CPU and latency comparisons with Kafka used a warm-up that is too short, so they favor Tidelog.**',
+    `Kafka was measured without waiting until ${criterion}. Its throughput can double during`,
+    `that time. This affects results of ${new Intl.ListFormat('en-US').format(cold.toSorted())}.`,
+  ].join('\n');
 }
 
 function environmentsOf(results: Results): string {
   const runs = Object.values(results);
   const dates = [...new Set(runs.map(({ date }) => date))].toSorted().join(' and ');
   const sentences = runs.map(({ machine, node, kafka: version }) => {
-    const software = `Node.js ${node} and ${kafka} ${version}`;
+    const software = `Node.js ${node} and ${kafkaLabel} ${version}`;
     return `Measured on ${dates} with ${software}.\nThe brokers and the clients shared one machine: ${machine}.`;
   });
   return [...new Set(sentences)].join('\n\n');
@@ -112,6 +135,7 @@ function tableOf(measurements: readonly Measurement[]): string {
     column('Baseline', '---', (row) => (isShared ? '' : row.baselineName)),
     column(isShared ? capitalized(baseline) : 'Baseline result', '--:', (row) => row.baselineValue),
     column('Ratio', '--:', (row) => row.ratio),
+    column("Kafka's JIT share", '--:', (row) => row.jitShare),
     column('Goal', '---', ({ goal, verdict }) => (verdict === 'missed' ? `${goal}, **missed**` : goal)),
   ].filter((cells) => cells.slice(2).some(Boolean));
   return Array.from({ length: rows.length + 2 }, (_, i) => `| ${columns.map((cells) => cells[i]).join(' | ')} |`).join(

@@ -53,8 +53,23 @@ test('lists the measurements in which Kafka is better, and the missed goals', ()
     '| --- | --: | --: | --: |',
     '| `tls`: slower | 1,000 MiB/s | 2,000 MiB/s | 0.5× |',
   ]);
-  expect(blocks.get('missed goals')).toContain('misses 1 of its 2');
+  expect(blocks.get('missed goals')).not.toContain('alone');
   expect(blocks.get('missed goals')).toContain('| `tls`: cheaper | 10 ms | 20 ms | 0.5× | ≤ 5 ms, **missed** |');
+});
+
+test('the summary shows latency and memory under load only when they have been measured', () => {
+  const names = ['latency, p50', 'latency, p99', 'highest rate with p99 below 50 ms', 'memory of the largest broker'];
+  const workloads = runOf('2027-01-01', ...names.map((name) => versusKafka(`Keyed: ${name}`, 'ms', 1, 2)));
+  expect(reportOf({ workloads }).blocks.get('summary')).toMatch(/latency, p99, 5,000 keyed.*Memory of a broker at/s);
+  expect(reportOf({}).blocks.get('summary')).toBe('');
+});
+
+test('warns about the benchmarks in which Kafka was not warmed up', () => {
+  const run = (jitShare?: number) => runOf('2027-01-01', { ...versusKafka('time', 'ms', 1, 2), jitShare });
+  const { blocks } = reportOf({ tls: run(), queues: run(0.2), transactions: run(0.031), failover: run() });
+  expect(blocks.get('warm-up')).toMatch(/favor Tidelog.*results of `queues` and `tls`\.$/s);
+  expect(blocks.get('transactions')).toContain('| time | 1 ms | 2 ms | 0.5× | 3.1% |');
+  expect(reportOf({ transactions: run(0.031) }).blocks.get('warm-up')).not.toContain('favor');
 });
 
 test('replaces the generated blocks and keeps the handwritten text', () => {
