@@ -136,7 +136,8 @@ export function checkCoordinatorBatch(
       `expected exactly one non-empty record batch in ${records.byteLength} bytes`,
     );
   }
-  return fits(recompressed(stampTime(records, header, config, options, header.maxTimestamp), config), config);
+  const stamped = stampTime(records, header, config, options, header.maxTimestamp);
+  return options.isVerbatim === true ? stamped : fits(recompressed(stamped, config), config);
 }
 
 function stampTime(

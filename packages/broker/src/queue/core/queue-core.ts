@@ -87,6 +87,12 @@ export interface UnchangedJobs {
   readonly endOffset: number;
 }
 
+interface BrokerLimits {
+  /** Returns the limit on `lockCount`. */
+  readonly maxLocks: () => number;
+  readonly hasFreeMemory: () => boolean;
+}
+
 interface TakeLimits extends Pick<AcquireRequest, 'maxJobs' | 'acceptsSuspect'> {
   readonly maxBytes: number;
 }
@@ -166,12 +172,13 @@ export class QueueCore {
   readonly #transactions = new Map<number, TransactionalJob[]>();
   /** Where `findUnchanged` continues, so that a purge does not scan the rows again that it has freed. */
   #scannedRow = 0;
-  readonly addReceipts: Receipts = new Receipts(keyPrefixes.addReceipt);
-  readonly alterReceipts: Receipts = new Receipts(keyPrefixes.alterReceipt);
+  readonly addReceipts: Receipts;
+  readonly alterReceipts: Receipts;
   readonly schedules = new Schedules();
 
-  /** `maxLocks` returns the limit on `lockCount`. */
-  constructor(seed: number, maxLocks: () => number) {
+  constructor(seed: number, { maxLocks, hasFreeMemory }: BrokerLimits) {
+    this.addReceipts = new Receipts(keyPrefixes.addReceipt, hasFreeMemory);
+    this.alterReceipts = new Receipts(keyPrefixes.alterReceipt, hasFreeMemory);
     this.#maxLocks = maxLocks;
     this.#jobs = new JobTable(seed);
   }
@@ -369,9 +376,12 @@ export class QueueCore {
     if (this.#workers.get(memberId)?.rows.size === 0) this.#workers.delete(memberId);
   }
 
-  /** Makes a job dead whose record is corrupt, so that it does not block the others. */
+  isActive({ row, offset }: AcquiredJob): boolean {
+    return this.#jobs.listOf(row) === List.ACTIVE && this.#jobs.offsetOf(row) === offset;
+  }
+
+  /** Makes an active job dead whose record is corrupt, so that it does not block the others. */
   onUnreadable({ row, offset }: AcquiredJob, decision: Decision): void {
-    if (this.#jobs.listOf(row) !== List.ACTIVE || this.#jobs.offsetOf(row) !== offset) return;
     this.#memberLocks.delete(offset);
     const error = `The leader cannot read the job's record at offset ${offset}. Redrive it once the log is repaired`;
     this.#finish(row, { outcome: JobOutcome.DEAD, error }, decision);
