@@ -18,17 +18,17 @@ test('the metadata includes a topic that a partitioned bootstrap broker does not
   await expect.poll(names, { timeout: 60_000 }).toContain('late');
 }, 120_000);
 
-test('a stored topic that the caller may not describe is an error', async () => {
+test('a topic that the caller may not describe is an error', async () => {
   const settings = {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'allow.everyone.if.no.acl.found': true,
   };
-  await using cluster = await createCluster({ settings, topics: { payroll: { records: [{ value: 'a' }] } } });
+  await using cluster = await createCluster({ settings, topics: { payroll: { partitions: 1 } } });
   await using kafka = new Kafka(cluster.bootstrap);
   await checkAllTopicsVisible(kafka);
   const acl = { resourceType: 2, resourceName: 'payroll', resourcePatternType: 3, principal: 'User:hr', host: '*' };
   const creations = [{ ...acl, operation: 2, permissionType: 3 }];
   await kafka.cluster.request(routeTo.anyBroker, CreateAcls, { creations });
   await expect.poll(() => kafka.admin.listTopics(), { timeout: 60_000 }).toEqual([]);
-  await expect(readRedundancy(kafka)).rejects.toThrow('1 topic that you may not describe');
+  await expect(readRedundancy(kafka)).rejects.toThrow('1 partition that you may not describe');
 }, 120_000);

@@ -3,8 +3,10 @@
  * still responds to Metadata requests, but omits newer topics and shows outdated ISRs.
  */
 import { setMaxListeners } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   brokerError,
+  KafkaError,
   routeTo,
   type Broker,
   type Cluster,
@@ -12,9 +14,9 @@ import {
   type RequestTarget,
   type Topic,
 } from '@tidelog/client';
-import { counted, zeroUuid } from '@tidelog/core';
+import { counted } from '@tidelog/core';
 import { DescribeQuorum, ErrorCode, Metadata } from '@tidelog/protocol';
-import { readLogDirs } from './log-dirs.ts';
+import { readReport } from '../health/examine.ts';
 
 export interface CurrentMetadata {
   /** The broker that responded. Send the other reads of the same decision to it. */
@@ -26,7 +28,10 @@ export interface CurrentMetadata {
 
 /** @throws {KafkaError} if no broker reaches an active controller. */
 export async function readCurrentMetadata(cluster: Cluster): Promise<CurrentMetadata> {
-  const source = routeTo.broker(await findConnectedBroker(cluster));
+  return await readMetadata(cluster, routeTo.broker(await findConnectedBroker(cluster)));
+}
+
+async function readMetadata(cluster: Cluster, source: RequestTarget): Promise<CurrentMetadata> {
   const request = { topics: null, allowAutoTopicCreation: false };
   // Do not wait for offline partitions.
   const response = await cluster.request(source, Metadata, request, { retryOn: () => false });
@@ -62,24 +67,31 @@ export async function findConnectedBroker(cluster: Cluster): Promise<number> {
   }
 }
 
+/** Exceeds the time for which a broker reuses its health report. */
+const reportReuseMs = 500;
+
 /**
- * Metadata responses silently omit the topics that the caller may not describe, but DescribeLogDirs lists their logs.
+ * Metadata responses silently omit the topics that the caller may not describe, but a health report counts all
+ * partitions. The check passes if the broker does not support that report, like Apache Kafka.
  *
- * @throws {Error} If a broker stores such a topic.
+ * @throws {KafkaError} `TOPIC_AUTHORIZATION_FAILED` if there is such a topic, or `CLUSTER_AUTHORIZATION_FAILED`.
  */
-export async function checkAllTopicsVisible({ admin, cluster }: Kafka): Promise<void> {
-  const logs = [...(await readLogDirs(admin)).values()].flatMap(({ sizes }) => [...sizes.keys()]);
-  const stored = new Set(logs.map((name) => name.slice(0, name.lastIndexOf('-'))));
-  for (const name of await admin.listTopics({ internal: true })) stored.delete(name);
-  if (stored.size === 0) return;
-  // A topic that was just deleted is unlisted too.
-  const request = {
-    topics: Array.from(stored, (name) => ({ name, topicId: zeroUuid })),
-    allowAutoTopicCreation: false,
+export async function checkAllTopicsVisible({ cluster }: Kafka): Promise<void> {
+  const source = routeTo.broker(await findConnectedBroker(cluster));
+  const countAll = async (): Promise<number> => {
+    const { report, noReport } = await readReport(cluster, source);
+    if (noReport === 'denied')
+      throw brokerError('Cannot read the health report', ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    return report?.metadata.partitions.all ?? 0;
   };
-  const { topics } = await cluster.request(routeTo.anyBroker, Metadata, request, { retryOn: () => false });
-  const hidden = topics.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED).length;
-  if (hidden === 0) return;
-  const problem = `the brokers store ${counted(hidden, 'topic')} that you may not describe`;
-  throw new Error(`${problem} (TOPIC_AUTHORIZATION_FAILED): this command needs the Describe permission on all topics`);
+  const before = await countAll();
+  const { topics } = await readMetadata(cluster, source);
+  const visible = topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+  if (before <= visible) return;
+  // A topic may have been deleted since the first count.
+  await sleep(reportReuseMs);
+  const hidden = Math.min(before, await countAll()) - visible;
+  if (hidden <= 0) return;
+  const problem = `The cluster has ${counted(hidden, 'partition')} that you may not describe`;
+  throw new KafkaError('TOPIC_AUTHORIZATION_FAILED', `${problem}. You need the Describe permission on all topics`);
 }
