@@ -43,9 +43,16 @@ interface Recovered {
   readonly unsavedSnapshots: Loaded['unsavedSnapshots'];
 }
 
+const indexSuffixes: ReadonlySet<string> = new Set([
+  suffixes.index,
+  suffixes.timeIndex,
+  suffixes.txnIndex,
+  suffixes.summary,
+]);
+
 /** Opens the log. It does not yield to the event loop if the shutdown was clean and all derived files are intact. */
 export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<Loaded> {
-  const names = finishInterruptedOperations(state, state.context.world.disk.list(state.path));
+  const names = finishInterruptedOperations(state, finishDeletions(state, state.context.world.disk.list(state.path)));
   if (!names.some((name) => parseFileName(name)?.suffix === suffixes.log)) state.status.onSegmentsLost();
   try {
     const loaded = await load(state, facts, names);
@@ -162,9 +169,9 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   state.tier.setLostSegment({ isLost: names.includes(lostSegmentMarkerName) });
   state.tier.setLostEnd({ isLost: names.includes(lostEndMarkerName) });
   const [firstBase = 0] = bases;
-  // A crash during retention leaves such indexes too. Below a remote marker, the pointer shows a loss.
+  // An interrupted deletion is complete by now. Below a remote marker, the pointer shows a loss.
   const hasOrphanAtStart = removeOrphans(state, others, bases).some((offset) => offset < firstBase);
-  if (facts.clean && hasOrphanAtStart && logStartOffset < firstBase && state.tier.marker === undefined)
+  if (hasOrphanAtStart && logStartOffset < firstBase && state.tier.marker === undefined)
     onSegmentLost(state, { from: logStartOffset, to: firstBase });
   if (segments.length === 0) {
     // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.
@@ -179,6 +186,22 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   const end = Math.max(highWatermark, recoveryPoint);
   state.offsets.loaded({ start, localStart, highWatermark, end, recoveryPoint });
   return snapshots;
+}
+
+/**
+ * Removes the indexes of the segments whose deletion has renamed only the .log file, because they would otherwise
+ * indicate a lost segment. Returns the remaining file names.
+ */
+function finishDeletions(state: LogState, names: readonly string[]): string[] {
+  const all = new Set(names);
+  return names.filter((name) => {
+    const parsed = parseFileName(name);
+    if (parsed === undefined || !indexSuffixes.has(parsed.suffix)) return true;
+    const has = (suffix: string): boolean => all.has(`${offsetName(parsed.offset)}${suffixes.log}${suffix}`);
+    if (!has(suffixes.deleted) || has('') || has(suffixes.swap)) return true;
+    removeIfExists(state, `${state.path}/${name}`);
+    return false;
+  });
 }
 
 /** Completes or rolls back interrupted deletions and compactions. Returns the remaining file names. */
@@ -241,15 +264,9 @@ function lastOffsetIn(bytes: Buffer, base: number): number {
 function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): number[] {
   const offsets: number[] = [];
   const known = new Set(bases);
-  const indexes: ReadonlySet<string> = new Set([
-    suffixes.index,
-    suffixes.timeIndex,
-    suffixes.txnIndex,
-    suffixes.summary,
-  ]);
   for (const name of names) {
     const parsed = parseFileName(name);
-    if (parsed === undefined || !indexes.has(parsed.suffix) || known.has(parsed.offset)) continue;
+    if (parsed === undefined || !indexSuffixes.has(parsed.suffix) || known.has(parsed.offset)) continue;
     offsets.push(parsed.offset);
     removeIfExists(state, `${state.path}/${name}`);
   }

@@ -55,15 +55,16 @@ test.each(['restart', 'kill', 'crash'] as const)(
 
 test.each([
   { index: 0, how: 'restart', isLost: true },
-  // A crash during retention leaves the same files.
-  { index: 0, how: 'kill', isLost: false },
+  { index: 0, how: 'kill', isLost: true },
+  { index: 0, how: 'kill during retention', isLost: false },
   { index: 2, how: 'kill', isLost: true },
 ] as const)('a missing segment file $index after a $how counts as lost: $isLost', async ({ index, how, isLost }) => {
   const { fixture, log } = await open();
   await fixture.world.run(fixture.store.checkpoint());
   const path = log.segments()[index]?.path ?? '';
   if (how === 'restart') await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
-  fixture.world.disk.remove(path);
+  if (isLost) fixture.world.disk.remove(path);
+  else fixture.world.disk.rename(path, `${path}.deleted`);
   await (how === 'restart' ? fixture.openStore() : fixture.kill());
   expect(fixture.log().tier.hasLostSegment).toBe(isLost);
 });
