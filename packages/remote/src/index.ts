@@ -46,6 +46,7 @@ export {
   manifestKey,
   metadataKey,
   metadataPrefix,
+  parseCheckpointKey,
   parseKey,
   partitionId,
   partitionPrefix,

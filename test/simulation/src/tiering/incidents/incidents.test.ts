@@ -2,7 +2,7 @@
 import { LeaderDownloads } from '@tidelog/broker';
 import { CommitHold, TransactionCoordinator } from '@tidelog/coordinator';
 import { SeededRandom } from '@tidelog/core';
-import { CheckpointDraft, listCheckpoints, NodeBackup } from '@tidelog/remote';
+import { CheckpointDraft, listCheckpoints, NodeBackup, parseCheckpointKey } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { wrap } from '../../mutating.ts';
 import { Violation } from '../../violation.ts';
@@ -70,6 +70,22 @@ test.each([
     name: 'the recovery point advances while a partition is offline',
     incident: 'the nodes fail one by one',
     invariant: 'restore lost records',
+    apply: () =>
+      wrap(
+        NodeBackup.prototype,
+        'onMetadata',
+        (original) =>
+          function (this: NodeBackup, image) {
+            const progress = image.remoteCheckpoint;
+            const recoveryPoint = parseCheckpointKey(progress?.key ?? '')?.time ?? 0;
+            return original.call(this, { ...image, remoteCheckpoint: progress && { ...progress, recoveryPoint } });
+          },
+      ),
+  },
+  {
+    name: 'a checkpoint counts as consistent while a partition is offline',
+    incident: 'the nodes fail one by one',
+    invariant: 'transaction restored in part',
     apply: () => wrap(CheckpointDraft.prototype, 'isConsistent', () => () => true),
   },
   {
