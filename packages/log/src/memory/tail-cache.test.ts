@@ -104,3 +104,44 @@ test('the tail cache keeps at most 4 MiB of large appends per log', async () => 
   };
   expect([await isInMemory(3), await isInMemory(4), await isInMemory(7)]).toEqual([false, true, true]);
 });
+
+async function slowlyWritten() {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  const isCached = async (offset: number): Promise<boolean> => {
+    const outcome = log.read({ offset, maxBytes: 1, minOneBatch: true, upTo: log.logEndOffset });
+    const found = await fixture.world.run(Promise.resolve(outcome));
+    return found.kind === 'data' && found.fromMemory;
+  };
+  return {
+    append: () => fixture.put(log, ['x'.repeat(recordBytes)]),
+    pause: () => fixture.world.advance(5000),
+    isCached,
+  };
+}
+
+test('the tail cache evicts the appends that its readers have passed', async () => {
+  const { append, pause, isCached } = await slowlyWritten();
+  for (let offset = 0; offset < 4; offset++) {
+    await append();
+    expect(await isCached(offset)).toBe(true);
+    await pause();
+  }
+  expect([await isCached(1), await isCached(2)]).toEqual([false, true]);
+});
+
+test('the tail cache keeps the appends of a fetch that waits for more bytes while another reader advances', async () => {
+  const { append, pause, isCached } = await slowlyWritten();
+  for (let offset = 0; offset < 4; offset++) {
+    await append();
+    expect([await isCached(offset), await isCached(0)]).toEqual([true, true]);
+    await pause();
+  }
+});
+
+test('the tail cache evicts the appends of a log that has never been read', async () => {
+  const { append, pause, isCached } = await slowlyWritten();
+  await append();
+  await pause();
+  expect(await isCached(0)).toBe(false);
+});

@@ -1,13 +1,16 @@
 /**
  * The tail cache: the most recent appends of each log, kept in memory so that caught-up followers and consumers need no
- * disk read. There is a limit per log and a budget for all logs. The least recently used log is evicted first. A log
- * without readers, such as most follower replicas, is not cached until it is read.
+ * disk read. Appends are evicted once the recent readers have passed them. There is also a limit per log and a budget
+ * for all logs, which evicts the least recently used log first. A log without readers, such as most follower replicas,
+ * is not cached until it is read.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks, PeriodicTask, type Millis, type World } from '@tidelog/core';
 import type { AdmittedBatch } from '../core/admission.ts';
 import { LruList, type LruNode } from '../core/lru-list.ts';
 import { largeBytes, TailCacheMemory, type Block } from './tail-cache-memory.ts';
 
+/** The interval between calls to `dropConsumed` while logs are written. It is the default `fetch.max.wait.ms`. */
+const trimIntervalMs: Millis = 500;
 /** The fraction of the budget that may be kept as free blocks for reuse. */
 const shareFree = 1 / 8;
 /** A log's cache limit is divided into at least this many blocks, because eviction can free only whole blocks. */
@@ -64,9 +67,11 @@ export class TailCacheBudget {
   readonly maxPerLog: number;
   readonly memory: TailCacheMemory;
   readonly #caches = new LruList<TailCache>();
+  readonly #trimmer: PeriodicTask;
   bytes = 0;
 
-  constructor({ total, perLog }: { readonly total: number; readonly perLog: number }) {
+  constructor(world: Pick<World, 'timers'>, { total, perLog }: { readonly total: number; readonly perLog: number }) {
+    this.#trimmer = new PeriodicTask(world, { intervalMs: Infinity, run: () => this.#trim() });
     this.#max = total;
     this.maxPerLog = Math.min(total, perLog);
     this.memory = new TailCacheMemory(total * shareFree);
@@ -83,6 +88,7 @@ export class TailCacheBudget {
 
   grow(cache: TailCache, bytes: number): void {
     this.bytes += bytes;
+    this.#trimmer.startIfIdle(trimIntervalMs);
     for (const other of this.#caches) {
       if (this.bytes <= this.#max) return;
       if (other === cache) continue;
@@ -97,6 +103,14 @@ export class TailCacheBudget {
   forget(cache: TailCache): void {
     this.#caches.remove(cache);
   }
+
+  close(): void {
+    this.#trimmer.stop();
+  }
+
+  #trim(): void {
+    for (const cache of this.#caches) cache.dropConsumed();
+  }
 }
 
 export class TailCache implements LruNode<TailCache> {
@@ -110,6 +124,10 @@ export class TailCache implements LruNode<TailCache> {
   /** The bytes appended since the last read. */
   #unreadBytes = 0;
   #unreadAppends = 0;
+  /** The first offset of the oldest append that was read since the last call to `dropConsumed`. */
+  #oldestRead = Infinity;
+  /** The same for the latest earlier interval in which the cache was read. */
+  #oldestEarlierRead = Infinity;
 
   constructor(budget: TailCacheBudget) {
     this.#budget = budget;
@@ -153,6 +171,7 @@ export class TailCache implements LruNode<TailCache> {
     if (kept !== undefined && offset > kept.lastOffset) kept = this.#kept[++index];
     if (kept === undefined) return undefined;
     this.#budget.touch(this);
+    this.#oldestRead = Math.min(this.#oldestRead, kept.firstOffset);
     if (kept.firstOffset >= upTo) return { records: Chunks.empty, firstOffset: offset };
     const range = rangeOf(kept, offset, upTo);
     if (range.length < range.firstBatchLength || (range.firstBatchLength > maxBytes && !minOneBatch)) {
@@ -197,6 +216,16 @@ export class TailCache implements LruNode<TailCache> {
       this.dropFirst();
       first = this.#kept[this.#start];
     }
+  }
+
+  /**
+   * Evicts the appends that precede all recent reads. A fetch that waits for `fetch.min.bytes` repeats its read after
+   * every append, so its records stay. Two intervals count, because one can end between the reads of the same append.
+   */
+  dropConsumed(): void {
+    this.dropBelow(Math.min(this.#oldestRead, this.#oldestEarlierRead));
+    if (this.#oldestRead !== Infinity) this.#oldestEarlierRead = this.#oldestRead;
+    this.#oldestRead = Infinity;
   }
 
   clear(): void {

@@ -28,7 +28,7 @@ export function createContext(
     logger,
     handles: new FileHandles(world.disk, config.maxOpenFiles ?? defaultMaxOpenFiles),
     cache: new IndexCache(scaled(32)),
-    tailCacheBudget: new TailCacheBudget({ total, perLog: config.tailBytesPerLog ?? total / 4 }),
+    tailCacheBudget: new TailCacheBudget(world, { total, perLog: config.tailBytesPerLog ?? total / 4 }),
     ahead: new ReadAhead(world, config.readAheadBytes ?? scaled(32)),
     readBuffers: new ReadBufferPool(world, scaled(32)),
     cachedReads: new IterationBudget(world, 2 * mebibyte),

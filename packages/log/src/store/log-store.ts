@@ -261,6 +261,7 @@ export class LogStore {
     await this.#remover.close();
     this.#context.ahead.close();
     this.#context.readBuffers.close();
+    this.#context.tailCacheBudget.close();
     this.#context.handles.closeAll();
     for (const { path } of this.logDirs.all) closeDirectory(this.#world.disk, path);
   }
