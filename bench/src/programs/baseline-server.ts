@@ -6,9 +6,10 @@
  * It runs as a child process and reports its port to the parent. It does not parse requests. Instead, the parent sends
  * a `BaselineJob` message that describes the requests on subsequent connections.
  */
+import { dlopen } from 'node:ffi';
 import { closeSync, openSync, readSync, writeSync, writevSync } from 'node:fs';
 import { createServer, Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
-import { crc32c, must, nodeSendfile } from '@tidelog/core';
+import { crc32c } from '@tidelog/core';
 
 export interface BaselineJob {
   readonly kind: 'produce' | 'fetch';
@@ -112,13 +113,16 @@ function copyingResponder(socket: number, file: number, batchBytes: number): Res
 }
 
 function sendfileResponder(socket: number, file: number, batchBytes: number): Responder {
-  const sendfile = must(nodeSendfile());
+  const signatures = { sendfile: { arguments: ['i32', 'i32', 'pointer', 'i64'], return: 'i64' } } as const;
+  const { sendfile } = dlopen(null, signatures).functions;
+  const offset = Buffer.alloc(8);
   const header = Buffer.alloc(fetchHeaderBytes);
   header.writeInt32BE(fetchHeaderBytes + batchBytes - 4, 0);
   return (position, requests) => {
     for (let i = 0; i < requests; i++) {
       writeSync(socket, header);
-      const sent = sendfile.send(socket, file, position + i * batchBytes, batchBytes);
+      offset.writeBigInt64LE(BigInt(position + i * batchBytes));
+      const sent = Number(sendfile(socket, file, offset, BigInt(batchBytes)));
       if (sent < batchBytes) throw new Error('sendfile failed');
     }
   };

@@ -54,7 +54,6 @@ const own = new Set([
   'self.healing.timeout.ms',
   'log.min.free.space',
   'metadata.log.reserved.bytes',
-  'log.sendfile.min.bytes',
   'socket.request.max.elements',
   'ssl.keystore.key.location',
   'sasl.users',

@@ -10,8 +10,7 @@ import type * as Ffi from 'node:ffi';
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { DiskQueues } from './node-disk-queue.ts';
-import { isSupportedPlatform, optionalSystemCalls } from './node-ffi.ts';
-import { nodeSendfile } from './node-sendfile.ts';
+import { optionalSystemCalls } from './node-ffi.ts';
 import {
   DiskError,
   type Disk,
@@ -48,7 +47,6 @@ const syncsDirectories = process.platform !== 'win32';
 let sharedQueues: DiskQueues | undefined;
 
 export class NodeDisk implements Disk {
-  readonly supportsSendfile = isSupportedPlatform;
   readonly #locks = new Map<string, { close(): void }>();
   readonly #privateDirectories = new Set<string>();
 
@@ -312,12 +310,6 @@ class NodeFile implements DiskFile {
       done += n;
     }
     return done === length ? buffer : buffer.subarray(0, done);
-  }
-
-  sendTo(socketDescriptor: number, position: number, length: number): number {
-    const sendfile = nodeSendfile();
-    if (sendfile?.isCached(this.#fd, position, length) !== true) return 0;
-    return sendfile.send(socketDescriptor, this.#fd, position, length);
   }
 
   truncate(size: number): void {

@@ -5,7 +5,7 @@
 import type * as Ffi from 'node:ffi';
 
 /** The callers' signatures assume Linux with a 64-bit `off_t` and `size_t`. */
-export const isSupportedPlatform = process.platform === 'linux' && (process.arch === 'x64' || process.arch === 'arm64');
+const isSupportedPlatform = process.platform === 'linux' && (process.arch === 'x64' || process.arch === 'arm64');
 
 /**
  * Returns a function that runs `bind` on first use and then returns its result. The result is undefined if the

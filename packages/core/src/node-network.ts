@@ -19,9 +19,7 @@ import net, {
 import type { TLSSocket } from 'node:tls';
 import { realTime, type RealTimer } from './node-real-time.ts';
 import { assert } from './assert.ts';
-import { isInMemory, type SocketPiece } from './file-region.ts';
 import { isolatedLookup } from './node-lookup.ts';
-import { RegionWriter } from './node-region-writer.ts';
 import { handleOf } from './node-stream-handle.ts';
 import { nodeTls, TlsAcceptor, writeLargeBuffersSeparately, type Handshake } from './node-tls.ts';
 import type {
@@ -199,13 +197,8 @@ class NodeSocket implements Socket, Handshake {
   #isYielding = false;
   #limitsReads = false;
   #bytesSinceYield = 0;
-  /** Created by the first write that includes a file region. */
-  #regions: RegionWriter | undefined;
-  #isEnding = false;
   readonly #onWritten = (error: Error | null | undefined): void => {
-    if (error) return;
-    if (this.bufferedBytes === 0) this.#handlers?.onDrain?.();
-    else this.#regions?.resume();
+    if (!error && this.bufferedBytes === 0) this.#handlers?.onDrain?.();
   };
 
   constructor(stream: Stream, onReceived: OnReceived | undefined) {
@@ -217,16 +210,12 @@ class NodeSocket implements Socket, Handshake {
   }
 
   get bufferedBytes(): number {
-    return this.#stream.writableLength + (this.#regions?.queuedBytes ?? 0);
+    return this.#stream.writableLength;
   }
 
   get sentBytes(): number {
     const { bytesWritten = 0, writeQueueSize = 0 } = handleOf(this.#tcpStream);
     return bytesWritten - writeQueueSize;
-  }
-
-  get acceptsFileRegions(): boolean {
-    return !('encrypted' in this.#stream);
   }
 
   get isPaused(): boolean {
@@ -273,18 +262,11 @@ class NodeSocket implements Socket, Handshake {
     this.#handlers?.onClose(this.#error);
   }
 
-  write(pieces: readonly SocketPiece[]): void {
+  write(pieces: readonly Uint8Array[]): void {
     assert(this.#isInUse, 'cannot write to a socket before its TLS handshake has completed');
     const stream = this.#stream;
-    if (stream.destroyed || stream.writableEnded || this.#isEnding) return;
-    if (!this.#regions?.queuedBytes && pieces.every(isInMemory)) return writeBuffers(stream, pieces, this.#onWritten);
-    assert(this.acceptsFileRegions, 'cannot write a file region to a TLS connection');
-    this.#regions ??= new RegionWriter({
-      stream,
-      write: (buffers) => writeBuffers(stream, buffers, this.#onWritten),
-      onEmpty: () => (this.#isEnding ? this.end() : this.#onWritten(undefined)),
-    });
-    this.#regions.push(pieces);
+    if (stream.destroyed || stream.writableEnded) return;
+    writeBuffers(stream, pieces, this.#onWritten);
   }
 
   pause(): void {
@@ -298,8 +280,7 @@ class NodeSocket implements Socket, Handshake {
   }
 
   end(): void {
-    this.#isEnding = true;
-    if (!this.#regions?.queuedBytes) this.#stream.destroySoon();
+    this.#stream.destroySoon();
   }
 
   destroy(reason?: Error): void {

@@ -6,7 +6,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { ConnectionOptions as TlsClientOptions, TlsOptions as TlsServerOptions } from 'node:tls';
 import type { Bucket } from './bucket.ts';
-import type { SocketPiece } from './file-region.ts';
 import type { Random } from './random.ts';
 
 /** A duration or a time in milliseconds. For a time, each use states whether it is monotonic or wall-clock. */
@@ -71,8 +70,6 @@ export interface ReplaceOptions {
  * depends on the order must await each one. In particular, two replacements of the same file must not overlap.
  */
 export interface Disk {
-  /** False if no process on this platform can use `DiskFile.sendTo`, so that sockets never reference a file's pages. */
-  readonly supportsSendfile: boolean;
   open(path: string, mode: OpenMode): DiskFile;
   openAsync(path: string, mode: OpenMode): Promise<DiskFile>;
   stat(path: string): FileStat | undefined;
@@ -143,12 +140,6 @@ export interface DiskFile {
    * Like `read()`, but does not block the event loop. If `into` is given, reads into it and returns the filled part.
    */
   readAsync(position: number, length: number, into?: Buffer, priority?: DiskPriority): Promise<Buffer>;
-  /**
-   * Sends a range to a socket with sendfile(2) and returns the number of bytes sent. Returns 0 if the range is not in
-   * the page cache, the socket buffer is full or the call fails. The socket references the file's pages until the peer
-   * has received them, so the range must never be overwritten or truncated. Removing the file is safe.
-   */
-  sendTo?(socketDescriptor: number, position: number, length: number): number;
   truncate(size: number): void;
   truncateAsync(size: number): Promise<void>;
   /** Runs fdatasync asynchronously. If it fails, no data can be assumed durable and the file must not be used again. */
@@ -252,15 +243,10 @@ export interface Socket {
    * it also changes in the middle of a large write.
    */
   readonly sentBytes?: number;
-  /** True if `write` accepts file regions, which requires a connection without TLS. */
-  readonly acceptsFileRegions?: boolean;
   /** Sets or replaces the handlers. The first call must be in the event loop iteration that created the socket. */
   handle(handlers: SocketHandlers): void;
-  /**
-   * Queues the pieces as one vectored write. The caller must not modify them until they have been sent. They may
-   * include file regions only if `acceptsFileRegions` is true. If a region cannot be read, the connection closes.
-   */
-  write(pieces: readonly SocketPiece[]): void;
+  /** Queues the pieces as one vectored write. The caller must not modify them until they have been sent. */
+  write(pieces: readonly Uint8Array[]): void;
   /** Stops reading, which applies backpressure to the peer. */
   pause(): void;
   resume(): void;

@@ -71,4 +71,3 @@ export { defaultMaxOpenFiles } from './store/store-options.ts';
 export { decodeSnapshot as decodeProducerSnapshot } from './core/producer-snapshot.ts';
 export type { RemoteLog, RemoteObject } from './core/remote-log.ts';
 export { SegmentChangedError, type SealedSegment } from './partition/sealed-segment.ts';
-export { SegmentRegion } from './partition/segment-region.ts';

@@ -33,7 +33,6 @@ export interface CallOwner {
   readonly closed: boolean;
   /** Present only on listeners that require SASL. */
   readonly authenticator?: SaslServerAuthenticator | undefined;
-  readonly acceptsFileRegions?: boolean;
   /** If absent, no quota applies. */
   readonly shared?: SharedByCalls;
   /** Counts unread response bytes, plus reservations for responses being built. If absent, no budget applies. */
@@ -105,7 +104,6 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   readonly receivedAt: Millis;
   readonly frameBytes: number;
   readonly authenticator: SaslServerAuthenticator | undefined;
-  readonly acceptsFileRegions: boolean;
   throttleMs: Millis = 0;
   done = false;
   isInOrderedWork = false;
@@ -122,7 +120,6 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.#owner = owner;
     this.frameBytes = frame.byteLength;
     this.authenticator = owner.authenticator;
-    this.acceptsFileRegions = owner.acceptsFileRegions === true;
     // An unauthenticated client has no principal yet that a quota could be charged to.
     const clientThrottle = owner.authenticator?.isPending === true ? undefined : owner.shared?.clientThrottle;
     this.#cost = clientThrottle?.hasRequestQuota === true ? new RequestCost(clientThrottle, route.clock) : undefined;

@@ -59,7 +59,6 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #peer: Peer;
   readonly authenticator: SaslServerAuthenticator | undefined;
   readonly shared: ConnectionShared;
-  readonly acceptsFileRegions: boolean;
   readonly #socket: Socket;
   readonly #frames: FrameReader;
   #partialFrames: PartialFrames;
@@ -86,7 +85,6 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#socket = socket;
     this.#peer = peer;
     this.shared = shared;
-    this.acceptsFileRegions = socket.acceptsFileRegions === true;
     const { limits, flushScheduler, deadlines, world, sasl, budgets } = shared;
     this.#frames = new FrameReader(
       sasl === undefined ? budgets.requestFrames : { minBytes: rawTokenMinBytes, maxBytes: sasl.maxReceiveBytes },

@@ -24,8 +24,6 @@ export interface RequestContext {
   readonly receivedAt: Millis;
   /** True on inter-node listeners (`inter.broker.listener.name`, `controller.listener.names`). */
   readonly isPrivileged: boolean;
-  /** True if the records of a response may be file regions, which requires a connection without TLS. */
-  readonly acceptsFileRegions?: boolean;
   /** True if the connection has closed, in which case the response is discarded. */
   readonly closed: boolean;
   /** Calls `callback` once if the connection closes before the response, or immediately if it is already closed. */

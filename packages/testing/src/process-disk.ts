@@ -26,8 +26,6 @@ import type { VirtualProcess } from './virtual-process.ts';
 const locked = new Set<string>();
 
 export class ProcessDisk implements Disk {
-  /** In-process sockets can delay their writes, so they accept only buffers. */
-  readonly supportsSendfile = false;
   readonly #process: VirtualProcess;
   readonly #diskOf: (path: string) => Disk;
   readonly #files = new Set<ProcessFile>();

@@ -11,7 +11,6 @@ import { listOffsets } from '../fetch/list-offsets.ts';
 import { offsetForLeaderEpoch } from '../fetch/offset-for-leader-epoch.ts';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import { SessionCache } from '../fetch/session-cache.ts';
-import { UnsentRegions } from '../fetch/unsent-regions.ts';
 import { describeRecordAges, type RecordAges } from '../lag/describe-record-ages.ts';
 import { produce } from '../produce/produce.ts';
 import type { QueueManager } from '../queue/queue-manager.ts';
@@ -49,13 +48,12 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
     setting: 'max.decompressed.message.bytes',
     max: () => defaultLogConfig.maxDecompressedBatchBytes,
   });
-  const unsentRegions = new UnsentRegions();
   const { topicMetrics } = replicas;
   const rackAwareReads = deps.settings.current['replica.selector.class'] !== null;
   const followers = new FollowerConnections();
   return [
     bind(produce, { ...deps, decompressedUsage, metrics: topicMetrics }),
-    bind(fetch, { ...deps, sessions, followers, unsentRegions, rackAwareReads, metrics: topicMetrics }),
+    bind(fetch, { ...deps, sessions, followers, rackAwareReads, metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(describeRecordAges, deps),
     bind(offsetForLeaderEpoch, deps),

@@ -14,7 +14,6 @@ test('a round with very many partitions yields between slices and reads each par
     replicaEpoch: -1,
     isReadCommitted: false,
     mayReadFollowers: true,
-    acceptsFileRegions: false,
     clientRack: '',
   };
   const { replicas, remoteReads } = cluster.broker(1);

@@ -5,7 +5,6 @@
  */
 import type { Settings } from '@tidelog/config';
 import { must, Scheduler, type Millis, type World } from '@tidelog/core';
-import { SegmentRegion } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, Fetch, SessionEpoch, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer, type ClientQuotas } from '@tidelog/security';
@@ -21,7 +20,6 @@ import { openFetch, type FetchParams, type OpenedFetch } from './open-fetch.ts';
 import { PartitionReader, type FetchReader } from './partition-reader.ts';
 import type { RemoteReads } from './remote-reads.ts';
 import type { SessionCache } from './session-cache.ts';
-import type { UnsentRegions } from './unsent-regions.ts';
 
 export interface FetchDeps {
   readonly world: World;
@@ -29,7 +27,6 @@ export interface FetchDeps {
   readonly remoteReads: RemoteReads;
   readonly sessions: SessionCache;
   readonly followers: FollowerConnections;
-  readonly unsentRegions: UnsentRegions;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
@@ -179,8 +176,6 @@ function finish(
   });
   for (const { partition, records, errorCode, release } of results) {
     if (release !== undefined) context.onSent(release);
-    const region = SegmentRegion.of(records);
-    if (region !== undefined) deps.unsentRegions.add(context, region);
     if (partition.replica === undefined && !partition.isFollowerFetch) unknownPartitions++;
     if (partition.topic === '' || partition.replica === undefined) continue;
     const counts = metrics.of(partition.topic);
@@ -219,7 +214,6 @@ function readerOf({ authorizer }: FetchDeps, request: FetchRequest, context: Req
     isReadCommitted: request.isolationLevel === 1,
     mayReadFollowers: context.apiVersion >= followerReadsSince,
     clientRack: request.rackId,
-    acceptsFileRegions: context.acceptsFileRegions === true,
     authorize: authorizer.allowsAll
       ? () => ErrorCode.NONE
       : (topic) => (mayRead(topic) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED),

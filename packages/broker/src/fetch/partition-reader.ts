@@ -3,7 +3,6 @@
  * whether to respond with it or to keep waiting.
  */
 import { Chunks } from '@tidelog/core';
-import { SegmentRegion } from '@tidelog/log';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { ReadBound } from '../replication/replica.ts';
@@ -19,8 +18,6 @@ export interface FetchReader {
   /** True if the request version allows a consumer to fetch from followers (v11 and later). */
   readonly mayReadFollowers: boolean;
   readonly clientRack: string;
-  /** True if the connection can send records directly from segment files. */
-  readonly acceptsFileRegions: boolean;
   /** Returns NONE if the principal may read the topic, and otherwise the authorization error. */
   readonly authorize: (topic: string) => ErrorCode;
 }
@@ -95,7 +92,6 @@ export class PartitionReader {
       minOneBatch: limits.minOneBatch,
       upTo: bound,
       allowCachedRead: true,
-      allowRegion: this.#reader.acceptsFileRegions,
     };
     const outcome = this.isFollower ? replica.read(options) : this.#deps.remoteReads.read(replica, options, partition);
     if (!(outcome instanceof Promise)) return this.#finish(before, replica, outcome);
@@ -254,8 +250,6 @@ function maySkipGaps({ partition }: PartitionResult, { log, highWatermark }: Rep
 
 /** Returns the offset after the last batch whose header is in `records`, even if that batch is incomplete. */
 function endOffsetOf(records: Chunks): number {
-  const region = SegmentRegion.of(records);
-  if (region !== undefined) return region.endOffset;
   let end = 0;
   for (let at = 0; ;) {
     const header = readBatchHeader(records, at);

@@ -68,8 +68,6 @@ export interface ReplicaRead {
   readonly upTo: ReadBound;
   /** See `ReadOptions.allowCachedRead`. */
   readonly allowCachedRead?: boolean;
-  /** See `ReadOptions.allowRegion`. */
-  readonly allowRegion?: boolean;
   /** See `ReadOptions.rechecks`. */
   readonly rechecks?: boolean;
   /** The priority of file reads. Defaults to `low`, except for reads up to the log end. */

@@ -64,7 +64,6 @@ export class ShareLog {
       isReadCommitted: readCommitted,
       mayReadFollowers: false,
       clientRack: '',
-      acceptsFileRegions: false,
       authorize: () => ErrorCode.NONE,
     });
     this.#partition.move(this.#positionOf(offset, maxBytes));

@@ -94,12 +94,6 @@ export const tidelogConfigs = {
     min: 0,
     doc: 'Disk space in metadata.log.dir that is reserved for starting on a full disk; 0 disables the reserve.',
   }),
-  'log.sendfile.min.bytes': int(131_072, {
-    min: 1024,
-    or: [-1],
-    importance: 'low',
-    doc: "Minimum size of a partition's fetched records for sending them with sendfile; -1 disables it.",
-  }),
   'socket.request.max.elements': int(50_000, {
     min: 1000,
     update: 'cluster-wide',

@@ -62,8 +62,7 @@ function relayedSocket(port: MessagePort, address: ConnectOptions): Socket {
     remotePort: address.port,
     bufferedBytes: 0,
     handle: (given) => void (handlers = given),
-    // The pieces contain no file regions, because this socket does not accept them.
-    write: (pieces) => postBytes(port, Buffer.concat(pieces as readonly Uint8Array[])),
+    write: (pieces) => postBytes(port, Buffer.concat(pieces)),
     pause: () => post('pause'),
     resume: () => post('resume'),
     end: () => post('end'),

@@ -93,8 +93,6 @@ export interface ReadOptions {
   readonly allowCachedRead?: boolean | undefined;
   /** Verifies the CRCs and offsets of all batches that are read from a file, even if this process has written them. */
   readonly rechecks?: boolean;
-  /** If true, the records may wrap a `SegmentRegion`, which can only be sent to a socket and must be released. */
-  readonly allowRegion?: boolean | undefined;
   /** The priority of the file reads. Consumers use `low`, so that they cannot starve replication. */
   readonly priority?: DiskPriority | undefined;
 }

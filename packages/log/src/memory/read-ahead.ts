@@ -61,10 +61,6 @@ export class ReadAhead {
     this.#maxBytes = maxBytes;
   }
 
-  has({ segment, offset }: AheadOf): boolean {
-    return this.#waiting.some((one) => one.segment === segment && one.offset === offset && !one.view.isTruncated);
-  }
-
   /** Removes and returns the chunk that was prefetched for this offset, if it is still valid. */
   take({ segment, offset }: AheadOf): AheadRead | undefined {
     const index = this.#waiting.findIndex((one) => one.segment === segment && one.offset === offset);

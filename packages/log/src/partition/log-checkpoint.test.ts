@@ -34,14 +34,3 @@ test('a truncation makes earlier views stale, and closing makes all views stale'
   log.status.isClosed = true;
   expect([after.isTruncated, after.isStale]).toEqual([false, true]);
 });
-
-test('a truncation invalidates the saved high watermark, even if the save is still in flight', () => {
-  const { checkpoint } = checkpointOfLog();
-  checkpoint.beginSave()();
-  expect(checkpoint.savedHighWatermark).toBe(80);
-  const onSaved = checkpoint.beginSave();
-  checkpoint.onTruncated({ offset: 50, recoveryPoint: 40 });
-  expect(checkpoint.savedHighWatermark).toBe(0);
-  onSaved();
-  expect(checkpoint.savedHighWatermark).toBe(0);
-});

@@ -64,7 +64,6 @@ export class LogCheckpoint {
   #truncations = 0;
   readonly #countTruncations = (): number => this.#truncations;
   #pendingTruncation: PlannedTruncation | undefined;
-  #savedHighWatermark = 0;
 
   constructor(log: CheckpointHost) {
     this.#log = log;
@@ -72,11 +71,6 @@ export class LogCheckpoint {
 
   get pendingTruncation(): PlannedTruncation | undefined {
     return this.#pendingTruncation;
-  }
-
-  /** The high watermark in the checkpoint file, or 0 if none has been saved since the last truncation. */
-  get savedHighWatermark(): number {
-    return this.#savedHighWatermark;
   }
 
   /** The offsets that are safe to checkpoint. They remain valid after the pending truncation, if there is one. */
@@ -97,19 +91,6 @@ export class LogCheckpoint {
     return new LogView(this.#log, this.#countTruncations, segment);
   }
 
-  /** Call it before `offsets` is written to the checkpoint files, and call its result when they are durable. */
-  beginSave(): () => void {
-    const view = this.view();
-    const { highWatermark } = this.#log.offsets;
-    return () => {
-      assert(
-        view.isTruncated || highWatermark <= this.#log.offsets.highWatermark,
-        'the high watermark decreased without a truncation',
-      );
-      this.#savedHighWatermark = view.isTruncated ? 0 : highWatermark;
-    };
-  }
-
   /** Makes the truncation the pending one. It supersedes any earlier one. */
   plan(truncation: PlannedTruncation): void {
     this.#pendingTruncation = truncation;
@@ -126,7 +107,6 @@ export class LogCheckpoint {
     assert(!status.isClosed, 'cannot truncate a closed log, because its paths may belong to another log');
     assert(this.#pendingTruncation === undefined, 'cannot apply a truncation that another one has superseded');
     this.#truncations++;
-    this.#savedHighWatermark = 0;
     offsets.unsynced(recoveryPoint);
     maintenance.onTruncated(offset);
   }

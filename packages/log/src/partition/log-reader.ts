@@ -15,7 +15,6 @@ import { toOfflineError } from '../shared/directory-health.ts';
 import { corruptionAt, CorruptLogError } from '../shared/log-offline-error.ts';
 import type { LogView } from './log-checkpoint.ts';
 import type { LogState } from './log-state.ts';
-import { findSendableRange } from './segment-region.ts';
 
 /** Extra bytes to read, because the index points somewhat before the requested offset. */
 const slackBytes = 8 * 1024;
@@ -364,8 +363,6 @@ class SegmentRead {
     const length = Math.min(this.#options.maxBytes + slackBytes, segment.writtenBytes - position);
     const view = this.#view;
     if (length <= 0 || view === undefined || view.isStale) return;
-    // The next read can use sendfile, which needs no prefetched chunk.
-    if (findSendableRange(this.#state, { ...this.#options, offset }) !== undefined) return;
     const read = (): Promise<FileBytes> => this.#readFile(position, length);
     ahead.begin({ segment, offset }, { position, length, view, read });
   }

@@ -6,14 +6,12 @@
  *   drain pending writes ─▶ lower the checkpoints ─▶ find the last batch to keep ─▶ truncate
  *
  * The checkpoints must be lowered first. Otherwise, after a power failure, recovery would treat truncated data that
- * reappears as durable, and missing data as corruption. A segment that may have been sent with sendfile is
- * also copied first; see `unshareSegment`.
+ * reappears as durable, and missing data as corruption.
  */
-import { DiskError, must, sleep, type DiskFile } from '@tidelog/core';
+import { DiskError, must, sleep } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
-import { suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';
@@ -24,11 +22,10 @@ import type { LogState } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogWriter } from './log-writer.ts';
 import { readProducers, saveSnapshot } from './producer-files.ts';
-import { removeAsync, removeSegments, removeSnapshots } from './segment-files.ts';
+import { removeSegments, removeSnapshots } from './segment-files.ts';
 
-/** The retry interval while the disk is too full to write the checkpoints or to copy a segment. */
+/** The retry interval while the disk is too full to write the checkpoints. */
 const retryMs = 1000;
-const copyChunkBytes = 1024 * 1024;
 
 export interface TruncateOptions {
   /** Called just before the truncation is applied, which may be delayed. Returning true cancels it. */
@@ -65,8 +62,6 @@ class Truncation implements PlannedTruncation {
   point: TruncationPoint | undefined;
   /** True once the checkpoints on disk have been lowered for this truncation. */
   isSafe = false;
-  /** The segment that has been replaced with a copy for this truncation. */
-  unshared: Segment | undefined;
   /** True once a lack of disk space or file descriptors has been logged. */
   isDelayed = false;
 
@@ -164,7 +159,7 @@ export class LogTruncation {
 
   #mustWait(truncation: Truncation): boolean {
     if (!this.#isWanted(truncation)) return false;
-    if (!this.#writer.isIdle || this.#segmentToCopy(truncation) !== undefined) return true;
+    if (!this.#writer.isIdle) return true;
     return this.#mustLowerCheckpoints(truncation) || this.#mustFindPoint(truncation);
   }
 
@@ -179,11 +174,6 @@ export class LogTruncation {
     return point?.segment !== segment || point.view.isStale || point.writtenBytes !== segment.writtenBytes;
   }
 
-  #segmentToCopy({ offset, unshared }: Truncation): Segment | undefined {
-    const segment = sharedSegmentAt(this.#state, offset);
-    return segment === unshared ? undefined : segment;
-  }
-
   /** Returns true if the checkpoints on disk may refer to data that the truncation removes. */
   #isCoveredByCheckpoints({ offset, recoveryPoint }: Truncation): boolean {
     const { offsets } = this.#state;
@@ -195,18 +185,15 @@ export class LogTruncation {
   async #prepare(truncation: Truncation): Promise<void> {
     if (!this.#writer.isIdle) return this.#writer.drain();
     const { directory, context } = this.#state;
-    const shared = this.#segmentToCopy(truncation);
-    const isLastStep = shared === undefined && !this.#mustLowerCheckpoints(truncation);
+    const isLastStep = !this.#mustLowerCheckpoints(truncation);
     try {
-      if (shared !== undefined) return await this.#unshare(shared, truncation);
       if (isLastStep) return await this.#findPoint(truncation);
       await directory.saveCheckpoints?.();
       truncation.isSafe = true;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       if (this.#state.status.isClosed) return;
-      const reading = isLastStep ? 'reading a segment' : 'copying a segment';
-      const activity = shared === undefined && !isLastStep ? 'writing the checkpoint' : reading;
+      const activity = isLastStep ? 'reading a segment' : 'writing the checkpoint';
       if (!error.isResourceExhausted) return directory.takeOffline(toOfflineError(error, activity));
       if (!truncation.isDelayed) {
         const fields = { log: this.#state.name, path: error.path, code: error.code };
@@ -238,15 +225,6 @@ export class LogTruncation {
       if (!(error instanceof LogOfflineError)) throw error;
       state.status.fail(error);
     }
-  }
-
-  #unshare(segment: Segment, truncation: Truncation): Promise<void> {
-    const mayReplace = (): boolean => this.#isWanted(truncation) && this.#writer.isIdle;
-    return this.#state.directory.segmentCopies.run(async () => {
-      if (!(await unshareSegment(this.#state, segment, mayReplace))) return;
-      truncation.unshared = segment;
-      this.#syncer.onNewFiles();
-    });
   }
 
   /** Clears the pending truncation. Returns false if it was canceled or superseded. */
@@ -398,60 +376,4 @@ async function endBefore(
   }
   if (position === segment.writtenBytes) return { position, end };
   throw corruptLogError(segment.path, position, `cannot find the batch for truncation offset ${offset}`);
-}
-
-/** Returns the segment whose file a truncation to `offset` would shorten, if the removed part may be shared. */
-function sharedSegmentAt({ context, segments, offsets }: LogState, offset: number): Segment | undefined {
-  if (context.sendfileMinBytes === Infinity) return undefined;
-  if (offset <= offsets.localStart || offset >= offsets.highWatermark) return undefined;
-  const segment = segments.floor(offset);
-  return segment.baseOffset < offset ? segment : undefined;
-}
-
-/**
- * Replaces a segment's file with a copy before a truncation removes records that may have been served as file regions.
- *
- * sendfile puts references to the file's pages into socket buffers, where they stay for an unknown time. Truncating the
- * file would zero the page or large folio at the new end, and a consumer would receive those zeros. A file that is only
- * unlinked keeps its pages intact. Regions contain only committed records, so this is needed only after an unclean
- * leader election. The rule depends on the high watermark instead of on what was sent, because socket buffers can
- * outlive the process that filled them. Regions end at the checkpointed high watermark, so the high watermark that a
- * restart recovers covers them too.
- *
- * Replaces the file atomically, unless the segment changes during the copy or `mayReplace` returns false. Returns true
- * if it was replaced, in which case the caller must sync the directory. Rejects with DiskError.
- */
-async function unshareSegment(state: LogState, segment: Segment, mayReplace: () => boolean): Promise<boolean> {
-  const { handles, world } = state.context;
-  const { path, writtenBytes } = segment;
-  const isCurrent = (): boolean =>
-    mayReplace() && state.segments.contains(segment) && segment.path === path && segment.writtenBytes === writtenBytes;
-  if ((await world.disk.freeBytesAsync(state.directory.path)).usable < writtenBytes)
-    throw new DiskError('ENOSPC', path);
-  // The suffix makes the next startup remove the copy after a crash.
-  const copyPath = `${path}.copy${suffixes.deleted}`;
-  try {
-    if (!isCurrent()) return false;
-    await segment.use('read', (source) =>
-      state.files.useOnce(copyPath, (target) => copy(source, target, writtenBytes, isCurrent)),
-    );
-    if (!isCurrent()) return false;
-    // The next write must reopen the file, so it waits for the rename.
-    handles.forget(path);
-    await state.files.run(() => world.disk.renameAsync(copyPath, path));
-    return true;
-  } finally {
-    await removeAsync(state, copyPath);
-  }
-}
-
-/** Copies and syncs the first `size` bytes. Stops early once `isCurrent` returns false. */
-async function copy(source: DiskFile, target: DiskFile, size: number, isCurrent: () => boolean): Promise<void> {
-  const buffer = Buffer.allocUnsafe(Math.min(copyChunkBytes, size));
-  for (let position = 0; position < size; position += copyChunkBytes) {
-    const chunk = await source.readAsync(position, Math.min(copyChunkBytes, size - position), buffer);
-    if (!isCurrent()) return;
-    await target.writeAsync([chunk], position);
-  }
-  await target.sync();
 }

@@ -42,7 +42,6 @@ import { LogTier } from './log-tier.ts';
 import { LogTruncation, type TruncateOptions } from './log-truncation.ts';
 import { LogWriter } from './log-writer.ts';
 import { beginSegmentCheckpoint, type FinishCheckpoint } from './segment-checkpoint.ts';
-import { readRegion } from './segment-region.ts';
 
 export class PartitionLog {
   readonly topic: string;
@@ -279,12 +278,7 @@ export class PartitionLog {
   /** Reads synchronously from a cache, or asynchronously from disk. Errors are returned, not thrown. */
   read(options: ReadOptions): ReadOutcome | Promise<ReadOutcome> {
     const state = this.#state;
-    return (
-      readFromMemory(state, options) ??
-      readRegion(state, options) ??
-      readFromPageCache(state, options) ??
-      readFromFiles(state, options)
-    );
+    return readFromMemory(state, options) ?? readFromPageCache(state, options) ?? readFromFiles(state, options);
   }
 
   /** Advances the high watermark to the offset, at most to the log end offset, and returns it. It never decreases. */

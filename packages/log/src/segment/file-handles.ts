@@ -24,13 +24,6 @@ export interface HandleRequest {
   readonly schedule: (open: () => Promise<DiskFile>) => Promise<DiskFile>;
 }
 
-/** A file that stays open until `unpin` is called, even if it is evicted, renamed or removed. */
-export interface PinnedFile {
-  readonly file: DiskFile;
-  /** Must be called exactly once, when no operation on the file is in flight. */
-  unpin(): void;
-}
-
 export class FileHandles {
   readonly #disk: Disk;
   readonly #max: number;
@@ -58,13 +51,6 @@ export class FileHandles {
     } finally {
       removeUser(handle);
     }
-  }
-
-  /** Keeps a file open that `cached` has just returned. */
-  pin(path: string): PinnedFile {
-    const handle = must(this.#find(path, 'read'), 'only a cached file can be pinned');
-    handle.users++;
-    return { file: must(handle.file), unpin: () => unpin(handle) };
   }
 
   /** Opens a file outside the cache. The caller must close it. */
@@ -161,15 +147,6 @@ export class FileHandles {
       if (users === 0) this.forget(path);
       if (this.#openCount <= size) return;
     }
-  }
-}
-
-function unpin(handle: Handle): void {
-  try {
-    removeUser(handle);
-  } catch (error) {
-    // The descriptor is released even if closing fails, and a reader has no data to lose.
-    if (!(error instanceof DiskError)) throw error;
   }
 }
 

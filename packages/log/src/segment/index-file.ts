@@ -13,7 +13,8 @@
 import { crc32c, DiskError } from '@tidelog/core';
 import { countWhile, readInt64, writeInt64 } from '../core/index-entries.ts';
 import type { FileChecksum } from '../core/segment-summary.ts';
-import { IndexWindow, type EntryPredicate, type IndexLocation } from './index-window.ts';
+import type { FileQueue } from './file-queue.ts';
+import type { IndexCache } from './index-cache.ts';
 
 /** The number of entries to buffer before appending them to the file. */
 export const spillEntries = 512;
@@ -27,7 +28,11 @@ export interface IndexEntry {
 
 export type IndexKind = 'offset' | 'time';
 
-export interface IndexHost extends IndexLocation {
+export interface IndexHost {
+  readonly files: FileQueue;
+  readonly cache: IndexCache;
+  /** Returns the file's current path, which changes when the segment is renamed. */
+  readonly path: () => string;
   /** Called after the file failed verification and the index was emptied. */
   readonly onCorrupt: (problem: string) => void;
 }
@@ -36,7 +41,6 @@ export class IndexFile {
   readonly kind: IndexKind;
   readonly entryBytes: number;
   readonly #host: IndexHost;
-  readonly #window: IndexWindow;
   /** The number of entries in the file. */
   #inFile: number;
   /** The CRC of the entries in the file. */
@@ -53,7 +57,6 @@ export class IndexFile {
     this.kind = kind;
     this.entryBytes = kind === 'offset' ? 8 : 12;
     this.#host = host;
-    this.#window = new IndexWindow(host, this.entryBytes);
     this.#inFile = (checksum?.size ?? 0) / this.entryBytes;
     this.#crc = checksum?.crc ?? 0;
     this.#isFileStale = checksum === undefined;
@@ -139,24 +142,6 @@ export class IndexFile {
   }
 
   /**
-   * Returns the last entry that matches the predicate. The matching entries must form a prefix of the index. Unlike
-   * `floor`, it never loads the whole file or waits for the disk. It may therefore return an earlier entry or
-   * undefined, and the caller must verify the entry.
-   */
-  findLastCached(matches: (entry: IndexEntry) => boolean): IndexEntry | undefined {
-    const matchesAt: EntryPredicate = (entries, at) => matches(this.#entryAt(entries, at));
-    const isInTail = this.#inFile === 0 || (this.#tailCount > 0 && matchesAt(this.#tail, 0));
-    const entries = isInTail
-      ? this.#tail
-      : (this.#host.cache.get(this) ?? this.#window.around(this.#inFile, matchesAt));
-    if (entries === undefined) return undefined;
-    const count = countWhile(isInTail ? this.#tailCount : entries.length / this.entryBytes, (at) =>
-      matchesAt(entries, at),
-    );
-    return count === 0 ? undefined : this.#entryAt(entries, count - 1);
-  }
-
-  /**
    * Removes the entries that match the predicate. They must form a suffix of the index. `content` is a result of
    * `read`. Entries that have reached the file since then are removed too, which only makes the index sparser.
    */
@@ -177,7 +162,6 @@ export class IndexFile {
   /** Evicts the file's content from the cache. */
   release(): void {
     this.#host.cache.forget(this);
-    this.#window.release();
   }
 
   async #load(path: string): Promise<Buffer> {

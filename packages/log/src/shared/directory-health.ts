@@ -43,8 +43,6 @@ export class DirectoryHealth {
   readonly removals: Semaphore = new Semaphore(1);
   /** Limits concurrent timestamp lookups. Each reads 1 MiB at a time, and one request may cover every partition. */
   readonly lookups: Semaphore = new Semaphore(maxConcurrentLookups);
-  /** Serializes the copies that precede truncations (see log-truncation.ts), which bounds their disk space. */
-  readonly segmentCopies: Semaphore = new Semaphore(1);
   onOffline: ((error: LogOfflineError) => void) | undefined;
   /** True if the directory is cordoned and receives no new logs. */
   cordoned = false;
@@ -59,8 +57,6 @@ export class DirectoryHealth {
   readonly lostLogs = new Map<string, CheckpointEntry>();
   /** Writes the directory's current checkpoints and resolves when they are durable. Rejects with DiskError. */
   saveCheckpoints: (() => Promise<void>) | undefined;
-  /** The earliest time at which a read may request another checkpoint. */
-  nextEarlyCheckpointAt = -Infinity;
   #offline: LogOfflineError | undefined;
   #slow = false;
   #quickWrites = 0;

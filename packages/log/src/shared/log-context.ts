@@ -13,8 +13,6 @@ import type { IterationBudget } from './iteration-budget.ts';
 export interface LogStoreStats {
   fileReads: number;
   bytesFromFiles: number;
-  /** The bytes that were sent with sendfile instead of being read. */
-  bytesSentFromFiles: number;
   memoryReads: number;
   bytesFromMemory: number;
   writes: number;
@@ -34,8 +32,6 @@ export interface LogContext {
   readonly readBuffers: ReadBufferPool;
   /** Limits the bytes that are read synchronously from the page cache. */
   readonly cachedReads: IterationBudget;
-  /** The minimum size of a read that is served as a file region. Infinity disables regions. */
-  readonly sendfileMinBytes: number;
   readonly stats: LogStoreStats;
   readonly deferred: DeferredTaskQueue;
   /** The clock for all time-based deletion. */

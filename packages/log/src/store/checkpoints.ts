@@ -69,13 +69,11 @@ export class Checkpoints {
   async #save(health: DirectoryHealth, files: CheckpointFiles): Promise<void> {
     const stale = [...health.staleCheckpointEntries];
     const logs = [...this.#options.logs()].filter(({ directory }) => directory === health);
-    const saves = logs.map(({ checkpoint }) => checkpoint.beginSave());
     const checkpoints = this.#checkpointsOf(health);
     // The offsets must not reach the disk before the truncations and deletions that they reflect. A queue that lacks
     // resources is not awaited, because recovery treats its steps as lost in a power failure.
     await Promise.allSettled(logs.flatMap((log) => (log.files.isIdle ? [] : [log.files.settled()])));
     await files.write(checkpoints);
-    for (const onSaved of saves) onSaved();
     await this.#options.points.write(health);
     for (const name of stale) health.staleCheckpointEntries.delete(name);
   }

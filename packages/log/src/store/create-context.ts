@@ -32,11 +32,9 @@ export function createContext(
     ahead: new ReadAhead(world, config.readAheadBytes ?? scaled(32)),
     readBuffers: new ReadBufferPool(world, scaled(32)),
     cachedReads: new IterationBudget(world, 2 * mebibyte),
-    sendfileMinBytes: world.disk.supportsSendfile ? (config.sendfileMinBytes ?? Infinity) : Infinity,
     stats: {
       fileReads: 0,
       bytesFromFiles: 0,
-      bytesSentFromFiles: 0,
       memoryReads: 0,
       bytesFromMemory: 0,
       writes: 0,

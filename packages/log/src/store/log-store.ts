@@ -257,7 +257,6 @@ export class LogStore {
     ]);
     await this.#checkpoints.close();
     await Promise.all(this.logDirs.all.map((health) => this.#closeDirectory(health, brokerEpoch)));
-    for (const { segmentCopies } of this.logDirs.all) await segmentCopies.run(() => Promise.resolve());
     await this.#remover.close();
     this.#context.ahead.close();
     this.#context.readBuffers.close();

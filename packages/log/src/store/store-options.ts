@@ -17,8 +17,6 @@ export interface LogStoreConfig {
   readonly tailBytesPerLog?: number;
   /** The memory limit for prefetched data across all logs. Default 32 MiB. */
   readonly readAheadBytes?: number;
-  /** log.sendfile.min.bytes: the minimum size of a read that is served as a file region. By default, none is. */
-  readonly sendfileMinBytes?: number;
   /** The maximum number of cached file handles. Default 4096. */
   readonly maxOpenFiles?: number;
   /** max.log.segments: the number of segments of all logs above which rolls are postponed. Unlimited by default. */

@@ -9,7 +9,7 @@
  * value. The reader clamps an int64 to ±(2^53 - 1), so these two values are written as Long.MAX_VALUE and
  * Long.MIN_VALUE.
  */
-import { Chunks, minFileRegionBytes, writeUuid, type Uuid } from '@tidelog/core';
+import { Chunks, writeUuid, type Uuid } from '@tidelog/core';
 import { EncodeError, ErrorCode } from '../errors.ts';
 import { maxStringBytes } from './reader.ts';
 
@@ -18,9 +18,9 @@ const slabBytes = 32 * 1024;
 const minFreeBytes = 512;
 /**
  * Byte arrays smaller than this are copied into the output buffer, because that is cheaper than passing one more buffer
- * to writev. A file region is never that small.
+ * to writev.
  */
-const spliceBytes = minFileRegionBytes;
+const spliceBytes = 1024;
 /**
  * When the output buffer is full, the bytes written so far are normally copied into a larger buffer. From this size on,
  * copying would be too slow, so they are emitted as a separate chunk instead.

@@ -65,14 +65,12 @@ export function raftConfig({ settings }: NodeConfig): RaftConfig {
 
 /** Returns the initial log and cleaner settings from the static configuration. Dynamic settings are applied later. */
 export function logStoreConfig({ settings }: NodeConfig, openFileLimit = Infinity): LogStoreConfig {
-  const sendfileMinBytes = settings.current['log.sendfile.min.bytes'];
   return {
     logDefaults: logConfigOf(effectiveTopicConfig(settings.contextOf(emptyMetadataImage.configs), '')),
     // Leave most descriptors to connections and to the files that are opened only briefly.
     maxOpenFiles: Math.min(defaultMaxOpenFiles, Math.floor(openFileLimit / 4)),
     memoryScale: memoryScale(settings.staticConfig),
     maxSegments: settings.stateLimit('log_segments').max,
-    sendfileMinBytes: sendfileMinBytes < 0 ? Infinity : sendfileMinBytes,
     recoveryConcurrency: settings.current['num.recovery.threads.per.data.dir'],
     ...producerRulesOf(settings.current),
     cleaner: {

@@ -11,7 +11,6 @@ export function exposeLogStore(metrics: Metrics, store: LogStore): void {
   const counts = {
     tidelog_log_file_reads_total: ['Number of segment file reads for fetches.', () => stats.fileReads],
     tidelog_log_file_read_bytes_total: ['Bytes read from segment files for fetches.', () => stats.bytesFromFiles],
-    tidelog_log_sendfile_bytes_total: ['Bytes sent from segment files with sendfile.', () => stats.bytesSentFromFiles],
     tidelog_log_memory_reads_total: ['Number of reads served from the tail cache.', () => stats.memoryReads],
     tidelog_log_memory_read_bytes_total: ['Bytes served from the tail cache.', () => stats.bytesFromMemory],
     tidelog_log_writes_total: ['Number of vectored writes to segment files.', () => stats.writes],

@@ -7,7 +7,6 @@ const nonBlocking: ReadonlySet<string> = new Set<keyof Disk | keyof DiskFile>([
   'syncDirectory',
   'write',
   'readCached',
-  'sendTo',
   'size',
   'close',
 ]);

@@ -225,7 +225,6 @@ export class Volume {
  * Presents a machine's volumes to one process as a single file system. File locks are released when the process ends.
  */
 export class MountedDisk implements Disk {
-  readonly supportsSendfile = true;
   readonly #volumes: readonly Volume[];
   readonly #owner: Owner;
 
