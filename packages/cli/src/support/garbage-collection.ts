@@ -2,6 +2,7 @@
  * Garbage collector tuning for a dedicated server process. V8's defaults are a poor fit for a broker, which allocates
  * many buffers but few objects. The tuning is not applied to a node embedded in another program, such as a test.
  */
+import { getHeapSpaceStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { setV8Flag } from './v8-flags.ts';
 
@@ -13,6 +14,13 @@ type Collect = (options: { readonly type: 'minor' }) => void;
  * two collections, which would promote them to the old generation.
  */
 const collectEveryBytes = 16 * 1024 * 1024;
+/**
+ * The size of the young generation at which the server triggers a collection. Under sustained load, V8 would fill two
+ * semi-spaces of 32 MiB, and `--max-semi-space-size` has no effect once the process is running.
+ */
+const maxYoungBytes = 8 * 1024 * 1024;
+/** Measuring the young generation takes some microseconds, so it is not done for every socket read. */
+const readsPerSizeCheck = 32;
 
 /**
  * Lets the heap grow to four times its live size between full collections. In measurements, this reduced the CPU time
@@ -28,8 +36,18 @@ export function collectLessOften(): void {
 }
 
 /**
+ * Stops V8 from allocating objects directly in the old generation. V8 does that at code locations whose objects have
+ * often survived a collection, as requests do during a stall. From then on, each such object would keep the socket
+ * buffer that it references alive until a full collection.
+ */
+export function disablePretenuring(): void {
+  setV8Flag('--no-allocation-site-pretenuring');
+}
+
+/**
  * Returns a callback that the server calls with the number of bytes it has received. The callback triggers a
- * young-generation collection after every `collectEveryBytes`.
+ * young-generation collection after every `collectEveryBytes`, or earlier if the young generation exceeds
+ * `maxYoungBytes`.
  *
  * Without it, large requests allocate so few objects that the young generation rarely fills up. Dead buffers then
  * accumulate until, at 64 MiB, V8 runs a full collection. Those full collections account for a fifth of the CPU time
@@ -37,14 +55,26 @@ export function collectLessOften(): void {
  */
 export function receivedBuffersCollector(): (bytes: number) => void {
   let received = 0;
+  let reads = 0;
+  let isScheduled = false;
   let collect: Collect | undefined;
+  const run = (): void => {
+    received = 0;
+    isScheduled = false;
+    collect ??= exposeCollect();
+    collect({ type: 'minor' });
+  };
   return (bytes) => {
     received += bytes;
-    if (received < collectEveryBytes) return;
-    received = 0;
-    collect ??= exposeCollect();
-    setImmediate(collect, { type: 'minor' });
+    reads = (reads + 1) % readsPerSizeCheck;
+    if (isScheduled) return;
+    isScheduled = received >= collectEveryBytes || (reads === 0 && youngBytes() >= maxYoungBytes);
+    if (isScheduled) setImmediate(run);
   };
+}
+
+function youngBytes(): number {
+  return getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_used_size ?? 0;
 }
 
 function exposeCollect(): Collect {
