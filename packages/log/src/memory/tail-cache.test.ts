@@ -130,7 +130,7 @@ test('the tail cache evicts the appends that its readers have passed', async () 
   expect([await isCached(1), await isCached(2)]).toEqual([false, true]);
 });
 
-test('the tail cache keeps the appends of a fetch that waits for more bytes while another reader advances', async () => {
+test('the tail cache keeps the appends of a waiting fetch while another reader advances', async () => {
   const { append, pause, isCached } = await slowlyWritten();
   for (let offset = 0; offset < 4; offset++) {
     await append();
