@@ -37,6 +37,7 @@ export { sleep } from './sleep.ts';
 export { Backlog, type SampleTime } from './backlog.ts';
 export { backoffMs, type Backoff } from './backoff.ts';
 export { TokenBucket, type TokenBucketOptions } from './token-bucket.ts';
+export { unpooledCopy } from './unpooled-copy.ts';
 export { errorMessage, toError } from './errors.ts';
 export {
   isUuid,

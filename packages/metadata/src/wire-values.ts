@@ -1,5 +1,5 @@
 /** Runtime support for generated/codec.ts: the types of its exports, and the conversions of single field values. */
-import { assert, uuidFromBytes, uuidToBytes, type Uuid } from '@tidelog/core';
+import { assert, unpooledCopy, uuidFromBytes, uuidToBytes, type Uuid } from '@tidelog/core';
 import type { Reader, Writer } from 'protobufjs/dist/minimal/protobuf.min.js';
 import type { MetadataRecord, MetadataRecordType } from './metadata-record.ts';
 
@@ -31,7 +31,7 @@ export const emptyBytes: Buffer = Buffer.alloc(0);
 
 /** Copies decoded bytes, which would otherwise be a view of the buffer that the record was read from. */
 export function copyBytes(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes);
+  return unpooledCopy(bytes);
 }
 
 /** Rejects a value that protobufjs would silently truncate to 32 bits. */
@@ -65,7 +65,7 @@ const uuidsByLastByte = new Array<{ bytes: Buffer; uuid: Uuid } | undefined>(uui
 export function uuidToWire(uuid: Uuid): Buffer {
   const cached = bytesByUuid.get(uuid);
   if (cached !== undefined) return cached;
-  const bytes = uuidToBytes(uuid);
+  const bytes = unpooledCopy(uuidToBytes(uuid));
   assert(bytes.length === uuidLength, () => `${JSON.stringify(uuid)} is not a UUID`);
   if (bytesByUuid.size === uuidCacheSize) bytesByUuid.clear();
   bytesByUuid.set(uuid, bytes);

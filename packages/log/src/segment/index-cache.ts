@@ -1,3 +1,5 @@
+import { unpooledCopy } from '@tidelog/core';
+
 /** An LRU cache of index file contents, with one memory budget for all logs. */
 export class IndexCache {
   /** Least recently used first. */
@@ -20,7 +22,8 @@ export class IndexCache {
 
   put(index: object, content: Buffer): void {
     this.forget(index);
-    this.#contents.set(index, content);
+    // The budget counts only the content, so the entry must not keep a larger buffer in memory.
+    this.#contents.set(index, content.length < content.buffer.byteLength ? unpooledCopy(content) : content);
     this.#bytes += content.length;
     for (const [other, bytes] of this.#contents) {
       if (this.#bytes <= this.#budgetBytes || other === index) return;

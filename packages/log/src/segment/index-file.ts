@@ -88,7 +88,8 @@ export class IndexFile {
 
   append(key: number, value: number): void {
     if ((this.#tailCount + 1) * this.entryBytes > this.#tail.length) {
-      const bigger = Buffer.allocUnsafe(Math.max(8 * this.entryBytes, this.#tail.length * 4));
+      // A buffer from Node's pool would keep 64 KiB in memory for as long as the segment is active.
+      const bigger = Buffer.allocUnsafeSlow(Math.max(8 * this.entryBytes, this.#tail.length * 4));
       this.#tail.copy(bigger);
       this.#tail = bigger;
     }

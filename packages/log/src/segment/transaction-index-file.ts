@@ -65,7 +65,9 @@ export class TransactionIndexFile {
 
   add(entry: AbortedEntry): void {
     if (this.#size === this.#bytes.length) {
-      this.#bytes = Buffer.concat([this.#bytes], Math.max(8 * txnEntryBytes, this.#size * 2));
+      const bigger = Buffer.alloc(Math.max(8 * txnEntryBytes, this.#size * 2));
+      this.#bytes.copy(bigger);
+      this.#bytes = bigger;
     }
     writeAborted(entry, this.#bytes, this.#size);
     this.#size += txnEntryBytes;

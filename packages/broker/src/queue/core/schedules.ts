@@ -1,5 +1,13 @@
 /** The cron and interval schedules of one queue. */
-import { Chunks, DeadlineQueue, errorMessage, must, type DeadlineEntry, type Millis } from '@tidelog/core';
+import {
+  Chunks,
+  DeadlineQueue,
+  errorMessage,
+  must,
+  unpooledCopy,
+  type DeadlineEntry,
+  type Millis,
+} from '@tidelog/core';
 import { ErrorCode, ProtocolError, type RecordInput, type ValueOf } from '@tidelog/protocol';
 import { Cron } from 'croner';
 import {
@@ -135,7 +143,7 @@ export class Schedules {
     this.#bytes += (schedule === undefined ? 0 : scheduleBytesOf(schedule)) - this.bytesOf(id);
     if (schedule === undefined) return void this.#byId.delete(id);
     // The template must not retain the request or the log read that it came from.
-    const copy = { ...schedule, template: Buffer.from(schedule.template) };
+    const copy = { ...schedule, template: unpooledCopy(schedule.template) };
     this.#byId.set(id, this.#byTime.add(copy, schedule.nextAt < 0 ? Infinity : schedule.nextAt));
   }
 }

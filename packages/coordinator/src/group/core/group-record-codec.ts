@@ -3,7 +3,7 @@
  * with an int16 version. Offset commits, which can number in the millions, have a faster decoder in
  * offset-record-codec.ts.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks, unpooledCopy } from '@tidelog/core';
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   ConsumerGroupCurrentMemberAssignmentValue,
@@ -150,7 +150,7 @@ function memberOf(value: ValueOf<typeof ConsumerGroupMemberMetadataValue>): Memb
   if (classicMemberMetadata === null) return { ...rest, classic: null };
   const { sessionTimeoutMs, supportedProtocols } = classicMemberMetadata;
   // Copy the bytes so that the member does not keep the whole record batch in memory.
-  const copies = supportedProtocols.map(({ name, metadata }) => ({ name, metadata: Buffer.from(metadata) }));
+  const copies = supportedProtocols.map(({ name, metadata }) => ({ name, metadata: unpooledCopy(metadata) }));
   return { ...rest, classic: { sessionTimeoutMs, supportedProtocols: copies } };
 }
 

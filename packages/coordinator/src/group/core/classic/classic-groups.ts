@@ -1,4 +1,5 @@
 /** Creates, replays and deletes the classic groups of one `__consumer_offsets` partition. */
+import { unpooledCopy } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { GroupHost } from '../group-host.ts';
@@ -67,8 +68,8 @@ export class ClassicGroups {
       rebalanceTimeoutMs: rebalanceTimeout < 0 ? sessionTimeout : rebalanceTimeout,
       sessionTimeoutMs: sessionTimeout,
       // Copy the bytes so that the member does not keep the whole record batch in memory.
-      protocols: [{ name: persisted.protocol ?? '', metadata: Buffer.from(subscription) }],
-      assignment: Buffer.from(assignment),
+      protocols: [{ name: persisted.protocol ?? '', metadata: unpooledCopy(subscription) }],
+      assignment: unpooledCopy(assignment),
       awaitingJoin: undefined,
       awaitingSync: undefined,
       isNew: false,

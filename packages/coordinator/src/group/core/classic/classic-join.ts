@@ -3,6 +3,7 @@
  * rejoins with its instance ID replaces the previous member, without a rebalance if nothing changed (KIP-345).
  * Responses are delayed until the join phase ends.
  */
+import { unpooledCopy } from '@tidelog/core';
 import { checkNameLength, ErrorCode, type JoinGroup, type NameError, type RequestOf } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { GroupHost } from '../group-host.ts';
@@ -285,7 +286,7 @@ export function checkJoinNames({ request, client }: JoinInput): NameError | unde
 export function copyProtocols(protocols: readonly ClassicProtocol[]): ClassicProtocol[] {
   const copies = new Map<string, ClassicProtocol>();
   for (const { name, metadata } of protocols) {
-    if (!copies.has(name)) copies.set(name, { name, metadata: Buffer.from(metadata) });
+    if (!copies.has(name)) copies.set(name, { name, metadata: unpooledCopy(metadata) });
   }
   return [...copies.values()];
 }

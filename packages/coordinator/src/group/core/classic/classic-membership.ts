@@ -1,4 +1,5 @@
 /** Handles SyncGroup, Heartbeat and LeaveGroup for classic groups. */
+import { unpooledCopy } from '@tidelog/core';
 import {
   ErrorCode,
   type Heartbeat,
@@ -72,7 +73,7 @@ export class ClassicMembership {
     this.#rebalance.synced(group, member, ctx);
     if (!group.isLeader(member.memberId)) return;
     const assignments = new Map(
-      request.assignments.map(({ memberId, assignment }) => [memberId, Buffer.from(assignment)]),
+      request.assignments.map(({ memberId, assignment }) => [memberId, unpooledCopy(assignment)]),
     );
     ctx.append(classicGroupRecord(group, assignments));
     const { generationId } = group;
