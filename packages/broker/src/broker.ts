@@ -38,6 +38,7 @@ import { Replicas, type Withdrawal } from './replication/replicas.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
 import { SharePartitionManager } from './share/share-partition-manager.ts';
 import { ShareStateService } from './share-state-service.ts';
+import { OrphanedTransactions } from './tiering/orphaned-transactions.ts';
 import type { RemoteStorage } from './tiering/tiering-deps.ts';
 import { topicSettingsOf } from './topic-settings.ts';
 import { TopicCreation } from './topics/topic-creation.ts';
@@ -88,6 +89,7 @@ export class Broker {
   readonly #eviction: ProducerEviction;
   readonly #verifier: TransactionVerifier;
   readonly #markers: PartitionMarkers;
+  readonly #orphans: OrphanedTransactions | undefined;
   readonly #options: BrokerOptions;
   readonly #topicCreation: TopicCreation;
   readonly #settle: { resolve: () => void; reject: (error: Error) => void };
@@ -163,6 +165,9 @@ export class Broker {
       here: { nodeId, markers: this.#markers },
       expiryClock,
     });
+    this.#orphans =
+      options.remote &&
+      new OrphanedTransactions({ ...options, storage: options.remote, replicas, markers: this.#markers });
     const here = { nodeId, coordinator: this.transactions };
     const image = (): MetadataImage => replicas.image;
     this.#verifier = new TransactionVerifier({ world, peers, settings, here, image });
@@ -231,6 +236,7 @@ export class Broker {
       onHeartbeat: (outcome) => this.replicas.isolation.onHeartbeat(outcome),
     });
     this.replicas.tiering?.start();
+    this.#orphans?.start();
     this.#configure();
     settings.onChange(() => this.#configure());
     store.onDirectoryOffline(() => this.#onDirectoryOffline());
@@ -271,6 +277,7 @@ export class Broker {
     this.queues.close();
     this.shareState.close();
     this.transactions.close();
+    this.#orphans?.close();
     await this.replicas.close();
   }
 

@@ -55,7 +55,7 @@ export type {
 export { shareVersionOf } from './share/share-version.ts';
 export { ProducerRetirement } from './restore/core/producer-retirement.ts';
 export { CommitHold } from './transaction/commit-hold.ts';
-export { transactionKey, type TransactionStart } from './transaction/core/commit-search.ts';
+export type { TransactionIdentity } from './transaction/core/commit-search.ts';
 export { transactionStatuses, type TransactionStatus } from './transaction/core/transaction.ts';
 export { TransactionsCore } from './transaction/core/transactions-core.ts';
 export { MarkerWriter, type MarkerJob, type MarkerWriterDeps } from './transaction/marker-writer.ts';

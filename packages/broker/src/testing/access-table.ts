@@ -307,6 +307,7 @@ function transactionAccess(): Access[] {
     access(ResolveTransactions, ['CLUSTER_ACTION CLUSTER'], () => ({
       coordinatorPartitions: [],
       lostPartitions: [],
+      producerIds: [],
       transactions: [],
     })),
     access(WriteTxnMarkers, ['CLUSTER_ACTION CLUSTER'], ({ name }) => ({

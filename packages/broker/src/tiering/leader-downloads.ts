@@ -9,8 +9,8 @@ import {
   ProducerRetirement,
   ShareStateRewind,
   shareStateTopic,
-  transactionKey,
   transactionTopic,
+  type TransactionIdentity,
 } from '@tidelog/coordinator';
 import {
   backoffMs,
@@ -67,9 +67,11 @@ interface Download {
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
   plan: DownloadPlan;
-  /** The open transactions at the end of the backup that have committed. */
-  commits: readonly EntryTransaction[];
+  /** The open transactions at the end of the backup. Those whose `isCommit` is undefined stay open. */
+  outcomes: readonly (EntryTransaction & { readonly isCommit: boolean | undefined })[];
 }
+
+class UnknownOutcomeError extends Error {}
 
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
 const concurrentLogs = 32;
@@ -115,7 +117,14 @@ export class LeaderDownloads {
     if (plan !== undefined) {
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
       const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
-      this.#waiting.set(replica, { replica, restored, leaderEpoch, isResumed: log.tier.hasLostEnd, plan, commits: [] });
+      this.#waiting.set(replica, {
+        replica,
+        restored,
+        leaderEpoch,
+        isResumed: log.tier.hasLostEnd,
+        plan,
+        outcomes: [],
+      });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -169,7 +178,7 @@ export class LeaderDownloads {
       const entry = await this.#findEntry(download).catch((error: unknown) => this.#onFailed(error, download));
       if (entry !== undefined) found.set(download, entry);
     }
-    await this.#findCommits(found);
+    await this.#findOutcomes(found);
     const ready = await this.#prepareAll(found);
     const append = (group: Iterable<readonly [CheckpointEntry, readonly TailPiece[]]>): Promise<unknown> =>
       Array.fromAsync(
@@ -235,30 +244,42 @@ export class LeaderDownloads {
     return entry;
   }
 
-  /** Sets the commits of each download, and removes the downloads that must wait for a transaction coordinator. */
-  async #findCommits(found: Map<Download, CheckpointEntry>): Promise<void> {
-    const lost = [...found].filter(
-      ([{ plan, replica }]) => plan.hasLostEnd && !plan.isRestore && replica.topic !== transactionTopic,
-    );
-    const open = lost.flatMap(([, { transactions }]) => transactions.filter(({ startedAt }) => startedAt >= 0));
-    let committed = new Set<string>();
-    try {
-      if (lost.length > 0)
-        committed = await resolveTransactions(
-          this.#deps,
-          lost.map(([{ replica }]) => replica),
-          open,
+  /** Sets the outcomes of each download, and removes the downloads that must wait for a coordinator or an operator. */
+  async #findOutcomes(found: Map<Download, CheckpointEntry>): Promise<void> {
+    const lost = new Map<Download, (EntryTransaction & TransactionIdentity)[]>();
+    for (const [download, { transactions }] of found) {
+      const { plan, replica } = download;
+      download.outcomes = transactions.map((one) => ({ ...one, isCommit: one.isCommitting }));
+      if (plan.hasLostEnd && !plan.isRestore && replica.topic !== transactionTopic)
+        lost.set(
+          download,
+          transactions.map((one) => ({ ...one, producerEpoch: -1 })),
         );
-    } catch (error) {
-      for (const [download] of lost) {
+    }
+    const open = [...lost.values()].flat();
+    const resolution = resolveTransactions(this.#deps, {
+      lostPartitions: [...lost.keys()].map(({ replica }) => replica),
+      producerIds: open.map(({ producerId }) => producerId),
+      transactions: open.filter(({ startedAt }) => startedAt >= 0),
+    });
+    for (const [download, transactions] of lost) {
+      try {
+        const { activeProducerIds, decisions } = await resolution;
+        download.outcomes = transactions.map((one) => {
+          const isCommit = one.isCommitting || decisions.get(one);
+          if (isCommit !== undefined || !activeProducerIds.has(one.producerId)) return { ...one, isCommit };
+          // The producer's next marker would end this transaction too, so it cannot stay open. Without a start time,
+          // it began after the recovery point.
+          if (one.startedAt < 0 || this.#deps.storage.skipsCorrupt?.() === true) return { ...one, isCommit: false };
+          throw new UnknownOutcomeError(
+            `${transactionTopic} no longer has the outcome of the transaction of producer ${one.producerId} that ` +
+              `starts at offset ${one.firstOffset}`,
+          );
+        });
+      } catch (error) {
         found.delete(download);
         this.#onFailed(error, download);
       }
-    }
-    for (const [download, { transactions }] of found) {
-      const hasCommitted = (one: EntryTransaction): boolean =>
-        !download.plan.isRestore && committed.has(transactionKey(one));
-      download.commits = transactions.filter((one) => one.isCommitting || hasCommitted(one));
     }
   }
 
@@ -352,7 +373,8 @@ export class LeaderDownloads {
     };
     const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
     download.isResumed ||= hasGoneBack;
-    if (isRestore || hasGoneBack) await restored.endTransactions(download.commits, stamp);
+    if (isRestore || hasGoneBack)
+      await restored.endTransactions((id, offset) => outcomeOf(download, id, offset), stamp);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const { partitions } = await this.#load(must(image.remoteTopics.get(log.topicId)).originKey);
@@ -378,17 +400,15 @@ export class LeaderDownloads {
   async #retireProducers(restored: RestoredLog, stamp: RecordStamp): Promise<void> {
     const { logger, replicas } = this.#deps;
     const ends = { topics: replicas.image.topics, endOf: () => undefined, wallNow: stamp.timestamp };
-    const retirement = new ProducerRetirement();
+    const retirement = new ProducerRetirement((transactionalId, { producerId, startedAt, partitions }) => {
+      const fields = { transactionalId, producerId, startedAt, topics: [...partitions.keys()] };
+      logger.warn(fields, 'this transaction has committed. If it hangs, end it with "tidelog transactions commit"');
+    });
     const count = await restored.rewind(retirement, ends, stamp);
-    for (const commit of retirement.unfinishedCommits()) {
-      const message =
-        'this transaction has committed, but may lack markers. If it hangs, aborting it hides its records';
-      logger.error(commit, message);
-    }
     logger.warn(
       { topic: transactionTopic, partition: restored.log.partition, count },
       'the transaction coordinator has lost its latest state, so its producers are fenced. Restart them, and run ' +
-        '"tidelog transactions find-hanging"',
+        '"tidelog doctor" to find the transactions that it has left hanging',
     );
   }
 
@@ -407,7 +427,16 @@ export class LeaderDownloads {
   }
 }
 
+function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {
+  // The log's transaction starts later than the listed one if its first records are deleted or lost.
+  const listed = outcomes.findLast((one) => one.producerId === producerId && one.firstOffset <= firstOffset);
+  // A transaction that is not listed began after the recovery point.
+  return listed === undefined ? false : listed.isCommit;
+}
+
 function adviceFor(error: unknown): string {
+  if (error instanceof UnknownOutcomeError)
+    return 'Set remote.skip.corrupt=true to abort the transaction in this partition, even though it may have committed';
   if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';
   return parseKey(error.key)?.kind === 'checkpoint'
     ? 'If this persists after a restore, repeat the restore, which then uses another checkpoint'

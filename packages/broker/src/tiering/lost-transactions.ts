@@ -1,7 +1,7 @@
-/** Makes the partitions that have lost the end of their log agree with the transaction coordinators. */
+/** Requests the outcomes of transactions from the coordinators, for partitions that will not receive their markers. */
 import type { Settings } from '@tidelog/config';
-import { transactionKey, transactionTopic, type TransactionStart } from '@tidelog/coordinator';
-import type { TopicPartition } from '@tidelog/core';
+import { transactionTopic, type TransactionIdentity } from '@tidelog/coordinator';
+import { must, type TopicPartition } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';
@@ -12,45 +12,60 @@ export interface LostTransactionsDeps {
   readonly replicas: { readonly image: MetadataImage };
 }
 
-/**
- * Has every coordinator abort its ongoing transactions that include one of the partitions. Returns the `transactionKey`
- * of each of the `open` transactions that has committed. Rejects if a coordinator is unavailable.
- */
-export async function resolveTransactions(
+interface Query<T> {
+  /** The coordinators abort their ongoing transactions that include one of these partitions. */
+  readonly lostPartitions?: readonly TopicPartition[];
+  readonly producerIds?: readonly number[];
+  /** Each coordinator reads its whole log for these. */
+  readonly transactions?: readonly T[];
+}
+
+interface Resolution<T> {
+  /** The requested producer IDs that a coordinator still has. No marker will ever arrive for the others. */
+  readonly activeProducerIds: ReadonlySet<number>;
+  /** True for a commit and false for an abort. A transaction is absent if no coordinator has its decision. */
+  readonly decisions: ReadonlyMap<T, boolean>;
+}
+
+/** Sends the query to every coordinator. Rejects if one is unavailable. */
+export async function resolveTransactions<T extends TransactionIdentity>(
   { peers, settings, replicas }: LostTransactionsDeps,
-  lost: readonly TopicPartition[],
-  open: readonly TransactionStart[],
-): Promise<Set<string>> {
+  query: Query<T>,
+): Promise<Resolution<T>> {
   const timeoutMs = settings.current['request.timeout.ms'];
   const maxItems = Math.floor(settings.current['socket.request.max.elements'] / 8);
+  const empty: Required<Query<T>> = { lostPartitions: [], producerIds: [], transactions: [] };
   // The aborts come first, so that no transaction can commit after its coordinator has been searched.
   const requests = [
-    ...slicesOf(lost, maxItems).map((lostPartitions) => ({ lostPartitions, transactions: [] })),
-    ...slicesOf(open, maxItems).map((transactions) => ({ lostPartitions: [], transactions })),
+    ...slicesOf(query.lostPartitions, maxItems).map((lostPartitions) => ({ ...empty, lostPartitions })),
+    ...slicesOf(query.producerIds, maxItems).map((producerIds) => ({ ...empty, producerIds })),
+    ...slicesOf(query.transactions, maxItems).map((transactions) => ({ ...empty, transactions })),
   ];
   const shards = replicas.image.topics.get(transactionTopic)?.partitions ?? [];
-  const committed = new Set<string>();
+  const activeProducerIds = new Set<number>();
+  const decisions = new Map<T, boolean>();
   for (const [leader, led] of Map.groupBy(shards, ([, partition]) => partition.leader)) {
     const coordinatorPartitions = led.map(([index]) => index);
     for (const request of requests) {
       const response =
         leader < 0
-          ? { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, committed: [] }
+          ? undefined
           : await peers
               .to(leader, 'lost-records')
               .send(ResolveTransactions, { ...request, coordinatorPartitions }, { timeoutMs });
-      if (response.errorCode !== ErrorCode.NONE) {
+      if (response?.errorCode !== ErrorCode.NONE) {
         throw new Error(
           `cannot end the open transactions: the partitions ${coordinatorPartitions.join(', ')} of ` +
-            `${transactionTopic} report ${errorName(response.errorCode)}`,
+            `${transactionTopic} report ${errorName(response?.errorCode ?? ErrorCode.COORDINATOR_NOT_AVAILABLE)}`,
         );
       }
-      for (const transaction of response.committed) committed.add(transactionKey(transaction));
+      for (const producerId of response.activeProducerIds) activeProducerIds.add(producerId);
+      for (const { index, isCommit } of response.decisions) decisions.set(must(request.transactions[index]), isCommit);
     }
   }
-  return committed;
+  return { activeProducerIds, decisions };
 }
 
-function slicesOf<T>(items: readonly T[], size: number): T[][] {
+function slicesOf<T>(items: readonly T[] = [], size: number): T[][] {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
 }

@@ -3,7 +3,6 @@ import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator'
 import { Chunks, type Millis } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
-import type { EntryTransaction } from '@tidelog/remote';
 
 const readBytes = 1024 * 1024;
 const recordsPerBatch = 100;
@@ -57,7 +56,7 @@ export class RestoredLog {
    * later commit marker would otherwise make their records visible.
    */
   async skipTo(offset: number, partitionLeaderEpoch: number): Promise<void> {
-    await this.endTransactions([], { partitionLeaderEpoch, timestamp: -1 }, offset);
+    await this.endTransactions(() => false, { partitionLeaderEpoch, timestamp: -1 }, offset);
     await this.padTo(offset, partitionLeaderEpoch);
   }
 
@@ -68,25 +67,25 @@ export class RestoredLog {
     await this.append(Chunks.of(buildBatch({ baseOffset, lastOffset: offset - 1, partitionLeaderEpoch, records: [] })));
   }
 
-  /** Ends the open transactions. Their markers may be lost, which would block read_committed consumers forever. */
+  /**
+   * Ends the open transactions. Their markers may be lost, which would block read_committed consumers forever. A
+   * transaction stays open if `hasCommitted` returns undefined.
+   */
   async endTransactions(
-    commits: readonly EntryTransaction[],
+    hasCommitted: (producerId: number, firstOffset: number) => boolean | undefined,
     stamp: RecordStamp,
     below: number = Infinity,
   ): Promise<void> {
     const { nextOffset } = this.log;
     const open = this.log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
     const markers = open
+      .flatMap((producer) => {
+        const committed = hasCommitted(producer.producerId, producer.currentTxnStartOffset);
+        return committed === undefined ? [] : { ...producer, committed };
+      })
       .sort((a, b) => a.producerId - b.producerId)
       .slice(0, Math.max(0, below - nextOffset))
-      .map((producer, index) => {
-        // The log's transaction starts later than the listed one if its first records are deleted or lost.
-        const committed = commits.some(
-          ({ producerId, firstOffset }) =>
-            producerId === producer.producerId && firstOffset <= producer.currentTxnStartOffset,
-        );
-        return Chunks.of(buildEndTxnMarker({ ...producer, ...stamp, baseOffset: nextOffset + index, committed }));
-      });
+      .map((marker, index) => Chunks.of(buildEndTxnMarker({ ...marker, ...stamp, baseOffset: nextOffset + index })));
     await this.append(Chunks.join(markers));
   }
 

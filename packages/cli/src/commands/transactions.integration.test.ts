@@ -11,7 +11,7 @@ let printed: string[] = [];
 beforeEach(() => void vi.spyOn(console, 'log').mockImplementation((line: string) => void printed.push(line)));
 afterEach(() => void vi.restoreAllMocks());
 
-test('abort ends a hanging transaction, but a transaction that is still active needs force-terminate', async () => {
+test('abort and commit end a hanging transaction, but a transaction that is still active needs force-terminate', async () => {
   const alone = { 'offsets.topic.replication.factor': '1', 'transaction.state.log.replication.factor': '1' };
   // Disable partition verification, so that a client can start a transaction that no coordinator knows about, as was
   // possible before KIP-890.
@@ -43,6 +43,20 @@ test('abort ends a hanging transaction, but a transaction that is still active n
   expect(await run(...abort, '1')).toBe('Aborted the open transaction of producer 4711 in orders-1.');
   await expect(run(...abort, '1')).rejects.toThrow('no open transaction starts at offset 1 of orders-1');
 
+  const kept = buildBatch({
+    ...producer,
+    producerId: 4712,
+    records: [{ key: null, value: Buffer.from('kept'), timestamp: Date.now() }],
+  });
+  const other = {
+    ...request,
+    topicData: [{ name: 'orders', partitionData: [{ index: 1, records: Chunks.of(kept) }] }],
+  };
+  await kafka.cluster.request(routeTo.leader('orders', 1), Produce, other, { maxVersion: 11 });
+  expect(await run('commit', ...abort.slice(1), '3')).toBe(
+    'Committed the open transaction of producer 4712 in orders-1.',
+  );
+
   const alive = kafka.producer({ transactionalId: 'alive' }).transaction(async (transaction) => {
     const { offset } = await transaction.send('orders', { value: 'after', partition: 1 });
     expect(await run('find-hanging', '--max-transaction-timeout', '0')).toBe('No hanging transactions found.');
@@ -53,7 +67,7 @@ test('abort ends a hanging transaction, but a transaction that is still active n
   await expect(alive).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
   const seen: string[] = [];
   for await (const { value } of kafka.consumer({ topics: ['orders'], stopAtEnd: true })) seen.push(String(value));
-  expect(seen).toEqual(['before']);
+  expect(seen).toEqual(['before', 'kept']);
 
   expect(await run('list', '--transactional-id-pattern', 'a.*e')).toContain('alive');
   expect(await run('list', '--transactional-id-pattern', 'a')).not.toContain('alive');

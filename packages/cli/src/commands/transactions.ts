@@ -1,6 +1,7 @@
 /** `tidelog transactions`: inspects and aborts transactions, like kafka-transactions. */
-import type { Kafka } from '@tidelog/client';
+import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
 import { hangingAmong, type PartitionProducer } from '@tidelog/operations';
+import { ErrorCode, WriteTxnMarkers } from '@tidelog/protocol';
 import type { Command } from 'commander';
 import { oneName, wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
@@ -21,7 +22,7 @@ interface HangingFlags extends PartitionFlags {
   readonly maxTransactionTimeout: string;
 }
 
-interface AbortFlags extends PartitionFlags {
+interface EndFlags extends PartitionFlags {
   readonly startOffset: string;
 }
 
@@ -91,16 +92,18 @@ function addPartitionCommands(transactions: Command): void {
     .action((topic: string | undefined, flags: HangingFlags) => {
       return withClient(flags, (kafka) => findHanging(kafka, topic ?? flags.topic, flags));
     });
-  withPartition(transactions.command('abort').description('abort a hanging transaction in one partition'))
-    .requiredOption(
-      '--start-offset <offset>',
-      'first offset of the transaction, as reported by find-hanging',
-      wholeNumber,
-    )
-    .addHelpText('after', '\nExample:\n  tidelog transactions abort orders --partition 3 --start-offset 18403')
-    .action((topic: string | undefined, flags: AbortFlags) => {
-      return withClient(flags, (kafka) => abort(kafka, oneName('--topic', topic, flags.topic), flags));
-    });
+  for (const outcome of ['abort', 'commit'] as const) {
+    withPartition(transactions.command(outcome).description(`${outcome} a hanging transaction in one partition`))
+      .requiredOption(
+        '--start-offset <offset>',
+        'first offset of the transaction, as reported by find-hanging',
+        wholeNumber,
+      )
+      .addHelpText('after', `\nExample:\n  tidelog transactions ${outcome} orders --partition 3 --start-offset 18403`)
+      .action((topic: string | undefined, flags: EndFlags) => {
+        return withClient(flags, (kafka) => end(kafka, outcome, oneName('--topic', topic, flags.topic), flags));
+      });
+  }
 }
 
 function withPartition(command: Command): Command {
@@ -164,11 +167,12 @@ async function findHanging(kafka: Kafka, topic: string | undefined, flags: Hangi
   if (first === undefined || flags.json === true) return;
   const { topic: name, partition, openSinceOffset: start } = first;
   console.log(
-    `\nTo abort the first one: tidelog transactions abort ${name} --partition ${partition} --start-offset ${start}`,
+    `\nTo abort the first one: tidelog transactions abort ${name} --partition ${partition} --start-offset ${start}` +
+      '\nIf it has committed in other partitions, use "commit" instead of "abort".',
   );
 }
 
-async function abort(kafka: Kafka, topic: string, flags: AbortFlags): Promise<void> {
+async function end(kafka: Kafka, outcome: 'abort' | 'commit', topic: string, flags: EndFlags): Promise<void> {
   if (flags.partition === undefined) throw new Error('specify a partition with --partition <n>');
   const start = Number(flags.startOffset);
   const producers = await producersOf(kafka, wantedOf(topic, flags));
@@ -182,8 +186,20 @@ async function abort(kafka: Kafka, topic: string, flags: AbortFlags): Promise<vo
     const todo = `to abort it in all partitions, run "tidelog transactions force-terminate ${id}"`;
     throw new Error(`the transaction is not hanging, because its coordinator still tracks it; ${todo}`);
   }
-  await kafka.admin.abortTransaction(found);
-  printDone(`Aborted the open transaction of producer ${producerId} in ${topic}-${partition}.`, flags);
+  await (outcome === 'commit' ? commit(kafka, found) : kafka.admin.abortTransaction(found));
+  const done = outcome === 'commit' ? 'Committed' : 'Aborted';
+  printDone(`${done} the open transaction of producer ${producerId} in ${topic}-${partition}.`, flags);
+}
+
+/** Kafka's admin API can only abort. */
+async function commit({ cluster }: Kafka, found: PartitionProducer): Promise<void> {
+  const { topic, partition, producerId, producerEpoch } = found;
+  const coordinatorEpoch = Math.max(0, found.coordinatorEpoch);
+  const topics = [{ name: topic, partitionIndexes: [partition] }];
+  const markers = [{ producerId, producerEpoch, coordinatorEpoch, transactionResult: true, topics }];
+  const response = await cluster.request(routeTo.leader(topic, partition), WriteTxnMarkers, { markers });
+  const errorCode = response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+  throwIfError(`Cannot commit the transaction in ${topic}-${partition}`, errorCode);
 }
 
 function wantedOf(topic: string | undefined, { partition, brokerId }: PartitionFlags) {

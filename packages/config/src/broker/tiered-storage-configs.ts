@@ -44,7 +44,7 @@ export const tieredStorageConfigs = {
   }),
   'remote.skip.corrupt': boolean(false, {
     update: 'cluster-wide',
-    doc: 'Whether brokers skip the records of missing or corrupt objects in the bucket, instead of failing.',
+    doc: 'Whether brokers skip lost objects in the bucket and abort transactions of unknown outcome, instead of failing.',
   }),
   'remote.tail.interval.ms': int(5000, {
     min: 10,

@@ -154,15 +154,19 @@ export class TransactionCoordinator {
    */
   async resolve(request: RequestOf<typeof ResolveTransactions>): Promise<ResponseInputOf<typeof ResolveTransactions>> {
     const { world, logger, replicas, settings } = this.#deps;
+    const { lostPartitions } = request;
+    const producerIds = new Set(request.producerIds);
     const search = new CommitSearch(request.transactions);
+    const activeProducerIds: number[] = [];
     const bufferBytes = settings.current['transaction.state.log.load.buffer.size'];
     for (const partition of new Set(request.coordinatorPartitions)) {
       // The shard responds when its records are committed, so the search cannot find a commit that is later reverted.
-      const errorCode = await this.#runtime.callPartition<ErrorCode>(partition, {
-        input: (to) => ({ type: 'partitionsLost', to, partitions: request.lostPartitions }),
+      const active = await this.#runtime.callPartition<readonly number[] | ErrorCode>(partition, {
+        input: (to) => ({ type: 'resolve', to, lostPartitions, producerIds }),
         failed: (code) => code,
       });
-      if (errorCode !== ErrorCode.NONE) return { errorCode, committed: [] };
+      if (typeof active === 'number') return { errorCode: active, activeProducerIds: [], decisions: [] };
+      for (const producerId of active) activeProducerIds.push(producerId);
       if (request.transactions.length === 0) continue;
       const replica = replicas.get(transactionTopic, partition);
       const isCancelled = (): boolean => !this.serves(partition);
@@ -170,9 +174,14 @@ export class TransactionCoordinator {
         (error: unknown) =>
           logger.warn({ partition, reason: String(error) }, `cannot search ${transactionTopic} for commits`),
       );
-      if (loaded === undefined) return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, committed: [] };
+      if (loaded === undefined)
+        return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, activeProducerIds: [], decisions: [] };
     }
-    return { errorCode: ErrorCode.NONE, committed: search.committed };
+    const decisions = request.transactions.flatMap((transaction, index) => {
+      const isCommit = search.hasCommitted(transaction);
+      return isCommit === undefined ? [] : { index, isCommit };
+    });
+    return { errorCode: ErrorCode.NONE, activeProducerIds, decisions };
   }
 
   addPartitions(request: RequestFields<AddPartitionsInput>): Promise<ErrorCode> {

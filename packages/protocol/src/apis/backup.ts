@@ -71,7 +71,7 @@ export const RestoreTopic = api('RestoreTopic', {
   },
 });
 
-/** Sent to every transaction coordinator by an elected replica that has lost the end of its log, before it leads. */
+/** Sent to every transaction coordinator by a replica whose open transactions may never get their markers. */
 export const ResolveTransactions = api('ResolveTransactions', {
   key: 1007,
   versions: [0, 0],
@@ -82,11 +82,15 @@ export const ResolveTransactions = api('ResolveTransactions', {
     coordinatorPartitions: array(int32()),
     // The coordinator aborts each ongoing transaction that includes one of these partitions.
     lostPartitions: array({ topic: string(), partition: int32() }),
-    transactions: array({ producerId: int64(), startedAt: int64() }),
+    producerIds: array(int64()),
+    // The coordinator searches its log for these. An unknown epoch or start time is -1.
+    transactions: array({ producerId: int64(), producerEpoch: int16(), startedAt: int64() }),
   },
   response: {
     errorCode: int16(),
-    // The requested transactions that have committed.
-    committed: array({ producerId: int64(), startedAt: int64() }),
+    // The requested producer IDs that belong to a transactional ID.
+    activeProducerIds: array(int64()),
+    // The decisions that the search has found, by the index in `transactions`.
+    decisions: array({ index: int32(), isCommit: boolean() }),
   },
 });

@@ -1,10 +1,11 @@
 import { BucketError, must } from '@tidelog/core';
+import { ErrorCode } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
 
 /** Node 1 has the only replica of `intact` and of `__transaction_state`, and node 2 that of `lost`. */
-async function startCluster() {
+async function startCluster(version = 2) {
   const cluster = await BackedUpCluster.create(new MemoryBucket(), 2, {
     'transaction.state.log.replication.factor': 1,
     'transaction.state.log.min.isr': 1,
@@ -14,6 +15,7 @@ async function startCluster() {
   cluster.voters = [1];
   await cluster.start(1);
   const { kafka, bucket } = cluster;
+  if (version < 2) await kafka.admin.updateFeatures({ 'transaction.version': version }, { downgrade: 'safe' });
   await kafka.admin.createTopics({ intact: { assignment: [[1]] } });
   const producer = kafka.producer({ transactionalId: 'app' });
   const send = (value: string, from = producer) =>
@@ -108,4 +110,99 @@ test('a coordinator that goes back to its backup does not reuse its producer IDs
   await send('restarted', cluster.kafka.producer({ transactionalId: 'app' }));
   expect((await cluster.kafka.admin.listTransactions())[0]?.producerId).not.toBe(must(before[0]).producerId);
   await eventually(() => cluster.consume('intact')).toEqual(['first', ...numbers(0, 5), 'restarted']);
+});
+
+const loggedErrors = ({ lines }: BackedUpCluster): string =>
+  JSON.stringify(lines.filter(({ level }) => level === 'error'));
+
+test('a partition stays offline if the outcome of its transaction is compacted, until the operator decides', async () => {
+  await using site = await startCluster();
+  const { cluster, producer, send } = site;
+  const { admin } = cluster.kafka;
+  const state = must(cluster.node().broker?.broker.replicas.get('__transaction_state', 0)?.log);
+  // This has the effect of a full disk, or of more than 1 GiB of recent records.
+  state.tier.cleanOnlyBefore(Infinity);
+  vi.spyOn(state.tier, 'cleanOnlyBefore').mockReturnValue();
+  await admin.alterConfig({ topic: '__transaction_state' }, { 'segment.ms': 1, 'min.cleanable.dirty.ratio': 0 });
+  await producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'committed' });
+    await site.stopUploadsOfNode2();
+  });
+  await send('later');
+  const { logEndOffset } = state;
+  site.loseNode2();
+  await eventually(() => send('later').then(() => state.cleanPoint)).toBeGreaterThan(logEndOffset);
+  await cluster.start(2);
+  await eventually(() => loggedErrors(cluster)).toContain('no longer has the outcome of the transaction');
+  expect(cluster.node(2).broker?.broker.replicas.get('lost', 0)?.role).not.toBe('leader');
+  await admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  await cluster.produce('lost', ['next']);
+  expect(await cluster.consume('lost')).toEqual(['next']);
+});
+
+/** Node 2 has the only replica of `__transaction_state` and of `lost`. Node 1 can delay the markers for `intact`. */
+async function startWithCoordinatorOnNode2(version: number) {
+  const site = await startCluster(version);
+  const { cluster } = site;
+  await cluster.kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [2] } });
+  await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([2]);
+  const intact = must(cluster.node().broker?.broker.replicas);
+  const delayMarkers = () => {
+    const committed = Promise.resolve(ErrorCode.NOT_ENOUGH_REPLICAS);
+    const outcome = { kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '' } as const;
+    return vi.spyOn(intact, 'appendAndCommit').mockReturnValue({ outcome, committed });
+  };
+  /** Commits a transaction that is still in PrepareCommit when the uploads of node 2 stop. */
+  const backUpPrepareCommit = async () => {
+    const delay = delayMarkers();
+    await site.send('decided');
+    await site.stopUploadsOfNode2();
+    return delay;
+  };
+  return { ...site, backUpPrepareCommit };
+}
+
+test.each([1, 2])(
+  'a backed-up commit of version %i is completed after the loss of its coordinator',
+  async (version) => {
+    await using site = await startWithCoordinatorOnNode2(version);
+    const delay = await site.backUpPrepareCommit();
+    site.loseNode2();
+    await site.cluster.start(2);
+    await site.cluster.backedUp();
+    delay.mockRestore();
+    await eventually(() => site.cluster.consume('intact')).toEqual(['first', 'decided']);
+  },
+);
+
+test.each([1, 2])('a backed-up commit of version %i neither ends nor blocks later transactions', async (version) => {
+  await using site = await startWithCoordinatorOnNode2(version);
+  const { cluster, producer, send } = site;
+  (await site.backUpPrepareCommit()).mockRestore();
+  const { promise: isSent, resolve: onSent } = Promise.withResolvers<void>();
+  void producer.transaction(async (transaction) => {
+    await transaction.send('intact', { value: 'never committed' });
+    onSent();
+    await new Promise(() => undefined);
+  });
+  await isSent;
+  site.loseNode2();
+  await cluster.start(2);
+  await send('restarted', cluster.kafka.producer({ transactionalId: 'app' }));
+  await eventually(() => loggedErrors(cluster)).toContain('transactions abort intact --partition 0 --start-offset 4');
+  expect(await cluster.consume('intact')).toEqual(['first', 'decided']);
+});
+
+test('a transaction that is lost together with its coordinator stays open, because it may have committed', async () => {
+  await using site = await startWithCoordinatorOnNode2(2);
+  const { cluster, producer } = site;
+  await producer.transaction(async (transaction) => {
+    for (const topic of ['intact', 'lost']) await transaction.send(topic, { value: 'transfer' });
+    await site.stopUploadsOfNode2();
+  });
+  await eventually(() => cluster.consume('intact')).toEqual(['first', 'transfer']);
+  site.loseNode2();
+  await cluster.start(2);
+  await eventually(() => loggedErrors(cluster)).toContain('transactions abort lost --partition 0 --start-offset 0');
+  expect(cluster.node(2).broker?.broker.replicas.get('lost', 0)?.lastStableOffset).toBe(0);
 });

@@ -1,4 +1,4 @@
-/** Handles ResolveTransactions from a replica that has lost the end of its log. See docs/design/backup.md. */
+/** Handles ResolveTransactions after a partition or its coordinator has lost records. See docs/design/backup.md. */
 import { handler } from '@tidelog/net';
 import { ErrorCode, ResolveTransactions } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
@@ -9,7 +9,7 @@ export const resolveTransactions = handler(
   [0, 0],
   async (deps: TransactionDeps, request, context) => {
     if (!deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource))
-      return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, committed: [] };
+      return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, activeProducerIds: [], decisions: [] };
     context.exemptFromQuotas();
     return await deps.transactions.resolve(request);
   },

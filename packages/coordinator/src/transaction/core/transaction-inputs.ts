@@ -52,8 +52,16 @@ export type TransactionInput =
   | { readonly type: 'markersWritten'; readonly transactionalId: string; readonly ending: Transaction }
   | { readonly type: 'describe'; readonly to: Requester; readonly transactionalId: string }
   | { readonly type: 'list'; readonly to: Requester }
-  | { readonly type: 'partitionsLost'; readonly to: Requester; readonly partitions: readonly TopicPartition[] }
+  | ResolveInput
   | { readonly type: 'expire'; readonly to: Requester; readonly skippedMs: number };
+
+/** Aborts the ongoing transactions that include a lost partition. The response lists the `producerIds` in use. */
+interface ResolveInput {
+  readonly type: 'resolve';
+  readonly to: Requester;
+  readonly lostPartitions: readonly TopicPartition[];
+  readonly producerIds: ReadonlySet<number>;
+}
 
 /** The result of InitProducerId or EndTxn: the producer ID and epoch that the client must use next. */
 export interface ProducerResult {

@@ -36,7 +36,7 @@ export interface Transaction {
    * epoch was not bumped, or was bumped to fence the client.
    */
   readonly previousProducerId: number;
-  /** The producer ID to switch to once the markers are written, -1 if the ID does not change, or `retired`. */
+  /** The producer ID to switch to once the markers are written, or -1 if the ID does not change. */
   readonly nextProducerId: number;
   readonly timeoutMs: Millis;
   readonly status: TransactionStatus;
@@ -55,8 +55,6 @@ export interface Transaction {
 
 export const noPartitions: TransactionPartitions = new Map();
 export const lastClientEpoch = 32_766;
-/** As `nextProducerId`, it deletes the transactional ID once the markers are written. */
-export const retired = -2;
 
 export function isExhausted({ producerEpoch }: Transaction): boolean {
   return producerEpoch >= lastClientEpoch;

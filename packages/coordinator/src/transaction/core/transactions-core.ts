@@ -36,7 +36,6 @@ import {
   lastClientEpoch,
   noPartitions,
   partitionsBytes,
-  retired,
   transactionalIdBytes,
   withPartitions,
   type Transaction,
@@ -106,9 +105,11 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
         return ctx.reply(input.to, this.transactions.get(input.transactionalId) ?? null);
       case 'list':
         return ctx.reply(input.to, this.#list());
-      case 'partitionsLost':
-        this.#abortIncluding(input.partitions, ctx);
-        return ctx.reply(input.to, ErrorCode.NONE);
+      case 'resolve': {
+        this.#abortIncluding(input.lostPartitions, ctx);
+        const producerIds = this.transactions.values().map(({ producerId }) => producerId);
+        return ctx.reply(input.to, producerIds.filter((id) => input.producerIds.has(id)).toArray());
+      }
       case 'expire':
         for (const [transactionalId, known] of this.transactions) {
           if (known.status !== 'Ongoing') continue;
@@ -380,10 +381,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       timeoutAt: Infinity,
       updatedAt: ctx.wall,
     };
-    const isRetired = ending.nextProducerId === retired;
-    if (isRetired) this.timeline.delete(this.transactions, transactionalId);
-    else this.timeline.set(this.transactions, transactionalId, next);
-    ctx.appendLater({ transactionalId, value: isRetired ? null : next });
+    this.timeline.set(this.transactions, transactionalId, next);
+    ctx.appendLater({ transactionalId, value: next });
     for (const deferred of this.#deferred.get(transactionalId)?.inputs ?? []) this.#addPartitions(deferred, ctx);
     this.#deferred.delete(transactionalId);
   }
@@ -393,6 +392,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #abortIncluding(lost: readonly TopicPartition[], ctx: TransactionContext): void {
+    if (lost.length === 0) return;
     const keys = new Set(lost.map(({ topic, partition }) => `${topic}-${partition}`));
     const includesLost = ({ partitions }: Transaction): boolean =>
       partitions.entries().some(([topic, indexes]) => indexes.some((index) => keys.has(`${topic}-${index}`)));

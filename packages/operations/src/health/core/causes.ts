@@ -134,7 +134,8 @@ export const causes = {
   'hanging-transaction': {
     severity: 'error',
     summary: 'A transaction that no coordinator knows blocks read_committed consumers',
-    advice: 'Run "tidelog transactions find-hanging", which prints the command that aborts the transaction.',
+    advice:
+      'Run "tidelog transactions find-hanging --max-transaction-timeout 0", which prints the command that ends it.',
     isSensitive: true,
   },
   'limit-reached': {

@@ -67,6 +67,21 @@ test.each([
     apply: () => wrap(LeaderDownloads.prototype, 'mayLead', () => () => true),
   },
   {
+    name: 'ResolveTransactions reports a commit as an abort',
+    incident: 'some disks are lost or rolled back',
+    invariant: 'committed transaction aborted',
+    apply: () =>
+      wrap(
+        TransactionCoordinator.prototype,
+        'resolve',
+        (original) =>
+          async function (this: TransactionCoordinator, request) {
+            const decisions = request.transactions.map((_, index) => ({ index, isCommit: false }));
+            return { ...(await original.call(this, request)), decisions };
+          },
+      ),
+  },
+  {
     name: 'the recovery point advances while a partition is offline',
     incident: 'the nodes fail one by one',
     invariant: 'restore lost records',

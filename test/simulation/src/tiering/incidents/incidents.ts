@@ -49,7 +49,7 @@ async function loseSomeDisks(site: Site): Promise<Guarantee> {
     node.start();
   }
   await crashSometimes(site);
-  return { recoveryPoint, isConsistent: false };
+  return { recoveryPoint, isConsistent: false, keepsLaterCommits: true };
 }
 
 /** A supervisor restarts the nodes before the operator arrives. They must stop without harming the backup. */

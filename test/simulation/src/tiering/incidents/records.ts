@@ -34,12 +34,14 @@ export interface Guarantee {
   /** Nothing that was sent after this time is present. */
   readonly at?: Millis | undefined;
   readonly isConsistent: boolean;
+  /** A transaction that committed after the recovery point keeps the records that it had written by then. */
+  readonly keepsLaterCommits?: boolean;
   /** Selects the records that the recovery covers. Defaults to all. */
   readonly covers?: (record: SentRecord) => boolean;
 }
 
 export class Records {
-  #acknowledged: { readonly record: SentRecord; readonly time: Millis }[] = [];
+  #acknowledged: { readonly record: SentRecord; readonly time: Millis; readonly writtenAt?: Millis }[] = [];
   /** When each value was sent, since the last incident. */
   readonly #sentAt = new Map<string, Millis>();
   readonly #aborted = new Set<string>();
@@ -79,13 +81,23 @@ export class Records {
     const lastOffsets = new Map(
       records.flatMap(({ topic, key, offset }) => (topic === 'state' ? [[key, offset]] : [])),
     );
-    for (const { record, time } of this.#acknowledged) {
+    for (const { record, time, writtenAt = time } of this.#acknowledged) {
       const isOverwritten = record.topic === 'state' && (lastOffsets.get(record.key) ?? -1) > record.offset;
-      if (time >= recoveryPoint || !covers(record) || isOverwritten || present.has(describe(record))) continue;
+      if (!covers(record) || isOverwritten || present.has(describe(record))) continue;
+      if (guarantee.keepsLaterCommits === true && writtenAt < recoveryPoint && time >= recoveryPoint)
+        throw new Violation('committed transaction aborted', describe(record));
+      if (time >= recoveryPoint) continue;
       const detail = `${describe(record)} was acknowledged at ${time}, and the recovery point is ${recoveryPoint}`;
       throw new Violation('restore lost records', detail);
     }
     if (guarantee.covers === undefined) this.#checkGroup({ records, committedResult }, guarantee);
+  }
+
+  /** Returns true if the application knows that the record at this offset is committed. */
+  isAcknowledged(topic: string, partition: number, offset: number): boolean {
+    return this.#acknowledged.some(
+      ({ record }) => record.topic === topic && record.partition === partition && record.offset === offset,
+    );
   }
 
   /** Makes the content after a recovery the base of later checks. */
@@ -117,18 +129,19 @@ export class Records {
     for (;;) {
       await application.sleep(1000 * random.next() ** 3);
       const value = this.#nextValue(application);
-      const records: SentRecord[] = [];
+      const written: { readonly record: SentRecord; readonly writtenAt: Millis }[] = [];
       if (random.next() < 0.2) this.#aborted.add(value);
       try {
         await producer.transaction(async (transaction) => {
           for (const partition of partitions) {
             const { offset } = await transaction.send('transfers', { partition, key: id, value });
-            records.push({ topic: 'transfers', partition, key: id, value, offset });
+            const record = { topic: 'transfers', partition, key: id, value, offset };
+            written.push({ record, writtenAt: application.now });
           }
           await application.sleep(300 * random.next() ** 4);
           if (this.#aborted.has(value)) throw new DeliberateAbort();
         });
-        for (const record of records) this.#acknowledged.push({ record, time: application.now });
+        for (const one of written) this.#acknowledged.push({ ...one, time: application.now });
       } catch (error) {
         if (!(error instanceof DeliberateAbort)) throw error;
       }

@@ -1,7 +1,7 @@
 /** One bucket and the clusters that use it, with the actions of their operator. The clusters advance in lockstep. */
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
 import { must, silentLogger, type Millis, type SeededRandom } from '@tidelog/core';
-import { PromoteCluster } from '@tidelog/protocol';
+import { PromoteCluster, WriteTxnMarkers } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { restoreCluster, type RestoredCluster } from '@tidelog/server';
 import type { ClusterSettings } from '../../cluster/settings.ts';
@@ -26,6 +26,9 @@ export class Site {
   readonly exits: string[] = [];
   readonly #settings: ClusterSettings;
   readonly #onLine: (line: LogLine) => void;
+  /** The transactions that a broker has reported as hanging since a coordinator lost its state. */
+  readonly #hanging: LogLine['fields'][] = [];
+  #hasLostCoordinator = false;
   #production: SimCluster;
   #load: Application | undefined;
   #applications = 0;
@@ -37,6 +40,8 @@ export class Site {
     this.#settings = settings;
     this.#onLine = (line) => {
       if (line.message.includes('exits with a fatal error')) this.exits.push(line.message);
+      this.#hasLostCoordinator ||= line.message.includes('coordinator has lost its latest state');
+      if (this.#hasLostCoordinator && line.message.includes('a transaction hangs')) this.#hanging.push(line.fields);
       onLine(line);
     };
     this.#production = this.addCluster();
@@ -128,6 +133,7 @@ export class Site {
     const isReady = async (): Promise<boolean> => {
       if (isSettled(cluster)) return true;
       if (this.#now < electsAt) return false;
+      await this.#endHangingTransactions(cluster);
       if (this.#now > electsAt + withinMs / 2)
         cluster.fail(new Violation('liveness', 'a replica is not in sync or a transaction is open'));
       await this.run(
@@ -173,6 +179,30 @@ export class Site {
       kafka.cluster.request(routeTo.controller, PromoteCluster, { isForced }, commandTimeouts);
     const { errorCode, errorMessage } = await this.run('the cluster is promoted', send, cluster);
     throwIfError('Promoting the cluster', errorCode, errorMessage);
+  }
+
+  /** The operator commits the transactions that the application knows to have committed, and aborts the others. */
+  async #endHangingTransactions(cluster: SimCluster): Promise<void> {
+    for (const { topic, partition, log } of leadersOf(cluster)) {
+      for (const producer of log?.activeProducers() ?? []) {
+        const { producerId, currentTxnStartOffset: offset } = producer;
+        const isReported = this.#hanging.some(
+          (one) => one['topic'] === topic && one['partition'] === partition && one['producerId'] === producerId,
+        );
+        if (offset < 0 || !isReported) continue;
+        const marker = {
+          ...producer,
+          coordinatorEpoch: Math.max(0, producer.coordinatorEpoch),
+          transactionResult: this.records.isAcknowledged(topic, partition, offset),
+          topics: [{ name: topic, partitionIndexes: [partition] }],
+        };
+        const send = (kafka: Kafka) =>
+          kafka.cluster
+            .request(routeTo.leader(topic, partition), WriteTxnMarkers, { markers: [marker] })
+            .catch(onlyKafkaErrors);
+        await this.run('a hanging transaction is ended', send, cluster);
+      }
+    }
   }
 
   #application(cluster: SimCluster): Application {

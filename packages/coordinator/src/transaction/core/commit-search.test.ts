@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { CommitSearch } from './commit-search.ts';
+import { encodeTransaction } from './transaction-record-codec.ts';
+import { noPartitions, type Transaction } from './transaction.ts';
+
+const ongoing: Transaction = {
+  producerId: 7,
+  producerEpoch: 3,
+  previousProducerId: -1,
+  nextProducerId: -1,
+  timeoutMs: 1000,
+  status: 'Ongoing',
+  partitions: new Map([['orders', [0]]]),
+  startedAt: 100,
+  timeoutAt: Infinity,
+  updatedAt: 100,
+  clientVersion: 2,
+};
+const commit = { status: 'PrepareCommit', producerEpoch: 4 } as const;
+const abort = { status: 'PrepareAbort', producerEpoch: 4 } as const;
+const emptyAbort = { status: 'PrepareAbort', producerEpoch: 5, partitions: noPartitions } as const;
+
+test.each<[string, Partial<Transaction>[], boolean | undefined, boolean | undefined]>([
+  ['a commit', [{}, commit], true, true],
+  ['an abort', [{}, abort], false, false],
+  ['no decision', [{}], undefined, undefined],
+  ['only a later transaction', [{ ...commit, producerEpoch: 5, startedAt: 200 }], undefined, undefined],
+  ['a commit and an abort without a transaction', [commit, emptyAbort], true, true],
+  ['a commit without KIP-890', [{ ...commit, clientVersion: 0 }], true, undefined],
+  ['an earlier commit in the same millisecond', [{ ...commit, producerEpoch: 3 }, {}], undefined, undefined],
+])('the search of a log with %s', (_name, states, byStart, byEpoch) => {
+  const wanted = [
+    { producerId: 7, producerEpoch: -1, startedAt: 100 },
+    { producerId: 7, producerEpoch: 3, startedAt: -1 },
+  ];
+  const search = new CommitSearch(wanted);
+  for (const [offset, state] of states.entries()) {
+    const { key, value } = encodeTransaction({ transactionalId: 'app', value: { ...ongoing, ...state } });
+    search.load({ offset, producerId: -1, key, value });
+  }
+  expect(wanted.map((one) => search.hasCommitted(one))).toEqual([byStart, byEpoch]);
+});
