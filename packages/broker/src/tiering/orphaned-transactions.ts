@@ -40,7 +40,7 @@ export class OrphanedTransactions {
       intervalMs: deps.settings.current['remote.tail.interval.ms'],
       run: () => this.#check(),
       onError: (error) =>
-        log.write('warn', 'failed', { reason: String(error) }, 'cannot check for hanging transactions; retrying'),
+        log.write('info', 'failed', { reason: String(error) }, 'cannot check for hanging transactions; retrying'),
     });
   }
 

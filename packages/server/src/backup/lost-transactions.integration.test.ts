@@ -149,7 +149,7 @@ async function startWithCoordinatorOnNode2(version: number) {
   const intact = must(cluster.node().broker?.broker.replicas);
   const delayMarkers = () => {
     const committed = Promise.resolve(ErrorCode.NOT_ENOUGH_REPLICAS);
-    const outcome = { kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '' } as const;
+    const outcome = { kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] } as const;
     return vi.spyOn(intact, 'appendAndCommit').mockReturnValue({ outcome, committed });
   };
   /** Commits a transaction that is still in PrepareCommit when the uploads of node 2 stop. */
