@@ -11,7 +11,7 @@ let printed: string[] = [];
 beforeEach(() => void vi.spyOn(console, 'log').mockImplementation((line: string) => void printed.push(line)));
 afterEach(() => void vi.restoreAllMocks());
 
-test('abort and commit end a hanging transaction, but a transaction that is still active needs force-terminate', async () => {
+test('abort and commit end a hanging transaction, but an active one needs force-terminate', async () => {
   const alone = { 'offsets.topic.replication.factor': '1', 'transaction.state.log.replication.factor': '1' };
   // Disable partition verification, so that a client can start a transaction that no coordinator knows about, as was
   // possible before KIP-890.

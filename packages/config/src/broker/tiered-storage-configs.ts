@@ -44,7 +44,7 @@ export const tieredStorageConfigs = {
   }),
   'remote.skip.corrupt': boolean(false, {
     update: 'cluster-wide',
-    doc: 'Whether brokers skip lost objects in the bucket and abort transactions of unknown outcome, instead of failing.',
+    doc: 'Whether brokers skip missing or corrupt objects and abort transactions whose outcome is lost.',
   }),
   'remote.tail.interval.ms': int(5000, {
     min: 10,

@@ -115,7 +115,7 @@ test('a coordinator that goes back to its backup does not reuse its producer IDs
 const loggedErrors = ({ lines }: BackedUpCluster): string =>
   JSON.stringify(lines.filter(({ level }) => level === 'error'));
 
-test('a partition stays offline if the outcome of its transaction is compacted, until the operator decides', async () => {
+test('a partition waits for the operator if the outcome of its transaction is compacted', async () => {
   await using site = await startCluster();
   const { cluster, producer, send } = site;
   const { admin } = cluster.kafka;
