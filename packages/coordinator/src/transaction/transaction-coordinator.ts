@@ -141,11 +141,17 @@ export class TransactionCoordinator {
     };
   }
 
-  /** Call the result to get the transactions that have been unfinished ever since this call. */
+  /**
+   * Call the result to get the transactions that were unfinished at this call. `startedAt` is -1 for those that have
+   * finished since, because their producers may have started others.
+   */
   watchUnfinished(): () => TransactionStart[] {
     const list = (): Transaction[] => Array.from(this.unfinished(), ([, transaction]) => transaction);
-    const before = new Set(list().map(transactionKey));
-    return () => list().filter((transaction) => before.has(transactionKey(transaction)));
+    const before = list();
+    return () => {
+      const after = new Set(list().map(transactionKey));
+      return before.map((one) => (after.has(transactionKey(one)) ? one : { ...one, startedAt: -1 }));
+    };
   }
 
   /**

@@ -297,7 +297,7 @@ export class CheckpointWriter {
     const topics = draft.incompleteTopics.slice(0, 10);
     const cause =
       topics.length > 0
-        ? 'some partitions have no leader or cannot upload all records'
+        ? 'some partitions have no leader, cannot upload all records or have a hanging transaction'
         : 'a broker or a transaction coordinator is unavailable or slow';
     this.#context.logger.warn(
       { rounds: this.#partialRounds, topics },

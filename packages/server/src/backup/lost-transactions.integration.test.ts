@@ -205,4 +205,9 @@ test('a transaction that is lost together with its coordinator stays open, becau
   await cluster.start(2);
   await eventually(() => loggedErrors(cluster)).toContain('transactions abort lost --partition 0 --start-offset 0');
   expect(cluster.node(2).broker?.broker.replicas.get('lost', 0)?.lastStableOffset).toBe(0);
+  // A restore would abort the transaction in `lost`, so the checkpoints must not count as consistent.
+  const progress = () => must(cluster.node().broker?.broker.replicas.image.remoteCheckpoint);
+  const before = progress();
+  await eventually(() => progress().sequence).toBeGreaterThan(before.sequence + 5);
+  expect(progress().recoveryPoint).toBe(before.recoveryPoint);
 });

@@ -25,7 +25,10 @@ export interface RoundResult {
   /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
   readonly wasHeld: boolean;
   readonly committingProducerIds: ReadonlySet<number>;
-  /** By producer ID, the start time of each transaction that was unfinished while the offsets were read. */
+  /**
+   * By producer ID, the start time of each transaction that a coordinator had at the start of the round, or -1 if it
+   * finished while the offsets were read.
+   */
   readonly transactionStarts: ReadonlyMap<number, number>;
 }
 
@@ -50,7 +53,8 @@ export class CheckpointDraft {
       }
       for (const entry of entries) this.partitions.set(partitionId(entry), entry);
       const isComplete = !isBackedUp(round.image, topic) || entries.every((entry) => entry.isComplete);
-      if (!isComplete) this.incompleteTopics.push(topic.name);
+      const isUndecided = entries.some((entry) => this.#hasHangingTransaction(entry));
+      if (!isComplete || isUndecided) this.incompleteTopics.push(topic.name);
       if (latest.topics.getById(topic.id) === undefined) continue;
       const keepsOrigin = known !== undefined && !(isComplete && hasLeaders(topic));
       const origin = keepsOrigin ? known : { inheritedOffsets: known?.inheritedOffsets ?? [] };
@@ -61,7 +65,7 @@ export class CheckpointDraft {
       if (!entry.isComplete || entry.transactions.length === 0) continue;
       const transactions = entry.transactions.map((one) => ({
         ...one,
-        startedAt: round.transactionStarts.get(one.producerId) ?? one.startedAt,
+        startedAt: Math.max(round.transactionStarts.get(one.producerId) ?? -1, one.startedAt),
         isCommitting: one.isCommitting || (this.isConsistent() && round.committingProducerIds.has(one.producerId)),
       }));
       this.partitions.set(id, { ...entry, transactions });
@@ -70,6 +74,19 @@ export class CheckpointDraft {
 
   isConsistent(): boolean {
     return this.incompleteTopics.length === 0 && this.#round.wasHeld;
+  }
+
+  /**
+   * Returns true if a transaction has been open since the previous round, and no coordinator has it. A restore would
+   * abort it, although it may have committed in other partitions.
+   */
+  #hasHangingTransaction(entry: CheckpointEntry): boolean {
+    const { previous, transactionStarts, wasHeld } = this.#round;
+    if (!wasHeld || !entry.isComplete || entry.transactions.length === 0) return false;
+    const earlier = new Set(previous.get(partitionId(entry))?.transactions.map(({ firstOffset }) => firstOffset));
+    return entry.transactions.some(
+      (one) => earlier.has(one.firstOffset) && !one.isCommitting && !transactionStarts.has(one.producerId),
+    );
   }
 
   /** Returns true for a restored topic whose origin is unreadable. Its leaders must not start with fewer records. */
