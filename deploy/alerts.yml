@@ -252,7 +252,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: Objects are missing from the bucket and have not been uploaded again
+          summary: The bucket has missing or corrupt objects, or lacks lost records
           description: Run "tidelog remote verify" and check the lifecycle rules (docs/backup.md#an-object-is-missing-or-corrupt).
           runbook_url: docs/troubleshooting.md#missing-or-corrupt-object
       - alert: TidelogClusterNotPromoted

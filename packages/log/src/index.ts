@@ -72,3 +72,4 @@ export { decodeSnapshot as decodeProducerSnapshot } from './core/producer-snapsh
 export type { RemoteLog, RemoteObject } from './core/remote-log.ts';
 export { SegmentChangedError, type SealedSegment } from './partition/sealed-segment.ts';
 export { SegmentRegion } from './partition/segment-region.ts';
+export { coveringRange, type LostRange } from './core/lost-range.ts';

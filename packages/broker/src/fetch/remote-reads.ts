@@ -171,6 +171,7 @@ export class RemoteReads {
         'cannot read from the object store; consumers of remote records wait',
       );
     }
+    this.#deps.replicas.tiering?.onReadFailed(error.key);
     const effect = this.#deps.settings.current['remote.skip.corrupt']
       ? 'consumers skip its offsets, because remote.skip.corrupt is set'
       : 'reads of its offsets fail with KAFKA_STORAGE_ERROR. Check the bucket with "tidelog remote verify", then ' +

@@ -30,7 +30,8 @@ export interface ReplicaLogsDeps {
 }
 
 const reserved: ReadonlySet<string> = new Set(Object.values(DirectoryId));
-const howToRemove = 'its files are kept: inspect them, then delete the directory manually';
+const strayNote =
+  'its files are kept, because they may have the only copy of some records (docs/troubleshooting.md#corrupt-segment)';
 
 export class ReplicaLogs {
   readonly #deps: ReplicaLogsDeps;
@@ -235,7 +236,7 @@ export class ReplicaLogs {
     const fields = { topic, topicId, partition, directoryId: assigned };
     store.resolveDuplicates(topic, partition, assigned).then(
       (paths) =>
-        paths.forEach((path) => logger.warn({ ...fields, path }, `marked a duplicate log as stray; ${howToRemove}`)),
+        paths.forEach((path) => logger.warn({ ...fields, path }, `marked a duplicate log as stray; ${strayNote}`)),
       (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'failed to mark a duplicate log as stray'),
     );
   }
@@ -270,7 +271,7 @@ export class ReplicaLogs {
       (path) =>
         logger.warn(
           { ...fields, path },
-          `a stray log was ${path === undefined ? 'removed' : `renamed to ${path}`}; ${howToRemove}`,
+          `a stray log was ${path === undefined ? 'removed' : `renamed to ${path}`}; ${strayNote}`,
         ),
       (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'failed to mark a log as stray'),
     );

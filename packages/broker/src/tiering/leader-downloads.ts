@@ -25,7 +25,7 @@ import {
   type NextRun,
   type World,
 } from '@tidelog/core';
-import { Semaphore, type PartitionLog } from '@tidelog/log';
+import { Semaphore, type LostRange, type PartitionLog } from '@tidelog/log';
 import { hasRemoteData, initialRemotePointer, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import {
   entryAt,
@@ -45,7 +45,7 @@ import {
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
-import { planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
+import { lostBeyondBackup, planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
 import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { RestoredLog, type RecordStamp } from './restored-log.ts';
@@ -84,6 +84,7 @@ export class LeaderDownloads {
   readonly #waiting = new Map<Replica, Download>();
   /** The leader epoch for which each replica has completed a download. */
   readonly #downloadedIn = new WeakMap<Replica, number>();
+  readonly #lostRanges = new WeakMap<Replica, LostRange>();
   /** The checkpoints that the current attempt has requested. */
   readonly #checkpoints = new Map<string, Promise<Checkpoint>>();
   /** A compacted log can take hours, so its restart has separate slots and can outlast an attempt. */
@@ -107,11 +108,15 @@ export class LeaderDownloads {
     if (log === undefined || replica.role === 'leader') return true;
     if (this.#waiting.get(replica)?.leaderEpoch === leaderEpoch) return false;
     const backup = this.#deps.replicas.image.remoteTopics.get(topicId);
-    const plan = this.#downloadedIn.get(replica) === leaderEpoch ? undefined : planDownload(log, partition, backup);
-    if (partition.isr.length > 1 && (plan !== undefined || startsAfterRemoteEnd(log))) {
+    const hasDownloaded = this.#downloadedIn.get(replica) === leaderEpoch;
+    const plan = hasDownloaded ? undefined : planDownload(log, partition, backup);
+    const lost = lostBeyondBackup(log, backup);
+    if (partition.isr.length > 1 && (plan !== undefined || lost !== undefined || startsAfterRemoteEnd(log))) {
       log.tier.reportLoss();
       return false;
     }
+    // A log that has lost its end continues at the end of the backup, so it leaves no gap.
+    if (!hasDownloaded) this.#noteLoss(replica, plan?.hasLostEnd === true ? undefined : lost);
     if (plan !== undefined) {
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
       const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
@@ -123,13 +128,6 @@ export class LeaderDownloads {
         fields,
         'the elected replica lacks records that are in remote storage; downloading them',
       );
-      if (plan.kind === 'rebuild' && (backup?.endOffsets[log.partition] ?? 0) < log.logEndOffset) {
-        this.#deps.logger.error(
-          { ...fields, backupEndOffset: backup?.endOffsets[log.partition] },
-          'the last in-sync replica has lost a segment. If that segment had offsets from backupEndOffset on, ' +
-            'they are lost, unless a stray directory of another replica has them',
-        );
-      }
       if (plan.hasLostEnd && !plan.isRestore) log.tier.setLostEnd({ isLost: true });
       this.#attempts = 0;
       this.#task.wake();
@@ -150,6 +148,12 @@ export class LeaderDownloads {
     return download?.plan.kind === 'rebuild' && !download.restored.isCanceled();
   }
 
+  /** Returns the loss that the backup must record, until the operator accepts it with remote.skip.corrupt. */
+  lostRangeOf(replica: Replica): LostRange | undefined {
+    if (this.#deps.storage.skipsCorrupt?.() === true) this.#lostRanges.delete(replica);
+    return this.#lostRanges.get(replica);
+  }
+
   /** The elected replicas that do not lead yet. */
   get pending(): Replica[] {
     return [...this.#waiting.values()].flatMap(({ replica, restored }) => (restored.isCanceled() ? [] : replica));
@@ -157,6 +161,16 @@ export class LeaderDownloads {
 
   close(): void {
     this.#task.stop();
+  }
+
+  #noteLoss(replica: Replica, lost: LostRange | undefined): void {
+    if (lost === undefined) return void this.#lostRanges.delete(replica);
+    this.#lostRanges.set(replica, lost);
+    this.#deps.logger.error(
+      { topic: replica.topic, partition: replica.partition, ...lost },
+      'the elected replica has lost records that have no backup. Keep the stray directories of the other replicas, ' +
+        'which may have the only copy (docs/backup.md#records-were-lost-before-their-backup)',
+    );
   }
 
   /** Downloads all waiting partitions together, because they share their tails. */
@@ -410,7 +424,7 @@ export class LeaderDownloads {
 function adviceFor(error: unknown): string {
   if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';
   return parseKey(error.key)?.kind === 'checkpoint'
-    ? 'If this persists after a restore, repeat the restore, which then uses another checkpoint'
+    ? 'Both copies of the checkpoint are lost. If this persists after a restore, repeat the restore, which then uses another checkpoint'
     : 'Put the object back, or set remote.skip.corrupt=true to continue without its records';
 }
 

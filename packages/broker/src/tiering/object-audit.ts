@@ -1,6 +1,6 @@
 /**
- * Finds the objects of this broker's partitions that are missing from the bucket, and uploads them again. Followers
- * take part, because any replica may be the last one that has a segment on disk.
+ * Finds the objects of this broker's partitions that are missing or corrupt, and uploads them again. Followers take
+ * part, because any replica may be the last one that has a segment on disk.
  */
 import type { Settings } from '@tidelog/config';
 import { BucketError, PeriodicTask, RateLimitedLog, Scheduler, type Logger, type World } from '@tidelog/core';
@@ -11,13 +11,16 @@ import {
   listAll,
   objectFault,
   objectSizeOf,
+  parseKey,
   partitionId,
   readCheckpoint,
   readProducerSnapshot,
+  readSegment,
   writeSegment,
   type RemoteSegment,
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
+import { ScrubCursor } from './core/scrub-cursor.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
 
 export interface ObjectAuditDeps {
@@ -36,6 +39,7 @@ type SizeOf = (key: string) => Promise<number | undefined>;
 /** The delays in units of remote.tail.interval.ms. */
 const intervalsUntilFirstAudit = 4;
 const intervalsPerAudit = 60;
+const maxSuspects = 1024;
 
 export class ObjectAudit {
   readonly #deps: ObjectAuditDeps;
@@ -44,6 +48,10 @@ export class ObjectAudit {
   /** For each log with a lost tail, the offset up to which segments must replace the tails. */
   #lostTails = new Map<PartitionLog, number>();
   #lostSegments = 0;
+  #partitionsWithGaps = 0;
+  /** The keys of the segments in which a read has found a fault. Each audit reads them again. */
+  readonly #suspects = new Set<string>();
+  readonly #scrub = new ScrubCursor();
 
   constructor(deps: ObjectAuditDeps) {
     this.#deps = deps;
@@ -63,11 +71,15 @@ export class ObjectAudit {
     });
   }
 
-  /** The objects of the partitions that this broker leads that the last audit missed, and that are not replaced yet. */
+  /** The missing or corrupt objects that are not replaced yet, plus the partitions whose backup has a gap. */
   get lostObjects(): number {
-    return (
-      this.#lostSegments + [...this.#lostTails].filter(([log, end]) => (log.tier.remote?.endOffset ?? 0) < end).length
-    );
+    const tails = [...this.#lostTails].filter(([log, end]) => (log.tier.remote?.endOffset ?? 0) < end);
+    return this.#lostSegments + tails.length + this.#partitionsWithGaps;
+  }
+
+  /** Starts an audit that repairs or reports a segment that a fetch has found missing or corrupt. */
+  onReadFailed(key: string): void {
+    if (parseKey(key)?.kind === 'segment' && this.#suspect(key)) this.#task.wake();
   }
 
   /** Returns true if the active segment must be sealed and uploaded, because a tail with its records is lost. */
@@ -91,22 +103,30 @@ export class ObjectAudit {
     return !this.#task.isStopped && this.#deps.storage.ownership.generation !== undefined;
   }
 
+  /** Returns true if the key was added. */
+  #suspect(key: string): boolean {
+    return this.#suspects.size < maxSuspects && this.#suspects.size < this.#suspects.add(key).size;
+  }
+
   async #run(): Promise<boolean> {
     const { replicas } = this.#deps;
     const key = replicas.image.remoteCheckpoint?.key ?? '';
     if (!this.#mayWrite || key === '') return false;
     await this.#auditTails(key);
+    const cleared = new Set(this.#suspects);
+    this.#scrub.beginAudit();
     let lost = 0;
     for (const ofTopic of Map.groupBy(replicas.all(), ({ topicId }) => topicId).values()) {
       // The pointers must be older than the listing.
       const { image } = replicas;
       const sizeOf = this.#listing();
       for (const replica of ofTopic) {
-        lost += await this.#auditSegments(replica, image, sizeOf).catch((error: unknown) =>
+        lost += await this.#auditSegments(replica, image, sizeOf, cleared).catch((error: unknown) =>
           this.#onLost(replica, objectFault(error).key),
         );
       }
     }
+    for (const suspect of cleared) this.#suspects.delete(suspect);
     this.#lostSegments = lost;
     return true;
   }
@@ -117,10 +137,9 @@ export class ObjectAudit {
     const led = new Map(
       [...replicas.all()].filter(({ role }) => role === 'leader').map((replica) => [partitionId(replica), replica.log]),
     );
-    const lost = await entriesWithLostTails(
-      storage.bucket,
-      [...led.keys()].flatMap((id) => partitions.get(id) ?? []),
-    );
+    const entries = [...led.keys()].flatMap((id) => partitions.get(id) ?? []);
+    this.#partitionsWithGaps = entries.filter(({ gaps }) => gaps.length > 0).length;
+    const lost = await entriesWithLostTails(storage.bucket, entries);
     this.#lostTails = new Map();
     for (const entry of lost) {
       const log = led.get(partitionId(entry));
@@ -148,8 +167,8 @@ export class ObjectAudit {
     };
   }
 
-  /** Returns the number of objects that this replica cannot upload again. */
-  async #auditSegments(replica: Replica, image: MetadataImage, sizeOf: SizeOf): Promise<number> {
+  /** Returns the number of objects that this replica cannot upload again, and removes them from `cleared`. */
+  async #auditSegments(replica: Replica, image: MetadataImage, sizeOf: SizeOf, cleared: Set<string>): Promise<number> {
     const { bucket, manifests } = this.#deps.storage;
     const pointer = image.topics.partition(replica.topicId, replica.partition)?.remote;
     if (pointer === undefined || !hasRemoteData(pointer) || replica.isClosed || !this.#mayWrite) return 0;
@@ -157,9 +176,20 @@ export class ObjectAudit {
     if (replica.role === 'leader') await manifests.repair(manifest, sizeOf);
     let lost = 0;
     for await (const segment of manifests.segments(manifest, pointer.startOffset)) {
-      if ((await sizeOf(segment.key)) === objectSizeOf(segment)) continue;
-      if (!((await readProducerSnapshot(bucket, segment).catch(objectFault)) instanceof BucketError)) continue;
-      if (!(await this.#uploadAgain(replica, segment))) lost += this.#onLost(replica, segment.key);
+      const { key, nextOffset } = segment;
+      const isLocal = nextOffset > (replica.log?.localLogStartOffset ?? Infinity);
+      const isScrubbed = (isLocal || replica.role === 'leader') && this.#scrub.visit(segment.dataBytes);
+      const readsAll = isScrubbed || this.#suspects.has(key);
+      if (!readsAll && (await sizeOf(key)) === objectSizeOf(segment)) continue;
+      const fault = await readProducerSnapshot(bucket, segment)
+        .then(async () => readsAll && (await Array.fromAsync(readSegment(bucket, segment), () => undefined)))
+        .catch(objectFault);
+      if (!(fault instanceof BucketError) || (await this.#uploadAgain(replica, segment))) continue;
+      this.#suspect(key);
+      cleared.delete(key);
+      this.#onLost(replica, key);
+      // Only the broker that has read a corrupt object knows of it, whereas the leader notices a missing one too.
+      if (replica.role === 'leader' || fault.kind === 'corrupt') lost++;
     }
     return lost;
   }
@@ -191,7 +221,7 @@ export class ObjectAudit {
       );
       return false;
     }
-    logger.warn({ key }, 'a segment was missing from remote storage; uploaded it again');
+    logger.warn({ key }, 'a segment was missing from remote storage or corrupt; uploaded it again');
     return true;
   }
 

@@ -16,7 +16,7 @@ import {
   type Millis,
   type World,
 } from '@tidelog/core';
-import type { PartitionLog, RetentionHold } from '@tidelog/log';
+import type { LostRange, PartitionLog, RetentionHold } from '@tidelog/log';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
@@ -84,7 +84,7 @@ export class RemoteLogManager {
     deps.metrics.gaugeOf(
       {
         name: 'tidelog_remote_lost_objects',
-        help: 'Objects that are missing from the bucket and have not been uploaded again.',
+        help: 'Missing or corrupt objects that have not been uploaded again, and partitions whose backup has a gap.',
       },
       () => this.lostObjects,
     );
@@ -108,6 +108,16 @@ export class RemoteLogManager {
     return this.#downloads.awaitsUpload(replica);
   }
 
+  /** See `LeaderDownloads.lostRangeOf`. */
+  lostRangeOf(replica: Replica): LostRange | undefined {
+    return this.#downloads.lostRangeOf(replica);
+  }
+
+  /** See `ObjectAudit.onReadFailed`. */
+  onReadFailed(key: string): void {
+    this.#audit.onReadFailed(key);
+  }
+
   /** Starts the periodic checks. */
   start(): void {
     this.#audit.start();
@@ -129,7 +139,7 @@ export class RemoteLogManager {
     if (image.leader >= 0 && image.leader !== this.#deps.nodeId) log?.tier.setLostEnd({ isLost: false });
     this.#keepCommitRecords(replica);
     const hasOtherCopy = image.isr.some((id) => id !== this.#deps.nodeId);
-    if (hasOtherCopy && log?.config.remoteStorageEnable === true && log.tier.hasLostSegment) log.tier.reportLoss();
+    if (hasOtherCopy && log?.config.remoteStorageEnable === true && log.tier.lostRange) log.tier.reportLoss();
     return image.leader !== this.#deps.nodeId || this.#downloads.mayLead(replica, image);
   }
 

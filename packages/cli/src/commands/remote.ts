@@ -18,7 +18,7 @@ Credentials come from the AWS SDK's environment variables and files. See docs/ba
 
 Examples:
   tidelog remote verify -c server.properties
-  tidelog remote verify --url s3://backups/production --checksums --json`;
+  tidelog remote verify --url s3://backups/production --quick --json`;
 
 const historyHelp = `
 The command only reads the bucket, so the cluster may be running or lost. Pass a time from its output to the --at
@@ -41,7 +41,7 @@ export function addRemote(program: Command): void {
     .action(async (flags: CommonFlags) => await (await import('../doctor/remote-status.ts')).showRemoteStatus(flags));
   withCheckpointOptions(withBucketOptions(remote.command('verify')))
     .description('check that the backup can be restored')
-    .option('--checksums', 'also download all records and check their checksums')
+    .option('--quick', 'do not read the records of older segments, only check that their objects exist')
     .addHelpText('after', verifyHelp)
     .action(async (flags: VerifyFlags) => await (await import('../recovery/inspect-backup.ts')).verify(flags));
   withBucketOptions(remote.command('history'))

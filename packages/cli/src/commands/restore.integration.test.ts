@@ -44,7 +44,7 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
   await using before = cluster.client(1);
   await before.admin.createTopics({ orders: { config: { 'internal.segment.bytes': 100 } } });
   for (const value of ['a', 'b']) await before.producer().send('orders', { value });
-  const verified = (): Promise<string> => printed(cluster, 'remote', 'verify', '--url', url, '--checksums');
+  const verified = (): Promise<string> => printed(cluster, 'remote', 'verify', '--url', url);
   await expect.poll(verified).toMatch(/orders +1 +2 +1 .*The backup is intact/s);
   cluster.loseDisks(1);
 

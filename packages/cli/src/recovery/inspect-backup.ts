@@ -17,7 +17,7 @@ export interface BucketFlags {
 }
 
 export interface VerifyFlags extends BucketFlags, CheckpointFlags {
-  readonly checksums?: boolean;
+  readonly quick?: boolean;
 }
 
 export async function showHistory(flags: BucketFlags): Promise<void> {
@@ -43,11 +43,11 @@ export async function showHistory(flags: BucketFlags): Promise<void> {
 }
 
 export async function verify(flags: VerifyFlags): Promise<void> {
-  const { at, newest: acceptsPartial, checksums } = flags;
+  const { at, newest: acceptsPartial, quick } = flags;
   const verification = await readBucket(flags, async (bucket) => {
     using progress = new PhaseProgress();
     const onProgress = (done: number, total: number): void => progress.report('Checking the backup', done, total);
-    return await verifyBackup(bucket, { at, acceptsPartial, checksums, onProgress });
+    return await verifyBackup(bucket, { at, acceptsPartial, checksums: quick !== true, onProgress });
   });
   if (verification.damage.length > 0) process.exitCode = 1;
   if (flags.json === true) printJson(verification);
@@ -101,7 +101,7 @@ export function printCheckpoint(
   }
 }
 
-function printVerification(verification: Verification, { checksums, ...choice }: VerifyFlags): void {
+function printVerification(verification: Verification, { quick, ...choice }: VerifyFlags): void {
   const { clusterId, generation, topicsWithoutBackup, damage } = verification;
   console.log(`Cluster ${clusterId}, generation ${generation}`);
   printCheckpoint(verification, choice);
@@ -123,6 +123,7 @@ function printVerification(verification: Verification, { checksums, ...choice }:
   for (const { key, problem } of damage) console.log(`${key}: ${problem}`);
   if (damage.length > 0)
     console.log(`The backup is corrupt: ${counted(damage.length, 'problem')}. See docs/backup.md.`);
-  else
-    console.log(`The backup is intact. ${checksums ? 'All checksums match.' : 'Use --checksums to read all records.'}`);
+  else if (quick === true)
+    console.log('No object is missing. The records of older segments were not read, so they may still be corrupt.');
+  else console.log('The backup is intact. All checksums match.');
 }

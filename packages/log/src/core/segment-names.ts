@@ -1,5 +1,6 @@
 /** Builds and parses Kafka's file and directory names. It does no I/O. */
 import type { TopicPartition } from '../../../core/src/topic-partition.ts';
+import type { LostRange } from './lost-range.ts';
 
 export const suffixes = {
   log: '.log',
@@ -110,7 +111,25 @@ export function isDeletedDirectory(name: string): boolean {
   return /\.[0-9a-zA-Z_-]+-delete$/.test(name);
 }
 
-/** The empty file that marks a log from which a segment file has disappeared. */
-export const lostSegmentMarkerName = 'lost-segment';
+/** Returns the name of the empty file that states that the log's first segment begins at or below the offset. */
+export function startMarkerName(offset: number): string {
+  return `local-start.${offset}`;
+}
+
+export function parseStartMarker(name: string): number | undefined {
+  const match = /^local-start\.(\d{1,16})$/.exec(name);
+  return match === null ? undefined : Number(match[1]);
+}
+
+/** Returns the name of the empty file that marks a log from which segment files have disappeared. */
+export function lostSegmentMarkerName({ from, to }: LostRange): string {
+  return `lost-segment.${from}-${to}`;
+}
+
+export function parseLostSegmentMarker(name: string): LostRange | undefined {
+  const match = /^lost-segment\.(\d{1,16})-(\d{1,16})$/.exec(name);
+  return match === null ? undefined : { from: Number(match[1]), to: Number(match[2]) };
+}
+
 /** The empty file that marks a log whose lost end is being downloaded. */
 export const lostEndMarkerName = 'lost-end';

@@ -225,7 +225,9 @@ export class LogAppender {
     if (active.sizeInBytes === 0) {
       // The active segment is empty and its base offset is too low for the batch, so replace it.
       state.segments.replaceEmptyActive(fresh);
+      state.tier.unmarkStart();
       removeSegments(state, [active], 0);
+      state.tier.markStart();
     } else {
       state.segments.roll(fresh, state.offsets.next);
       this.#writer.onRoll([...state.producers.entries()]);

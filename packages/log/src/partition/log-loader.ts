@@ -3,14 +3,8 @@
  * derived-files.ts. An unclean shutdown requires recovery; see log-recovery.ts.
  */
 import { DiskError, must } from '@tidelog/core';
-import {
-  lostEndMarkerName,
-  lostSegmentMarkerName,
-  offsetName,
-  parseFileName,
-  parseRemoteMarker,
-  suffixes,
-} from '../core/segment-names.ts';
+import type { LostRange } from '../core/lost-range.ts';
+import { offsetName, parseFileName, suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { restoreCheckpointedPrefix, restoreEpochs, restoreIndexes } from './derived-files.ts';
@@ -32,12 +26,6 @@ export interface LogCheckpoints {
 /** The files that loading has left to LogSyncer. */
 type Loaded = Omit<UnsavedFiles, 'isMetadataUnsynced'>;
 
-/** The offsets [from, to). */
-interface Gap {
-  readonly from: number;
-  readonly to: number;
-}
-
 interface Recovered {
   readonly end: number;
   readonly unsavedSnapshots: Loaded['unsavedSnapshots'];
@@ -52,7 +40,7 @@ const indexSuffixes: ReadonlySet<string> = new Set([
 
 /** Opens the log. It does not yield to the event loop if the shutdown was clean and all derived files are intact. */
 export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<Loaded> {
-  const names = finishInterruptedOperations(state, finishDeletions(state, state.context.world.disk.list(state.path)));
+  const names = finishInterruptedOperations(state, state.context.world.disk.list(state.path));
   if (!names.some((name) => parseFileName(name)?.suffix === suffixes.log)) state.status.onSegmentsLost();
   try {
     const loaded = await load(state, facts, names);
@@ -95,8 +83,8 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   state.maintenance.mayLackTombstonesBelow(end);
   finishEpochs(state);
   state.tier.onLoaded();
-  const gap = findGap(state.segments.all, localStart);
-  if (gap !== undefined) onSegmentLost(state, gap);
+  for (const gap of findGaps(state.segments.all, localStart)) onSegmentLost(state, gap);
+  state.tier.markStart();
   if (!isRecovered && end > 0) {
     await loadProducers(state, snapshots);
     // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
@@ -155,8 +143,6 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
     if (parsed?.suffix === suffixes.log) bases.push(parsed.offset);
     else if (parsed !== undefined) others.add(name);
     if (parsed?.suffix === suffixes.snapshot) snapshots.add(parsed.offset);
-    const incarnation = parseRemoteMarker(name);
-    if (incarnation !== undefined) state.tier.onMarkerFound(incarnation);
   }
   const segments: Segment[] = [];
   for (const baseOffset of bases.sort((a, b) => a - b)) {
@@ -166,17 +152,16 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
     segment.modifiedAt = stat.modifiedMs;
     segments.push(segment);
   }
-  state.tier.setLostSegment({ isLost: names.includes(lostSegmentMarkerName) });
-  state.tier.setLostEnd({ isLost: names.includes(lostEndMarkerName) });
-  const [firstBase = 0] = bases;
-  // An interrupted deletion is complete by now. Below a remote marker, the pointer shows a loss.
-  const hasOrphanAtStart = removeOrphans(state, others, bases).some((offset) => offset < firstBase);
-  if (hasOrphanAtStart && logStartOffset < firstBase && state.tier.marker === undefined)
-    onSegmentLost(state, { from: logStartOffset, to: firstBase });
+  removeOrphans(state, others, bases);
+  state.tier.loadMarkers(names);
+  const lost = { from: Math.max(logStartOffset, state.tier.markedStart ?? Infinity), to: bases[0] ?? 0 };
+  // Below a remote marker, the pointer shows whether the records are lost.
+  if (lost.from < lost.to && state.tier.marker === undefined) onSegmentLost(state, lost);
   if (segments.length === 0) {
     // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.
     // The first write creates the file, so that a restart before then notices the loss again.
     segments.push(state.newSegment(Math.max(logStartOffset, recoveryPoint)));
+    state.tier.unmarkStart();
   }
   state.segments.load(segments);
   // Start with the checkpointed offsets, so that they are preserved if the log turns out to be corrupt.
@@ -186,22 +171,6 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   const end = Math.max(highWatermark, recoveryPoint);
   state.offsets.loaded({ start, localStart, highWatermark, end, recoveryPoint });
   return snapshots;
-}
-
-/**
- * Removes the indexes of the segments whose deletion has renamed only the .log file, because they would otherwise
- * indicate a lost segment. Returns the remaining file names.
- */
-function finishDeletions(state: LogState, names: readonly string[]): string[] {
-  const all = new Set(names);
-  return names.filter((name) => {
-    const parsed = parseFileName(name);
-    if (parsed === undefined || !indexSuffixes.has(parsed.suffix)) return true;
-    const has = (suffix: string): boolean => all.has(`${offsetName(parsed.offset)}${suffixes.log}${suffix}`);
-    if (!has(suffixes.deleted) || has('') || has(suffixes.swap)) return true;
-    removeIfExists(state, `${state.path}/${name}`);
-    return false;
-  });
 }
 
 /** Completes or rolls back interrupted deletions and compactions. Returns the remaining file names. */
@@ -260,35 +229,31 @@ function lastOffsetIn(bytes: Buffer, base: number): number {
   return last;
 }
 
-/** Removes index files that have no .log file, and returns their offsets. */
-function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): number[] {
-  const offsets: number[] = [];
+/** Removes index files that have no .log file. */
+function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): void {
   const known = new Set(bases);
   for (const name of names) {
     const parsed = parseFileName(name);
     if (parsed === undefined || !indexSuffixes.has(parsed.suffix) || known.has(parsed.offset)) continue;
-    offsets.push(parsed.offset);
     removeIfExists(state, `${state.path}/${name}`);
   }
-  return offsets;
 }
 
 /**
- * Finds a segment that ends before the next one begins. A log rolls at its end offset, and the cleaner keeps the
+ * Finds the segments that end before the next one begins. A log rolls at its end offset, and the cleaner keeps the
  * last batch of each segment that it writes, so compaction leaves gaps only inside a segment.
  */
-function findGap(segments: readonly Segment[], localStart: number): Gap | undefined {
+function* findGaps(segments: readonly Segment[], localStart: number): Generator<LostRange> {
   for (const [index, { baseOffset: to, indexes }] of segments.entries()) {
     const from = segments[index - 1]?.indexes.nextOffset ?? to;
     // A follower must start a segment later if its relative offsets would otherwise overflow.
-    if (Math.max(from, localStart) < to && indexes.nextOffset - from <= 2 ** 31) return { from, to };
+    if (Math.max(from, localStart) < to && indexes.nextOffset - from <= 2 ** 31) yield { from, to };
   }
-  return undefined;
 }
 
-function onSegmentLost({ context, name, tier }: LogState, { from, to }: Gap): void {
+function onSegmentLost({ context, name, tier }: LogState, { from, to }: LostRange): void {
   context.logger.error({ log: name }, `${name} has lost the segment with the offsets ${from} to ${to - 1}`);
-  tier.setLostSegment({ isLost: true });
+  tier.onSegmentLost({ from, to });
 }
 
 /** Removes the leader epochs that are outside the log's offset range. */
@@ -302,6 +267,7 @@ function restartAt(state: LogState, offset: number): void {
   const segments = state.segments.all;
   const fresh = state.newSegment(offset);
   state.segments.resetTo(fresh);
+  state.tier.unmarkStart();
   removeSegments(state, segments, 0);
   fresh.tryCreate();
   state.epochs.clear();

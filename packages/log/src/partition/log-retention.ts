@@ -49,6 +49,7 @@ export async function applyRetention(
     return 0;
   }
   const delayMs = rules.needsSpace ? 0 : config.fileDeleteDelayMs;
+  tier.unmarkStart();
   // Delete the older segments before rolling, because a full disk may have no space for a new file until then.
   removeSegments(state, state.segments.removeOldest(plan.count - 1), delayMs);
   // One file must remain to record the log end offset. A full disk may have left an empty segment without its file.
@@ -59,6 +60,7 @@ export async function applyRetention(
   const first = state.segments.first.baseOffset;
   if (isTiered) tier.onLocalSegmentsDeleted(first);
   else state.offsets.startMoved(Math.max(first, state.offsets.start));
+  tier.markStart();
   // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
   removeSnapshots(state, (offset) => offset < first);

@@ -144,6 +144,8 @@ export class LogState {
   configure(config: LogConfig): void {
     this.#config = config;
     this.#isConfigured = true;
+    // A log that is being created or loaded has no segments yet, and marks its start later.
+    if (this.segments.all.length > 0 && this.status.isOnline) this.tier.markStart();
   }
 
   /** Sets the topic ID of a log that lost it in a crash. */
@@ -165,6 +167,7 @@ export class LogState {
     const first = this.newSegment(0);
     first.create();
     this.segments.load([first]);
+    this.tier.markStart();
   }
 
   /** Writes partition.metadata in the background, without syncing it. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { appendBatch, noBatches } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
+import { offsetName } from '../core/segment-names.ts';
 import { LogFixture, type FixtureOptions } from '../testing/log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
 
@@ -53,20 +54,51 @@ test.each(['restart', 'kill', 'crash'] as const)(
   },
 );
 
+function removeSegmentFiles({ world: { disk } }: LogFixture, log: PartitionLog, baseOffset: number): void {
+  for (const name of disk.list(log.path))
+    if (name.startsWith(offsetName(baseOffset))) disk.remove(`${log.path}/${name}`);
+}
+
 test.each([
-  { index: 0, how: 'restart', isLost: true },
-  { index: 0, how: 'kill', isLost: true },
-  { index: 0, how: 'kill during retention', isLost: false },
-  { index: 2, how: 'kill', isLost: true },
-] as const)('a missing segment file $index after a $how counts as lost: $isLost', async ({ index, how, isLost }) => {
+  { lost: [0], how: 'restart', range: { from: 0, to: 1 } },
+  { lost: [0], how: 'kill', range: { from: 0, to: 1 } },
+  { lost: [2], how: 'kill', range: { from: 2, to: 3 } },
+  { lost: [1, 3], how: 'kill', range: { from: 1, to: 4 } },
+] as const)('the loss of all files of the segments $lost is found after a $how', async ({ lost, how, range }) => {
   const { fixture, log } = await open();
   await fixture.world.run(fixture.store.checkpoint());
-  const path = log.segments()[index]?.path ?? '';
   if (how === 'restart') await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
-  if (isLost) fixture.world.disk.remove(path);
-  else fixture.world.disk.rename(path, `${path}.deleted`);
+  for (const offset of lost) removeSegmentFiles(fixture, log, offset);
   await (how === 'restart' ? fixture.openStore() : fixture.kill());
-  expect(fixture.log().tier.hasLostSegment).toBe(isLost);
+  expect(fixture.log().tier.lostRange).toEqual(range);
+  expect((await fixture.restart()).tier.lostRange).toEqual(range);
+});
+
+test('a lost first segment is found in a log whose tiering was enabled after retention', async () => {
+  const { fixture, log } = await open({ config: { remoteStorageEnable: false, retentionBytes: 0 } });
+  log.updateHighWatermark(4);
+  await fixture.world.run(fixture.store.runRetention());
+  log.reconfigure({ ...log.config, remoteStorageEnable: true });
+  await fixture.world.settle();
+  removeSegmentFiles(fixture, log, 4);
+  expect((await fixture.kill()).tier.lostRange).toEqual({ from: 4, to: 5 });
+});
+
+test.each(['EIO', 'ENOSPC'] as const)('retention that fails with %s at any step is not a loss', async (code) => {
+  for (let steps = 0, hasFailed = true; hasFailed; steps++) {
+    const { fixture, log } = await open({ config: { keepsWholeLog: true } });
+    const { world } = fixture;
+    await world.run(fixture.store.checkpoint());
+    log.tier.setRemote({ ...remote, startOffset: 3 });
+    let left = steps;
+    world.disk.fault = () => (left-- <= 0 ? code : undefined);
+    await world.run(log.runRetention());
+    hasFailed = left < 0;
+    world.disk.fault = undefined;
+    const reopened = await fixture.kill();
+    expect(reopened.tier.lostRange).toBeUndefined();
+    if (!hasFailed) expect(reopened.segments()[0]?.baseOffset).toBe(3);
+  }
 });
 
 test('a log keeps its remote part when it moves to another directory', async () => {

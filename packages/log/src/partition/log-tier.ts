@@ -4,6 +4,7 @@
  */
 import type { Millis } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
+import type { LostRange } from '../core/lost-range.ts';
 import type { OpenTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
@@ -56,9 +57,9 @@ export class LogTier {
     return this.#state.maintenance.isCleaning;
   }
 
-  /** True if a segment file has disappeared, and the log has not been restarted since. */
-  get hasLostSegment(): boolean {
-    return this.#state.tier.hasLostSegment;
+  /** The offsets of the segment files that have disappeared since the log was last restarted. */
+  get lostRange(): LostRange | undefined {
+    return this.#state.tier.lostRange;
   }
 
   /** See `Producers.unstable`. */

@@ -356,20 +356,22 @@ function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: 
   const isBeyond = offset > state.offsets.end;
   // Remove the snapshots at or above this offset, which would be mistaken for the new log's producer state.
   removeSnapshots(state, (snapshot) => snapshot >= offset && snapshot !== keptSnapshot);
+  state.tier.unmarkStart();
   if (isBeyond) fresh.create();
   removeSegments(state, [...later.toReversed(), ...earlier], 0);
   if (!isBeyond) fresh.create();
   state.segments.resetTo(fresh);
   state.status.onRestarted();
-  state.tier.setLostSegment({ isLost: false });
+  state.tier.clearLostRange();
   state.tailCache.clear();
   state.producers.clear();
   removeSnapshots(state, (snapshot) => snapshot !== keptSnapshot);
   state.epochs.clear();
   state.epochFile.onChange();
-  if (remoteEnd === undefined) return state.offsets.restartedAt(offset);
-  const start = remoteEnd.remote.startOffset;
+  const start = remoteEnd?.remote.startOffset ?? offset;
   state.offsets.restartedAt(offset, start);
+  state.tier.markStart();
+  if (remoteEnd === undefined) return;
   state.producers.load(remoteEnd.producers, offset);
   for (const { epoch, startOffset } of remoteEnd.epochs) state.epochs.assign(epoch, startOffset);
   state.epochs.truncateFromEnd(offset);

@@ -4,14 +4,28 @@
  * operations of tiered storage on it.
  */
 import { assert, type Millis } from '@tidelog/core';
+import type { LogConfig } from '../core/log-config.ts';
 import type { LogOffsets } from '../core/log-offsets.ts';
+import type { LogSegments } from '../core/log-segments.ts';
+import { coveringRange, type LostRange } from '../core/lost-range.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
-import { lostEndMarkerName, lostSegmentMarkerName, remoteMarkerName } from '../core/segment-names.ts';
+import {
+  lostEndMarkerName,
+  lostSegmentMarkerName,
+  parseLostSegmentMarker,
+  parseRemoteMarker,
+  parseStartMarker,
+  remoteMarkerName,
+  startMarkerName,
+} from '../core/segment-names.ts';
+import type { Segment } from '../segment/segment.ts';
 import { removeFiles, type LogFiles } from './segment-files.ts';
 
 /** The parts of the log's state that TierState needs. */
 interface TierStateHost extends LogFiles {
   readonly offsets: LogOffsets;
+  readonly segments: LogSegments<Segment>;
+  readonly config: LogConfig;
 }
 
 export class TierState {
@@ -20,8 +34,10 @@ export class TierState {
   #marker: number | undefined;
   #hasUnverifiedEpochs = false;
   #pinnedFrom = Infinity;
-  /** The names of the empty files that record a loss. */
-  readonly #losses = new Set<string>();
+  #markedStart: number | undefined;
+  /** One range for each marker file. */
+  #lostRanges: LostRange[] = [];
+  #hasLostEnd = false;
   #cleansBefore: Millis = Infinity;
   #inheritedBelow = 0;
 
@@ -70,23 +86,54 @@ export class TierState {
     this.#inheritedBelow = below;
   }
 
-  /** True if a segment file has disappeared. The next cleaning can hide the gap. */
-  get hasLostSegment(): boolean {
-    return this.#losses.has(lostSegmentMarkerName);
+  /** The offset in the start marker. If the first segment begins above it, a segment file has disappeared. */
+  get markedStart(): number | undefined {
+    return this.#markedStart;
   }
 
-  /** Creates or removes the file that preserves `hasLostSegment` across restarts. */
-  setLostSegment({ isLost }: { readonly isLost: boolean }): void {
-    this.#setLoss(lostSegmentMarkerName, { isLost });
+  /** Creates the start marker of a tiered log, unless it exists or the disk is full. */
+  markStart(): void {
+    const { config, files, offsets, path, segments } = this.#log;
+    if (!config.remoteStorageEnable || this.#markedStart !== undefined) return;
+    this.#markedStart = Math.max(offsets.localStart, segments.first.baseOffset);
+    files.attempt(files.creationOf(`${path}/${startMarkerName(this.#markedStart)}`));
+  }
+
+  /**
+   * Must precede the deletion of the first segment, and `markStart` must follow it. Directory changes persist in order
+   * and a removal needs no free space, so no crash can make the deletion look like a loss.
+   */
+  unmarkStart(): void {
+    if (this.#markedStart !== undefined) this.#removeFile(startMarkerName(this.#markedStart));
+    this.#markedStart = undefined;
+  }
+
+  /** See `LogTier.lostRange`. */
+  get lostRange(): LostRange | undefined {
+    return coveringRange(this.#lostRanges);
+  }
+
+  /** Records the loss in a file, because the next cleaning can hide the gap. */
+  onSegmentLost(lost: LostRange): void {
+    if (this.#lostRanges.some(({ from, to }) => from <= lost.from && lost.to <= to)) return;
+    this.#lostRanges.push(lost);
+    this.#createFile(lostSegmentMarkerName(lost));
+  }
+
+  clearLostRange(): void {
+    for (const lost of this.#lostRanges.splice(0)) this.#removeFile(lostSegmentMarkerName(lost));
   }
 
   /** See `LogTier.setLostEnd`. */
   get hasLostEnd(): boolean {
-    return this.#losses.has(lostEndMarkerName);
+    return this.#hasLostEnd;
   }
 
   setLostEnd({ isLost }: { readonly isLost: boolean }): void {
-    this.#setLoss(lostEndMarkerName, { isLost });
+    if (this.#hasLostEnd === isLost) return;
+    this.#hasLostEnd = isLost;
+    if (isLost) this.#createFile(lostEndMarkerName);
+    else this.#removeFile(lostEndMarkerName);
   }
 
   /** See `LogTier.cleanOnlyBefore`. */
@@ -98,20 +145,13 @@ export class TierState {
     this.#cleansBefore = time;
   }
 
-  #setLoss(name: string, { isLost }: { readonly isLost: boolean }): void {
-    const log = this.#log;
-    if (this.#losses.has(name) === isLost) return;
-    if (isLost) this.#losses.add(name);
-    else this.#losses.delete(name);
-    const path = `${log.path}/${name}`;
-    if (isLost) log.files.commit(log.files.creationOf(path));
-    else removeFiles(log, [path]);
-  }
-
-  /** Records the marker file that startup found. */
-  onMarkerFound(incarnation: number): void {
+  /** Reads the marker files from the names in the log's directory at startup. */
+  loadMarkers(names: readonly string[]): void {
     assert(this.#remote === undefined, 'the remote marker must be loaded before the remote log is set');
-    this.#marker ??= incarnation;
+    [this.#marker] = names.flatMap((name) => parseRemoteMarker(name) ?? []);
+    [this.#markedStart] = names.flatMap((name) => parseStartMarker(name) ?? []);
+    this.#lostRanges = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);
+    this.#hasLostEnd = names.includes(lostEndMarkerName);
   }
 
   /** Call it once startup has determined the log's offsets. */
@@ -144,11 +184,18 @@ export class TierState {
    * later segment deletion survives a power failure, so does the marker.
    */
   setMarker(incarnation: number | undefined): void {
-    const log = this.#log;
     if (this.#marker === incarnation) return;
-    if (this.#marker !== undefined) removeFiles(log, [`${log.path}/${remoteMarkerName(this.#marker)}`]);
-    if (incarnation !== undefined)
-      log.files.commit(log.files.creationOf(`${log.path}/${remoteMarkerName(incarnation)}`));
+    if (this.#marker !== undefined) this.#removeFile(remoteMarkerName(this.#marker));
+    if (incarnation !== undefined) this.#createFile(remoteMarkerName(incarnation));
     this.#marker = incarnation;
+  }
+
+  #createFile(name: string): void {
+    const { files, path } = this.#log;
+    files.commit(files.creationOf(`${path}/${name}`));
+  }
+
+  #removeFile(name: string): void {
+    removeFiles(this.#log, [`${this.#log.path}/${name}`]);
   }
 }

@@ -6,8 +6,11 @@
 import { DiskError, type DiskFile } from '@tidelog/core';
 import {
   epochFileName,
+  lostEndMarkerName,
   parseFileName,
+  parseLostSegmentMarker,
   parseRemoteMarker,
+  parseStartMarker,
   partitionMetadataFileName,
   suffixes,
 } from '../core/segment-names.ts';
@@ -176,8 +179,8 @@ function nameOf({ path }: Segment): string {
 
 /** Returns true for the files that belong to a log besides its segments, such as indexes and producer snapshots. */
 function isCompanionFile(name: string): boolean {
-  if (name === epochFileName || name === partitionMetadataFileName) return true;
-  if (parseRemoteMarker(name) !== undefined) return true;
+  if (name === epochFileName || name === partitionMetadataFileName || name === lostEndMarkerName) return true;
+  if ((parseRemoteMarker(name) ?? parseStartMarker(name) ?? parseLostSegmentMarker(name)) !== undefined) return true;
   const suffix = parseFileName(name)?.suffix;
   return suffix !== undefined && suffix !== suffixes.log && !suffix.endsWith(suffixes.deleted);
 }

@@ -116,7 +116,8 @@ export class CheckpointWriter {
   async #beginTerm(epoch: number, generation: number): Promise<Term | undefined> {
     const { bucket, controller } = this.#context;
     const progress = controller.image.remoteCheckpoint ?? noProgress;
-    const inherited = parseCheckpointKey(progress.key)?.generation;
+    const named = parseCheckpointKey(progress.key);
+    const inherited = named?.generation;
     const own = (await listCheckpoints(bucket))
       .filter((one) => one.generation === generation || (one.generation === inherited && one.key <= progress.key))
       .reverse();
@@ -130,7 +131,9 @@ export class CheckpointWriter {
           '"tidelog quorum recover --restored", start the cluster and run "tidelog remote promote"',
       );
     }
-    const base = await readFirstCheckpoint(bucket, own, this.#scheduler);
+    // The listing lacks the named checkpoint if only its copy is left.
+    const names = named === undefined || (own[0]?.key ?? '') >= named.key ? own : [named, ...own];
+    const base = await readFirstCheckpoint(bucket, names, this.#scheduler);
     return { epoch, generation, entries: new Map(base?.partitions), settings: base?.settings ?? [], needsRoot: true };
   }
 

@@ -10,7 +10,14 @@ import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import { readCheckpoint, type Checkpoint } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
-import { checkpointsPrefix, metadataPrefix, tailsPrefix, topicsPrefix, type CheckpointName } from '../format/keys.ts';
+import {
+  checkpointCopiesPrefix,
+  checkpointsPrefix,
+  metadataPrefix,
+  tailsPrefix,
+  topicsPrefix,
+  type CheckpointName,
+} from '../format/keys.ts';
 import { Manifests } from '../manifests.ts';
 import { createBackupTask } from './backup-context.ts';
 import { checkpointsUpToHorizon, Garbage } from './core/garbage.ts';
@@ -72,7 +79,7 @@ export class GarbageCollector {
     const garbage = await this.#findGarbage(all);
     if (garbage === undefined) return;
     // The checkpoints go first, so that an interrupted pass leaves none without its objects.
-    for (const prefix of [checkpointsPrefix, topicsPrefix, tailsPrefix(), metadataPrefix]) {
+    for (const prefix of [checkpointsPrefix, checkpointCopiesPrefix, topicsPrefix, tailsPrefix(), metadataPrefix]) {
       const keys: string[] = [];
       for await (const { key } of listAll(bucket, prefix)) {
         if (garbage.has(key) && keys.push(key) === keysPerBatch) await this.#delete(keys.splice(0), newest.generation);

@@ -8,6 +8,7 @@
 import { BucketError, randomUuid, sleep, type Millis, type PeriodicTask } from '@tidelog/core';
 import { isRemoteStorageEnabled, RemoteOwnerState, type MetadataImage, type RemoteOwnerImage } from '@tidelog/metadata';
 import { objectFault } from '../format/copies.ts';
+import { parseCheckpointKey } from '../format/keys.ts';
 import { readMetadataObject } from '../format/metadata-object.ts';
 import { BackupConflictError, createBackupTask } from './backup-context.ts';
 import { nextGeneration, tryClaim } from './claims.ts';
@@ -47,7 +48,8 @@ export class PrefixClaimer {
     if (owner === undefined || ownership.status.state === 'checking') return ownership.status.message;
     const all = await listCheckpoints(bucket);
     const generation = await nextGeneration(bucket, Math.max(owner.generation, all.at(-1)?.generation ?? 0));
-    if (!isForced && !all.some(({ key }) => key === remoteCheckpoint?.key)) {
+    const last = parseCheckpointKey(remoteCheckpoint?.key ?? '');
+    if (!isForced && (last && (await readFirstCheckpoint(bucket, [last]))) === undefined) {
       return (
         "remote.storage.url does not have this cluster's last checkpoint, so it may lack tiered records too. Check " +
         'the URL, restore again from a newer checkpoint, or use --force'

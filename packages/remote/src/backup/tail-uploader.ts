@@ -13,7 +13,7 @@ import {
   type PeriodicTask,
   type Uuid,
 } from '@tidelog/core';
-import type { PartitionLog } from '@tidelog/log';
+import type { LostRange, PartitionLog } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { decodeEntries, encodeEntries, type CheckpointEntry, type EntryTransaction } from '../format/checkpoint.ts';
@@ -22,7 +22,7 @@ import { Stamps } from '../format/stamp.ts';
 import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
 import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { deletionSettingsOf } from './core/deletion-settings.ts';
-import { entryAt, withTail } from './core/entries.ts';
+import { entryAt, withGaps, withTail } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { maxHoldMs, reportTimeoutMs, RoundStep } from './core/round.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
@@ -34,6 +34,8 @@ interface TailLeader {
   readonly upTo: number;
   /** False if an earlier leader may have committed records beyond `upTo` (KIP-207). */
   readonly hasAllCommitted: boolean;
+  /** The offsets that neither the log nor the backup had when this replica was elected. */
+  readonly lost?: LostRange | undefined;
 }
 
 type Response = ResponseOf<typeof BackupRound>;
@@ -202,6 +204,8 @@ export class TailUploader {
     if (entry.startOffset === entry.endOffset && entry.endOffset < logStartOffset) {
       entry = { ...entry, startOffset: logStartOffset, endOffset: logStartOffset };
     }
+    const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
+    entry = withGaps(entry, isLossAccepted ? [] : previous.gaps.concat(leader.lost ?? []));
     const unstable = tier.unstableTransactions;
     if (unstable === undefined) return [];
     const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));

@@ -3,6 +3,7 @@ import { BucketError, must, type Bucket, type Millis } from '@tidelog/core';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import type { CheckpointEntry } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
+import { partitionPrefix } from '../format/keys.ts';
 import { manifestRange } from '../format/manifest.ts';
 import { objectSizeOf, type RemoteSegment } from '../format/segment-format.ts';
 import { readProducerSnapshot, readSegment } from '../format/segment-reader.ts';
@@ -13,7 +14,7 @@ import { damageOf, readBackup, type CheckpointChoice, type Damage, type StoredBa
 import { readTails } from './tail-reader.ts';
 
 export interface VerifyOptions extends CheckpointChoice {
-  /** Also downloads the segments that stay in the bucket after a restore, and checks their checksums. */
+  /** If false, reads only the end of each segment that stays in the bucket after a restore. Defaults to true. */
   readonly checksums?: boolean | undefined;
   /** Each partition counts twice: for its segments and for its tails. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
@@ -54,7 +55,9 @@ const concurrentProbes = 4;
  */
 export async function verifyBackup(bucket: Bucket, options: VerifyOptions = {}): Promise<Verification | undefined> {
   const backup = await readBackup(bucket, options);
-  return backup && verifyCheckpoint(bucket, backup, { ...options, depth: options.checksums ? 'all' : 'each' });
+  return (
+    backup && verifyCheckpoint(bucket, backup, { ...options, depth: options.checksums === false ? 'each' : 'all' })
+  );
 }
 
 export async function verifyCheckpoint(
@@ -72,6 +75,10 @@ export async function verifyCheckpoint(
     const { key, problem } = damageOf(error);
     damage.push({ key, problem: `${problem} (offsets ${from} to ${to - 1} of ${topicOf(entry)}-${entry.partition})` });
   };
+  for (const entry of entries) {
+    const error = new BucketError('corrupt', partitionPrefix(entry), 'records were lost before their backup');
+    for (const { from, to } of entry.gaps) onLoss(entry, error, from, to);
+  }
   let done = entries.filter(({ pointer, endOffset }) => pointer.endOffset === endOffset).length;
   const tailBytes = new Map<CheckpointEntry, number>();
   const checkTails = async (): Promise<void> => {

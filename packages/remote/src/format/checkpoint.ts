@@ -1,8 +1,10 @@
 /** A checkpoint states everything that the backup contains at one time. See docs/design/backup.md. */
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { BucketError, Chunks, must, type Bucket, type Millis, type Scheduler, type Uuid } from '@tidelog/core';
+import type { LostRange } from '@tidelog/log';
 import type { RemotePointer } from '@tidelog/metadata';
 import { array, boolean, bytes, data, int32, int64, string, struct, uuid } from '@tidelog/protocol';
+import { putWithCopy, readEitherCopy } from './copies.ts';
 import { parseCheckpointKey, partitionId, type CheckpointName, type RemotePartition } from './keys.ts';
 import { ObjectFormat } from './object-format.ts';
 
@@ -27,6 +29,8 @@ export interface CheckpointEntry extends RemotePartition {
   /** The leader epoch of the record before `endOffset`, or -1. */
   readonly lastEpoch: number;
   readonly runs: readonly TailRun[];
+  /** The records that were lost before their upload, as one range at most. It is empty once the loss is accepted. */
+  readonly gaps: readonly LostRange[];
   /** The epoch of the leader that reported the entry in this round, or -1. */
   readonly leaderEpoch: number;
   /** True if the entry has all records that were committed when this round read the high watermark. */
@@ -91,6 +95,7 @@ const slice = data('checkpoint entries', {
         leaderEpoch: int32(),
         segmentOffset: int64(),
       }),
+      gaps: array({ from: int64(), to: int64() }),
       leaderEpoch: int32(),
       isComplete: boolean(),
       transactions: array({ producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() }),
@@ -144,12 +149,15 @@ export async function decodeEntries(
 
 export async function writeCheckpoint(bucket: Bucket, checkpoint: Checkpoint, scheduler?: Scheduler): Promise<void> {
   const slices = await encodeEntries([...checkpoint.partitions.values()], scheduler);
-  await bucket.put(checkpoint.key, format.encode({ ...checkpoint, slices }));
+  await putWithCopy(bucket, checkpoint.key, format.encode({ ...checkpoint, slices }));
 }
 
 /** Rejects with a BucketError. A running node passes its scheduler, so that decoding yields to the event loop. */
 export async function readCheckpoint(bucket: Bucket, key: string, scheduler?: Scheduler): Promise<Checkpoint> {
-  const { slices, ...fields } = format.decode(key, await bucket.get(key));
-  if (fields.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${fields.key}`);
+  const { slices, ...fields } = await readEitherCopy(bucket, key, (content) => {
+    const decoded = format.decode(key, content);
+    if (decoded.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${decoded.key}`);
+    return decoded;
+  });
   return { ...must(parseCheckpointKey(key)), ...fields, partitions: await decodeEntries(slices, scheduler) };
 }

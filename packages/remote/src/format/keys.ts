@@ -9,7 +9,8 @@
  *   topics/<topic id>/<partition>/<base offset>-<stamp>.page
  *   topics/<topic id>/<partition>/<stamp>.manifest
  *
- * Each metadata image, page and manifest also exists as `<key>.copy`.
+ * Each metadata image, page and manifest also exists as `<key>.copy`. The copies of the checkpoints are under
+ * `checkpoint-copies/`, so that they do not lengthen the listings of the history.
  */
 import type { Uuid } from '@tidelog/core';
 import { formatStamp, padded, parseStamp, type Stamp } from './stamp.ts';
@@ -55,6 +56,7 @@ export type ParsedKey =
 
 export const copySuffix = '.copy';
 export const checkpointsPrefix = 'checkpoints/';
+export const checkpointCopiesPrefix = 'checkpoint-copies/';
 export const generationsPrefix = 'generations/';
 export const metadataPrefix = 'metadata/';
 export const topicsPrefix = 'topics/';
@@ -98,9 +100,15 @@ export function parseCheckpointKey(key: string): CheckpointName | undefined {
   };
 }
 
+export function copyKey(key: string): string {
+  return key.replace(checkpointsPrefix, checkpointCopiesPrefix) + copySuffix;
+}
+
 /** Returns the key of the object that `key` is a copy of, or `key` itself. */
 export function originalKey(key: string): string {
-  return key.endsWith(copySuffix) ? key.slice(0, -copySuffix.length) : key;
+  return key.endsWith(copySuffix)
+    ? key.slice(0, -copySuffix.length).replace(checkpointCopiesPrefix, checkpointsPrefix)
+    : key;
 }
 
 export function metadataKey(stamp: Stamp): string {
@@ -125,9 +133,9 @@ export function manifestKey(partition: RemotePartition, stamp: Stamp): string {
 
 /** Returns undefined for a key that Tidelog does not write. */
 export function parseKey(keyOrCopy: string): ParsedKey | undefined {
-  const checkpoint = parseCheckpointKey(keyOrCopy);
-  if (checkpoint !== undefined) return { kind: 'checkpoint', ...checkpoint };
   const key = originalKey(keyOrCopy);
+  const checkpoint = parseCheckpointKey(key);
+  if (checkpoint !== undefined) return { kind: 'checkpoint', ...checkpoint };
   const [, generation, ownerId = ''] = /^generations\/(\d{6})-([\w-]{22})-[\da-f]+$/.exec(key) ?? [];
   if (generation !== undefined) return { kind: 'generation', generation: Number(generation), ownerId };
   if (key.startsWith(topicsPrefix)) return parsePartitionKey(key);

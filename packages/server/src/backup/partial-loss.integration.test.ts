@@ -23,7 +23,7 @@ async function clusterWith(config: Record<string, string | number>): Promise<Bac
 
 async function expectWhole(cluster: BackedUpCluster, endOffset = 14): Promise<void> {
   await cluster.backedUp();
-  await eventually(() => verifyBackup(cluster.bucket, { checksums: true })).toMatchObject({
+  await eventually(() => verifyBackup(cluster.bucket)).toMatchObject({
     partitions: [{ startOffset: 0, endOffset }],
     damage: [],
   });
@@ -154,6 +154,95 @@ test('the running cluster replaces one lost object of each kind', async () => {
   for (const kind of ['generation', 'checkpoint', 'metadata', 'manifest', 'segment', 'tail'] as const)
     objects.delete(must(cluster.keys(kind).at(-1)));
   await eventually(() => cluster.keys('generation')).toHaveLength(1);
+  await expectWhole(cluster);
+});
+
+function lostObjectsOf(cluster: BackedUpCluster, id: number): number | undefined {
+  return cluster.node(id).broker?.broker.replicas.tiering?.lostObjects;
+}
+
+/** Returns a function that repairs the object. */
+function corruptFirstSegment(cluster: BackedUpCluster): () => void {
+  const content = must(cluster.bucket.objects.get(must(cluster.keys('segment')[0])));
+  const flip = (): void => void content.writeUInt8(content.readUInt8(70) ^ 1, 70);
+  flip();
+  return flip;
+}
+
+test('the running cluster replaces a corrupt segment that no consumer reads', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  corruptFirstSegment(cluster);
+  await expectWhole(cluster);
+});
+
+test('a corrupt segment that no replica has is reported until it is put back', async () => {
+  await using cluster = await clusterWith(smallSegments);
+  await eventually(() => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.localLogStartOffset).toBe(12);
+  const repair = corruptFirstSegment(cluster);
+  expect((await verifyBackup(cluster.bucket))?.damage).toMatchObject([{ key: cluster.keys('segment')[0] }]);
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
+  repair();
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(0);
+});
+
+test('a fetch that finds a corrupt segment starts an audit', async () => {
+  await using cluster = await clusterWith(smallSegments);
+  await eventually(() => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.localLogStartOffset).toBe(12);
+  await cluster.stop(2);
+  // No audit is due during the test.
+  cluster.settings = { 'remote.tail.interval.ms': 60_000 };
+  await cluster.start(2);
+  corruptFirstSegment(cluster);
+  void cluster.consume('orders').catch(() => undefined);
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
+});
+
+test.each([
+  { index: 0, backedUp: 0, offsets: '0 to 3' },
+  { index: 1, backedUp: 6, offsets: '6 to 7' },
+])('records that were lost before their backup are reported until the loss is accepted: %o', async (loss) => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'remote.tail.interval.ms': 10 });
+  const { bucket } = cluster;
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]], config: keptOnDisk } });
+  await cluster.produce('orders', numbers(0, loss.backedUp));
+  await cluster.backedUp();
+  bucket.intercept = ({ key }) => {
+    if (/^(tails|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.produce('orders', numbers(loss.backedUp, 14));
+  const { path } = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.segments()[loss.index]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  bucket.intercept = undefined;
+  await cluster.start(2);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  await cluster.start(2);
+  await cluster.backedUp();
+  expect((await verifyBackup(bucket))?.damage).toMatchObject([
+    { problem: `records were lost before their backup (offsets ${loss.offsets} of orders-0)` },
+  ]);
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
+
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(0);
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': false });
+  await cluster.backedUp();
+  expect((await verifyBackup(bucket))?.damage).toEqual([]);
+});
+
+test.each([false, true])('a restored cluster starts after its checkpoint is lost (promoted: %s)', async (promotes) => {
+  await using lost = await clusterWith(smallSegments);
+  const { bucket } = lost;
+  lost.kill();
+  await using cluster = await BackedUpCluster.create(bucket);
+  await cluster.restore({ promotes });
+  for (const key of lost.keys('checkpoint')) bucket.objects.delete(key);
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+  expect(await cluster.promote()).toBe('');
   await expectWhole(cluster);
 });
 

@@ -136,8 +136,9 @@ test('a broker that keeps its old partitions leads with the restored records ins
 
 test('a restore downloads no segment data of a topic that is not compacted', async () => {
   const bucket = await copyOfBackup();
-  await using restored = await BackedUpCluster.restore(bucket);
-  await restored.backedUp();
+  // After a promotion, the audit would read segments in the background.
+  await using restored = await BackedUpCluster.restore(bucket, 1, { promotes: false });
+  await eventually(() => restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('leader');
   const positions = bucket.requests.flatMap(({ operation, key, range }) =>
     operation === 'get' && parseKey(key)?.kind === 'segment' ? (range?.position ?? 0) : [],
   );

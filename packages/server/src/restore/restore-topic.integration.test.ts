@@ -122,12 +122,12 @@ test('a restored topic whose checkpoint is lost does not start with fewer record
     return remoteTopics.get(topics.get('copy')?.id ?? '');
   };
   const { time: at } = must(await verifyBackup(bucket));
-  const origin = must(cluster.keys('checkpoint').find((key) => key.includes(`-${at}-`)));
+  const origin = `-${at}-`;
   await cluster.backedUp();
-  // Only the request itself can read the checkpoint.
+  // Only the request itself can read the checkpoint or its copy.
   let reads = 0;
   bucket.intercept = ({ operation, key }) => {
-    if (operation === 'get' && key === origin && ++reads > 1) throw new BucketError('notFound', key, 'lost');
+    if (operation === 'get' && key.includes(origin) && ++reads > 1) throw new BucketError('notFound', key, 'lost');
   };
   expect(await cluster.restoreTopic('orders', { newName: 'copy', at })).toBe('');
   const count = cluster.keys('checkpoint').length;

@@ -60,12 +60,14 @@ export function backUpBroker(
       const replica = replicas.getById(topicId, partition);
       if (replica?.log === undefined) return undefined;
       const { log, leaderEpoch, core } = replica;
+      const lost = replicas.tiering?.lostRangeOf(replica);
       if (replicas.tiering?.awaitsUpload(replica))
-        return { log, leaderEpoch, upTo: log.logEndOffset, hasAllCommitted: false };
+        return { log, leaderEpoch, lost, upTo: log.logEndOffset, hasAllCommitted: false };
       if (core.leader === undefined || !core.mayServe({ leaderOnly: true })) return undefined;
       return {
         log,
         leaderEpoch,
+        lost,
         upTo: log.highWatermark,
         hasAllCommitted: log.highWatermark >= core.leader.epochStartOffset,
       };

@@ -6,7 +6,7 @@
 import type { Replica } from '@tidelog/broker';
 import { must as defined, silentLogger, type Millis, type SeededRandom } from '@tidelog/core';
 import { ErrorCode, OffsetFetch } from '@tidelog/protocol';
-import { parseKey, type Checkpoint, type CheckpointChoice } from '@tidelog/remote';
+import { parseCheckpointKey, type Checkpoint, type CheckpointChoice } from '@tidelog/remote';
 import { restoreCluster, type RestoredCluster } from '@tidelog/server';
 import { loadTopic } from '../cluster/settings.ts';
 import { SimCluster } from '../cluster/sim-cluster.ts';
@@ -101,8 +101,8 @@ export class Disaster {
   /** Chooses the newest consistent checkpoint, the newest of all, or a consistent one from the history. */
   #choose({ time, objects, promised }: Loss): { readonly choice: CheckpointChoice; readonly promised: Sample } {
     const history = [...objects.keys()].flatMap((key) => {
-      const name = parseKey(key);
-      if (name?.kind !== 'checkpoint' || !name.isConsistent) return [];
+      const name = parseCheckpointKey(key);
+      if (name?.isConsistent !== true) return [];
       const sample = this.#recoveryPoint.sampleBefore(name.time);
       return sample !== undefined && sample.time > time - historyMs
         ? { choice: { at: name.time }, promised: sample }

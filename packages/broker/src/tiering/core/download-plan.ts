@@ -1,6 +1,6 @@
 /** Decides what an elected replica must download before it leads. It needs only the log and the metadata. */
 import { shareStateTopic } from '@tidelog/coordinator';
-import type { PartitionLog } from '@tidelog/log';
+import { coveringRange, type LostRange, type PartitionLog } from '@tidelog/log';
 import { LeaderRecoveryState, type PartitionImage, type RemoteTopicImage } from '@tidelog/metadata';
 
 export interface DownloadPlan {
@@ -19,6 +19,15 @@ export interface DownloadPlan {
 /** Returns true if records that the bucket lacks are missing between the remote end and the local log. */
 export function startsAfterRemoteEnd({ logStartOffset, localLogStartOffset, tier }: PartitionLog): boolean {
   return localLogStartOffset > Math.max(logStartOffset, tier.remote?.endOffset ?? 0);
+}
+
+/** Returns the offsets whose records are neither in the log nor in the backup. */
+export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | undefined): LostRange | undefined {
+  if (!log.config.remoteStorageEnable) return undefined;
+  const atStart = startsAfterRemoteEnd(log) ? { from: log.logStartOffset, to: log.localLogStartOffset } : undefined;
+  const lost = coveringRange([atStart, log.tier.lostRange]);
+  const backupEnd = Math.max(backup?.endOffsets[log.partition] ?? 0, log.tier.remote?.endOffset ?? 0);
+  return lost && coveringRange([{ from: Math.max(lost.from, backupEnd), to: lost.to }]);
 }
 
 /** Returns undefined if the replica has everything that the bucket has. */
@@ -57,7 +66,11 @@ export function planDownload(
   // The share coordinator prunes its log without moving the pointer.
   const hasLostStart =
     log.topic !== shareStateTopic && (config.keepsWholeLog ? logStartOffset : localLogStartOffset) > neededFrom;
-  if (offsets !== undefined && neededFrom < Math.max(endOffset, remoteEnd) && (hasLostStart || tier.hasLostSegment)) {
+  if (
+    offsets !== undefined &&
+    neededFrom < Math.max(endOffset, remoteEnd) &&
+    (hasLostStart || tier.lostRange !== undefined)
+  ) {
     return { kind: hasLostEnd ? 'restart' : 'rebuild', hasLostEnd, isRestore };
   }
   if (!hasLostEnd && !isRestore) return undefined;

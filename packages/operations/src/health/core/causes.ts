@@ -193,7 +193,7 @@ export const causes = {
   },
   'bucket-lost-objects': {
     severity: 'warning',
-    summary: 'Objects are missing from the bucket and have not been uploaded again',
+    summary: 'The bucket has missing or corrupt objects, or lacks lost records',
     advice:
       'Run "tidelog remote verify" and check the lifecycle rules (docs/backup.md#an-object-is-missing-or-corrupt).',
   },

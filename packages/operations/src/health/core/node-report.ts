@@ -82,7 +82,7 @@ export interface RemoteReport extends RemoteStorageSummary {
   readonly error?: string | undefined;
   /** The value of `remote.tail.interval.ms`. */
   readonly tailIntervalMs: number;
-  /** The number of objects that were missing at the broker's last check and have not been uploaded again. */
+  /** The number of unrepaired objects and of partitions with a gap in their backup, at the broker's last check. */
   readonly lostObjects?: number | undefined;
   /** The partitions, such as `orders-0`, that the broker must download before it leads them. */
   readonly downloading?: readonly string[] | undefined;

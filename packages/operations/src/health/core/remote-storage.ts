@@ -34,7 +34,7 @@ export function remoteFindings(reports: readonly NodeReport[]): Finding[] {
     ...describe(
       'bucket-lost-objects',
       all.filter(({ lostObjects = 0 }) => lostObjects > 0),
-      (nodes) => `The bucket has lost objects of partitions on ${nodes}`,
+      (nodes) => `The bucket lacks intact objects or records of partitions on ${nodes}`,
     ),
     ...describe(
       'bucket-skips-corrupt',

@@ -1,5 +1,6 @@
 /** The only ways in which a partition's checkpoint entry changes. None of them lowers its end offset. */
 import { assert, zeroUuid, type Uuid } from '@tidelog/core';
+import { coveringRange, type LostRange } from '@tidelog/log';
 import { initialRemotePointer, type RemotePointer, type RemoteTopicRecord } from '@tidelog/metadata';
 import type { Checkpoint, CheckpointEntry, TailRun } from '../../format/checkpoint.ts';
 import { parseKey, partitionId, type RemotePartition } from '../../format/keys.ts';
@@ -20,7 +21,17 @@ export function entryAt(
   const runs = kept?.runs.filter(({ nextOffset }) => nextOffset > pointer.endOffset) ?? [];
   const transactions = kept?.endOffset === endOffset ? kept.transactions : [];
   const unreported = { leaderEpoch: -1, isComplete: false };
-  return { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, transactions, ...unreported };
+  const entry = { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, transactions, ...unreported };
+  return withGaps(entry, kept?.gaps ?? []);
+}
+
+/**
+ * Replaces an entry's gaps with those that retention has not passed. The loss of a first segment moves the start offset
+ * to the end of the gap, so that gap still counts.
+ */
+export function withGaps(entry: Omit<CheckpointEntry, 'gaps'>, gaps: readonly LostRange[]): CheckpointEntry {
+  const gap = coveringRange(gaps.filter(({ to }) => to >= entry.startOffset));
+  return { ...entry, gaps: gap === undefined ? [] : [gap] };
 }
 
 export interface WrittenRange extends Pick<TailRun, 'nextOffset' | 'segmentOffset'> {

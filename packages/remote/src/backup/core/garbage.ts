@@ -66,7 +66,7 @@ export class Garbage {
       case 'generation':
         return false;
       case 'checkpoint':
-        return key < this.#horizon.key;
+        return object.key < this.#horizon.key;
       case 'metadata':
         return this.#precedes(object.stamp, round);
       case 'tail': {

@@ -1,5 +1,5 @@
 /** Checks that no checkpoint has a lower end offset for a partition than an earlier checkpoint of its generation. */
-import { MemoryBucket, parseKey, readCheckpoint, type Checkpoint } from '@tidelog/remote';
+import { MemoryBucket, parseCheckpointKey, readCheckpoint, type Checkpoint } from '@tidelog/remote';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { Violation } from '../../violation.ts';
 
@@ -19,7 +19,7 @@ export function watchCheckpoints(cluster: SimCluster): readonly Checkpoint[] {
     }
   };
   cluster.objectStore?.beforeWrite.add(({ key, content }) => {
-    if (content === undefined || parseKey(key)?.kind !== 'checkpoint') return;
+    if (content === undefined || parseCheckpointKey(key) === undefined) return;
     const written = new MemoryBucket();
     written.objects.set(key, content);
     readCheckpoint(written, key)

@@ -1,0 +1,26 @@
+/** With the default interval between audits, a broker reads 9 GiB per day. */
+const bytesPerAudit = 32 * 1024 * 1024;
+/** Limits the number of requests for small segments. */
+const minChargedBytes = 1024 * 1024;
+
+/** Selects the segments that an audit reads completely. Each audit continues where the previous one has stopped. */
+export class ScrubCursor {
+  /** A large segment makes it negative, and the following audits then read nothing. */
+  #creditBytes = 0;
+  #visited = 0;
+  #next = 0;
+
+  beginAudit(): void {
+    if (this.#next >= this.#visited) this.#next = 0;
+    this.#visited = 0;
+    this.#creditBytes = Math.min(this.#creditBytes, 0) + bytesPerAudit;
+  }
+
+  /** Returns true if the segment is due. Each audit must visit the segments in the same order. */
+  visit(sizeInBytes: number): boolean {
+    if (this.#visited++ < this.#next || this.#creditBytes <= 0) return false;
+    this.#next++;
+    this.#creditBytes -= Math.max(sizeInBytes, minChargedBytes);
+    return true;
+  }
+}
