@@ -1,7 +1,7 @@
-/** Fetches the high watermarks of partitions from their leader, with batched ListOffsets requests. */
+/** Fetches the high watermarks and the epoch end offsets of partitions from their leader, in batched requests. */
 import type { Millis, TopicPartition } from '@tidelog/core';
 import type { PeerConnection } from '@tidelog/net';
-import { ErrorCode, ListOffsets } from '@tidelog/protocol';
+import { ErrorCode, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
 
 /** The timeout is short, so that an unresponsive broker does not stall a metrics scrape. */
 const requestTimeoutMs: Millis = 1000;
@@ -27,6 +27,25 @@ export async function fetchEndOffsets(
     for (const { name, partitions: results } of response.topics) {
       for (const { partitionIndex, errorCode, offset } of results) {
         if (errorCode === ErrorCode.NONE && offset >= 0) onEnd({ topic: name, partition: partitionIndex }, offset);
+      }
+    }
+  }
+}
+
+/** Like `fetchEndOffsets`, for the offset at which each partition's given leader epoch ends in the leader's log. */
+export async function fetchEpochEndOffsets(
+  leader: PeerConnection,
+  partitions: readonly (TopicPartition & { readonly leaderEpoch: number })[],
+  onEnd: (partition: TopicPartition, end: number) => void,
+): Promise<void> {
+  const options = { timeoutMs: requestTimeoutMs };
+  for (let from = 0; from < partitions.length; from += partitionsPerRequest) {
+    const byTopic = Map.groupBy(partitions.slice(from, from + partitionsPerRequest), ({ topic }) => topic);
+    const topics = Array.from(byTopic, ([topic, of]) => ({ topic, partitions: of }));
+    const response = await leader.send(OffsetForLeaderEpoch, { replicaId: -1, topics }, options);
+    for (const { topic, partitions: results } of response.topics) {
+      for (const { partition, errorCode, endOffset } of results) {
+        if (errorCode === ErrorCode.NONE && endOffset >= 0) onEnd({ topic, partition }, endOffset);
       }
     }
   }

@@ -1,10 +1,10 @@
 /** Reads the start offsets and the lag (KIP-1226) of the share groups that this broker coordinates. */
 import type { GroupCoordinator, ShareStateClient } from '@tidelog/coordinator';
 import { must, type Millis, type TopicPartition, type Uuid } from '@tidelog/core';
-import type { PeerConnections } from '@tidelog/net';
+import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replicas } from '../replication/replicas.ts';
-import { fetchEndOffsets } from './remote-end-offsets.ts';
+import { fetchEndOffsets, fetchEpochEndOffsets } from './remote-end-offsets.ts';
 
 export interface SharePartitionOffset extends TopicPartition {
   readonly topicId: Uuid;
@@ -60,18 +60,36 @@ export class ShareGroupOffsets {
       retryMs,
     );
     // Read the end offsets last. Otherwise, records written and finished in between would lower the lag.
-    const ends = await this.endOffsets(keys);
+    const ofEarlierLeaders = keys.flatMap(({ topic, topicId, partition }, index) => {
+      const { startOffset, leaderEpoch } = must(summaries[index]);
+      const current = replicas.image.topics.partition(topicId, partition)?.leaderEpoch ?? -1;
+      return startOffset >= 0 && leaderEpoch < current ? { topic, partition, leaderEpoch } : [];
+    });
+    const [ends, epochEnds] = await Promise.all([
+      this.endOffsets(keys),
+      this.#fetchFromLeaders(ofEarlierLeaders, fetchEpochEndOffsets),
+    ]);
     const partitions = keys.map(({ topic, topicId, partition }, index) => {
       const { error, startOffset, leaderEpoch, deliveryCompleteCount } = must(summaries[index]);
       const end = ends.get(nameOf({ topic, partition }));
-      const lag = startOffset < 0 || end === undefined ? -1 : Math.max(0, end - startOffset - deliveryCompleteCount);
+      // No record of a later leader is finished, even if an unclean election has given it a finished offset.
+      const epochEnd = epochEnds.get(nameOf({ topic, partition })) ?? Infinity;
+      const finished = Math.min(startOffset + deliveryCompleteCount, epochEnd);
+      const lag = startOffset < 0 || end === undefined ? -1 : Math.max(0, end - finished);
       return { topic, topicId, partition, error, startOffset, leaderEpoch, lag };
     });
     return { error: ErrorCode.NONE, partitions };
   }
 
   /** Returns high watermarks by partition name. Omits the partitions whose leader is not available. */
-  async endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, number>> {
+  endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, number>> {
+    return this.#fetchFromLeaders(partitions, fetchEndOffsets);
+  }
+
+  async #fetchFromLeaders<Partition extends TopicPartition>(
+    partitions: readonly Partition[],
+    fetch: (leader: PeerConnection, led: Partition[], onEnd: Parameters<typeof fetchEndOffsets>[2]) => Promise<void>,
+  ): Promise<ReadonlyMap<string, number>> {
     const { replicas, peers } = this.#deps;
     const { topics } = replicas.image;
     const byLeader = Map.groupBy(
@@ -81,9 +99,7 @@ export class ShareGroupOffsets {
     byLeader.delete(-1);
     const ends = new Map<string, number>();
     const onEnd = (partition: TopicPartition, end: number): void => void ends.set(nameOf(partition), end);
-    await Promise.allSettled(
-      Array.from(byLeader, ([leader, led]) => fetchEndOffsets(peers.to(leader, 'share-lag'), led, onEnd)),
-    );
+    await Promise.allSettled(Array.from(byLeader, ([leader, led]) => fetch(peers.to(leader, 'share-lag'), led, onEnd)));
     return ends;
   }
 }

@@ -177,7 +177,12 @@ export class GroupRetention {
       requestTimeoutMs,
     );
     return new Map(
-      keys.map(({ topicId, partition }, at) => [keyOf(topicId, partition), summaries[at]?.startOffset ?? -1]),
+      keys.map(({ topicId, partition }, at) => {
+        const { startOffset = -1, leaderEpoch = -1 } = summaries[at] ?? {};
+        // After an unclean election, the state can cover the offsets of new records until a member fetches.
+        const epochEnd = replicas.getById(topicId, partition)?.log?.endOffsetForEpoch(leaderEpoch).endOffset ?? -1;
+        return [keyOf(topicId, partition), epochEnd < 0 ? startOffset : Math.min(startOffset, epochEnd)];
+      }),
     );
   }
 

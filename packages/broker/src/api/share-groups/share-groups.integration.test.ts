@@ -187,6 +187,24 @@ test("retention deletes only the records below a share group's start offset", as
   await expect.poll(async () => (await admin.listOffsets({ held: 'earliest' }))['held']?.[0], inTime).toBe(3);
 });
 
+test('new records at offsets that the state has finished count as lag and are retained', async () => {
+  const { admin } = kafka;
+  const config = { 'retention.bytes': 1, 'internal.segment.bytes': 200, 'retention.waits.for.groups': 'ahead' };
+  await admin.createTopics({ reused: { config, replicationFactor: 3 } });
+  const produce = async (count: number): Promise<void> => {
+    for (let n = 0; n < count; n++) await cluster.produce('reused', [{ value: 'x'.repeat(100) }]);
+  };
+  await produce(2);
+  // An unclean election that has lost the offsets 2 to 4 leaves the same state.
+  await admin.alterShareGroupOffsets('ahead', { reused: { 0: 5 } });
+  await cluster.moveLeader('reused', 0);
+  await produce(4);
+  const lag = async () => (await admin.listShareGroupOffsets(['ahead']))['ahead']?.['reused']?.[0]?.lag;
+  await expect.poll(lag, inTime).toBe(4);
+  await cluster.clock.advance({ minutes: 1 });
+  expect((await admin.listOffsets({ reused: 'earliest' }))['reused']?.[0]).toBe(2);
+});
+
 test('share groups are rejected while share.version is 0', async () => {
   await kafka.admin.updateFeatures({ 'share.version': 0 }, { downgrade: 'safe' });
   await expect.poll(async () => errorName((await heartbeat('off', 0)).errorCode), inTime).toBe('UNSUPPORTED_VERSION');
