@@ -74,7 +74,10 @@ function serve(
   // A client that claims to be a follower without CLUSTER_ACTION gets no data and no quota exemption.
   const isUnauthorizedFollower =
     isFollower && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter');
-  if (isFollower && !isUnauthorizedFollower) admitFollower(deps, reader, context);
+  if (isFollower && !isUnauthorizedFollower) {
+    admitFollower(deps, reader, context);
+    deps.replicas.followerSpace.onReported(reader.replicaId, request.spareSpace);
+  }
   const delayMs = isFollower ? 0 : deps.quotas.admissionDelayMs('consumer_byte_rate', context);
   if (delayMs > 0) return throttledResponse(deps, request, context, delayMs);
   const fetchMaxBytes = deps.settings.current['fetch.max.bytes'];

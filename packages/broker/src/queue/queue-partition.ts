@@ -57,6 +57,8 @@ const minIdleWriteMs: Millis = 60_000;
 const minLocks = 32;
 const loadWaitMs: Millis = 200;
 const maxIndexedPerStep = 10_000;
+/** The lock and the tombstones of a job repeat its ID three times, and may have a batch header each. */
+const finishBytesPerIndexByte = 4;
 const maxJobBytes = 16 * 1024 * 1024;
 
 export class QueuePartition implements ReplicaWatcher {
@@ -147,6 +149,11 @@ export class QueuePartition implements ReplicaWatcher {
   checkCapacity(bytes: number): void {
     const diskFull = ErrorCode.KAFKA_STORAGE_ERROR;
     if (!this.replica.hasDiskSpace) throw new ProtocolError(diskFull, this.replica.errorMessageFor(diskFull, -1));
+    if (!this.#hasDiskReserve) {
+      const usage = `the queue is full: its replicas need ${this.#diskReserveBytes} bytes above log.min.free.space`;
+      const fix = 'Add workers, purge jobs, or free disk space';
+      throw new ProtocolError(ErrorCode.POLICY_VIOLATION, `${usage} to finish and compact its jobs. ${fix}`);
+    }
     if (this.#hasMemory(bytes)) return;
     const usage = `the queue is full: it has ${this.core.usedBytes} bytes and may use half of what other queues`;
     const fix = 'Add workers, purge dead jobs, or raise job_queues in max.state.bytes';
@@ -381,7 +388,17 @@ export class QueuePartition implements ReplicaWatcher {
 
   /** Accepted schedules continue until the queue is a tenth above the size at which it rejects new jobs. */
   get #canSchedule(): boolean {
-    return this.core.schedules.size > 0 && this.replica.hasDiskSpace && this.#hasMemory(-this.core.usedBytes / 11);
+    const { schedules, usedBytes } = this.core;
+    return schedules.size > 0 && this.replica.hasDiskSpace && this.#hasDiskReserve && this.#hasMemory(-usedBytes / 11);
+  }
+
+  /** Freeing the space of a job takes space first: for its lock and tombstones, and then for the compaction. */
+  get #diskReserveBytes(): number {
+    return finishBytesPerIndexByte * this.core.jobBytes + (this.replica.log?.compactionBytes ?? 0);
+  }
+
+  get #hasDiskReserve(): boolean {
+    return this.#deps.replicas.followerSpace.spareBytesOf(this.replica) >= this.#diskReserveBytes;
   }
 
   #hasMemory(bytes: number): boolean {

@@ -21,6 +21,7 @@ test.each([
     deadlines: new Deadlines(world),
     settings: { nodeId: 2, current: {} },
     brokerEpoch: () => 1,
+    spareSpace: () => [],
     quotas: { isThrottled: () => false },
   } as unknown as BrokerFetcherDeps);
   const empty = { topicId: 't', leaderEpoch: 0, logStartOffset: 0, logEndOffset: 0, nextOffset: 0 };

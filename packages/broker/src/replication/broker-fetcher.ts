@@ -24,6 +24,7 @@ import { FetcherCore } from './core/fetcher-core.ts';
 import type { ApplyResult, SessionResponse, FetcherEffect, FetcherInput, FetchPlan } from './core/fetcher-events.ts';
 import type { FollowedPartition } from './core/followed-partition.ts';
 import { applyFetched, type FetchedPartitionData } from './follower-append.ts';
+import type { SpareSpace } from './follower-space.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicationQuotas } from './replication-quotas.ts';
 
@@ -32,6 +33,7 @@ export interface BrokerFetcherDeps {
   readonly logger: Logger;
   readonly settings: Settings;
   readonly brokerEpoch: () => number;
+  readonly spareSpace: () => SpareSpace;
   readonly deadlines: Deadlines;
   readonly quotas: ReplicationQuotas;
   readonly topicMetrics: TopicMetrics;
@@ -170,6 +172,7 @@ export class BrokerFetcher {
       sessionEpoch,
       topics: this.#positionsOf(partitions),
       forgottenTopicsData: topicsOf(forgotten),
+      spareSpace: this.#deps.spareSpace(),
     };
     const timeoutMs = settings.current['replica.fetch.wait.max.ms'] + 30_000;
     if (partitions.length + forgotten.length > smallFetchPartitions) this.#identifyAsFollower(timeoutMs);

@@ -88,7 +88,11 @@ export function applyFetched(
     replica.followLeader(data);
     return { kind: 'idle' };
   }
-  if (!replica.hasDiskSpace) return { kind: 'diskFull' };
+  if (!replica.hasDiskSpace) {
+    // Compaction and retention can free space only below the high watermark.
+    replica.followLeader(data);
+    return { kind: 'diskFull' };
+  }
   // A fetch from the start of an empty log begins a full copy, unless a transaction is open. A transaction stays open
   // even after retention has deleted its records, so a follower with an empty log may still need its marker.
   const isFromStart = followed.sentOffset <= followed.sentLogStartOffset || hasOnlyRemoteRecords(log);

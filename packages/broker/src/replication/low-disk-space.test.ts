@@ -31,7 +31,7 @@ async function setFree({ world, store }: TestBroker, free: number): Promise<void
   await store.logDirs.refresh();
 }
 
-const disk = (): string[] => lines.filter((line) => line.includes('disk'));
+const disk = (): string[] => lines.filter((line) => /disk (is|space)/.test(line));
 
 test('a nearly full disk rejects produce requests, serves other requests, and recovers automatically', async () => {
   await start(1);
@@ -89,4 +89,17 @@ test('a follower stays in the ISR until free space drops below half of log.min.f
   expect([isr(), cluster.broker(2).replicas.get('events', 0)?.logEndOffset]).toEqual([[1], 1]);
   await setFree(cluster.broker(2), 75);
   await until(() => isr().length === 2, 'the follower to join the ISR');
+});
+
+test("a follower with a full disk still follows the leader's high watermark and log start offset", async () => {
+  await start(2);
+  const follower = cluster.broker(2);
+  await produce(cluster.broker(1), { topicId });
+  await until(() => follower.replicas.get('events', 0)?.highWatermark === 1, 'the first record');
+  await setFree(follower, 49);
+  await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 });
+  // Every response now has records that the follower cannot append.
+  const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 1 }] }];
+  await cluster.broker(1).request(DeleteRecords, { topics, timeoutMs: 0 });
+  await until(() => follower.replicas.get('events', 0)?.logStartOffset === 1, 'the new log start offset');
 });

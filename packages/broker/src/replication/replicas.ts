@@ -22,6 +22,7 @@ import { DegradedReplicas } from './degraded-replicas.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 import { IsrSender } from './isr-sender.ts';
 import { startLogScrub } from './log-scrub.ts';
+import { FollowerSpace } from './follower-space.ts';
 import { MetadataTaskQueue } from './metadata-task-queue.ts';
 import { ProgressMonitor } from './progress-monitor.ts';
 import { ReplicaFetchers } from './replica-fetchers.ts';
@@ -56,6 +57,7 @@ export class Replicas {
   readonly degraded: DegradedReplicas;
   readonly progress: ProgressMonitor;
   readonly isolation: IsolationMonitor;
+  readonly followerSpace: FollowerSpace = new FollowerSpace(() => this.#image);
   readonly #brokers: BrokerView;
   readonly #host: ReplicaHost;
   readonly #listeners: LeadershipListener[] = [];
@@ -91,6 +93,7 @@ export class Replicas {
       logger,
       settings,
       brokerEpoch,
+      spareSpace: () => deps.store.logDirs.spareSpace(),
       topicMetrics: this.topicMetrics,
       deadlines: this.deadlines,
       quotas: this.quotas,

@@ -8,7 +8,7 @@ import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
 import { checkCloseOptions, type CloseOptions } from '../share/options.ts';
 import { errorText } from './core/error-text.ts';
-import { probationMs, type IsolatedWorker } from './core/suspect-isolation.ts';
+import { drainMs, nextPause, probationMs, type IsolatedWorker } from './core/suspect-isolation.ts';
 import type { IdleWorker, IdleWorkers } from './idle-workers.ts';
 import { controllerOf, JobRunner, type Delivery, type JobRunnerOptions, type RunResult } from './job-runner.ts';
 import type { WorkerOptions } from './options.ts';
@@ -62,6 +62,9 @@ export class Worker implements AsyncDisposable {
   /** Set while an exclusive suspect waits for the other jobs to end. At that time, it starts anyway. */
   #suspectStartsAt: Millis | undefined;
   #probation: Deadline | undefined;
+  /** True while this worker pauses the client for its suspect. The pause ends once a request has announced that. */
+  #isPausing = false;
+  #pauseTimer: Deadline | undefined;
   #nextToken = 0;
   /** The most jobs to acquire at once. It shrinks after a failure, because the response may have been too slow. */
   #maxJobs = maxJobsPerRequest;
@@ -107,7 +110,7 @@ export class Worker implements AsyncDisposable {
       runningJobs: () => this.#running.size,
       onChanged: () => this.#reportSoon(),
     };
-    host.idle.isolation.workers.add(this.#idle);
+    host.idle.isolation.add(this.#idle);
     this.closed.catch(() => undefined);
     this.#renewPeriodically();
   }
@@ -126,7 +129,8 @@ export class Worker implements AsyncDisposable {
 
   /**
    * Reports problems that keep the worker from making progress, for use in a health check: a non-retriable error, 10
-   * seconds without a successful request, or a failing deserializer. Sends no request.
+   * seconds without a successful request, a failing deserializer, or due jobs that have been paused for 10 seconds
+   * to isolate a job that may crash the process. Sends no request.
    */
   health(): ConsumerHealth {
     const { problems } = this.#runner;
@@ -137,6 +141,11 @@ export class Worker implements AsyncDisposable {
     else if (now - since > unresponsiveAfterMs || (error !== undefined && !isRetriableError(error))) {
       const seconds = Math.round((now - since) / 1000);
       problems.push(`Cannot acquire or finish jobs for ${seconds} s: ${errorText(error ?? 'no response')}`);
+    }
+    const pausedMs = this.#host.idle.isolation.drainingForMs(now);
+    if (pausedMs > unresponsiveAfterMs && this.#hasJobs && !this.#isStopping) {
+      const reason = "a job that may crash the process waits for the client's running jobs to end";
+      problems.push(`Cannot acquire jobs for ${Math.round(pausedMs / 1000)} s: ${reason}`);
     }
     return { isHealthy: problems.length === 0, problems };
   }
@@ -155,6 +164,7 @@ export class Worker implements AsyncDisposable {
     const { graceMs = this.#isStopping ? Infinity : defaultGraceMs } = options;
     if (this.#state === 'starting') return this.#finish();
     if (this.#state === 'working') this.#state = 'draining';
+    this.#reportSoon();
     if (this.#running.size === 0) this.#leave();
     else if (graceMs < Infinity) this.#deadlines.after(graceMs, () => this.#leave());
   }
@@ -194,6 +204,14 @@ export class Worker implements AsyncDisposable {
   get #freeSlots(): number {
     if (this.#state !== 'working' || this.#isThrottled || this.#host.idle.isolation.isExclusive) return 0;
     return Math.min((this.#options.concurrency ?? 1) - this.#running.size, maxJobsPerRequest);
+  }
+
+  /** True if only a job that this worker holds can crash the process. A stopping process may be killed instead. */
+  get #isAlone(): boolean {
+    const { isolation } = this.#host.idle;
+    const runsLostJob = this.#running.size + this.#results.length > this.#held.size;
+    if (this.#isStopping || runsLostJob) return false;
+    return this.#isPausing ? isolation.isAlone(this.#idle) : isolation.workers.size === 1;
   }
 
   /** An idle worker reports too, so that the leader can count the workers. */
@@ -239,7 +257,8 @@ export class Worker implements AsyncDisposable {
     const { cluster, leader, idle } = this.#host;
     const outcomes = this.#results.slice(0, maxJobsPerRequest).map(({ report }) => report);
     const hadSuspect = this.#suspect !== undefined;
-    const isAlone = hadSuspect ? idle.isolation.isAlone(this.#idle) : idle.isolation.workers.size === 1;
+    const wasPausing = this.#isPausing;
+    const isAlone = this.#isAlone;
     const request = {
       workerId: this.#id,
       // A lock duration of 0 unregisters the worker.
@@ -284,6 +303,7 @@ export class Worker implements AsyncDisposable {
       throw error;
     } finally {
       if (!hadSuspect && this.#suspect === undefined) idle.isolation.release(this.#idle);
+      else if (hadSuspect && !wasPausing && !this.#isPausing) idle.isolation.setExclusive(false);
     }
   }
 
@@ -314,14 +334,16 @@ export class Worker implements AsyncDisposable {
     this.#running.add(delivery);
     if (delivery.interruptions < suspectInterruptions) return this.#start(delivery);
     this.#suspect = delivery;
-    isolation.onAcquired(delivery);
     this.#mustReport = true;
-    this.#suspectStartsAt = isolation.isExclusive ? this.#host.cluster.world.clock.monotonic() + this.#lockMs : 0;
+    this.#isPausing = delivery.isExclusive;
+    const now = this.#host.cluster.world.clock.monotonic();
+    if (delivery.isExclusive) isolation.startDraining(now);
+    this.#suspectStartsAt = delivery.isExclusive ? now + drainMs(delivery.interruptions, this.#lockMs) : 0;
   }
 
-  /** An exclusive suspect runs once it is alone, or after waiting for `lockMs`. */
+  /** An exclusive suspect runs once it is alone, or after waiting for `drainMs`. A stopping worker releases it. */
   #mayRunSuspect(isAlone: boolean): boolean {
-    return isAlone || this.#host.cluster.world.clock.monotonic() >= (this.#suspectStartsAt ?? 0);
+    return isAlone || this.#isStopping || this.#host.cluster.world.clock.monotonic() >= (this.#suspectStartsAt ?? 0);
   }
 
   /** An exclusive suspect starts only after a request has announced that, so that a crash counts against it. */
@@ -333,12 +355,36 @@ export class Worker implements AsyncDisposable {
     this.#probation = this.#deadlines.after(probationMs(suspect.interruptions, this.#lockMs), () =>
       this.#endProbation(),
     );
+    const drainedMs = this.#host.idle.isolation.drainingForMs(this.#host.cluster.world.clock.monotonic());
+    // Jobs that took this long to drain would not end within a later pause.
+    if (suspect.isExclusive) this.#pauseOtherJobs({ repeats: drainedMs <= unresponsiveAfterMs });
     this.#start(suspect);
+  }
+
+  /**
+   * Lets the suspect run alone, but too briefly to make a worker unhealthy: a liveness probe's kill would count against
+   * the suspect.
+   */
+  #pauseOtherJobs({ repeats }: { readonly repeats: boolean }): void {
+    const { pauseMs, resumeMs } = nextPause(
+      Math.min(this.#lockMs, unresponsiveAfterMs),
+      this.#host.cluster.world.random,
+    );
+    this.#isPausing = true;
+    this.#host.idle.isolation.setExclusive(true);
+    this.#reportSoon();
+    this.#pauseTimer = this.#deadlines.after(pauseMs, () => {
+      this.#isPausing = false;
+      this.#reportSoon();
+      if (repeats) this.#pauseTimer = this.#deadlines.after(resumeMs, () => this.#pauseOtherJobs({ repeats }));
+    });
   }
 
   /** The next request releases the slot, so that the leader learns first that the job is no longer alone. */
   #endProbation(): void {
     this.#deadlines.cancel(this.#probation);
+    this.#deadlines.cancel(this.#pauseTimer);
+    this.#isPausing = false;
     this.#suspect = undefined;
     this.#reportSoon();
   }

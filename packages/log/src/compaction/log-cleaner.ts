@@ -126,7 +126,7 @@ export class LogCleaner {
     for (const state of this.#options.logs()) {
       if (!isCleanable(state) || this.#failed.has(state)) continue;
       if (state.config.maxCompactionLagMs !== Infinity && !(await loadFirstTimestamps(state))) continue;
-      const isUrgent = state.config.compactsForSpace && state.directory.freeSpace.isFilling;
+      const isUrgent = state.config.compactsForSpace && state.isCompactionUrgent;
       // A full disk can stop all appends, so the roll must not wait for one.
       if (isUrgent && isCleanable(state)) this.#options.rollIfOld(state, urgentSegmentMs);
       const plan = planOf(state);

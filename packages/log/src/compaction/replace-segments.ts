@@ -26,7 +26,7 @@ export async function replaceSegments(state: LogState, old: readonly Segment[], 
   state.segments.replaceCompacted(old, fresh);
   const toRemove = old.flatMap((segment) => segment.paths());
   // With the delay, a cleaning would need free space for everything that it copies meanwhile.
-  const delayMs = state.directory.freeSpace.isFilling ? 0 : state.config.fileDeleteDelayMs;
+  const delayMs = state.isCompactionUrgent ? 0 : state.config.fileDeleteDelayMs;
   state.files.commit(async () => removeLater(state, toRemove, delayMs));
   await state.files.settled();
   await state.context.world.disk.syncDirectory(state.path);

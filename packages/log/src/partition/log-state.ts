@@ -136,6 +136,17 @@ export class LogState {
     return this.directory.freeSpace.isFilling || segmentLimit.isNearlyFull(world.clock.monotonic());
   }
 
+  /** The free space that a compaction needs, because it copies one segment at a time. */
+  get compactionBytes(): number {
+    return Math.min(this.sizeInBytes, this.config.segmentBytes);
+  }
+
+  /** True if the disk is about to fill up, or to lack the space for compacting this log. */
+  get isCompactionUrgent(): boolean {
+    const { isFilling, headroom } = this.directory.freeSpace;
+    return isFilling || (this.config.compactsForSpace && headroom < this.compactionBytes);
+  }
+
   /** Returns a view that becomes stale when the log is truncated or closed, or when the segment leaves the log. */
   view(segment?: Segment): LogView {
     return this.checkpoint.view(segment);

@@ -106,6 +106,16 @@ export class PartitionLog {
     return this.#state.directory.freeSpace.level;
   }
 
+  /** How many bytes the log's disk can take before it reaches log.min.free.space. */
+  get spareBytes(): number {
+    return this.#state.directory.freeSpace.spareBytes;
+  }
+
+  /** The free space that a compaction of this log needs. */
+  get compactionBytes(): number {
+    return this.#state.compactionBytes;
+  }
+
   get config(): LogConfig {
     return this.#state.config;
   }

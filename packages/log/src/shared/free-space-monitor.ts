@@ -23,7 +23,7 @@ export class FreeSpaceMonitor {
   readonly #options: FreeSpaceMonitorOptions;
   #level: FreeSpaceLevel = 'normal';
   #writable = 0;
-  #isFilling = false;
+  #headroom = Infinity;
   #space: DiskSpace = { total: -1, usable: -1 };
   #query: Promise<void> | undefined;
 
@@ -37,7 +37,18 @@ export class FreeSpaceMonitor {
 
   /** True if less than twice the minimum is free, so that deleting data now can avoid rejected writes. */
   get isFilling(): boolean {
-    return this.#isFilling;
+    return this.#headroom < 0;
+  }
+
+  /** The bytes by which the free space exceeded twice the minimum at the last query. It can be negative. */
+  get headroom(): number {
+    return this.#headroom;
+  }
+
+  /** How many bytes can be written before the minimum is reached. Infinity if it is 0 or the free space is unknown. */
+  get spareBytes(): number {
+    if (this.#level !== 'normal') return 0;
+    return this.#space.usable < 0 ? Infinity : Math.max(0, Math.floor(this.#writable));
   }
 
   /** The result of the last successful query. Both values are -1 before the first one. */
@@ -68,7 +79,7 @@ export class FreeSpaceMonitor {
     const facts = { free: this.#space.usable, keep: minFreeBytes(minFreeSpace(), this.#space.total) };
     const before = this.#level;
     this.#level = nextFreeSpaceLevel(before, facts);
-    this.#isFilling = facts.free < 2 * facts.keep;
+    this.#headroom = facts.free - 2 * facts.keep;
     // The result may not include the bytes that were written during the query.
     const writtenSince = Number.isFinite(writableBefore) ? writableBefore - this.#writable : 0;
     this.#writable = bytesUntilNextLevel(this.#level, facts) - writtenSince;

@@ -59,6 +59,9 @@ export const Fetch = api('Fetch', {
       { since: 7 },
     ),
     rackId: string({ since: 11, default: '', ignorable: true }),
+    // The free space above log.min.free.space in the log directories of a follower.
+    // This field is specific to Tidelog, so its tag is far above Kafka's.
+    spareSpace: array({ directoryId: uuid(), bytes: int64() }, { since: 15, tag: 10_000 }),
   },
   response: {
     throttleTimeMs: int32({ default: 0 }),

@@ -100,9 +100,14 @@ test('a delayed request neither repeats its outcome nor releases a later deliver
 
 test('only interruptions of a job that runs alone can make it dead', () => {
   const queue = new Scenario('a', 'b');
+  const awaitBackoff = (): void => {
+    queue.wait(128 * lockMs);
+    queue.core.promote(queue.now);
+  };
   for (let crash = 0; crash < 30; crash++) {
     queue.fetch({ held: queue.fetch().map(({ token }) => token) });
     queue.wait(lockMs);
+    awaitBackoff();
   }
   expect(queue.status).toMatchObject({ waiting: 2, dead: 0 });
   expect(queue.fetch({ acceptsSuspect: false })).toEqual([]);
@@ -110,21 +115,27 @@ test('only interruptions of a job that runs alone can make it dead', () => {
     expect(queue.status).toMatchObject({ dead: 0 });
     expect(queue.fetch({ isAlone })).toMatchObject([{ attempt: 1 }]);
     queue.wait(lockMs);
+    awaitBackoff();
     queue.failOver();
   }
   expect(queue.status).toMatchObject({ waiting: 1, dead: 1 });
 });
 
-test('a crashing job is dead although a long job of another queue always runs beside it', () => {
+test.for([
+  { isSuspect: true, backoffs: [0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4] },
+  { isSuspect: false, backoffs: [0, 0, 0, 0, 1, 2, 4, 8, 16, 32, 64, 128, 128] },
+])('a job that never runs alone backs off instead of dying (isSuspect=$isSuspect)', ({ isSuspect, backoffs }) => {
   const queue = new Scenario('a');
-  for (let crash = 0; crash < 8; crash++) {
-    expect(queue.status).toMatchObject({ dead: 0 });
-    const { token, isExclusive } = must(queue.fetch({ isAlone: false })[0]);
-    if (isExclusive) queue.fetch({ isAlone: false, held: [token], suspectToken: token });
+  const actual = backoffs.map(() => {
+    const { token } = must(queue.fetch({ isAlone: false })[0]);
+    queue.fetch({ isAlone: false, held: [token], suspectToken: isSuspect ? token : -1 });
     queue.wait(lockMs);
+    const backoffMs = Math.max(0, must(queue.core.get(Buffer.from('a'))).time - queue.now);
+    queue.wait(backoffMs);
     queue.failOver();
-  }
-  expect(queue.status).toMatchObject({ dead: 1 });
+    return backoffMs / lockMs;
+  });
+  expect([actual, queue.status]).toMatchObject([backoffs, { waiting: 1, dead: 0 }]);
 });
 
 test('only the job that was the current suspect at a crash must run alone afterward', () => {

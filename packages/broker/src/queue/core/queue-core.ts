@@ -112,6 +112,12 @@ interface WorkerLocks {
   suspectToken: number;
 }
 
+interface Interruption {
+  readonly isDead?: boolean;
+  readonly strikes?: number;
+  readonly backoffMs?: Millis;
+}
+
 /** As in Kafka, each lock of a member expires on its own, and a new leader does not know it. */
 interface MemberLock extends MemberRules {
   /** 0 once the job is canceled. The member can still acknowledge it, or its other acknowledgements would fail too. */
@@ -119,8 +125,8 @@ interface MemberLock extends MemberRules {
   expiresAt: Millis;
 }
 
-/** An interruption adds strikes if the job was its client's current suspect or only job, and otherwise resets them. */
-const Strikes = { AS_SUSPECT: 1, ALONE: 3, FATAL: 6 } as const;
+/** The evidence against a job. Only an interruption of its client's only job raises it above `AS_SUSPECT`. */
+const Strikes = { NONE: 0, AS_SUSPECT: 1, ALONE_TWICE: 3 } as const;
 
 /** Lists 1 to 5 hold the waiting jobs of each priority. */
 const List = { SUSPECT: 0, DELAYED: 6, ACTIVE: 7, DEAD: 8 } as const;
@@ -140,6 +146,8 @@ const maxIdleWorkers = 1000;
 /** The heap that a lock or a worker takes. */
 export const lockBytes = 512;
 const maxInterruptions = 5;
+/** The backoff of an interrupted job is at most 128 lock durations. */
+const maxBackoffDoublings = 7;
 const maxErrorLength = 1200;
 const maxStackLength = 4000;
 /** These limits keep one step from blocking the event loop. */
@@ -189,6 +197,11 @@ export class QueueCore {
 
   get usedBytes(): number {
     return this.#jobs.usedBytes + this.#otherBytes;
+  }
+
+  /** The part of `usedBytes` that the jobs take. */
+  get jobBytes(): number {
+    return this.#jobs.usedBytes;
   }
 
   get allocatedBytes(): number {
@@ -466,8 +479,7 @@ export class QueueCore {
       if (expiresAt > decision.monotonic || count === maxJobsPerStep) continue;
       count++;
       this.#memberLocks.delete(offset);
-      if (row !== 0)
-        this.#interrupt(row, { isDead: policy.isExhausted(this.#deliveryCountOf(row)), strikes: 0 }, decision);
+      if (row !== 0) this.#interrupt(row, { isDead: policy.isExhausted(this.#deliveryCountOf(row)) }, decision);
     }
     for (const [id, worker] of this.#workers) {
       if (worker.expiresAt > decision.monotonic) continue;
@@ -475,10 +487,7 @@ export class QueueCore {
       for (const [token, row] of worker.rows) {
         if (count === maxJobsPerStep) return count;
         count++;
-        const added = worker.isAlone ? Strikes.ALONE : token === worker.suspectToken ? Strikes.AS_SUSPECT : 0;
-        const strikes = added === 0 ? 0 : Math.min(this.#jobs.strikes.get(row) + added, Strikes.FATAL);
-        const isDead = strikes === Strikes.FATAL && this.#jobs.interruptions.get(row) + 1 >= maxInterruptions;
-        this.#interrupt(row, { isDead, strikes }, decision);
+        this.#interrupt(row, this.#judge(row, token, worker), decision);
       }
       this.#workers.delete(id);
     }
@@ -550,13 +559,28 @@ export class QueueCore {
     );
   }
 
-  #interrupt(row: number, { isDead, strikes }: { isDead: boolean; strikes: number }, decision: Decision): void {
+  /** Decides what the expired lock of a worker means for its job. Only a job that ran alone can be dead. */
+  #judge(row: number, token: number, { isAlone, suspectToken, lockMs }: WorkerLocks): Interruption {
+    const excess = this.#jobs.interruptions.get(row) + 1 - maxInterruptions;
+    const asSuspect = Math.max(this.#jobs.strikes.get(row), Strikes.AS_SUSPECT);
+    if (isAlone) {
+      const strikes = Math.min(asSuspect + 1, Strikes.ALONE_TWICE);
+      return { isDead: strikes === Strikes.ALONE_TWICE && excess >= 0, strikes };
+    }
+    // The other jobs back off first, so that the current suspect starts before them, even if it is in another queue.
+    // If it still never runs alone, it backs off too, so that it cannot keep its workers in a crash loop.
+    const isSuspect = token === suspectToken;
+    const doublings = Math.min(isSuspect ? excess - maxInterruptions : excess, maxBackoffDoublings);
+    return { strikes: isSuspect ? asSuspect : Strikes.NONE, backoffMs: doublings < 0 ? 0 : lockMs * 2 ** doublings };
+  }
+
+  #interrupt(row: number, { isDead, strikes = Strikes.NONE, backoffMs = 0 }: Interruption, decision: Decision): void {
     const interruptions = Math.min(this.#jobs.interruptions.get(row) + 1, 0x7f);
     const error = `The job was interrupted ${interruptions} times: it crashes its worker or blocks the event loop`;
     if (isDead) return this.#change(row, { interruptions, isDead, error, time: decision.wall }, decision);
     // The suspect that started last is the likeliest cause, so it runs first next time.
     const latest = interruptions > suspectInterruptions ? Math.max(0, this.#firstTime(List.SUSPECT) - 1) : Infinity;
-    const time = Math.min(this.#jobs.timeOf(row), decision.wall, latest);
+    const time = backoffMs > 0 ? decision.wall + backoffMs : Math.min(this.#jobs.timeOf(row), decision.wall, latest);
     this.#change(row, { interruptions, strikes, time }, decision);
   }
 

@@ -1,0 +1,33 @@
+/** The spare disk space that followers report in their Fetch requests, which lets a leader reject writes early. */
+import type { Uuid } from '@tidelog/core';
+import type { MetadataImage } from '@tidelog/metadata';
+import type { Replica } from './replica.ts';
+
+/** The free space above log.min.free.space, by log directory. A directory without a known limit is omitted. */
+export type SpareSpace = readonly { readonly directoryId: Uuid; readonly bytes: number }[];
+
+export class FollowerSpace {
+  readonly #image: () => MetadataImage;
+  readonly #byBroker = new Map<number, SpareSpace>();
+
+  constructor(image: () => MetadataImage) {
+    this.#image = image;
+  }
+
+  onReported(brokerId: number, space: SpareSpace): void {
+    const broker = this.#image().cluster.broker(brokerId);
+    if (broker !== undefined) this.#byBroker.set(brokerId, space.slice(0, broker.logDirs.length));
+  }
+
+  /** Returns how many bytes fit on the disk of this leader and of enough followers for min.insync.replicas. */
+  spareBytesOf({ topicId, partition, localId, inSyncReplicas, core, log }: Replica): number {
+    const { replicas = [], directories = [] } = this.#image().topics.partition(topicId, partition) ?? {};
+    const bytesOf = (brokerId: number): number => {
+      const directory = directories[replicas.indexOf(brokerId)];
+      return this.#byBroker.get(brokerId)?.find(({ directoryId }) => directoryId === directory)?.bytes ?? Infinity;
+    };
+    const followers = inSyncReplicas.filter((id) => id !== localId).map(bytesOf);
+    const needed = (core.leader?.effectiveMinInsyncReplicas ?? 1) - 1;
+    return Math.min(log?.spareBytes ?? Infinity, ...followers.sort((one, other) => other - one).slice(0, needed));
+  }
+}

@@ -1,0 +1,132 @@
+/** Tests job queues with crashing jobs and with full disks, which takes minutes of virtual time. */
+import type { Kafka } from '@tidelog/client';
+import { must, SeededRandom, type Millis } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { pickSettings, withoutOptionalFeatures } from './cluster/settings.ts';
+import { SimCluster } from './cluster/sim-cluster.ts';
+import { Application } from './workload/application.ts';
+
+type Program<Result> = (kafka: Kafka, application: Application) => Promise<Result>;
+
+async function start(brokers: number, overrides: Record<string, string> = {}) {
+  const random = new SeededRandom(1);
+  const picked = { ...pickSettings(random), ...withoutOptionalFeatures, separateMetadataVolume: true };
+  const replication = { brokers, replicationFactor: brokers, minInsyncReplicas: Math.min(brokers, 2) };
+  const cluster = new SimCluster({
+    random,
+    settings: { ...picked, ...replication, overrides },
+    onLine: () => undefined,
+  });
+  let number = 0;
+  /** Runs a program in a new process, which is killed when the program ends. */
+  const run = async <Result>(program: Program<Result>): Promise<Result> => {
+    const application = new Application({ cluster, random: random.fork(), name: `c${++number}`, number });
+    const results: Result[] = [];
+    application.run(
+      async () => void results.push(await program(application.kafka, application)),
+      (error) => error && cluster.fail(error),
+    );
+    await cluster.runUntil(() => results.length > 0, 300_000);
+    application.kill({ announced: true });
+    expect([cluster.violation, results.length]).toEqual([undefined, 1]);
+    return results[0] as Result;
+  };
+  for (const node of cluster.allNodes) node.start();
+  await cluster.runUntil(() => false, 5000);
+  return { cluster, run };
+}
+
+/** Adds a job to the queue `videos`, and kills its worker three times. The job must then run alone. */
+async function startWithSuspect() {
+  const { run } = await start(1);
+  await run((kafka) => kafka.queue('videos').add('suspect'));
+  for (let crash = 0; crash < 3; crash++)
+    await run((kafka) => new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), fast)));
+  return run;
+}
+
+const fast = { lockMs: 1000 };
+const hang = (onStarted?: (value: undefined) => void): Promise<never> => new Promise(() => onStarted?.(undefined));
+
+test('a suspect that runs alone pauses other jobs too briefly to make their worker unhealthy', async () => {
+  const run = await startWithSuspect();
+  const gaps = await run(async (kafka, application) => {
+    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve)));
+    const mail = kafka.queue('mail');
+    await mail.add(Array.from({ length: 100 }, () => 1));
+    const starts = [application.now];
+    mail.work(() => starts.push(application.now) && application.sleep(1000));
+    await application.sleep(45_000);
+    return [...starts, application.now].slice(1).map((at, index) => Math.round((at - must(starts[index])) / 1000));
+  });
+  expect(Math.max(...gaps)).toBeLessThanOrEqual(12);
+  expect(gaps.filter((seconds) => seconds > 4).length).toBeGreaterThan(1);
+});
+
+test('a worker is unhealthy while a suspect waits for long jobs, and a kill then makes no job dead', async () => {
+  const run = await startWithSuspect();
+  const problems = await run(async (kafka, application) => {
+    const mail = kafka.queue('mail');
+    await mail.add('long');
+    const worker = mail.work(() => hang(), { concurrency: 2 });
+    await application.sleep(2000);
+    kafka.queue('videos').work(() => hang(), { lockMs: 15_000 });
+    await application.sleep(1000);
+    await mail.add('paused');
+    await application.sleep(11_000);
+    return worker.health().problems;
+  });
+  expect(problems).toEqual([expect.stringContaining('a job that may crash the process waits')]);
+  // The job is no longer exclusive, so the kill cannot repeat.
+  await run(async (kafka) => {
+    await new Promise((resolve) => kafka.queue('mail').work(() => hang(resolve)));
+    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), { lockMs: 3_600_000 }));
+  });
+});
+
+test.for([
+  { crashAfterMs: 0, neighborMs: Infinity },
+  { crashAfterMs: 4000, neighborMs: Infinity },
+  { crashAfterMs: 2000, neighborMs: 20 },
+])('only a job that crashes after $crashAfterMs ms is dead beside jobs of $neighborMs ms', async (row) => {
+  const { run } = await start(1);
+  const lockMs: Millis = 1000;
+  await run((kafka) => Promise.all([kafka.queue('videos').add('healthy'), kafka.queue('bad').add('crashing')]));
+  const deadCounts = () => run((kafka) => Promise.all(['videos', 'bad'].map((name) => kafka.queue(name).counts())));
+  for (let crash = 0; crash < 15 && (await deadCounts()).every(({ dead }) => dead === 0); crash++) {
+    await run(async (kafka, application) => {
+      const videos = kafka.queue('videos');
+      const neighbor = () => application.sleep(row.neighborMs).then(() => videos.add('healthy'));
+      videos.work(() => (row.neighborMs === Infinity ? hang() : neighbor()), { lockMs });
+      await application.sleep(200);
+      await new Promise((resolve) => kafka.queue('bad').work(() => hang(resolve), { lockMs }));
+      await application.sleep(row.crashAfterMs);
+    });
+    await run((_, application) => application.sleep(2 * lockMs));
+  }
+  expect(await deadCounts()).toMatchObject([{ dead: 0 }, { dead: 1 }]);
+});
+
+test.for(['leader', 'followers'])('a backlog that has filled the disk of the %s can be finished', async (full) => {
+  const { cluster, run } = await start(3, { 'log.min.free.space': '50000', 'min.insync.replicas': '2' });
+  const leaderId = await run(async (kafka) => {
+    await kafka.queue('jobs').setUp();
+    return (await kafka.admin.describeTopics(['jobs']))['jobs']?.partitions[0]?.leaderId;
+  });
+  for (const { id, dataVolumes } of cluster.nodes) {
+    const { disk } = must(dataVolumes[0]);
+    if ((id === leaderId) === (full === 'leader')) disk.capacityBytes = disk.usedBytes() + 400_000;
+  }
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    const jobs = Array.from({ length: 10 }, () => 'x'.repeat(500));
+    const fill = async (): Promise<never> => {
+      for (await application.sleep(3000); ; await application.sleep(20)) await queue.add(jobs);
+    };
+    await expect(fill()).rejects.toThrow(/queue is full.*log\.min\.free\.space/);
+    queue.work(() => undefined, { concurrency: 50 });
+    while ((await queue.counts()).pending > 0) await application.sleep(500);
+    // The next compaction frees the space.
+    while (!(await queue.add(jobs).catch(() => false))) await application.sleep(5000);
+  });
+});
