@@ -1,6 +1,6 @@
 import { SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { JobTable } from './job-table.ts';
+import { JobTable, rangeOf } from './job-table.ts';
 
 test('finds and orders jobs like a map and a sort, through growth, moves and reuse', () => {
   const random = new SeededRandom(1);
@@ -12,7 +12,7 @@ test('finds and orders jobs like a map and a sort, through growth, moves and reu
     const [known, list, time] = [model.get(id), random.below(2), random.below(500)];
     if (table.find(Buffer.from(id)) !== (known?.row ?? 0)) expect.unreachable(`wrong row for ${id}`);
     if (known === undefined)
-      model.set(id, { row: table.insert(Buffer.from(id), offset, list, time), list, time, offset });
+      model.set(id, { row: table.insert(rangeOf(Buffer.from(id)), offset, list, time), list, time, offset });
     else if (random.next() < 0.5) table.move(Object.assign(known, { list, time }).row, list, time);
     else if (model.delete(id)) table.remove(known.row);
   }
@@ -31,7 +31,7 @@ test('frees the memory of removed IDs, whatever their sizes', () => {
   const table = new JobTable(7);
   for (const length of [240, 244, 248, 252]) {
     const ids = Array.from({ length: 5000 }, (_, index) => Buffer.from(String(index).padEnd(length, 'x')));
-    const rows = ids.map((id) => table.insert(id, 0, 0, 0));
+    const rows = ids.map((id) => table.insert(rangeOf(id), 0, 0, 0));
     for (const row of rows.slice(0, -1)) table.remove(row);
     expect(table.find(ids.at(-1) as Buffer)).toBe(rows.at(-1));
   }

@@ -4,12 +4,13 @@
  * no insertion blocks the event loop.
  */
 import { assert } from '@tidelog/core';
+import { HashIndex } from './hash-index.ts';
 
 const pageBits = 10;
 const pageSize = 1 << pageBits;
-/** The memory of a row, including its hash bucket and its heap entry, but not its ID. */
+/** The memory of a row, including its heap entry and its share of the hash index (9 to 18 bytes), but not its ID. */
 const rowBytes = 56;
-const wordsPerRow = 12;
+const wordsPerRow = 10;
 const idsPerPage = 256;
 const noPrefix = Buffer.alloc(0);
 const publicFields = ['stateOffset', 'attempt', 'interruptions', 'strikes', 'priority', 'sizeBits'] as const;
@@ -99,6 +100,15 @@ interface Heap {
   size: number;
 }
 
+/** An ID within a larger buffer. A `RecordCursor` is one, so a replay creates no Buffer for each job. */
+export interface IdRange {
+  readonly bytes: Buffer;
+  readonly keyAt: number;
+  readonly keyLength: number;
+}
+
+export const rangeOf = (id: Buffer): IdRange => ({ bytes: id, keyAt: 0, keyLength: id.length });
+
 const cellBytesOf = (idLength: number): number => ((idLength + 3) & ~3) + 4;
 
 export const indexBytesOf = (idLength: number): number => rowBytes + cellBytesOf(idLength);
@@ -109,15 +119,13 @@ export class JobTable {
   readonly #rows: RowPages = { words: [], floats: [] };
   readonly #offset = new FloatField(this.#rows, 0);
   readonly #time = new FloatField(this.#rows, 2);
-  readonly #list = new IntField(this.#rows, 11, { shift: 0, bits: 4 });
+  readonly #list = new IntField(this.#rows, 9, { shift: 0, bits: 4 });
+  /** The row's position in its heap, or the next free row. */
   readonly #position = new IntField(this.#rows, 6);
   /** 0 for a free row. */
-  readonly #idLength = new IntField(this.#rows, 11, { shift: 4, bits: 8 });
+  readonly #idLength = new IntField(this.#rows, 9, { shift: 4, bits: 8 });
   readonly #idCell = new IntField(this.#rows, 7);
-  /** The next row in the same bucket, or the next free row. */
-  readonly #next = new IntField(this.#rows, 8);
-  readonly #hash = new IntField(this.#rows, 9);
-  readonly #buckets = new RowArray();
+  readonly #byHash = new HashIndex();
   readonly #slabs: IdSlab[] = [];
   readonly #heaps: Heap[] = [];
   #size = 0;
@@ -127,14 +135,14 @@ export class JobTable {
   #allocatedBytes = 0;
   /** The offset of the job's state record, or 0 if it has none. */
   readonly stateOffset: FloatField = new FloatField(this.#rows, 4);
-  readonly attempt: IntField = new IntField(this.#rows, 10);
-  readonly interruptions: IntField = new IntField(this.#rows, 11, { shift: 12, bits: 7 });
-  readonly strikes: IntField = new IntField(this.#rows, 11, { shift: 27, bits: 3 });
-  readonly priority: IntField = new IntField(this.#rows, 11, { shift: 19, bits: 3 });
+  readonly attempt: IntField = new IntField(this.#rows, 8);
+  readonly interruptions: IntField = new IntField(this.#rows, 9, { shift: 12, bits: 7 });
+  readonly strikes: IntField = new IntField(this.#rows, 9, { shift: 27, bits: 3 });
+  readonly priority: IntField = new IntField(this.#rows, 9, { shift: 19, bits: 3 });
   /** The job's record is smaller than 2 to the power of this number. */
-  readonly sizeBits: IntField = new IntField(this.#rows, 11, { shift: 22, bits: 5 });
+  readonly sizeBits: IntField = new IntField(this.#rows, 9, { shift: 22, bits: 5 });
 
-  /** The seed must be random, so that clients cannot choose IDs that share a bucket. */
+  /** The seed must be random, so that clients cannot choose IDs that share a hash. */
   constructor(seed: number) {
     this.#seed = seed;
   }
@@ -187,40 +195,32 @@ export class JobTable {
     return this.sizeOf(list) === 0 ? 0 : this.#heap(list).rows.get(0);
   }
 
-  #hashOf(id: Uint8Array): number {
+  #hashOf(bytes: Uint8Array, start: number, length: number): number {
     let hash = this.#seed | 0;
-    for (let at = id.length - 1; at >= 0; at--) {
-      hash = Math.imul(hash ^ (id[at] as number), 0x2c1b3c6d);
+    for (let at = start + length - 1; at >= start; at--) {
+      hash = Math.imul(hash ^ (bytes[at] as number), 0x2c1b3c6d);
       hash ^= hash >>> 15;
     }
     return hash;
   }
 
-  find(id: Uint8Array): number {
-    const hash = this.#hashOf(id);
-    for (let row = this.#buckets.get(this.#bucketOf(hash)); row !== 0; row = this.#next.get(row)) {
-      if (this.#hash.get(row) !== hash || this.#idLength.get(row) !== id.length) continue;
-      const page = this.#idPage(row);
-      const start = this.#idStart(row);
-      let index = id.length - 1;
-      while (index >= 0 && page[start + index] === id[index]) index--;
-      if (index < 0) return row;
-    }
-    return 0;
+  find(id: Buffer): number {
+    return this.#find(rangeOf(id), this.#hashOf(id, 0, id.length));
   }
 
-  /** Adds a job whose ID is not in the table. The caller sets the public fields. */
-  insert(id: Uint8Array, offset: number, list: number, time: number): number {
-    assert(id.length >= 1 && id.length <= 0xff, 'a job ID must have 1 to 255 bytes');
+  /** Adds a job and returns its row, or returns 0 if the ID is in the table. The caller sets the public fields. */
+  insert(id: IdRange, offset: number, list: number, time: number): number {
+    assert(id.keyLength >= 1 && id.keyLength <= 0xff, 'a job ID must have 1 to 255 bytes');
+    const hash = this.#hashOf(id.bytes, id.keyAt, id.keyLength);
+    if (this.#find(id, hash) !== 0) return 0;
     const row = this.#freeRow || this.#grow();
-    this.#freeRow = this.#next.get(row);
+    this.#freeRow = this.#position.get(row);
     this.#storeId(row, id);
-    this.#hash.set(row, this.#hashOf(id));
-    this.#link(row);
+    this.#byHash.add(hash, row);
     this.#offset.set(row, offset);
     this.#enter(row, list, time);
     this.#size++;
-    this.#usedBytes += indexBytesOf(id.length);
+    this.#usedBytes += indexBytesOf(id.keyLength);
     return row;
   }
 
@@ -231,18 +231,12 @@ export class JobTable {
 
   remove(row: number): void {
     this.#leave(row);
-    const bucket = this.#bucketOf(this.#hash.get(row));
-    let previous = this.#buckets.get(bucket);
-    if (previous === row) this.#buckets.set(bucket, this.#next.get(row));
-    else {
-      while (this.#next.get(previous) !== row) previous = this.#next.get(previous);
-      this.#next.set(previous, this.#next.get(row));
-    }
+    this.#byHash.remove(this.#hashOf(this.#idPage(row), this.#idStart(row), this.#idLength.get(row)), row);
     this.#removeId(row);
     this.#size--;
     this.#usedBytes -= indexBytesOf(this.#idLength.get(row));
     this.#idLength.set(row, 0);
-    this.#next.set(row, this.#freeRow);
+    this.#position.set(row, this.#freeRow);
     this.#freeRow = row;
   }
 
@@ -252,14 +246,13 @@ export class JobTable {
     for (let list = 0; list < this.#heaps.length; list++) {
       for (let position = 0; position < this.sizeOf(list); position++) {
         const row = this.#heap(list).rows.get(position);
-        const copy = table.insert(this.idOf(row, noPrefix), this.offsetOf(row), list, this.timeOf(row));
+        const copy = table.insert(rangeOf(this.idOf(row, noPrefix)), this.offsetOf(row), list, this.timeOf(row));
         for (const field of publicFields) table[field].set(copy, this[field].get(row));
       }
     }
     return table;
   }
 
-  /** Adds a row and a bucket, which takes over some rows of one older bucket (linear hashing). */
   #grow(): number {
     const added = ++this.#lastRow;
     if (added >>> pageBits === this.#rows.words.length) {
@@ -267,40 +260,35 @@ export class JobTable {
       this.#rows.words.push(page);
       this.#rows.floats.push(new Float64Array(page.buffer));
     }
-    const split = added - (1 << (31 - Math.clz32(added)));
-    let row = this.#buckets.get(split);
-    this.#buckets.set(split, 0);
-    while (row !== 0) {
-      const next = this.#next.get(row);
-      this.#link(row);
-      row = next;
-    }
     this.#allocatedBytes += rowBytes;
     return added;
   }
 
-  #link(row: number): void {
-    const bucket = this.#bucketOf(this.#hash.get(row));
-    this.#next.set(row, this.#buckets.get(bucket));
-    this.#buckets.set(bucket, row);
+  #find({ bytes, keyAt, keyLength }: IdRange, hash: number): number {
+    return this.#byHash.find(hash, (row) => {
+      if (this.#idLength.get(row) !== keyLength) return false;
+      const page = this.#idPage(row);
+      const start = this.#idStart(row);
+      let index = keyLength - 1;
+      while (index >= 0 && page[start + index] === bytes[keyAt + index]) index--;
+      return index < 0;
+    });
   }
 
-  #bucketOf(hash: number): number {
-    const mask = (1 << (32 - Math.clz32(this.#lastRow))) - 1;
-    return (hash & mask) > this.#lastRow ? hash & (mask >>> 1) : hash & mask;
-  }
-
-  #storeId(row: number, id: Uint8Array): void {
-    this.#idLength.set(row, id.length);
+  #storeId(row: number, { bytes, keyAt, keyLength }: IdRange): void {
+    this.#idLength.set(row, keyLength);
     const slab = this.#slabOf(row);
+    const cellBytes = cellBytesOf(keyLength);
     if (slab.cells === slab.pages.length * idsPerPage) {
-      const page = Buffer.alloc(idsPerPage * cellBytesOf(id.length));
-      slab.pages.push(page);
-      this.#allocatedBytes += page.length;
+      slab.pages.push(Buffer.alloc(idsPerPage * cellBytes));
+      this.#allocatedBytes += idsPerPage * cellBytes;
     }
-    this.#idCell.set(row, slab.cells++);
-    this.#idPage(row).set(id, this.#idStart(row));
-    this.#idPage(row).writeInt32LE(row, this.#idStart(row) + cellBytesOf(id.length) - 4);
+    const cell = slab.cells++;
+    this.#idCell.set(row, cell);
+    const page = slab.pages[Math.floor(cell / idsPerPage)] as Buffer;
+    const start = (cell % idsPerPage) * cellBytes;
+    for (let index = 0; index < keyLength; index++) page[start + index] = bytes[keyAt + index] as number;
+    page.writeInt32LE(row, start + cellBytes - 4);
   }
 
   #removeId(row: number): void {

@@ -257,3 +257,13 @@ test('the spellings of a time zone share one cached formatter', () => {
   queue.schedule('0 9 * * *', 'ASIA/tokyo');
   expect(formatter).not.toHaveBeenCalled();
 });
+
+test('adding the ID of a dead job replaces that job', () => {
+  const queue = new Scenario('a');
+  const { token } = must(queue.fetch()[0]);
+  queue.fetch({ held: [token], outcomes: [{ token, outcome: JobOutcome.DEAD }] });
+  expect(queue.status).toMatchObject({ dead: 1, waiting: 0 });
+  queue.decide((decision) => queue.core.add(jobOf('a'), decision));
+  expect(queue.status).toMatchObject({ dead: 0, waiting: 1 });
+  expect(queue.core.get(Buffer.from('a'))).toMatchObject({ state: 'waiting', offset: 3, stateOffset: 0 });
+});

@@ -21,7 +21,7 @@ import {
 } from '@tidelog/protocol';
 import { AcknowledgeType, type Acknowledgement } from '../../share/core/acknowledgements.ts';
 import type { DeliveryPolicy } from '../../share/core/delivery-policy.ts';
-import { JobTable } from './job-table.ts';
+import { JobTable, rangeOf, type IdRange } from './job-table.ts';
 import {
   decodeValue,
   dueTimeOf,
@@ -212,13 +212,13 @@ export class QueueCore {
   /** Applies a record from the log. After the last one, call `restartLocks`. */
   replay(record: RecordCursor, wall: Millis): void {
     const { offset, timestamp } = record;
+    if (record.keyLength > 0 && record.bytes[record.keyAt] !== 0 && record.valueLength >= 0) {
+      if (this.#reserved.size > 0) this.#reserved.delete(record.key()?.toString('latin1') ?? '');
+      return this.#index(record, { offset, timestamp, size: record.end - record.start }, jobTimingOf(record), wall);
+    }
     const key = record.key();
     if (key === null) return;
-    if (key[0] !== 0) {
-      if (record.valueLength < 0) return this.#forget(key);
-      if (this.#reserved.size > 0) this.#reserved.delete(key.toString('latin1'));
-      return this.#index(key, { offset, timestamp, size: record.end - record.start }, jobTimingOf(record), wall);
-    }
+    if (key[0] !== 0) return this.#forget(key);
     const value = record.value();
     const id = key.subarray(keyPrefixes.state.length);
     if (key[1] === keyPrefixes.schedule[1]) this.schedules.replay(id.toString(), value);
@@ -251,7 +251,7 @@ export class QueueCore {
     for (const [index, job] of jobs.entries()) {
       if (index % maxJobsPerStep === maxJobsPerStep - 1) yield;
       this.#reserved.delete(job.id);
-      if (isCommit) this.#index(Buffer.from(job.id, 'latin1'), job, job.timing, wall);
+      if (isCommit) this.#index(rangeOf(Buffer.from(job.id, 'latin1')), job, job.timing, wall);
     }
   }
 
@@ -627,7 +627,7 @@ export class QueueCore {
 
   #put(job: JobRecord, offset: number, wall: Millis): void {
     this.#index(
-      job.key,
+      rangeOf(job.key),
       { offset, timestamp: job.timestamp, size: maxSizeOfRecord(job) },
       jobHeaderOf(job.headers),
       wall,
@@ -639,8 +639,7 @@ export class QueueCore {
     if (row !== 0) this.#remove(row);
   }
 
-  #index(id: Buffer, record: Record<'offset' | 'timestamp' | 'size', number>, header: JobTiming, wall: Millis): void {
-    this.#forget(id);
+  #index(id: IdRange, record: Record<'offset' | 'timestamp' | 'size', number>, header: JobTiming, wall: Millis): void {
     const jobs = this.#jobs;
     // A job without a delay is due even if the clock that stamped it was ahead.
     const time = dueTimeOf(
@@ -648,6 +647,10 @@ export class QueueCore {
       header.delayMs > 0 ? record.timestamp : Math.min(record.timestamp, Math.floor(wall)),
     );
     const row = jobs.insert(id, record.offset, time > wall ? List.DELAYED : header.priority, time);
+    if (row === 0) {
+      this.#forget(id.bytes.subarray(id.keyAt, id.keyAt + id.keyLength));
+      return this.#index(id, record, header, wall);
+    }
     jobs.priority.set(row, header.priority);
     jobs.sizeBits.set(row, 32 - Math.clz32(record.size));
     jobs.stateOffset.set(row, 0);
