@@ -57,9 +57,16 @@ export function stateLimitOf(kind: StateKind, source: LimitSource, heapLimitByte
   }
   const budgetIn = (values: LimitValues): number | undefined =>
     values['max.state.bytes'].map(parseBudget).find((one) => one?.kind === kind)?.bytes;
-  // A dynamic list that raises one budget must not reset the others that the static configuration has raised.
-  const max = (): number =>
-    budgetIn(source.current) ?? budgetIn(source.staticValues) ?? Math.floor(heapLimitBytes / heapDivisors[kind]);
+  let parsed: LimitValues | undefined;
+  let bytes = 0;
+  // Requests read the limit, so it is parsed only when the settings have changed.
+  const max = (): number => {
+    if (parsed === source.current) return bytes;
+    parsed = source.current;
+    // A dynamic list that raises one budget must not reset the others that the static configuration has raised.
+    bytes = budgetIn(parsed) ?? budgetIn(source.staticValues) ?? Math.floor(heapLimitBytes / heapDivisors[kind]);
+    return bytes;
+  };
   return { kind, unit: 'bytes', setting: `${kind} in max.state.bytes`, max };
 }
 
