@@ -19,7 +19,7 @@ import {
 } from '@tidelog/server';
 import type { Command } from 'commander';
 import { saveCodeCache, saveCodeCacheGradually } from '../loader/script-loader.ts';
-import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
+import { collectLessOften, disablePretenuring, receivedBuffersCollector } from '../support/garbage-collection.ts';
 import { stopsOnHangup } from '../support/hangup.ts';
 import { readConfig } from '../support/node-config.ts';
 import { holderText, portHolder } from '../support/port-holder.ts';
@@ -150,6 +150,7 @@ async function runServer(file: string | undefined, flags: ServerFlags): Promise<
 async function tuneV8(): Promise<void> {
   await saveCodeCacheGradually();
   collectLessOften();
+  disablePretenuring();
   optimizeSooner();
 }
 

@@ -28,6 +28,16 @@ export function collectLessOften(): void {
 }
 
 /**
+ * Keeps V8 from allocating object literals directly in the old generation. V8 starts doing so for a literal if most of
+ * its objects have survived a collection, as the per-record objects of a large request can. Those objects then keep
+ * their buffers alive until a full collection. While jobs were added in bulk, that made the heap 50 MB larger and each
+ * minor collection ten times as long.
+ */
+export function disablePretenuring(): void {
+  setV8Flag('--no-allocation-site-pretenuring');
+}
+
+/**
  * Returns a callback that the server calls with the number of bytes it has received. The callback triggers a
  * young-generation collection after every `collectEveryBytes`.
  *
