@@ -99,6 +99,7 @@ export { coordinatorPartition, javaStringHash } from './java-hash.ts';
 export { isLegalTopicName, topicNameProblem } from './topic-name.ts';
 export { escapeForTerminals, escapeLinesForTerminals } from './terminal-escapes.ts';
 export { counted } from './counted.ts';
+export { PartitionMap } from './partition-map.ts';
 export type { TopicPartition } from './topic-partition.ts';
 export { version as tidelogVersion } from './version.ts';
 export { addressText } from './address-text.ts';

@@ -5,7 +5,7 @@
  * At most one request of a session is being served at a time (`waiting`), and each incremental request must carry
  * exactly `nextEpoch`.
  */
-import type { Millis } from '@tidelog/core';
+import { PartitionMap, type Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
 import type { DelayedFetch } from './delayed-fetch.ts';
 import { FetchPartition, type FetchOwner, type FetchPosition } from './fetch-partition.ts';
@@ -39,7 +39,7 @@ export class FetchSession implements FetchOwner {
   nextEpoch = 1;
   /** The request of this session that is currently reading or waiting for data. */
   waiting: DelayedFetch | undefined;
-  readonly #partitions = new Map<string, FetchPartition>();
+  readonly #partitions = new PartitionMap<FetchPartition>();
   /** The dirty partitions in read order. For fairness, a partition that returned data moves to the end. */
   readonly #dirty = new Set<FetchPartition>();
 
@@ -61,11 +61,10 @@ export class FetchSession implements FetchOwner {
   }
 
   update(requested: RequestedPartition): void {
-    const key = keyOf(requested);
-    let partition = this.#partitions.get(key);
+    let partition = this.#find(requested);
     if (partition === undefined) {
       partition = new FetchPartition(requested, requested.position, this);
-      this.#partitions.set(key, partition);
+      this.#partitions.set(topicOf(requested), requested.partition, partition);
     } else {
       partition.move(requested.position);
     }
@@ -73,10 +72,9 @@ export class FetchSession implements FetchOwner {
   }
 
   forget(name: FetchPartitionId): void {
-    const key = keyOf(name);
-    const partition = this.#partitions.get(key);
+    const partition = this.#find(name);
     if (partition === undefined) return;
-    this.#partitions.delete(key);
+    this.#partitions.delete(topicOf(name), name.partition);
     this.#dirty.delete(partition);
     partition.attach(undefined);
   }
@@ -102,7 +100,7 @@ export class FetchSession implements FetchOwner {
   settle(partition: FetchPartition, hasGivenData: boolean): void {
     if (partition.dirty && !hasGivenData) return;
     this.#dirty.delete(partition);
-    if (partition.dirty && this.#partitions.get(keyOf(partition)) === partition) this.#dirty.add(partition);
+    if (partition.dirty && this.#find(partition) === partition) this.#dirty.add(partition);
   }
 
   onDirty(partition: FetchPartition): void {
@@ -118,9 +116,13 @@ export class FetchSession implements FetchOwner {
     this.#partitions.clear();
     this.#dirty.clear();
   }
+
+  #find(name: FetchPartitionId): FetchPartition | undefined {
+    return this.#partitions.get(topicOf(name), name.partition);
+  }
 }
 
-/** Returns the partition's key in a session, based on the topic ID if the request has one and otherwise on the name. */
-function keyOf({ topic, topicId, partition }: FetchPartitionId): string {
-  return topicId === '' ? `${topic}:${partition}` : `${topicId}:${partition}`;
+/** Returns the topic ID if the request has one, and otherwise the topic name. */
+function topicOf({ topic, topicId }: FetchPartitionId): string {
+  return topicId === '' ? topic : topicId;
 }

@@ -33,8 +33,8 @@ export type OpenedFetch =
 const topicNameMaxLength = 249;
 
 /**
- * Returns true if the topic name exceeds the maximum length. Such a name would amplify memory use, because the request
- * contains it only once but the session repeats it in the key of every partition.
+ * Returns true if the topic name exceeds the maximum length. A session keeps its topic names, and the limits of the
+ * session cache count partitions rather than bytes.
  */
 function isOverlong({ topic }: FetchPartitionId): boolean {
   return topic.length > topicNameMaxLength;

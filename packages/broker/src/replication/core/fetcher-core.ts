@@ -13,7 +13,7 @@
  * If a partition becomes ready while a request is waiting at the leader, the follower sends a second request
  * immediately, which makes the leader complete the first. At most two requests are in flight.
  */
-import { assert, backoffMs, DeadlineQueue, unreachable, type Core, type Millis } from '@tidelog/core';
+import { assert, backoffMs, DeadlineQueue, PartitionMap, unreachable, type Core, type Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
 import type { ApplyResult, SessionResponse, FetchedData, FetcherEffect, FetcherInput } from './fetcher-events.ts';
 import { FollowedPartition, type FollowedReplica } from './followed-partition.ts';
@@ -37,10 +37,10 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   FetcherEffect<R, Data>
 > {
   readonly #options: FetcherOptions<R>;
-  readonly #partitions = new Map<string, FollowedPartition<R>>();
+  readonly #partitions = new PartitionMap<FollowedPartition<R>>();
   #changed = new Set<FollowedPartition<R>>();
   /** Partitions to remove from the leader's session. A request never both fetches and forgets a partition. */
-  readonly #forgotten = new Map<string, R>();
+  readonly #forgotten = new PartitionMap<R>();
   readonly #writing = new Set<FollowedPartition<R>>();
   readonly #backoffs = new DeadlineQueue<FollowedPartition<R>>();
   #sessionId = 0;
@@ -119,15 +119,15 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   #onFollowed(replica: R, out: FetcherEffect<R, Data>[]): void {
     this.#onUnfollowed(replica, out);
     const followed = new FollowedPartition(replica);
-    this.#partitions.set(keyOf(replica), followed);
+    this.#partitions.set(replica.topicId, replica.partition, followed);
     this.#ready(followed, out);
   }
 
   #onUnfollowed(replica: R, out: FetcherEffect<R, Data>[]): void {
-    const followed = this.#partitions.get(keyOf(replica));
+    const followed = this.#partitions.get(replica.topicId, replica.partition);
     if (followed === undefined) return;
     followed.removed = true;
-    this.#partitions.delete(keyOf(replica));
+    this.#partitions.delete(replica.topicId, replica.partition);
     this.#changed.delete(followed);
     this.#forget(followed);
     if (followed.backoff !== undefined) this.#backoffs.remove(followed.backoff);
@@ -135,7 +135,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   }
 
   #onReplicated(replica: R, logEndOffset: number, out: FetcherEffect<R, Data>[]): void {
-    const followed = this.#partitions.get(keyOf(replica));
+    const followed = this.#partitions.get(replica.topicId, replica.partition);
     if (followed?.state !== 'writing' || logEndOffset < followed.writingUpTo) return;
     followed.failures = 0;
     if (followed.isCaughtUp) out.push({ type: 'caughtUp', replica });
@@ -144,7 +144,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   }
 
   #onAppendsLost(replica: R, now: Millis, out: FetcherEffect<R, Data>[]): void {
-    const followed = this.#partitions.get(keyOf(replica));
+    const followed = this.#partitions.get(replica.topicId, replica.partition);
     if (followed === undefined) return;
     this.#doneWriting(followed, out);
     this.#backOff(followed, 'writing to the local log failed', now, out);
@@ -227,8 +227,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     if (!isFull) return this.#awaitTurnEnd(out);
     // If the leader declines the session, the next full fetch must start with the partitions that did not fit.
     for (const followed of partitions) {
-      this.#partitions.delete(keyOf(followed.replica));
-      this.#partitions.set(keyOf(followed.replica), followed);
+      this.#partitions.set(followed.replica.topicId, followed.replica.partition, followed);
     }
   }
 
@@ -258,7 +257,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
         this.#retryAfter(followed, this.#options.backoffMaxMs, request.now);
         continue;
       }
-      this.#forgotten.delete(keyOf(replica));
+      this.#forgotten.delete(replica.topicId, replica.partition);
       if (!followed.inSession) this.#sessionSize++;
       followed.inSession = true;
       followed.sentOffset = replica.logEndOffset;
@@ -292,7 +291,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     this.#failures = 0;
     this.#responses++;
     for (const { topicId, partition, data } of response.partitions) {
-      const followed = this.#partitions.get(keyOf({ topicId, partition }));
+      const followed = this.#partitions.get(topicId, partition);
       // Ignore stale data: a later request has listed the partition again, or the partition's fetch position has
       // changed.
       if (followed?.inSession !== true || followed.sentRequest > sequence || followed.state !== 'ready') continue;
@@ -357,14 +356,10 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     if (!followed.inSession) return;
     followed.inSession = false;
     this.#sessionSize--;
-    this.#forgotten.set(keyOf(followed.replica), followed.replica);
+    this.#forgotten.set(followed.replica.topicId, followed.replica.partition, followed.replica);
   }
 
   #backoffOf(failures: number): Millis {
     return backoffMs(failures + 1, { baseMs: firstBackoffMs, maxMs: this.#options.backoffMaxMs });
   }
-}
-
-function keyOf({ topicId, partition }: Pick<FollowedReplica, 'topicId' | 'partition'>): string {
-  return `${topicId}:${partition}`;
 }
