@@ -65,8 +65,8 @@ export class Pipeline<C extends PipelinedCall> {
       for (;;) {
         const next = this.#calls[this.#started];
         if (next === undefined || !this.#owner.mayStart()) return;
-        if (this.#started > 0 && (this.#exclusive || !next.pipelined)) return;
-        if (this.#calls[this.#started - 1]?.isInOrderedWork === true) return;
+        const previous = this.#started > 0 ? this.#calls[this.#started - 1] : undefined;
+        if (previous !== undefined && (this.#exclusive || !next.pipelined || previous.isInOrderedWork)) return;
         this.#started++;
         this.#exclusive = !next.pipelined;
         next.start(now);

@@ -5,7 +5,7 @@
  * UNKNOWN_SERVER_ERROR, so a handler must not return a newer code for an older request version. Internal invariant
  * violations are assertions, never error codes.
  */
-export const ErrorCode = {
+export const ErrorCode = withFastProperties({
   UNKNOWN_SERVER_ERROR: -1,
   NONE: 0,
   OFFSET_OUT_OF_RANGE: 1,
@@ -144,7 +144,12 @@ export const ErrorCode = {
   GROUP_DELETION_FAILED: 134,
   STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: 135,
   CONTROLLER_ID_NOT_REGISTERED: 136,
-} as const;
+} as const);
+
+/** Returns a copy. V8 stores a literal with 128 or more properties as a hash table, but not a copy of it. */
+function withFastProperties<T extends object>(literal: T): T {
+  return { ...literal };
+}
 
 export type ErrorName = keyof typeof ErrorCode;
 export type ErrorCode = (typeof ErrorCode)[ErrorName];

@@ -63,10 +63,13 @@ export interface PartitionReaderDeps {
 export class PartitionReader {
   readonly #deps: PartitionReaderDeps;
   readonly #reader: FetchReader;
+  readonly #bound: ReadBound;
 
   constructor(deps: PartitionReaderDeps, reader: FetchReader) {
     this.#deps = deps;
     this.#reader = reader;
+    const consumerBound = reader.isReadCommitted ? 'lastStableOffset' : 'highWatermark';
+    this.#bound = this.isFollower ? 'logEnd' : consumerBound;
   }
 
   get isFollower(): boolean {
@@ -204,11 +207,6 @@ export class PartitionReader {
     const { quotas } = this.#deps.replicas;
     if (!this.isFollower || !quotas.isThrottled('leader', replica.topic, replica.partition)) return false;
     return !replica.inSyncReplicas.includes(this.#reader.replicaId) && quotas.isExceeded('leader');
-  }
-
-  get #bound(): ReadBound {
-    if (this.isFollower) return 'logEnd';
-    return this.#reader.isReadCommitted ? 'lastStableOffset' : 'highWatermark';
   }
 
   /**

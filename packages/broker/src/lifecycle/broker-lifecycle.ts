@@ -95,7 +95,7 @@ export class BrokerLifecycle {
    * a heartbeat response reports this broker as unfenced and caught up.
    */
   get mayLead(): boolean {
-    return !this.#stallDetector.check(this.#now);
+    return !this.#stallDetector.check(this.#now());
   }
 
   /** See `LifecycleCore.wasFenced`. */
@@ -140,7 +140,7 @@ export class BrokerLifecycle {
     this.#driver.stop();
   }
 
-  get #now(): Millis {
+  #now(): Millis {
     return this.#deps.world.clock.monotonic();
   }
 
@@ -199,7 +199,7 @@ export class BrokerLifecycle {
 
   async #heartbeat(effect: { wantShutDown: boolean; currentMetadataOffset: number }): Promise<LifecycleInput> {
     const { identity, controller, logger, offlineLogDirs, cordonedLogDirs, progress, timings } = this.#deps;
-    const sentAt = this.#now;
+    const sentAt = this.#now();
     this.#stallDetector.check(sentAt);
     try {
       const response = await controller.send(
@@ -217,7 +217,7 @@ export class BrokerLifecycle {
         { timeoutMs: heartbeatTimeoutMs(timings) },
       );
       const { errorCode, isCaughtUp, isFenced, shouldShutDown } = response;
-      this.#stallDetector.check(this.#now);
+      this.#stallDetector.check(this.#now());
       if (errorCode === ErrorCode.NONE && isCaughtUp && !isFenced) this.#stallDetector.onConfirmed(sentAt);
       if (errorCode === ErrorCode.NONE) this.#isSuperseded = response.isSuperseded;
       if (errorCode === ErrorCode.NONE) return { kind: 'heartbeatCompleted', isCaughtUp, isFenced, shouldShutDown };

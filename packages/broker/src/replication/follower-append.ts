@@ -5,7 +5,7 @@
 import type { Chunks, Millis } from '@tidelog/core';
 import { hasOffsetGap, type PartitionLog } from '@tidelog/log';
 import {
-  batchesOf,
+  batchHeaderLength,
   ErrorCode,
   errorName,
   ListOffsets,
@@ -155,8 +155,9 @@ function wholeBatches(records: Chunks | null, fetchOffset: number): WholeBatches
   let end = 0;
   let expectedOffset = fetchOffset;
   let hasGap = false;
-  for (const { header, position } of batchesOf(records)) {
-    end = position + header.sizeInBytes;
+  for (let header = readBatchHeader(records); header !== undefined; header = readBatchHeader(records, end)) {
+    if (header.sizeInBytes < batchHeaderLength || end + header.sizeInBytes > records.byteLength) break;
+    end += header.sizeInBytes;
     hasGap ||= hasOffsetGap(header, expectedOffset);
     expectedOffset = header.nextOffset;
   }
