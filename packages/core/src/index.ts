@@ -36,6 +36,7 @@ export { sleep } from './sleep.ts';
 export { Backlog, type SampleTime } from './backlog.ts';
 export { backoffMs, type Backoff } from './backoff.ts';
 export { TokenBucket, type TokenBucketOptions } from './token-bucket.ts';
+export { unpooledCopy } from './unpooled-copy.ts';
 export { errorMessage, toError } from './errors.ts';
 export {
   isUuid,
@@ -97,6 +98,7 @@ export { coordinatorPartition, javaStringHash } from './java-hash.ts';
 export { isLegalTopicName, topicNameProblem } from './topic-name.ts';
 export { escapeForTerminals, escapeLinesForTerminals } from './terminal-escapes.ts';
 export { counted } from './counted.ts';
+export { PartitionMap } from './partition-map.ts';
 export type { TopicPartition } from './topic-partition.ts';
 export { version as tidelogVersion } from './version.ts';
 export { addressText } from './address-text.ts';

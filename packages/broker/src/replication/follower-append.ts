@@ -5,7 +5,7 @@
 import type { Chunks, Millis } from '@tidelog/core';
 import { hasOffsetGap, type PartitionLog } from '@tidelog/log';
 import {
-  batchesOf,
+  batchHeaderLength,
   ErrorCode,
   errorName,
   ListOffsets,
@@ -88,7 +88,11 @@ export function applyFetched(
     replica.followLeader(data);
     return { kind: 'idle' };
   }
-  if (!replica.hasDiskSpace) return { kind: 'diskFull' };
+  if (!replica.hasDiskSpace) {
+    // Compaction and retention can free space only below the high watermark.
+    replica.followLeader(data);
+    return { kind: 'diskFull' };
+  }
   // A fetch from the start of an empty log begins a full copy, unless a transaction is open. A transaction stays open
   // even after retention has deleted its records, so a follower with an empty log may still need its marker.
   const isFromStart = followed.sentOffset <= followed.sentLogStartOffset || hasOnlyRemoteRecords(log);
@@ -155,8 +159,9 @@ function wholeBatches(records: Chunks | null, fetchOffset: number): WholeBatches
   let end = 0;
   let expectedOffset = fetchOffset;
   let hasGap = false;
-  for (const { header, position } of batchesOf(records)) {
-    end = position + header.sizeInBytes;
+  for (let header = readBatchHeader(records); header !== undefined; header = readBatchHeader(records, end)) {
+    if (header.sizeInBytes < batchHeaderLength || end + header.sizeInBytes > records.byteLength) break;
+    end += header.sizeInBytes;
     hasGap ||= hasOffsetGap(header, expectedOffset);
     expectedOffset = header.nextOffset;
   }

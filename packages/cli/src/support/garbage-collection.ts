@@ -36,9 +36,10 @@ export function collectLessOften(): void {
 }
 
 /**
- * Stops V8 from allocating objects directly in the old generation. V8 does that at code locations whose objects have
- * often survived a collection, as requests do during a stall. From then on, each such object would keep the socket
- * buffer that it references alive until a full collection.
+ * Keeps V8 from allocating object literals directly in the old generation. V8 starts doing so for a literal if most of
+ * its objects have survived a collection, as the per-record objects of a large request can. Those objects then keep
+ * their buffers alive until a full collection. While jobs were added in bulk, that made the heap 50 MB larger and each
+ * minor collection ten times as long.
  */
 export function disablePretenuring(): void {
   setV8Flag('--no-allocation-site-pretenuring');

@@ -134,7 +134,8 @@ export const causes = {
   'hanging-transaction': {
     severity: 'error',
     summary: 'A transaction that no coordinator knows blocks read_committed consumers',
-    advice: 'Run "tidelog transactions find-hanging", which prints the command that aborts the transaction.',
+    advice:
+      'Run "tidelog transactions find-hanging --max-transaction-timeout 0", which prints the command that ends it.',
     isSensitive: true,
   },
   'limit-reached': {
@@ -193,7 +194,7 @@ export const causes = {
   },
   'bucket-lost-objects': {
     severity: 'warning',
-    summary: 'Objects are missing from the bucket and have not been uploaded again',
+    summary: 'The bucket has missing or corrupt objects, or lacks lost records',
     advice:
       'Run "tidelog remote verify" and check the lifecycle rules (docs/backup.md#an-object-is-missing-or-corrupt).',
   },
