@@ -84,6 +84,26 @@ test('a worker is unhealthy while a suspect waits for long jobs, and a kill then
   });
 });
 
+test('canceling a suspect that waits for the running jobs ends the pause', async () => {
+  const run = await startWithSuspect();
+  const waitedMs = await run(async (kafka, application) => {
+    const [mail, videos] = [kafka.queue('mail'), kafka.queue('videos')];
+    await mail.add('long');
+    const next = Promise.withResolvers<void>();
+    mail.work(({ value }) => (value === 'long' ? hang() : next.resolve()), { concurrency: 2 });
+    await application.sleep(2000);
+    videos.work(() => hang(), { lockMs: 60_000 });
+    await application.sleep(1000);
+    await videos.cancel(must((await videos.list({ state: 'active' })).jobs[0]).id);
+    const canceledAt = application.now;
+    await mail.add('next');
+    await next.promise;
+    return application.now - canceledAt;
+  });
+  // The worker learns of the cancellation within a third of lockMs.
+  expect(waitedMs).toBeLessThan(21_000);
+});
+
 test.for([
   { crashAfterMs: 0, neighborMs: Infinity },
   { crashAfterMs: 4000, neighborMs: Infinity },

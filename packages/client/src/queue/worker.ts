@@ -431,6 +431,10 @@ export class Worker implements AsyncDisposable {
     const error = new KafkaError('INVALID_RECORD_STATE', `${text}. ${advice}`);
     controllerOf(delivery).abort(error);
     this.#report(error);
+    if (delivery !== this.#suspect) return;
+    // No crash can count against this job now, so isolating it is useless. If it has not started, its run ends at once.
+    if (this.#suspectStartsAt !== undefined) this.#start(delivery);
+    this.#endProbation();
   }
 
   /** Creates a missing queue, or waits for the backoff. */
