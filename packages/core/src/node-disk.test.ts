@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, rmSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { NodeDisk } from './node-disk.ts';
 import { SeededRandom } from './random.ts';
 
@@ -21,4 +22,17 @@ test('a cached read fills exactly the given buffer, or reports failure', (contex
   const expected = Buffer.concat([Buffer.alloc(1000), content.subarray(123, 20_123), Buffer.alloc(9000)]);
   expect(memory.equals(expected)).toBe(true);
   expect(file.readCached?.(40_000, into)).toBe(false);
+});
+
+test('the size of a volume is a safe integer, although Amazon EFS reports 8 EiB', async () => {
+  const stats = { bsize: 2 ** 20, blocks: 2 ** 43, bavail: 2 ** 43 };
+  const statfs = (_path: string, done: (error: null, result: object) => void): void => done(null, stats);
+  const spy = vi.spyOn(fs, 'statfs').mockImplementation(statfs as typeof fs.statfs);
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const max = Number.MAX_SAFE_INTEGER;
+  expect(await new NodeDisk().freeBytesAsync(tmpdir())).toEqual({ total: max, usable: max });
 });

@@ -349,8 +349,10 @@ function fileStatOf(stat: fs.Stats): FileStat {
   return { size: stat.size, modifiedMs: stat.mtimeMs, isDirectory: stat.isDirectory() };
 }
 
+/** An elastic file system can report 8 EiB, but only a safe integer can be encoded in a request or response. */
 function volumeSpaceOf({ blocks, bavail, bsize }: fs.StatsFs): VolumeSpace {
-  return { total: blocks * bsize, usable: bavail * bsize };
+  const bytesOf = (count: number): number => Math.min(count * bsize, Number.MAX_SAFE_INTEGER);
+  return { total: bytesOf(blocks), usable: bytesOf(bavail) };
 }
 
 /**
