@@ -1,4 +1,5 @@
 /** Tests the placement of new logs in log directories. */
+import { DiskError, must } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
@@ -42,4 +43,11 @@ test('no log is still being recovered after the store has opened with a failed d
   paths.length = 0;
   await world.settle();
   expect(paths).toEqual([]);
+});
+
+test('spare space is reported only for the online directories that can hold replicas', async () => {
+  const fixture = await LogFixture.open({ directories, explicitOnly: ['/c'], store: { minFreeSpace: ['1'] } });
+  const { logDirs } = fixture.store;
+  must(logDirs.all[0]).onDiskError(new DiskError('EIO', '/a'), 'reading');
+  expect(logDirs.spareSpace()).toMatchObject([{ directoryId: logDirs.all[1]?.directoryId }]);
 });

@@ -45,10 +45,11 @@ export class LogDirectories {
     for (const health of this.all) health.onOffline = (error) => this.#onOffline(health, error);
   }
 
-  /** Returns the free space above log.min.free.space of each directory for which it is limited and known. */
+  /** Returns the free space above log.min.free.space of each online directory for which it is limited and known. */
   spareSpace(): { readonly directoryId: Uuid; readonly bytes: number }[] {
-    const all = this.all.map(({ directoryId, freeSpace }) => ({ directoryId, bytes: freeSpace.spareBytes }));
-    return all.filter(({ bytes }) => bytes < Infinity);
+    return this.forReplicas
+      .filter(({ offline, freeSpace }) => offline === undefined && freeSpace.spareBytes < Infinity)
+      .map(({ directoryId, freeSpace }) => ({ directoryId, bytes: freeSpace.spareBytes }));
   }
 
   /** Measures the free space of all online directories. */
