@@ -104,6 +104,22 @@ test('canceling a suspect that waits for the running jobs ends the pause', async
   expect(waitedMs).toBeLessThan(21_000);
 });
 
+test('a job is not dead if its worker is always killed during a graceful shutdown', async () => {
+  const { run } = await start(1);
+  await run((kafka) => kafka.queue('videos').add('long'));
+  for (let kill = 0; kill < 5; kill++) {
+    await run(async (kafka, application) => {
+      const { promise, resolve } = Promise.withResolvers<undefined>();
+      const worker = kafka.queue('videos').work(() => hang(resolve), fast);
+      await promise;
+      worker.stop();
+      await application.sleep(100);
+    });
+  }
+  await run((_, application) => application.sleep(2 * fast.lockMs));
+  expect(await run((kafka) => kafka.queue('videos').counts())).toMatchObject({ pending: 1, dead: 0 });
+});
+
 test.for([
   { crashAfterMs: 0, neighborMs: Infinity },
   { crashAfterMs: 4000, neighborMs: Infinity },
