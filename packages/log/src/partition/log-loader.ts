@@ -154,13 +154,14 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   }
   removeOrphans(state, others, bases);
   state.tier.loadMarkers(names);
-  const lost = { from: Math.max(logStartOffset, state.tier.markedStart ?? Infinity), to: bases[0] ?? 0 };
+  // If all segments are lost, start at the highest checkpointed offset, so that no offset is assigned twice.
+  const [firstBase = Math.max(logStartOffset, recoveryPoint)] = bases;
+  const lost = { from: Math.max(logStartOffset, state.tier.markedStart ?? Infinity), to: firstBase };
   // Below a remote marker, the pointer shows whether the records are lost.
   if (lost.from < lost.to && state.tier.marker === undefined) onSegmentLost(state, lost);
   if (segments.length === 0) {
-    // All segments are lost. Start at the highest checkpointed offset, so that no offset is assigned twice.
     // The first write creates the file, so that a restart before then notices the loss again.
-    segments.push(state.newSegment(Math.max(logStartOffset, recoveryPoint)));
+    segments.push(state.newSegment(firstBase));
     state.tier.unmarkStart();
   }
   state.segments.load(segments);

@@ -64,6 +64,7 @@ test.each([
   { lost: [0], how: 'kill', range: { from: 0, to: 1 } },
   { lost: [2], how: 'kill', range: { from: 2, to: 3 } },
   { lost: [1, 3], how: 'kill', range: { from: 1, to: 4 } },
+  { lost: [0, 1, 2, 3, 4, 5], how: 'restart', range: { from: 0, to: 6 } },
 ] as const)('the loss of all files of the segments $lost is found after a $how', async ({ lost, how, range }) => {
   const { fixture, log } = await open();
   await fixture.world.run(fixture.store.checkpoint());
