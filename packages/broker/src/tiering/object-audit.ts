@@ -126,6 +126,7 @@ export class ObjectAudit {
         );
       }
     }
+    this.#scrub.endAudit();
     for (const suspect of cleared) this.#suspects.delete(suspect);
     this.#lostSegments = lost;
     return true;
@@ -183,7 +184,7 @@ export class ObjectAudit {
       if (!readsAll && (await sizeOf(key)) === objectSizeOf(segment)) continue;
       const fault = await readProducerSnapshot(bucket, segment)
         .then(async () => readsAll && (await Array.fromAsync(readSegment(bucket, segment), () => undefined)))
-        .catch(objectFault);
+        .catch((error: unknown) => this.#faultOf(error, key));
       if (!(fault instanceof BucketError) || (await this.#uploadAgain(replica, segment))) continue;
       this.#suspect(key);
       cleared.delete(key);
@@ -192,6 +193,14 @@ export class ObjectAudit {
       if (replica.role === 'leader' || fault.kind === 'corrupt') lost++;
     }
     return lost;
+  }
+
+  /** A segment that the store denies, such as an archived one, must not keep the audit from the other segments. */
+  #faultOf(error: unknown, key: string): BucketError | undefined {
+    if (!(error instanceof BucketError) || error.kind !== 'denied') return objectFault(error);
+    const message = 'cannot read a segment in remote storage; run "tidelog remote verify"';
+    this.#log.write('error', 'denied', { key, reason: error.message }, message);
+    return undefined;
   }
 
   /** Uses the same key, which also repairs the earlier checkpoints. */

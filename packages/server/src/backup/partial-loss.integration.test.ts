@@ -175,6 +175,18 @@ test('the running cluster replaces a corrupt segment that no consumer reads', as
   await expectWhole(cluster);
 });
 
+test('an unreadable segment does not stop the repair of other segments', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  const { bucket } = cluster;
+  const [archived, , lost = ''] = cluster.keys('segment');
+  bucket.intercept = ({ key }) => {
+    if (key === archived) throw new BucketError('denied', key, 'InvalidObjectState');
+  };
+  await eventually(() => JSON.stringify(cluster.lines)).toContain('InvalidObjectState');
+  bucket.objects.delete(lost);
+  await eventually(() => bucket.objects.has(lost)).toBe(true);
+});
+
 test('a corrupt segment that no replica has is reported until it is put back', async () => {
   await using cluster = await clusterWith(smallSegments);
   await eventually(() => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.localLogStartOffset).toBe(12);

@@ -11,9 +11,13 @@ export class ScrubCursor {
   #next = 0;
 
   beginAudit(): void {
-    if (this.#next >= this.#visited) this.#next = 0;
     this.#visited = 0;
     this.#creditBytes = Math.min(this.#creditBytes, 0) + bytesPerAudit;
+  }
+
+  /** Starts over if the last segment has been read. A failed audit must not call it, because it may have more. */
+  endAudit(): void {
+    if (this.#next >= this.#visited) this.#next = 0;
   }
 
   /** Returns true if the segment is due. Each audit must visit the segments in the same order. */
