@@ -20,8 +20,8 @@ export const BackupRound = api('BackupRound', {
       // True if the broker's transaction coordinator decided and completed no commit during the hold.
       wasHeld: boolean(),
       committingProducerIds: array(int64()),
-      // The coordinator's unfinished transactions. `startedAt` is -1 if one ended while the high watermarks were read.
-      transactions: array({ producerId: int64(), startedAt: int64() }),
+      // The coordinator's unfinished transactions. They are encoded, because they can exceed the limit on elements.
+      transactions: bytes(),
       // The topics with a partition that has records and is in its first leader epoch, but is not among the entries.
       unreportedTopicIds: array(uuid()),
       settings: array({ name: string(), value: string() }),

@@ -20,7 +20,7 @@ import { CheckpointDraft } from './core/checkpoint-draft.ts';
 import { historySettingNames, leastDeleting } from './core/deletion-settings.ts';
 import { entryAt } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
-import { holdLimitMs, maxHoldMs, reportTimeoutMs, RoundStep, stepTimeoutMs } from './core/round.ts';
+import { decodeUnfinished, holdLimitMs, maxHoldMs, reportTimeoutMs, RoundStep, stepTimeoutMs } from './core/round.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
 import {
   dropped,
@@ -244,7 +244,7 @@ export class CheckpointWriter {
       wasHeld: reports.every(({ wasHeld }) => wasHeld),
       committingProducerIds: new Set(reports.flatMap(({ committingProducerIds }) => committingProducerIds)),
       transactionStarts: new Map(
-        reports.flatMap(({ transactions }) => transactions.map((one) => [one.producerId, one.startedAt] as const)),
+        reports.flatMap((report) => decodeUnfinished(report.transactions)).map((one) => [one.producerId, one.startedAt]),
       ),
     };
     const before = controller.image.remoteCheckpoint ?? noProgress;

@@ -24,7 +24,7 @@ import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { deletionSettingsOf } from './core/deletion-settings.ts';
 import { entryAt, withGaps, withTail } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
-import { maxHoldMs, reportTimeoutMs, RoundStep } from './core/round.ts';
+import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type UnfinishedTransaction } from './core/round.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
 
 interface TailLeader {
@@ -51,7 +51,7 @@ export interface TailSource {
   /** See `TransactionCoordinator.holdCommits` and `QueueManager.holdAcknowledgements`. */
   readonly holdCommits: (maxMs: Millis) => () => Promise<readonly number[] | undefined>;
   /** See `TransactionCoordinator.watchUnfinished`. */
-  readonly watchUnfinished: () => () => readonly Pick<EntryTransaction, 'producerId' | 'startedAt'>[];
+  readonly watchUnfinished: () => () => readonly UnfinishedTransaction[];
   /** Sends a request to the active controller. Resolves with undefined if there is none or it does not respond. */
   readonly send: (request: RequestInputOf<typeof BackupRound>, timeoutMs: Millis) => Promise<Response | undefined>;
 }
@@ -150,7 +150,7 @@ export class TailUploader {
       (await finishStep(RoundStep.HOLD)) &&
       (await finishStep(RoundStep.OFFSETS, byKind.get(true))) &&
       (await finishStep(RoundStep.RECORDS, byKind.get(false)));
-    const transactions = stillUnfinished().slice(0, settings.current['socket.request.max.elements'] / 2);
+    const transactions = stillUnfinished();
     const unreportedTopicIds = this.#unreportedTopics(previous, uploads);
     const held = release && this.#within(maxHoldMs, release());
     if (sampled === undefined) return false;
@@ -162,7 +162,7 @@ export class TailUploader {
       entries: await encodeEntries(entries, scheduler),
       wasHeld: committing !== undefined,
       committingProducerIds: committing ?? [],
-      transactions,
+      transactions: encodeUnfinished(transactions),
       unreportedTopicIds,
       settings: deletionSettingsOf(settings, source.image()),
     };

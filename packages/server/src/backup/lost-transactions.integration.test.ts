@@ -211,3 +211,18 @@ test('a transaction that is lost together with its coordinator stays open, becau
   await eventually(() => progress().sequence).toBeGreaterThan(before.sequence + 5);
   expect(progress().recoveryPoint).toBe(before.recoveryPoint);
 });
+
+test('the recovery point advances with more open transactions than a request may have elements', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, { 'socket.request.max.elements': 1000 });
+  await cluster.kafka.admin.createTopics({ orders: { partitions: 1 } });
+  const begin = (transactionalId: string): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      const producer = cluster.kafka.producer({ transactionalId, transactionTimeoutMs: 900_000 });
+      const stayOpen = () => new Promise(() => undefined);
+      producer.transaction((open) => open.send('orders', { value: 'open' }).then(resolve).then(stayOpen)).catch(reject);
+    });
+  await Promise.all(numbers(0, 501).map(begin));
+  // A transaction can count as hanging only in its second round.
+  await cluster.backedUp();
+  await cluster.backedUp();
+});

@@ -1,5 +1,7 @@
-/** The steps and time limits of a round, which the brokers and the active controller must agree on. */
-import type { Millis } from '@tidelog/core';
+/** The steps, time limits and formats of a round, which the brokers and the active controller must agree on. */
+import { Chunks, type Millis } from '@tidelog/core';
+import { array, data, int64 } from '@tidelog/protocol';
+import type { EntryTransaction } from '../../format/checkpoint.ts';
 
 /** The step that a broker has finished. `WAKE` is not a step: it requests a round without the usual delay. */
 export const RoundStep = { JOIN: 0, HOLD: 1, OFFSETS: 2, RECORDS: 3, REPORT: 4, WAKE: 5 } as const;
@@ -19,4 +21,20 @@ export function holdLimitMs(failedHolds: number): Millis {
 /** Returns how long the controller waits for the reports. A broker starts no further tail after half of that time. */
 export function reportTimeoutMs(intervalMs: Millis): Millis {
   return Math.max(3 * intervalMs, 10_000);
+}
+
+/** `startedAt` is -1 if the transaction ended while the high watermarks were read. */
+export type UnfinishedTransaction = Pick<EntryTransaction, 'producerId' | 'startedAt'>;
+
+const unfinished = data('unfinished transactions', {
+  versions: [0, 0],
+  fields: { transactions: array({ producerId: int64(), startedAt: int64() }) },
+});
+
+export function encodeUnfinished(transactions: readonly UnfinishedTransaction[]): Buffer {
+  return unfinished.encode({ transactions }, 0).toBuffer();
+}
+
+export function decodeUnfinished(encoded: Buffer): readonly UnfinishedTransaction[] {
+  return unfinished.decode(Chunks.of(encoded), 0).transactions;
 }
