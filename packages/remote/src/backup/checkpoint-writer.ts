@@ -244,7 +244,9 @@ export class CheckpointWriter {
       wasHeld: reports.every(({ wasHeld }) => wasHeld),
       committingProducerIds: new Set(reports.flatMap(({ committingProducerIds }) => committingProducerIds)),
       transactionStarts: new Map(
-        reports.flatMap((report) => decodeUnfinished(report.transactions)).map((one) => [one.producerId, one.startedAt]),
+        reports
+          .flatMap((report) => decodeUnfinished(report.transactions))
+          .map((one) => [one.producerId, one.startedAt]),
       ),
     };
     const before = controller.image.remoteCheckpoint ?? noProgress;
