@@ -127,6 +127,8 @@ test('a partition waits for the operator if the outcome of its transaction is co
   await producer.transaction(async (transaction) => {
     await transaction.send('lost', { value: 'committed' });
     await site.stopUploadsOfNode2();
+    // This makes the later rounds partial. A consistent one could record the commit in its checkpoint.
+    await transaction.send('lost', { value: 'not backed up' });
   });
   await send('later');
   const { logEndOffset } = state;
