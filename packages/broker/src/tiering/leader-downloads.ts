@@ -25,7 +25,7 @@ import {
   type NextRun,
   type World,
 } from '@tidelog/core';
-import { Semaphore, type LostRange, type PartitionLog } from '@tidelog/log';
+import { coveringRange, Semaphore, type LostRange, type PartitionLog } from '@tidelog/log';
 import { hasRemoteData, initialRemotePointer, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import {
   entryAt,
@@ -46,6 +46,7 @@ import {
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
 import { lostBeyondBackup, planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
+import { splitAtHoles } from './core/tail-holes.ts';
 import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { RestoredLog, type RecordStamp } from './restored-log.ts';
@@ -64,6 +65,8 @@ interface Download {
   readonly replica: Replica;
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
+  /** The offsets that the replica has lost before their upload. */
+  readonly lost: LostRange | undefined;
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
   plan: DownloadPlan;
@@ -126,6 +129,7 @@ export class LeaderDownloads {
         replica,
         restored,
         leaderEpoch,
+        lost,
         isResumed: log.tier.hasLostEnd,
         plan,
         outcomes: [],
@@ -347,17 +351,18 @@ export class LeaderDownloads {
     const { restored } = download;
     const { log } = restored;
     const batches: Chunks[] = [];
-    for (const { from, to, content } of pieces) {
-      if (!(content instanceof BucketError)) {
+    const lost = coveringRange([download.lost, ...entry.gaps]);
+    for (const { from, to, content } of pieces.flatMap((piece) => [...splitAtHoles(piece, lost)])) {
+      if (content instanceof Chunks) {
         batches.push(content);
         continue;
       }
       await restored.merge(Chunks.join(batches.splice(0)));
       if (to <= log.nextOffset) continue;
-      if (storage.skipsCorrupt?.() !== true) throw content;
+      if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
       logger.error(
         { topic: log.topic, partition: log.partition, from, to },
-        `skipping lost records: ${content.message}`,
+        `skipping lost records and aborting the transactions that are open there: ${content?.message ?? 'no backup'}`,
       );
       await restored.skipTo(
         to,

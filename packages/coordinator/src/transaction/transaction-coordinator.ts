@@ -142,15 +142,17 @@ export class TransactionCoordinator {
   }
 
   /**
-   * Call the result to get the transactions that were unfinished at this call. `startedAt` is -1 for those that have
-   * finished since, because their producers may have started others.
+   * Call the result to get the transactions that are unfinished at either call. `startedAt` is -1 unless a transaction
+   * is unfinished at both, because its producer may have had another one in between.
    */
   watchUnfinished(): () => TransactionStart[] {
     const list = (): Transaction[] => Array.from(this.unfinished(), ([, transaction]) => transaction);
     const before = list();
     return () => {
-      const after = new Set(list().map(transactionKey));
-      return before.map((one) => (after.has(transactionKey(one)) ? one : { ...one, startedAt: -1 }));
+      const starts = new Map(before.map(({ producerId }) => [producerId, -1]));
+      const keys = new Set(before.map(transactionKey));
+      for (const one of list()) starts.set(one.producerId, keys.has(transactionKey(one)) ? one.startedAt : -1);
+      return Array.from(starts, ([producerId, startedAt]) => ({ producerId, startedAt }));
     };
   }
 

@@ -112,6 +112,38 @@ test('a coordinator that goes back to its backup does not reuse its producer IDs
   await eventually(() => cluster.consume('intact')).toEqual(['first', ...numbers(0, 5), 'restarted']);
 });
 
+test('a transaction whose abort marker is in a lost segment stays aborted', async () => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  await cluster.kafka.admin.alterConfig({ topic: 'lost' }, { 'internal.segment.bytes': 300 });
+  const log = () => must(cluster.node(2).broker?.broker.replicas.get('lost', 0)?.log);
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'aborted' });
+    await cluster.produce('lost', numbers(0, 4));
+    await cluster.backedUp();
+    cluster.bucket.intercept = ({ key }) => {
+      if (/^(tails\/2|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+    };
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  const markerOffset = 5;
+  await eventually(() => log().lastStableOffset).toBe(markerOffset + 1);
+  await cluster.produce('lost', numbers(4, 14));
+  const { path } = must(
+    log()
+      .segments()
+      .findLast(({ baseOffset }) => baseOffset <= markerOffset),
+  );
+  await cluster.stop(2);
+  for (const suffix of ['.log', '.txnindex']) cluster.disk(2).remove(path.replace('.log', suffix));
+  cluster.bucket.intercept = undefined;
+  await cluster.start(2);
+  await producer.transaction((transaction) => transaction.send('lost', { value: 'committed' }));
+  await eventually(() => cluster.consume('lost')).toContain('committed');
+  expect(await cluster.consume('lost')).not.toContain('aborted');
+});
+
 const loggedErrors = ({ lines }: BackedUpCluster): string =>
   JSON.stringify(lines.filter(({ level }) => level === 'error'));
 

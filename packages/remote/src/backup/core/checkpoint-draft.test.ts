@@ -1,7 +1,9 @@
 import { zeroUuid } from '@tidelog/core';
-import { emptyMetadataImage, MetadataDelta, type MetadataImage } from '@tidelog/metadata';
+import { emptyMetadataImage, initialRemotePointer, MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
+import { partitionId } from '../../format/keys.ts';
 import { CheckpointDraft } from './checkpoint-draft.ts';
+import { entryAt } from './entries.ts';
 
 const topicId = 'kP3v0mJ5TQe8xYw1nB7aZg';
 
@@ -53,6 +55,32 @@ test.each([
     wasHeld: true,
     committingProducerIds: new Set<number>(),
     transactionStarts: new Map(),
+  };
+  expect(new CheckpointDraft(round, image).isConsistent()).toBe(situation.isConsistent);
+});
+
+test.each([
+  { name: 'a coordinator has it', isKnown: true, isConsistent: true },
+  { name: 'it is newer than the previous round', previousEnd: 5, isConsistent: true },
+  { name: 'it has a known commit decision', isCommitting: true, isConsistent: true },
+  { name: 'no coordinator has it', isConsistent: false },
+  { name: 'the previous round has missed the partition', previousEnd: 5, wasComplete: false, isConsistent: false },
+])('an open transaction makes a checkpoint partial only if it hangs: $name', (situation) => {
+  const { isKnown = false, previousEnd = 10, wasComplete = true, isCommitting = false } = situation;
+  const image = imageWith({});
+  const empty = entryAt({ topicId, partition: 0 }, initialRemotePointer);
+  const transactions = [{ producerId: 7, firstOffset: 5, startedAt: -1, isCommitting }];
+  const round = {
+    image,
+    startImage: image,
+    unreportedTopics: new Map(),
+    previous: new Map([[partitionId(empty), { ...empty, endOffset: previousEnd, isComplete: wasComplete }]]),
+    reported: new Map([
+      [partitionId(empty), { ...empty, endOffset: 10, leaderEpoch: 0, isComplete: true, transactions }],
+    ]),
+    wasHeld: true,
+    committingProducerIds: new Set<number>(),
+    transactionStarts: new Map(isKnown ? [[7, -1]] : []),
   };
   expect(new CheckpointDraft(round, image).isConsistent()).toBe(situation.isConsistent);
 });

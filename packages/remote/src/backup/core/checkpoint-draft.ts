@@ -26,8 +26,8 @@ export interface RoundResult {
   readonly wasHeld: boolean;
   readonly committingProducerIds: ReadonlySet<number>;
   /**
-   * By producer ID, the start time of each transaction that a coordinator had at the start of the round, or -1 if it
-   * finished while the offsets were read.
+   * By producer ID, the start time of each transaction that a coordinator had before or after the offsets were read,
+   * or -1 if it began or finished meanwhile.
    */
   readonly transactionStarts: ReadonlyMap<number, number>;
 }
@@ -77,15 +77,17 @@ export class CheckpointDraft {
   }
 
   /**
-   * Returns true if a transaction has been open since the previous round, and no coordinator has it. A restore would
-   * abort it, although it may have committed in other partitions.
+   * Returns true if no coordinator has an open transaction. A restore would abort it, although it may have committed in
+   * other partitions. A transaction that is newer than the previous round is exempt, because it may have been aborted
+   * right after it began.
    */
   #hasHangingTransaction(entry: CheckpointEntry): boolean {
     const { previous, transactionStarts, wasHeld } = this.#round;
     if (!wasHeld || !entry.isComplete || entry.transactions.length === 0) return false;
-    const earlier = new Set(previous.get(partitionId(entry))?.transactions.map(({ firstOffset }) => firstOffset));
+    const before = previous.get(partitionId(entry));
+    const newFrom = before?.isComplete === false ? Infinity : (before?.endOffset ?? 0);
     return entry.transactions.some(
-      (one) => earlier.has(one.firstOffset) && !one.isCommitting && !transactionStarts.has(one.producerId),
+      (one) => one.firstOffset < newFrom && !one.isCommitting && !transactionStarts.has(one.producerId),
     );
   }
 

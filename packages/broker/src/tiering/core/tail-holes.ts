@@ -1,0 +1,28 @@
+/** Finds the offsets that a tail omits because their segment was lost before the upload. */
+import { Chunks } from '@tidelog/core';
+import type { LostRange } from '@tidelog/log';
+import { batchesOf } from '@tidelog/protocol';
+import type { TailPiece } from '@tidelog/remote';
+
+/** The offsets [from, to), which have no batches. */
+interface Hole extends LostRange {
+  readonly content?: undefined;
+}
+
+/** Splits a piece at its holes within `lost`. Other holes are the result of compaction. */
+export function* splitAtHoles(piece: TailPiece, lost: LostRange | undefined): Generator<TailPiece | Hole> {
+  const { content } = piece;
+  if (lost === undefined || !(content instanceof Chunks)) return yield piece;
+  const isLost = (from: number, to: number): boolean => Math.max(from, lost.from) < Math.min(to, lost.to);
+  let [from, end, start] = [piece.from, piece.from, 0];
+  for (const { header, position } of batchesOf(content)) {
+    if (isLost(end, header.baseOffset)) {
+      yield { from, to: end, content: content.slice(start, position) };
+      yield { from: end, to: header.baseOffset };
+      [from, start] = [header.baseOffset, position];
+    }
+    end = header.nextOffset;
+  }
+  yield { from, to: end, content: content.slice(start) };
+  if (isLost(end, piece.to)) yield { from: end, to: piece.to };
+}
