@@ -37,55 +37,154 @@ async function start(brokers: number, overrides: Record<string, string> = {}) {
 }
 
 /** Adds a job to the queue `videos`, and kills its worker three times. The job must then run alone. */
-async function startWithSuspect() {
-  const { run } = await start(1);
+async function startWithSuspect(brokers = 1) {
+  const { cluster, run } = await start(brokers);
   await run((kafka) => kafka.queue('videos').add('suspect'));
   for (let crash = 0; crash < 3; crash++)
     await run((kafka) => new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), fast)));
-  return run;
+  return { cluster, run };
 }
 
 const fast = { lockMs: 1000 };
 const hang = (onStarted?: (value: undefined) => void): Promise<never> => new Promise(() => onStarted?.(undefined));
 
-test('a suspect that runs alone pauses other jobs too briefly to make their worker unhealthy', async () => {
-  const run = await startWithSuspect();
+test.for(['mail', 'videos'])('an idle worker of %s runs due jobs every 10 s while a suspect waits', async (name) => {
+  const { run } = await startWithSuspect();
   const gaps = await run(async (kafka, application) => {
-    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve)));
-    const mail = kafka.queue('mail');
-    await mail.add(Array.from({ length: 100 }, () => 1));
-    const starts = [application.now];
-    mail.work(() => starts.push(application.now) && application.sleep(1000));
+    await kafka.queue('reports').add('long');
+    await new Promise((resolve) => kafka.queue('reports').work(() => hang(resolve)));
+    const starts: Millis[] = [];
+    const options = { lockMs: 60_000 };
+    for (const queue of ['videos', 'mail'])
+      kafka.queue(queue).work(({ value }) => (value === 'suspect' ? hang() : starts.push(application.now)), options);
+    await application.sleep(2000);
+    starts.push(application.now);
+    await kafka.queue(name).add(Array.from({ length: 100 }, () => 'short'));
     await application.sleep(45_000);
-    return [...starts, application.now].slice(1).map((at, index) => Math.round((at - must(starts[index])) / 1000));
+    return [...starts, application.now].slice(1).map((at, index) => at - must(starts[index]));
   });
-  expect(Math.max(...gaps)).toBeLessThanOrEqual(12);
-  expect(gaps.filter((seconds) => seconds > 4).length).toBeGreaterThan(1);
+  expect(Math.max(...gaps)).toBeLessThan(10_000);
+  expect(gaps.length).toBeLessThan(12);
 });
 
-test('a worker is unhealthy while a suspect waits for long jobs, and a kill then makes no job dead', async () => {
-  const run = await startWithSuspect();
-  const problems = await run(async (kafka, application) => {
-    const mail = kafka.queue('mail');
-    await mail.add('long');
-    const worker = mail.work(() => hang(), { concurrency: 2 });
-    await application.sleep(2000);
-    kafka.queue('videos').work(() => hang(), { lockMs: 15_000 });
-    await application.sleep(1000);
-    await mail.add('paused');
-    await application.sleep(11_000);
-    return worker.health().problems;
-  });
-  expect(problems).toEqual([expect.stringContaining('a job that may crash the process waits')]);
-  // The job is no longer exclusive, so the kill cannot repeat.
-  await run(async (kafka) => {
+test('a worker that has only suspects to run takes the slot of another suspect within 10 s', async () => {
+  const { run } = await startWithSuspect();
+  await run((kafka) => kafka.queue('mail').add('suspect'));
+  for (let crash = 0; crash < 2; crash++)
+    await run((kafka) => new Promise((resolve) => kafka.queue('mail').work(() => hang(resolve), fast)));
+  const waitedMs = await run(async (kafka, application) => {
+    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve)));
+    const startedAt = application.now;
     await new Promise((resolve) => kafka.queue('mail').work(() => hang(resolve)));
-    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), { lockMs: 3_600_000 }));
+    return application.now - startedAt;
   });
+  expect(waitedMs).toBeLessThan(10_000);
+});
+
+test('a suspect waits for a busy worker for lockMs, and both workers are healthy meanwhile', async () => {
+  const { run } = await startWithSuspect();
+  await run(async (kafka, application) => {
+    await kafka.queue('mail').add(['long', 'long']);
+    const mail = kafka.queue('mail').work(() => hang());
+    await application.sleep(2000);
+    let isStarted = false;
+    const videos = kafka.queue('videos').work(() => hang(() => (isStarted = true)));
+    // The wait then ends between two renewals.
+    await kafka.queue('videos').pause();
+    await application.sleep(2000);
+    await kafka.queue('videos').resume();
+    await application.sleep(29_000);
+    expect([isStarted, mail.health().problems, videos.health().problems]).toEqual([false, [], []]);
+    await application.sleep(2000);
+    expect(isStarted).toBe(true);
+  });
+});
+
+test.for([1000, Infinity])('other jobs wait while the leader believes that a job of %d ms is alone', async (ms) => {
+  const { cluster, run } = await startWithSuspect(3);
+  await run(async (kafka, application) => {
+    const leaderOf = async (name: string) => {
+      await kafka.queue(name).setUp();
+      return (await kafka.admin.describeTopics([name]))[name]?.partitions[0]?.leaderId;
+    };
+    const leaderId = await leaderOf('videos');
+    let name = 'mail';
+    while ((await leaderOf(name)) === leaderId) name += '-2';
+    let isStarted = false;
+    const mail = kafka.queue(name).work(() => hang(() => (isStarted = true)));
+    await mail.ready();
+    await new Promise<void>((resolve) =>
+      kafka.queue('videos').work(() => (resolve(), ms === Infinity ? hang() : application.sleep(ms))),
+    );
+    await kafka.queue(name).add('due');
+    cluster.network.link(application.hostName, must(cluster.nodes.find(({ id }) => id === leaderId)).hostName).cut();
+    await application.sleep(25_000);
+    expect([isStarted, mail.health().problems]).toEqual([false, [expect.stringContaining('isolates a job')]]);
+    // The suspect's lock has expired by now.
+    await application.sleep(20_000);
+    expect(isStarted).toBe(true);
+  });
+});
+
+/** Each program runs the job of `videos`, and ends while the handler of another job is running. */
+const besideAnotherJob: Record<string, (kafka: Kafka, application: Application) => Promise<unknown>> = {
+  'a job of another queue': async (kafka, { name }) => {
+    await kafka.queue(name).add('other');
+    await new Promise((resolve) => kafka.queue(name).work(() => hang(resolve)));
+    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), fast));
+  },
+  'a job of a new worker': async (kafka, application) => {
+    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve)));
+    await application.sleep(100);
+    await kafka.queue(application.name).add('other');
+    await new Promise((resolve) => kafka.queue(application.name).work(() => hang(resolve)));
+  },
+  'a canceled job': async (kafka, application) => {
+    const videos = kafka.queue('videos');
+    const started = { healthy: Promise.withResolvers<undefined>(), other: Promise.withResolvers<undefined>() };
+    videos.work(({ id }) => hang(started[id as keyof typeof started].resolve), { ...fast, concurrency: 2 });
+    await started.healthy.promise;
+    await videos.add('other', { id: 'other' });
+    await started.other.promise;
+    await videos.cancel('other');
+    await application.sleep(fast.lockMs);
+  },
+};
+
+test.for(Object.entries(besideAnotherJob))('a crash beside %s does not count against a job', async ([, program]) => {
+  const { run } = await start(1);
+  await run((kafka) => kafka.queue('videos').add('healthy', { id: 'healthy' }));
+  for (let crash = 0; crash < 4; crash++) await run(program);
+  // If one of those crashes had counted, this one would make the job dead.
+  await run((kafka) => new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), fast)));
+  await run((_, application) => application.sleep(2 * fast.lockMs));
+  expect(await run((kafka) => kafka.queue('videos').get('healthy'))).toMatchObject({
+    state: 'waiting',
+    interruptions: 5,
+  });
+});
+
+test('a job that crashes late is dead although its queue has a backlog of long jobs', async () => {
+  const { run } = await start(1);
+  await run(async (kafka) => {
+    await kafka.queue('videos').add('crashing', { id: 'crashing' });
+    await kafka.queue('videos').add(Array.from({ length: 100 }, () => 'healthy'));
+  });
+  for (let crash = 0; crash < 5; crash++) {
+    await run(async (kafka, application) => {
+      const { promise, resolve } = Promise.withResolvers<undefined>();
+      const handler = ({ id }: { id: string }) => (id === 'crashing' ? hang(resolve) : application.sleep(25_000));
+      kafka.queue('videos').work(handler, { concurrency: 3 });
+      await promise;
+      await application.sleep(15_000);
+    });
+    await run((_, application) => application.sleep(32_000));
+  }
+  expect(await run((kafka) => Array.fromAsync(kafka.queue('videos').dead()))).toMatchObject([{ id: 'crashing' }]);
 });
 
 test('canceling a suspect that waits for the running jobs ends the pause', async () => {
-  const run = await startWithSuspect();
+  const { run } = await startWithSuspect();
   const waitedMs = await run(async (kafka, application) => {
     const [mail, videos] = [kafka.queue('mail'), kafka.queue('videos')];
     await mail.add('long');
@@ -121,15 +220,16 @@ test('a job is not dead if its worker is always killed during a graceful shutdow
 });
 
 test.for([
-  { crashAfterMs: 0, neighborMs: Infinity },
-  { crashAfterMs: 4000, neighborMs: Infinity },
-  { crashAfterMs: 2000, neighborMs: 20 },
+  { crashAfterMs: 0, neighborMs: Infinity, crashes: 9 },
+  { crashAfterMs: 4000, neighborMs: Infinity, crashes: 9 },
+  { crashAfterMs: 2000, neighborMs: 20, crashes: 6 },
 ])('only a job that crashes after $crashAfterMs ms is dead beside jobs of $neighborMs ms', async (row) => {
   const { run } = await start(1);
   const lockMs: Millis = 1000;
   await run((kafka) => Promise.all([kafka.queue('videos').add('healthy'), kafka.queue('bad').add('crashing')]));
   const deadCounts = () => run((kafka) => Promise.all(['videos', 'bad'].map((name) => kafka.queue(name).counts())));
-  for (let crash = 0; crash < 15 && (await deadCounts()).every(({ dead }) => dead === 0); crash++) {
+  let crashes = 0;
+  for (; crashes < 15 && (await deadCounts()).every(({ dead }) => dead === 0); crashes++) {
     await run(async (kafka, application) => {
       const videos = kafka.queue('videos');
       const neighbor = () => application.sleep(row.neighborMs).then(() => videos.add('healthy'));
@@ -141,6 +241,7 @@ test.for([
     await run((_, application) => application.sleep(2 * lockMs));
   }
   expect(await deadCounts()).toMatchObject([{ dead: 0 }, { dead: 1 }]);
+  expect(crashes).toBe(row.crashes);
 });
 
 test.for(['leader', 'followers'])('a backlog that has filled the disk of the %s can be finished', async (full) => {

@@ -8,6 +8,8 @@ import { SuspectIsolation } from './core/suspect-isolation.ts';
 
 export interface IdleWorker {
   readonly queue: string;
+  /** True if the worker knows that its queue has due suspects. */
+  readonly hasSuspects: () => boolean;
   /** Called once if the queue has jobs or the wait has failed. The worker's own request then reveals any error. */
   readonly wake: (hasSuspects: boolean) => void;
 }
@@ -51,16 +53,18 @@ export class IdleWorkers {
       for (const [nodeId, workers] of byLeader) {
         const queues = workers.map(({ queue }) => queue);
         if (nodeId === undefined) this.#wake(new Set(queues), false);
-        else if (queues.some((queue) => this.#polls.get(nodeId)?.has(queue) !== true)) void this.#poll(nodeId, queues);
+        else if (queues.some((queue) => this.#polls.get(nodeId)?.has(queue) !== true)) void this.#poll(nodeId, workers);
       }
     });
   }
 
-  async #poll(nodeId: number, names: readonly string[]): Promise<void> {
+  async #poll(nodeId: number, workers: readonly IdleWorker[]): Promise<void> {
     const cluster = this.#cluster;
-    const queues = new Set(names);
+    const queues = new Set(workers.map(({ queue }) => queue));
     this.#polls.set(nodeId, queues);
-    const request = { queues: [...queues], acceptsSuspect: this.isolation.isFree, maxWaitMs };
+    // A suspect that cannot be acquired yet must end only one poll.
+    const acceptsSuspect = this.isolation.isFree || !workers.some((worker) => worker.hasSuspects());
+    const request = { queues: [...queues], acceptsSuspect, maxWaitMs };
     const routedPartitions = () => request.queues.map((topic) => ({ topic, partition: 0 }));
     const options = { purpose, waitMs: maxWaitMs, requestTimeoutMs: 2 * maxWaitMs, routedPartitions };
     try {

@@ -8,7 +8,7 @@ import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
 import { checkCloseOptions, type CloseOptions } from '../share/options.ts';
 import { errorText } from './core/error-text.ts';
-import { drainMs, nextPause, probationMs, type IsolatedWorker } from './core/suspect-isolation.ts';
+import { drainMs, holdUpMs, probationMs, type IsolatedWorker } from './core/suspect-isolation.ts';
 import type { IdleWorker, IdleWorkers } from './idle-workers.ts';
 import { controllerOf, JobRunner, type Delivery, type JobRunnerOptions, type RunResult } from './job-runner.ts';
 import type { WorkerOptions } from './options.ts';
@@ -59,12 +59,13 @@ export class Worker implements AsyncDisposable {
   readonly #results: RunResult[] = [];
   #state: 'starting' | 'working' | 'draining' | 'leaving' | 'closed' = 'starting';
   #suspect: Delivery | undefined;
-  /** Set while an exclusive suspect waits for the other jobs to end. At that time, it starts anyway. */
-  #suspectStartsAt: Millis | undefined;
-  #probation: Deadline | undefined;
-  /** True while this worker pauses the client for its suspect. The pause ends once a request has announced that. */
-  #isPausing = false;
-  #pauseTimer: Deadline | undefined;
+  /** An exclusive suspect is `waiting` for the other jobs to end. After `drainMs` it is `due`, and starts anyway. */
+  #suspectPhase: 'waiting' | 'due' | 'started' = 'started';
+  /** Ends the suspect's wait, and then its probation. */
+  #suspectTimer: Deadline | undefined;
+  #holdUp: { readonly since: Millis; readonly timer: Deadline } | undefined;
+  /** True from sending a request with `isAlone` until one without it succeeds. */
+  #hasSentAlone = false;
   #nextToken = 0;
   /** The most jobs to acquire at once. It shrinks after a failure, because the response may have been too slow. */
   #maxJobs = maxJobsPerRequest;
@@ -108,6 +109,9 @@ export class Worker implements AsyncDisposable {
       queue: host.leader.name,
       wake,
       runningJobs: () => this.#running.size,
+      hasJobs: () => this.#hasJobs,
+      hasSuspects: () => this.#hasSuspects,
+      isReportedAlone: () => this.#hasSentAlone && !this.#canHaveExpired,
       onChanged: () => this.#reportSoon(),
     };
     host.idle.isolation.add(this.#idle);
@@ -129,8 +133,8 @@ export class Worker implements AsyncDisposable {
 
   /**
    * Reports problems that keep the worker from making progress, for use in a health check: a non-retriable error, 10
-   * seconds without a successful request, a failing deserializer, or due jobs that have been paused for 10 seconds
-   * to isolate a job that may crash the process. Sends no request.
+   * seconds without a successful request, a failing deserializer, or 10 seconds in which the worker has due jobs but
+   * runs none, because the client isolates a job that may crash the process. Sends no request.
    */
   health(): ConsumerHealth {
     const { problems } = this.#runner;
@@ -142,10 +146,10 @@ export class Worker implements AsyncDisposable {
       const seconds = Math.round((now - since) / 1000);
       problems.push(`Cannot acquire or finish jobs for ${seconds} s: ${errorText(error ?? 'no response')}`);
     }
-    const pausedMs = this.#host.idle.isolation.drainingForMs(now);
-    if (pausedMs > unresponsiveAfterMs && this.#hasJobs && !this.#isStopping) {
-      const reason = "a job that may crash the process waits for the client's running jobs to end";
-      problems.push(`Cannot acquire jobs for ${Math.round(pausedMs / 1000)} s: ${reason}`);
+    const heldUpMs = now - (this.#holdUp?.since ?? now);
+    if (heldUpMs > unresponsiveAfterMs && this.#isHeldUp) {
+      const reason = 'the client isolates a job that may crash the process';
+      problems.push(`Cannot acquire jobs for ${Math.round(heldUpMs / 1000)} s: ${reason}`);
     }
     return { isHealthy: problems.length === 0, problems };
   }
@@ -200,10 +204,33 @@ export class Worker implements AsyncDisposable {
     return this.#options.lockMs ?? defaultLockMs;
   }
 
-  /** A starting worker acquires nothing, so it can close without reaching a broker. */
+  get #concurrency(): number {
+    return this.#options.concurrency ?? 1;
+  }
+
+  get #canHaveExpired(): boolean {
+    return this.#host.cluster.world.clock.monotonic() - this.#renewedAt >= this.#lockMs;
+  }
+
+  get #startedJobs(): number {
+    return this.#running.size - (this.#suspectPhase === 'started' ? 0 : 1);
+  }
+
+  /** A starting worker acquires nothing, so it can close without reaching a broker. A waiting suspect takes no slot. */
   get #freeSlots(): number {
-    if (this.#state !== 'working' || this.#isThrottled || this.#host.idle.isolation.isExclusive) return 0;
-    return Math.min((this.#options.concurrency ?? 1) - this.#running.size, maxJobsPerRequest);
+    if (this.#state !== 'working' || this.#isThrottled || !this.#host.idle.isolation.mayStartJobs(this.#idle)) return 0;
+    const taken = this.#suspectPhase === 'waiting' ? this.#startedJobs : this.#running.size;
+    return Math.max(0, Math.min(this.#concurrency - taken, maxJobsPerRequest));
+  }
+
+  get #isIdle(): boolean {
+    return this.#state === 'working' && !this.#isThrottled && this.#startedJobs === 0;
+  }
+
+  /** True if the worker runs nothing, and isolation keeps it from acquiring its due jobs. */
+  get #isHeldUp(): boolean {
+    const { isExclusive, isFree } = this.#host.idle.isolation;
+    return this.#isIdle && (this.#hasJobs ? isExclusive : this.#hasSuspects && !isFree);
   }
 
   /** True if only a job that this worker holds can crash the process. A stopping process may be killed instead. */
@@ -211,7 +238,7 @@ export class Worker implements AsyncDisposable {
     const { isolation } = this.#host.idle;
     const runsLostJob = this.#running.size + this.#results.length > this.#held.size;
     if (this.#isStopping || runsLostJob) return false;
-    return this.#isPausing ? isolation.isAlone(this.#idle) : isolation.workers.size === 1;
+    return this.#suspect?.isExclusive ? isolation.isAlone(this.#idle) : isolation.workers.size === 1;
   }
 
   /** An idle worker reports too, so that the leader can count the workers. */
@@ -235,12 +262,13 @@ export class Worker implements AsyncDisposable {
   async #step(): Promise<void> {
     if (this.#state === 'closed') return;
     const { idle } = this.#host;
+    this.#limitHoldUp();
     const hasSlots = this.#freeSlots > 0;
     const acceptsSuspect = hasSlots && this.#hasSuspects && idle.isolation.claim(this.#idle);
     if (!this.#mustReport && this.#results.length === 0 && !acceptsSuspect && !(hasSlots && this.#hasJobs)) {
       this.#isBusy = false;
       if (this.#state === 'leaving') this.#finish();
-      else if (hasSlots) idle.add(this.#idle);
+      else if (hasSlots || (this.#isIdle && !this.#hasJobs)) idle.add(this.#idle);
       return;
     }
     idle.remove(this.#idle);
@@ -253,11 +281,33 @@ export class Worker implements AsyncDisposable {
     this.#schedule();
   }
 
+  /** Keeps isolation from making a worker unhealthy, because a liveness probe's kill looks like a crash. */
+  #limitHoldUp(): void {
+    const { cluster, idle } = this.#host;
+    if (!this.#isHeldUp) this.#endHoldUp();
+    else if (this.#holdUp === undefined) {
+      const timer = this.#deadlines.after(holdUpMs(unresponsiveAfterMs, cluster.world.random), () => {
+        idle.isolation.setStarved(this.#idle, true);
+        this.#schedule();
+      });
+      this.#holdUp = { since: cluster.world.clock.monotonic(), timer };
+    }
+    if (this.#suspect === undefined || !idle.isolation.isSlotNeeded) return;
+    if (this.#suspectPhase === 'started') this.#endProbation();
+    else this.#endWait();
+  }
+
+  #endHoldUp(): void {
+    if (this.#holdUp === undefined) return;
+    this.#deadlines.cancel(this.#holdUp.timer);
+    this.#holdUp = undefined;
+    this.#host.idle.isolation.setStarved(this.#idle, false);
+  }
+
   async #exchange(acceptsSuspect: boolean): Promise<void> {
     const { cluster, leader, idle } = this.#host;
     const outcomes = this.#results.slice(0, maxJobsPerRequest).map(({ report }) => report);
     const hadSuspect = this.#suspect !== undefined;
-    const wasPausing = this.#isPausing;
     const isAlone = this.#isAlone;
     const request = {
       workerId: this.#id,
@@ -276,6 +326,7 @@ export class Worker implements AsyncDisposable {
     };
     this.#nextToken += request.maxJobs;
     this.#mustReport = false;
+    this.#hasSentAlone ||= isAlone;
     const sentAt = cluster.world.clock.monotonic();
     this.#pending ??= { since: sentAt };
     // A renewal that gets no response must leave time for another one.
@@ -289,6 +340,8 @@ export class Worker implements AsyncDisposable {
         this.#failedAcquisition = undefined;
       this.#onResponse(response, this.#results.splice(0, outcomes.length));
       this.#renewedAt = sentAt;
+      if (this.#hasSentAlone && !isAlone) idle.isolation.wakeStarved();
+      this.#hasSentAlone = isAlone;
       if (
         response.deliveries.length >= this.#maxJobs &&
         cluster.world.clock.monotonic() - sentAt < requestTimeoutMs / 4
@@ -302,90 +355,73 @@ export class Worker implements AsyncDisposable {
       }
       throw error;
     } finally {
-      if (!hadSuspect && this.#suspect === undefined) idle.isolation.release(this.#idle);
-      else if (hadSuspect && !wasPausing && !this.#isPausing) idle.isolation.setExclusive(false);
+      // After a failed request, the leader would still count a crash of another job against the former suspect.
+      const mustStayPaused = this.#pending !== undefined && idle.isolation.isExclusive && this.#idle.isReportedAlone();
+      if (!hadSuspect && this.#suspect === undefined && !mustStayPaused) idle.isolation.release(this.#idle);
     }
   }
 
   #onResponse(response: FetchedJobs, results: readonly RunResult[]): void {
     // If an outcome's lock is gone before it could expire, a request whose response was lost has applied the outcome.
-    const canHaveExpired = this.#host.cluster.world.clock.monotonic() - this.#renewedAt >= this.#lockMs;
-    const rejected = new Set(this.#pending?.error === undefined || canHaveExpired ? response.lost : []);
+    const rejected = new Set(this.#pending?.error === undefined || this.#canHaveExpired ? response.lost : []);
     this.#pending = undefined;
     this.#isBackingOff = this.#failedAcquisition !== undefined;
     if (!this.#isBackingOff) this.#backoff.reset();
     if (this.#state === 'starting') this.#state = 'working';
     this.#ready.resolve();
+    if (this.#holdUp !== undefined && this.#hasJobs && !response.hasJobs) this.#host.idle.isolation.wakeOwner();
     ({ hasJobs: this.#hasJobs, hasSuspects: this.#hasSuspects } = response);
     for (const result of results) if (!rejected.has(result.report.token)) this.#onConfirmed(result);
     for (const token of response.lost) this.#onLost(token);
     if (response.quotaDelayMs > 0) this.#throttle(response.quotaDelayMs);
+    if (response.deliveries.length === 0) return;
+    // The next request does not list the jobs, which releases them.
+    if (this.#isStopping || !this.#host.idle.isolation.mayStartJobs(this.#idle)) return this.#reportSoon();
     for (const delivery of response.deliveries) this.#onDelivered(delivery);
+    this.#endHoldUp();
   }
 
   #onDelivered(delivery: Delivery): void {
-    const { isolation } = this.#host.idle;
-    if (this.#isStopping || isolation.isExclusive) {
-      // The next request does not list the job, which releases it.
-      this.#mustReport = true;
-      return;
-    }
     this.#held.set(delivery.token, delivery);
     this.#running.add(delivery);
     if (delivery.interruptions < suspectInterruptions) return this.#start(delivery);
     this.#suspect = delivery;
-    this.#mustReport = true;
-    this.#isPausing = delivery.isExclusive;
-    const now = this.#host.cluster.world.clock.monotonic();
-    if (delivery.isExclusive) isolation.startDraining(now);
-    this.#suspectStartsAt = delivery.isExclusive ? now + drainMs(delivery.interruptions, this.#lockMs) : 0;
+    this.#suspectPhase = 'waiting';
+    if (!delivery.isExclusive) return this.#endWait();
+    this.#host.idle.isolation.startExclusive();
+    this.#suspectTimer = this.#deadlines.after(drainMs(delivery.interruptions, this.#lockMs), () => this.#endWait());
+    this.#reportSoon();
   }
 
-  /** An exclusive suspect runs once it is alone, or after waiting for `drainMs`. A stopping worker releases it. */
+  #endWait(): void {
+    if (this.#suspectPhase !== 'waiting') return;
+    this.#suspectPhase = 'due';
+    this.#reportSoon();
+  }
+
+  /** An exclusive suspect runs once it is alone, or once it is due and has a slot. A stopping worker releases it. */
   #mayRunSuspect(isAlone: boolean): boolean {
-    return isAlone || this.#isStopping || this.#host.cluster.world.clock.monotonic() >= (this.#suspectStartsAt ?? 0);
+    return isAlone || this.#isStopping || (this.#suspectPhase !== 'waiting' && this.#running.size <= this.#concurrency);
   }
 
   /** An exclusive suspect starts only after a request has announced that, so that a crash counts against it. */
   #startSuspect({ suspectToken }: { readonly suspectToken: number }): void {
     const suspect = this.#suspect;
-    if (suspect === undefined || this.#suspectStartsAt === undefined) return;
+    if (suspect === undefined || this.#suspectPhase === 'started') return;
     if (suspect.isExclusive && suspect.token !== suspectToken) return;
-    this.#suspectStartsAt = undefined;
-    this.#probation = this.#deadlines.after(probationMs(suspect.interruptions, this.#lockMs), () =>
+    this.#suspectPhase = 'started';
+    this.#deadlines.cancel(this.#suspectTimer);
+    this.#suspectTimer = this.#deadlines.after(probationMs(suspect.interruptions, this.#lockMs), () =>
       this.#endProbation(),
     );
-    const drainedMs = this.#host.idle.isolation.drainingForMs(this.#host.cluster.world.clock.monotonic());
-    // Jobs that took this long to drain would not end within a later pause.
-    if (suspect.isExclusive) this.#pauseOtherJobs({ repeats: drainedMs <= unresponsiveAfterMs });
     this.#start(suspect);
-  }
-
-  /**
-   * Lets the suspect run alone, but too briefly to make a worker unhealthy: a liveness probe's kill would count against
-   * the suspect.
-   */
-  #pauseOtherJobs({ repeats }: { readonly repeats: boolean }): void {
-    const { pauseMs, resumeMs } = nextPause(
-      Math.min(this.#lockMs, unresponsiveAfterMs),
-      this.#host.cluster.world.random,
-    );
-    this.#isPausing = true;
-    this.#host.idle.isolation.setExclusive(true);
-    this.#reportSoon();
-    this.#pauseTimer = this.#deadlines.after(pauseMs, () => {
-      this.#isPausing = false;
-      this.#reportSoon();
-      if (repeats) this.#pauseTimer = this.#deadlines.after(resumeMs, () => this.#pauseOtherJobs({ repeats }));
-    });
   }
 
   /** The next request releases the slot, so that the leader learns first that the job is no longer alone. */
   #endProbation(): void {
-    this.#deadlines.cancel(this.#probation);
-    this.#deadlines.cancel(this.#pauseTimer);
-    this.#isPausing = false;
+    this.#deadlines.cancel(this.#suspectTimer);
     this.#suspect = undefined;
+    this.#suspectPhase = 'started';
     this.#reportSoon();
   }
 
@@ -405,7 +441,7 @@ export class Worker implements AsyncDisposable {
     this.#running.delete(delivery);
     if (this.#held.has(delivery.token)) this.#results.push(result);
     if (this.#suspect === delivery) this.#endProbation();
-    this.#host.idle.isolation.onJobEnded();
+    this.#host.idle.isolation.wakeOwner();
     if (this.#running.size === 0) this.#leave();
     this.#schedule();
   }
@@ -433,7 +469,7 @@ export class Worker implements AsyncDisposable {
     this.#report(error);
     if (delivery !== this.#suspect) return;
     // No crash can count against this job now, so isolating it is useless. If it has not started, its run ends at once.
-    if (this.#suspectStartsAt !== undefined) this.#start(delivery);
+    if (this.#suspectPhase !== 'started') this.#start(delivery);
     this.#endProbation();
   }
 
@@ -483,6 +519,7 @@ export class Worker implements AsyncDisposable {
     this.#state = 'closed';
     this.#fatalError = error;
     this.#pending = this.#failedAcquisition = undefined;
+    this.#endHoldUp();
     this.#deadlines.close();
     this.#runner.close();
     this.#host.idle.remove(this.#idle);

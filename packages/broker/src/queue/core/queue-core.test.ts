@@ -1,7 +1,7 @@
 import { Chunks, must } from '@tidelog/core';
 import { buildBatch, JobOutcome, recordCursor } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
-import { QueueCore, type AcquiredJob, type AcquireRequest } from './queue-core.ts';
+import { QueueCore, type AcquiredJob, type AcquireRequest, type QueueStatus } from './queue-core.ts';
 import { Decision, type JobRecord } from './queue-records.ts';
 
 const lockMs = 30_000;
@@ -72,7 +72,7 @@ class Scenario {
     this.decide((decision) => this.core.schedules.declare(definition, decision));
   }
 
-  get status(): unknown {
+  get status(): QueueStatus {
     return this.core.status(this.now);
   }
 }
@@ -136,6 +136,25 @@ test.for([
     return backoffMs / lockMs;
   });
   expect([actual, queue.status]).toMatchObject([backoffs, { waiting: 1, dead: 0 }]);
+});
+
+test('a job counts as stalled from its tenth interruption until it is dead or removed', () => {
+  const queue = new Scenario('a', 'b');
+  const interrupt = (isAlone: boolean): number => {
+    const held = queue.fetch({ isAlone }).map(({ token }) => token);
+    if (!isAlone) queue.fetch({ isAlone, held });
+    queue.wait(lockMs);
+    queue.wait(128 * lockMs);
+    queue.core.promote(queue.now);
+    return queue.status.stalled;
+  };
+  expect(Array.from({ length: 11 }, () => interrupt(false)).slice(8)).toEqual([0, 2, 2]);
+  queue.failOver();
+  expect(queue.status.stalled).toBe(2);
+  queue.decide((decision) => queue.core.cancel(Buffer.from('a'), decision));
+  expect([interrupt(true), interrupt(true), queue.status.dead]).toEqual([1, 0, 1]);
+  queue.decide((decision) => queue.core.cancel(Buffer.from('b'), decision));
+  expect(queue.status.stalled).toBe(0);
 });
 
 test('only the job that was the current suspect at a crash must run alone afterward', () => {

@@ -77,6 +77,8 @@ export interface AcquiredJob extends Pick<JobView, 'offset' | 'attempt' | 'inter
 
 export interface QueueStatus extends Record<JobState, number> {
   readonly oldestDueAgeMs: Millis;
+  /** The unfinished jobs that keep being interrupted. Their backoff hides them from `oldestDueAgeMs`. */
+  readonly stalled: number;
   readonly workers: number;
   readonly isPaused: boolean;
 }
@@ -146,6 +148,7 @@ const maxIdleWorkers = 1000;
 /** The heap that a lock or a worker takes. */
 export const lockBytes = 512;
 const maxInterruptions = 5;
+const stalledInterruptions = 10;
 /** The backoff of an interrupted job is at most 128 lock durations. */
 const maxBackoffDoublings = 7;
 const maxErrorLength = 1200;
@@ -180,6 +183,7 @@ export class QueueCore {
   readonly #transactions = new Map<number, TransactionalJob[]>();
   /** Where `findUnchanged` continues, so that a purge does not scan the rows again that it has freed. */
   #scannedRow = 0;
+  #stalledCount = 0;
   readonly addReceipts: Receipts;
   readonly alterReceipts: Receipts;
   readonly schedules = new Schedules();
@@ -512,6 +516,7 @@ export class QueueCore {
       active: this.#count(listsOf.active),
       dead: this.#count(listsOf.dead),
       oldestDueAgeMs: Math.max(0, Math.floor(wall - oldest)),
+      stalled: this.#stalledCount,
       workers: this.#workers.size,
       isPaused: this.#settings.isPaused,
     };
@@ -701,6 +706,7 @@ export class QueueCore {
     const { time, isDead = false, workerId, token = 0, lockMs = 0 } = state;
     const jobs = this.#jobs;
     this.#unlock(row);
+    this.#stalledCount += Number(!isDead && state.interruptions >= stalledInterruptions) - Number(this.#isStalled(row));
     jobs.stateOffset.set(row, offset);
     jobs.attempt.set(row, state.attempt);
     jobs.interruptions.set(row, state.interruptions);
@@ -724,11 +730,16 @@ export class QueueCore {
 
   #remove(row: number): void {
     this.#unlock(row);
+    if (this.#isStalled(row)) this.#stalledCount--;
     this.#jobs.remove(row);
     const { size } = this.#jobs;
     // Locks refer to row numbers, which change.
     if (this.#locks.size + this.#memberLocks.size > 0 || size > maxCopiedJobs) return;
     if (this.#jobs.lastRow > minReclaimedRows + 8 * size) this.#jobs = this.#jobs.compacted();
+  }
+
+  #isStalled(row: number): boolean {
+    return this.#jobs.interruptions.get(row) >= stalledInterruptions && this.#jobs.listOf(row) !== List.DEAD;
   }
 
   #unlock(row: number): void {

@@ -7,6 +7,10 @@ import { suspectInterruptions } from '@tidelog/protocol';
 
 export interface IsolatedWorker {
   readonly runningJobs: () => number;
+  /** True if the worker's queue has due jobs that are not suspects. */
+  readonly hasJobs: () => boolean;
+  /** True if the worker's leader may still believe that the worker runs the client's only jobs. */
+  readonly isReportedAlone: () => boolean;
   /** Called when the worker may be able to acquire jobs again, or to start its suspect. */
   readonly onChanged: () => void;
 }
@@ -25,18 +29,19 @@ export function drainMs(interruptions: number, lockMs: Millis): Millis {
 }
 
 /**
- * Returns how long the other jobs pause for a running suspect, and how long they then run. Both times are random, so
- * that a job that always crashes after the same time eventually does so during a pause.
+ * Returns how long isolation may keep an idle worker from its due jobs, which leaves time to fetch within `limitMs`.
+ * Without the jitter, a job that always crashes after the same time might never do so while it is alone.
  */
-export function nextPause(maxMs: Millis, random: Random): { readonly pauseMs: Millis; readonly resumeMs: Millis } {
-  return { pauseMs: maxMs * Math.min(1, 2 * random.next()), resumeMs: maxMs * (0.1 + random.next() / 2) };
+export function holdUpMs(limitMs: Millis, random: Random): Millis {
+  return limitMs * 0.45 * (1 + random.next());
 }
 
 export class SuspectIsolation {
   readonly #onFreed: () => void;
   #owner: IsolatedWorker | undefined;
   #isExclusive = false;
-  #drainingSince: Millis | undefined;
+  /** The workers that have been held up for `holdUpMs`. */
+  readonly #starved = new Set<IsolatedWorker>();
   readonly workers = new Set<IsolatedWorker>();
 
   constructor(onFreed: () => void) {
@@ -47,9 +52,19 @@ export class SuspectIsolation {
     return this.#owner === undefined;
   }
 
-  /** True while no worker may start a job other than the suspect. */
+  /** True while only starved workers may start jobs other than the suspect. */
   get isExclusive(): boolean {
     return this.#isExclusive;
+  }
+
+  /** True if a starved worker has only suspects to run, so the current suspect must free the slot. */
+  get isSlotNeeded(): boolean {
+    return [...this.#starved].some((worker) => !worker.hasJobs());
+  }
+
+  /** A starved worker waits until its jobs can no longer crash the process at the suspect's expense. */
+  mayStartJobs(worker: IsolatedWorker): boolean {
+    return !this.#isExclusive || (this.#starved.has(worker) && this.#owner?.isReportedAlone() !== true);
   }
 
   /** Returns true if the worker may acquire a suspect. It must then call `release`. */
@@ -65,37 +80,38 @@ export class SuspectIsolation {
     this.workers.add(worker);
   }
 
-  /** Pauses the client for an exclusive suspect that has not started yet. */
-  startDraining(now: Millis): void {
+  /** Pauses the client until the slot is released. */
+  startExclusive(): void {
     this.#isExclusive = true;
-    this.#drainingSince = now;
   }
 
-  /** Returns how long the client has been paused for a suspect that has not started yet, or 0. */
-  drainingForMs(now: Millis): Millis {
-    return now - (this.#drainingSince ?? now);
+  setStarved(worker: IsolatedWorker, isStarved: boolean): void {
+    if (isStarved) this.#starved.add(worker);
+    else if (!this.#starved.delete(worker)) return;
+    this.#owner?.onChanged();
   }
 
-  /** Pauses or resumes the client's other jobs while the suspect runs. */
-  setExclusive(isExclusive: boolean): void {
-    if (this.#isExclusive && !isExclusive) for (const one of this.workers) one.onChanged();
-    this.#isExclusive = isExclusive;
-    this.#drainingSince = undefined;
+  /** Called when a worker's leader has learned that the worker is no longer alone. */
+  wakeStarved(): void {
+    for (const worker of this.#starved) worker.onChanged();
   }
 
-  onJobEnded(): void {
+  /** Called when the suspect may have become alone, or a starved worker may need its slot. */
+  wakeOwner(): void {
     if (this.#isExclusive) this.#owner?.onChanged();
   }
 
-  /** Returns true if no other worker of the client runs a job. */
+  /** Returns true if no other worker of the client runs a job, and none is about to. */
   isAlone(worker: IsolatedWorker): boolean {
+    if (this.#starved.size > 0) return false;
     return [...this.workers].every((other) => other === worker || other.runningJobs() === 0);
   }
 
   release(worker: IsolatedWorker): void {
     if (this.#owner !== worker) return;
     this.#owner = undefined;
-    this.setExclusive(false);
+    for (const other of this.#isExclusive ? this.workers : this.#starved) other.onChanged();
+    this.#isExclusive = false;
     this.#onFreed();
   }
 }

@@ -263,8 +263,14 @@ export interface SharePartitionReport {
 
 export type QueueReport = { readonly queue: string } & (
   | { readonly unloadedMs: number; readonly failure?: string | undefined }
-  /** `unattendedMs` is the time for which the queue has had waiting jobs and no workers, or -1. */
-  | { readonly waiting: number; readonly oldestDueAgeMs: number; readonly unattendedMs: number }
+  | {
+      readonly waiting: number;
+      readonly oldestDueAgeMs: number;
+      /** The time for which the queue has had waiting jobs and no workers, or -1. */
+      readonly unattendedMs: number;
+      /** The number of unfinished jobs that keep being interrupted. */
+      readonly stalled?: number;
+    }
 );
 
 export interface UnattendedShareGroup {
