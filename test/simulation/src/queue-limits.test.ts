@@ -73,7 +73,7 @@ test('a worker that has only suspects to run takes the slot of another suspect w
   for (let crash = 0; crash < 2; crash++)
     await run((kafka) => new Promise((resolve) => kafka.queue('mail').work(() => hang(resolve), fast)));
   const waitedMs = await run(async (kafka, application) => {
-    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve)));
+    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), { lockMs: 120_000 }));
     const startedAt = application.now;
     await new Promise((resolve) => kafka.queue('mail').work(() => hang(resolve)));
     return application.now - startedAt;
