@@ -40,3 +40,20 @@ test('a truncation during a read does not discard the indexes of the segment', a
   const again = await fixture.restart();
   expect(await world.run(again.offsetForTimestamp(1, { upTo: 5 }))).toMatchObject({ offset: 0 });
 });
+
+test.each([100_000, 1_000_000])('a few records do not keep the buffer of a %i-byte read in memory', async (size) => {
+  const fixture = await LogFixture.open();
+  for (const value of ['committed', 'x'.repeat(size)]) await fixture.put(fixture.log(), [value]);
+  const log = await fixture.restart();
+  const read = async (offset: number, upTo: number) => {
+    const found = await fixture.world.run(
+      Promise.resolve(log.read({ offset, maxBytes: size, minOneBatch: true, upTo })),
+    );
+    if (found.kind !== 'data') throw new Error(found.kind);
+    return found.records.toBuffer();
+  };
+  const records = await read(0, 1);
+  await read(1, 2);
+  expect(records.includes('committed')).toBe(true);
+  expect(records.buffer.byteLength).toBeLessThan(size);
+});

@@ -30,6 +30,8 @@ const probeThresholdBytes = 256 * 1024;
 const largeReadBytes = 256 * 1024;
 /** The budget for synchronous reads is charged at least this much per read, to account for the system calls. */
 const minReadCostBytes = 16 * 1024;
+/** A result that uses less than this fraction of a file read is copied out of the read buffer. */
+const minUsedFraction = 1 / 4;
 /** The number of bytes that one scrub step verifies. */
 const scrubStepBytes = 1024 * 1024;
 
@@ -293,8 +295,7 @@ class SegmentRead {
   }
 
   async #read(position: number, length: number): Promise<Buffer> {
-    if (this.#pooled !== undefined) this.#state.context.readBuffers.release(this.#pooled);
-    this.#pooled = undefined;
+    this.#releasePooled();
     const ahead = this.#ahead?.position === position ? await this.#ahead.bytes : undefined;
     this.#ahead = undefined;
     const { bytes, pooled } =
@@ -342,7 +343,7 @@ class SegmentRead {
     }
     if (!isChecked) checked.add(position + start, position + scan.at);
     this.#segment.rememberPosition(next, position + scan.at);
-    const records = Chunks.of(scan.bytes.subarray(start, scan.at));
+    const records = Chunks.of(this.#copyIfSmall(scan.bytes.subarray(start, scan.at), scan.bytes));
     const pooled = this.#pooled;
     const release =
       pooled &&
@@ -351,6 +352,22 @@ class SegmentRead {
         if (next < upTo && scan.bytes.length >= largeReadBytes) this.#readAhead(next, position + scan.at);
       });
     return { kind: 'data', records, firstOffset, release, logStartOffset, fromMemory: false };
+  }
+
+  /**
+   * Copies batches that are a small part of the bytes read, and releases the read buffer. The response memory budget
+   * counts only the batches, but a client that does not read its response would keep the whole buffer in memory.
+   */
+  #copyIfSmall(batches: Buffer, read: Buffer): Buffer {
+    if (batches.length >= read.length * minUsedFraction) return batches;
+    const copy = Buffer.from(batches);
+    this.#releasePooled();
+    return copy;
+  }
+
+  #releasePooled(): void {
+    if (this.#pooled !== undefined) this.#state.context.readBuffers.release(this.#pooled);
+    this.#pooled = undefined;
   }
 
   /**
