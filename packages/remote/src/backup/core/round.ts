@@ -23,7 +23,7 @@ export function reportTimeoutMs(intervalMs: Millis): Millis {
   return Math.max(3 * intervalMs, 10_000);
 }
 
-/** `startedAt` is -1 if the transaction ended while the high watermarks were read. */
+/** `startedAt` is -1 if the transaction began or ended while the high watermarks were read. */
 export type UnfinishedTransaction = Pick<EntryTransaction, 'producerId' | 'startedAt'>;
 
 const unfinished = data('unfinished transactions', {
