@@ -243,3 +243,23 @@ test('a log that is no longer compacted deletes its uploaded segments without wa
   await fixture.world.run(fixture.store.runRetention());
   expect(stateOf(log)).toEqual(afterDeletion);
 });
+
+test('a log that is restarted at a higher offset has lost no segment', async () => {
+  const { fixture, log } = await open();
+  await fixture.world.run(log.truncateFullyAndStartAt(9));
+  await fixture.world.settle();
+  expect(fixture.world.disk.list(log.path)).toContain('local-start.9');
+  expect((await fixture.kill()).tier.lostRange).toBeUndefined();
+});
+
+test('a log that moves to another directory keeps its start marker and its lost range', async () => {
+  const { fixture, log: original } = await open({ directories: ['/a', '/b'] });
+  await fixture.world.run(fixture.store.checkpoint());
+  removeSegmentFiles(fixture, original, 2);
+  const log = await fixture.kill();
+  fixture.store.moves.start();
+  const moved = new Promise((resolve) => (fixture.store.moves.onMoved = resolve));
+  await fixture.store.moves.request(log, '/b');
+  await fixture.world.run(moved);
+  expect(fixture.world.disk.list('/b/t-0')).toEqual(expect.arrayContaining(['local-start.0', 'lost-segment.2-3']));
+});

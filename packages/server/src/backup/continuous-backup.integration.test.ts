@@ -101,6 +101,7 @@ test('garbage collection leaves exactly what a restore needs', async () => {
   const bucket = new MemoryBucket({ pageSize: 4 });
   bucket.objects.set('topics/notes.txt', Buffer.from('of another program'));
   await using cluster = await BackedUpCluster.start(bucket, 1, { 'remote.history.ms': 0, 'remote.gc.delay.ms': 30 });
+  const firstCopy = must([...bucket.objects.keys()].find((key) => key.startsWith('checkpoint-copies/')));
   await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
   await cluster.produce('orders', numbers(0, 10));
   await cluster.kafka.admin.deleteRecords({ orders: { 0: 4 } });
@@ -109,6 +110,7 @@ test('garbage collection leaves exactly what a restore needs', async () => {
   await eventually(() => cluster.partition('orders')?.remote).toMatchObject({ startOffset: 4, endOffset: 8 });
   await eventually(counts).toEqual([1, 1, 1]);
   await eventually(() => cluster.keys('tail').length).toBeLessThanOrEqual(2);
+  await eventually(() => bucket.objects.has(firstCopy)).toBe(false);
   await cluster.backedUp();
   cluster.kill();
 

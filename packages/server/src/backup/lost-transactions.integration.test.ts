@@ -260,3 +260,18 @@ test('the recovery point advances with more open transactions than a request may
   await cluster.backedUp();
   await cluster.backedUp();
 });
+
+test('a round reports the transactions that begin or end during it, without a start time', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.admin.createTopics({ orders: { partitions: 1 } });
+  const { transactions } = must(cluster.node().broker).broker;
+  const begins = transactions.watchUnfinished();
+  const ends = await cluster.kafka.producer({ transactionalId: 'app' }).transaction(async (transaction) => {
+    await transaction.send('orders', { value: 'open' });
+    expect(begins()).toMatchObject([{ startedAt: -1 }]);
+    expect(transactions.watchUnfinished()()[0]?.startedAt).toBeGreaterThan(0);
+    return transactions.watchUnfinished();
+  });
+  await eventually(() => [...transactions.unfinished()]).toEqual([]);
+  expect(ends()).toMatchObject([{ startedAt: -1 }]);
+});

@@ -1,6 +1,6 @@
 import { KafkaError } from '@tidelog/client';
 import { BucketError, must } from '@tidelog/core';
-import { MemoryBucket, verifyBackup } from '@tidelog/remote';
+import { MemoryBucket, readCheckpoint, verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
@@ -289,4 +289,15 @@ test('a leader with a corrupt segment hands the upload over to an intact replica
   await cluster.produce('orders', numbers(2, 5));
   await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
   await expectWhole(cluster, 5);
+});
+
+test('a new controller continues from the copy of its last checkpoint', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  await cluster.stop(2);
+  await cluster.stop(1);
+  for (const key of cluster.keys('checkpoint')) cluster.bucket.objects.delete(key);
+  await cluster.start(1);
+  await eventually(() => cluster.keys('checkpoint')).not.toEqual([]);
+  const { partitions } = await readCheckpoint(cluster.bucket, must(cluster.keys('checkpoint').at(-1)));
+  expect([...partitions.values()]).toMatchObject([{ endOffset: 14 }]);
 });
