@@ -67,6 +67,8 @@ interface Download {
   readonly leaderEpoch: number;
   /** The offsets that the replica has lost before their upload. */
   readonly lost: LostRange | undefined;
+  /** See `LogTier.transactionsAfterLosses`. It is read before a rebuild discards the log. */
+  openAfterLosses?: ReadonlyMap<number, ReadonlySet<number>>;
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
   plan: DownloadPlan;
@@ -325,7 +327,10 @@ export class LeaderDownloads {
   async #restart(download: Download, entry: CheckpointEntry): Promise<void> {
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return;
-    if (download.plan.kind === 'rebuild') await this.#checkIntact(log, entry);
+    if (download.plan.kind === 'rebuild') {
+      await this.#checkIntact(log, entry);
+      download.openAfterLosses = await log.tier.transactionsAfterLosses();
+    }
     download.plan = { ...download.plan, kind: 'restart' };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
     if (await restartAtRemoteEnd(log, { ...this.#deps.storage, pointer, unless: isCanceled }))
@@ -362,11 +367,12 @@ export class LeaderDownloads {
       if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
       logger.error(
         { topic: log.topic, partition: log.partition, from, to },
-        `skipping lost records and aborting the transactions that are open there: ${content?.message ?? 'no backup'}`,
+        `skipping lost records, and aborting the transactions whose markers may be among them: ${content?.message ?? 'no backup'}`,
       );
       await restored.skipTo(
         to,
         to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
+        download.openAfterLosses?.get(to),
       );
     }
     await restored.merge(Chunks.join(batches));

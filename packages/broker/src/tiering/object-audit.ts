@@ -122,7 +122,7 @@ export class ObjectAudit {
       const sizeOf = this.#listing();
       for (const replica of ofTopic) {
         lost += await this.#auditSegments(replica, image, sizeOf, cleared).catch((error: unknown) =>
-          this.#onLost(replica, objectFault(error).key),
+          this.#onLost(replica, readFault(error)),
         );
       }
     }
@@ -184,23 +184,16 @@ export class ObjectAudit {
       if (!readsAll && (await sizeOf(key)) === objectSizeOf(segment)) continue;
       const fault = await readProducerSnapshot(bucket, segment)
         .then(async () => readsAll && (await Array.fromAsync(readSegment(bucket, segment), () => undefined)))
-        .catch((error: unknown) => this.#faultOf(error, key));
-      if (!(fault instanceof BucketError) || (await this.#uploadAgain(replica, segment))) continue;
+        .catch(readFault);
+      if (!(fault instanceof BucketError)) continue;
+      if (fault.isObjectFault && (await this.#uploadAgain(replica, segment))) continue;
       this.#suspect(key);
       cleared.delete(key);
-      this.#onLost(replica, key);
+      this.#onLost(replica, fault);
       // Only the broker that has read a corrupt object knows of it, whereas the leader notices a missing one too.
       if (replica.role === 'leader' || fault.kind === 'corrupt') lost++;
     }
     return lost;
-  }
-
-  /** A segment that the store denies, such as an archived one, must not keep the audit from the other segments. */
-  #faultOf(error: unknown, key: string): BucketError | undefined {
-    if (!(error instanceof BucketError) || error.kind !== 'denied') return objectFault(error);
-    const message = 'cannot read a segment in remote storage; run "tidelog remote verify"';
-    this.#log.write('error', 'denied', { key, reason: error.message }, message);
-    return undefined;
   }
 
   /** Uses the same key, which also repairs the earlier checkpoints. */
@@ -234,16 +227,21 @@ export class ObjectAudit {
     return true;
   }
 
-  #onLost(replica: Replica, key: string): number {
+  #onLost(replica: Replica, { key, isObjectFault, message }: BucketError): number {
     const { topic, partition, role } = replica;
     if (role !== 'leader') return 0;
-    this.#deps.replaceRemoteLog(replica);
+    if (isObjectFault) this.#deps.replaceRemoteLog(replica);
     this.#log.write(
       'error',
       'lost',
-      { topic, partition, key },
-      'an object is missing from remote storage or corrupt; run "tidelog remote verify"',
+      { topic, partition, key, reason: message },
+      'an object is missing from remote storage, corrupt or unreadable; run "tidelog remote verify"',
     );
     return 1;
   }
+}
+
+/** An object that the store denies, such as an archived one, must not keep the audit from the other objects. */
+function readFault(error: unknown): BucketError {
+  return error instanceof BucketError && error.kind === 'denied' ? error : objectFault(error);
 }

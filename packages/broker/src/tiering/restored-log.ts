@@ -53,10 +53,12 @@ export class RestoredLog {
 
   /**
    * Continues after lost records. The gap may hide abort markers, so its first offsets abort the open transactions. A
-   * later commit marker would otherwise make their records visible.
+   * later commit marker would otherwise make their records visible. `stillOpen` has the first offsets of the
+   * transactions that are known to continue after the gap.
    */
-  async skipTo(offset: number, partitionLeaderEpoch: number): Promise<void> {
-    await this.endTransactions(() => false, { partitionLeaderEpoch, timestamp: -1 }, offset);
+  async skipTo(offset: number, partitionLeaderEpoch: number, stillOpen?: ReadonlySet<number>): Promise<void> {
+    const outcome = (_: number, firstOffset: number) => (stillOpen?.has(firstOffset) === true ? undefined : false);
+    await this.endTransactions(outcome, { partitionLeaderEpoch, timestamp: -1 }, offset);
     await this.padTo(offset, partitionLeaderEpoch);
   }
 

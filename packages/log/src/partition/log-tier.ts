@@ -14,6 +14,7 @@ import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogTruncation, RemoteEnd, TruncateOptions } from './log-truncation.ts';
 import type { LogWriter } from './log-writer.ts';
+import { readProducers } from './producer-files.ts';
 import { SealedSegment } from './sealed-segment.ts';
 
 /** The parts of PartitionLog that LogTier uses. */
@@ -60,6 +61,21 @@ export class LogTier {
   /** The offsets of the segment files that have disappeared since the log was last restarted. */
   get lostRange(): LostRange | undefined {
     return this.#state.tier.lostRange;
+  }
+
+  /**
+   * Returns the first offsets of the transactions that were open at the start of each segment after a lost one. The
+   * producer snapshots have them, even if a marker was in the lost segment. Throws DiskError or LogOfflineError.
+   */
+  async transactionsAfterLosses(): Promise<Map<number, ReadonlySet<number>>> {
+    const { from, to } = this.lostRange ?? { from: 0, to: 0 };
+    const open = new Map<number, ReadonlySet<number>>();
+    for (const { baseOffset } of this.#state.segments.all) {
+      if (baseOffset <= from || baseOffset > to) continue;
+      const producers = await readProducers(this.#state, baseOffset);
+      open.set(baseOffset, new Set(Array.from(producers.entries(), (entry) => entry.currentTxnFirstOffset)));
+    }
+    return open;
   }
 
   /** See `Producers.unstable`. */

@@ -144,6 +144,42 @@ test('a transaction whose abort marker is in a lost segment stays aborted', asyn
   expect(await cluster.consume('lost')).not.toContain('aborted');
 });
 
+test.each(['before', 'after'])('a transaction that spans a lost segment can commit %s the loss', async (when) => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  await cluster.kafka.admin.alterConfig({ topic: 'lost' }, { 'internal.segment.bytes': 300 });
+  const log = () => must(cluster.node(2).broker?.broker.replicas.get('lost', 0)?.log);
+  const lose = async () => {
+    const { path } = must(
+      log()
+        .segments()
+        .findLast(({ baseOffset }) => baseOffset <= 9),
+    );
+    await cluster.stop(2);
+    cluster.disk(2).remove(path);
+    cluster.bucket.intercept = undefined;
+    await cluster.start(2);
+    await cluster.produce('lost', ['next']);
+  };
+  await producer.transaction(async (transaction) => {
+    for (const topic of ['intact', 'lost']) await transaction.send(topic, { value: 'transfer' });
+    await cluster.produce('lost', numbers(0, 4));
+    await cluster.backedUp();
+    cluster.bucket.intercept = ({ key }) => {
+      if (/^(tails\/2|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+    };
+    await cluster.produce('lost', numbers(4, 16));
+    if (when === 'after') await lose();
+  });
+  if (when === 'before') {
+    await eventually(() => log().lastStableOffset).toBe(18);
+    await lose();
+  }
+  await eventually(() => cluster.consume('intact')).toEqual(['first', 'transfer']);
+  await eventually(() => cluster.consume('lost')).toContain('next');
+  expect(await cluster.consume('lost')).toContain('transfer');
+});
+
 const loggedErrors = ({ lines }: BackedUpCluster): string =>
   JSON.stringify(lines.filter(({ level }) => level === 'error'));
 

@@ -183,6 +183,7 @@ test('an unreadable segment does not stop the repair of other segments', async (
     if (key === archived) throw new BucketError('denied', key, 'InvalidObjectState');
   };
   await eventually(() => JSON.stringify(cluster.lines)).toContain('InvalidObjectState');
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
   bucket.objects.delete(lost);
   await eventually(() => bucket.objects.has(lost)).toBe(true);
 });

@@ -65,19 +65,20 @@ test.each([
   { name: 'it has a known commit decision', isCommitting: true, isConsistent: true },
   { name: 'no coordinator has it', isConsistent: false },
   { name: 'the previous round has missed the partition', previousEnd: 5, wasComplete: false, isConsistent: false },
+  { name: 'the leader has changed', previousEnd: 5, leaderEpoch: 1, isConsistent: false },
 ])('an open transaction makes a checkpoint partial only if it hangs: $name', (situation) => {
-  const { isKnown = false, previousEnd = 10, wasComplete = true, isCommitting = false } = situation;
-  const image = imageWith({});
+  const { isKnown = false, previousEnd = 10, wasComplete = true, isCommitting = false, leaderEpoch = 0 } = situation;
+  const image = imageWith({ leaderEpoch });
   const empty = entryAt({ topicId, partition: 0 }, initialRemotePointer);
   const transactions = [{ producerId: 7, firstOffset: 5, startedAt: -1, isCommitting }];
   const round = {
     image,
     startImage: image,
     unreportedTopics: new Map(),
-    previous: new Map([[partitionId(empty), { ...empty, endOffset: previousEnd, isComplete: wasComplete }]]),
-    reported: new Map([
-      [partitionId(empty), { ...empty, endOffset: 10, leaderEpoch: 0, isComplete: true, transactions }],
+    previous: new Map([
+      [partitionId(empty), { ...empty, endOffset: previousEnd, leaderEpoch: 0, isComplete: wasComplete }],
     ]),
+    reported: new Map([[partitionId(empty), { ...empty, endOffset: 10, leaderEpoch, isComplete: true, transactions }]]),
     wasHeld: true,
     committingProducerIds: new Set<number>(),
     transactionStarts: new Map(isKnown ? [[7, -1]] : []),

@@ -85,7 +85,8 @@ export class CheckpointDraft {
     const { previous, transactionStarts, wasHeld } = this.#round;
     if (!wasHeld || !entry.isComplete || entry.transactions.length === 0) return false;
     const before = previous.get(partitionId(entry));
-    const newFrom = before?.isComplete === false ? Infinity : (before?.endOffset ?? 0);
+    const followsOutage = before !== undefined && (!before.isComplete || before.leaderEpoch !== entry.leaderEpoch);
+    const newFrom = followsOutage ? Infinity : (before?.endOffset ?? 0);
     return entry.transactions.some(
       (one) => one.firstOffset < newFrom && !one.isCommitting && !transactionStarts.has(one.producerId),
     );
