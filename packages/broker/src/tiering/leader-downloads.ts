@@ -357,7 +357,7 @@ export class LeaderDownloads {
     const { log } = restored;
     const batches: Chunks[] = [];
     const lost = coveringRange([download.lost, ...entry.gaps]);
-    for (const { from, to, content } of pieces.flatMap((piece) => [...splitAtHoles(piece, lost)])) {
+    for (const { from, to, content } of pieces.flatMap((piece) => splitAtHoles(piece, lost))) {
       if (content instanceof Chunks) {
         batches.push(content);
         continue;

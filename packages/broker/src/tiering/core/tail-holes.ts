@@ -10,19 +10,21 @@ interface Hole extends LostRange {
 }
 
 /** Splits a piece at its holes within `lost`. Other holes are the result of compaction. */
-export function* splitAtHoles(piece: TailPiece, lost: LostRange | undefined): Generator<TailPiece | Hole> {
+export function splitAtHoles(piece: TailPiece, lost: LostRange | undefined): (TailPiece | Hole)[] {
   const { content } = piece;
-  if (lost === undefined || !(content instanceof Chunks)) return yield piece;
+  if (lost === undefined || !(content instanceof Chunks)) return [piece];
+  const pieces: (TailPiece | Hole)[] = [];
   const isLost = (from: number, to: number): boolean => Math.max(from, lost.from) < Math.min(to, lost.to);
   let [from, end, start] = [piece.from, piece.from, 0];
   for (const { header, position } of batchesOf(content)) {
     if (isLost(end, header.baseOffset)) {
-      yield { from, to: end, content: content.slice(start, position) };
-      yield { from: end, to: header.baseOffset };
+      pieces.push({ from, to: end, content: content.slice(start, position) });
+      pieces.push({ from: end, to: header.baseOffset });
       [from, start] = [header.baseOffset, position];
     }
     end = header.nextOffset;
   }
-  yield { from, to: end, content: content.slice(start) };
-  if (isLost(end, piece.to)) yield { from: end, to: piece.to };
+  pieces.push({ from, to: end, content: content.slice(start) });
+  if (isLost(end, piece.to)) pieces.push({ from: end, to: piece.to });
+  return pieces;
 }
