@@ -166,3 +166,52 @@ test.for(['leader', 'followers'])('a backlog that has filled the disk of the %s 
     while (!(await queue.add(jobs).catch(() => false))) await application.sleep(5000);
   });
 });
+
+/** Starts a cluster with the queue `jobs`, and leaves `freeBytes` on each disk. */
+async function startWithSmallDisks(brokers: number, freeBytes: number) {
+  const overrides = { 'log.min.free.space': '50000', 'min.insync.replicas': String(Math.min(brokers, 2)) };
+  const { cluster, run } = await start(brokers, overrides);
+  await run((kafka) => kafka.queue('jobs').setUp());
+  for (const { disk } of cluster.nodes.map(({ dataVolumes }) => must(dataVolumes[0])))
+    disk.capacityBytes = disk.usedBytes() + freeBytes;
+  await cluster.runUntil(() => false, 3000);
+  return { cluster, run };
+}
+
+test.for([1, 3])('a backlog that has filled the disks of %i brokers can be retried', async (brokers) => {
+  const { run } = await startWithSmallDisks(brokers, 200_000);
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs', { backoff: () => 0 });
+    const jobs = Array.from({ length: 20 }, () => 'x'.repeat(100));
+    let added = 0;
+    for (; await queue.add(jobs).catch(() => false); await application.sleep(20)) added += jobs.length;
+    expect(added).toBeGreaterThan(100);
+    const ignore = (): void => undefined;
+    const failFourTimes = ({ attempt }: { attempt: number }): void => {
+      if (attempt <= 4) throw new Error('x'.repeat(1000));
+    };
+    queue.work(failFourTimes, { concurrency: 20, onCompleted: () => void added--, onFailed: ignore, onError: ignore });
+    while (added > 0) await application.sleep(500);
+  });
+});
+
+test('a queue whose reserve exceeds log.min.free.space frees the space of canceled jobs', async () => {
+  const { cluster, run } = await startWithSmallDisks(3, 600_000);
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    await kafka.admin.alterConfig({ topic: 'jobs' }, { 'min.cleanable.dirty.ratio': 1 });
+    for (let i = 0; i < 10; i++) await queue.add(Array.from({ length: 100 }, () => 1));
+    const add = (id: string) => queue.add('x'.repeat(5000), { id }).catch(() => false);
+    let added = 0;
+    for (; await add(`large-${added}`); await application.sleep(20)) added++;
+    expect(added).toBeGreaterThan(5);
+    // An idle leader's record triggers a compaction, and sends the reserve to followers that have restarted.
+    const endOffset = () => must(cluster.nodes[0]?.node?.broker?.broker.replicas.get('jobs', 0)).logEndOffset;
+    const idleAt = endOffset();
+    await application.sleep(65_000);
+    expect(endOffset()).toBe(idleAt + 1);
+    while (added > 0) await queue.cancel(`large-${--added}`);
+    // The first jobs fit into the reserve of the canceled ones.
+    for (let i = 0; i < 5; i++) while (!(await add(`next-${i}`))) await application.sleep(5000);
+  });
+});

@@ -78,5 +78,6 @@ function partitionResponse(result: PartitionResult, version: number, hint: Leade
     preferredReadReplica: result.preferredReadReplica ?? -1,
     records: result.records,
     hasAllTombstones: result.hasAllTombstones,
+    reservedBytes: result.reservedBytes,
   };
 }

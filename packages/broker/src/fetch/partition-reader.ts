@@ -40,6 +40,8 @@ export interface PartitionResult {
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number };
   /** True if a follower may skip the offset gaps in the records (see replication/core/full-copy.ts). */
   readonly hasAllTombstones?: boolean;
+  /** For a follower, with records. See `PartitionLog.reservedBytes`. */
+  readonly reservedBytes?: number | undefined;
   readonly preferredReadReplica?: number;
   readonly abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] | null;
 }
@@ -220,7 +222,8 @@ export class PartitionReader {
     const { records, release } = outcome;
     const isEmpty = records.byteLength === 0;
     const isFromDisk = !isEmpty && !outcome.fromMemory;
-    const result = { ...before, records, hasUnsentData: isEmpty, isFromDisk, release };
+    const reservedBytes = this.isFollower && !isEmpty ? replica.log?.reservedBytes : undefined;
+    const result = { ...before, records, hasUnsentData: isEmpty, isFromDisk, release, reservedBytes };
     if (this.isFollower && maySkipGaps(before, replica)) return { ...result, hasAllTombstones: true };
     return this.#withAborted(result, replica, outcome);
   }

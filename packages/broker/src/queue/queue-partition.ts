@@ -57,8 +57,6 @@ const minIdleWriteMs: Millis = 60_000;
 const minLocks = 32;
 const loadWaitMs: Millis = 200;
 const maxIndexedPerStep = 10_000;
-/** The lock and the tombstones of a job repeat its ID three times, and may have a batch header each. */
-const finishBytesPerIndexByte = 4;
 const maxJobBytes = 16 * 1024 * 1024;
 
 export class QueuePartition implements ReplicaWatcher {
@@ -99,6 +97,8 @@ export class QueuePartition implements ReplicaWatcher {
     this.core = new QueueCore(deps.world.random.below(2 ** 31), {
       maxLocks: () => this.#maxLocks,
       hasFreeMemory: () => deps.budget.used < deps.budget.max(),
+      unreservedDiskBytes: () => this.#unreservedDiskBytes,
+      isDiskFull: () => replica.log?.freeSpace === 'critical',
     });
     this.log = new QueueLog(deps.world, replica);
     this.#loading = this.#load().catch((error: unknown) => this.fail(errorMessage(error)));
@@ -150,9 +150,9 @@ export class QueuePartition implements ReplicaWatcher {
     const diskFull = ErrorCode.KAFKA_STORAGE_ERROR;
     if (!this.replica.hasDiskSpace) throw new ProtocolError(diskFull, this.replica.errorMessageFor(diskFull, -1));
     if (!this.#hasDiskReserve) {
-      const usage = `the queue is full: its replicas need ${this.#diskReserveBytes} bytes above log.min.free.space`;
+      const usage = `the queue is full: its replicas need ${this.core.reservedDiskBytes} bytes above log.min.free.space`;
       const fix = 'Add workers, purge jobs, or free disk space';
-      throw new ProtocolError(ErrorCode.POLICY_VIOLATION, `${usage} to finish and compact its jobs. ${fix}`);
+      throw new ProtocolError(ErrorCode.POLICY_VIOLATION, `${usage} to finish its jobs. ${fix}`);
     }
     if (this.#hasMemory(bytes)) return;
     const usage = `the queue is full: it has ${this.core.usedBytes} bytes and may use half of what other queues`;
@@ -257,7 +257,9 @@ export class QueuePartition implements ReplicaWatcher {
       if (this.#canSchedule)
         core.fireSchedules(decision, (schedule) => this.#deps.throttleSchedule(replica.topic, schedule));
       // Only an append rolls the active segment, and compaction cannot remove finished jobs before that.
-      if (decision.wall - this.#writtenAt > Math.max(replica.log?.config.segmentMs ?? 0, minIdleWriteMs))
+      // Without the disk reserve, the record also makes each replica compact its log and drop expired tombstones.
+      const idleMs = decision.wall - this.#writtenAt;
+      if (idleMs > minIdleWriteMs && (idleMs > (replica.log?.config.segmentMs ?? 0) || !this.#hasDiskReserve))
         core.configure({}, decision);
       if (now < this.#lockCheckAt) return 0;
       this.#lockCheckAt = now + tickMs / 2;
@@ -356,6 +358,7 @@ export class QueuePartition implements ReplicaWatcher {
   #onChanged(): void {
     if (!this.isLoaded) return;
     this.#reportBytes();
+    this.replica.log?.reserve(this.core.reservedDiskBytes);
     const wall = this.#deps.world.clock.wall();
     let { jobs, suspects } = this.core.available(wall);
     const waiting = this.#waiters.size;
@@ -392,13 +395,12 @@ export class QueuePartition implements ReplicaWatcher {
     return schedules.size > 0 && this.replica.hasDiskSpace && this.#hasDiskReserve && this.#hasMemory(-usedBytes / 11);
   }
 
-  /** Freeing the space of a job takes space first: for its lock and tombstones, and then for the compaction. */
-  get #diskReserveBytes(): number {
-    return finishBytesPerIndexByte * this.core.jobBytes + (this.replica.log?.compactionBytes ?? 0);
+  get #unreservedDiskBytes(): number {
+    return this.#deps.replicas.followerSpace.spareBytesOf(this.replica) - this.core.reservedDiskBytes;
   }
 
   get #hasDiskReserve(): boolean {
-    return this.#deps.replicas.followerSpace.spareBytesOf(this.replica) >= this.#diskReserveBytes;
+    return this.#unreservedDiskBytes > 0;
   }
 
   #hasMemory(bytes: number): boolean {

@@ -88,6 +88,7 @@ export function applyFetched(
     replica.followLeader(data);
     return { kind: 'idle' };
   }
+  log.reserve(data.reservedBytes);
   if (!replica.hasDiskSpace) {
     // Compaction and retention can free space only below the high watermark.
     replica.followLeader(data);

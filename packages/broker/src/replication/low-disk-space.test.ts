@@ -103,3 +103,11 @@ test("a follower with a full disk still follows the leader's high watermark and 
   await cluster.broker(1).request(DeleteRecords, { topics, timeoutMs: 0 });
   await until(() => follower.replicas.get('events', 0)?.logStartOffset === 1, 'the new log start offset');
 });
+
+test("a follower adopts the leader's reserved bytes, which make its compaction urgent", async () => {
+  await start(2);
+  await produce(cluster.broker(1), { topicId });
+  cluster.broker(1).replicas.get('events', 0)?.log?.reserve(123);
+  await produce(cluster.broker(1), { topicId });
+  expect(cluster.broker(2).replicas.get('events', 0)?.log?.reservedBytes).toBe(123);
+});

@@ -57,7 +57,7 @@ export class Replicas {
   readonly degraded: DegradedReplicas;
   readonly progress: ProgressMonitor;
   readonly isolation: IsolationMonitor;
-  readonly followerSpace: FollowerSpace = new FollowerSpace(() => this.#image);
+  readonly followerSpace: FollowerSpace;
   readonly #brokers: BrokerView;
   readonly #host: ReplicaHost;
   readonly #listeners: LeadershipListener[] = [];
@@ -79,6 +79,7 @@ export class Replicas {
     this.deadlines = new Deadlines(world, { keepTimerUntilClose: true });
     this.#rateLimitedLog = new RateLimitedLog(world, logger);
     this.#work = new MetadataTaskQueue(world);
+    this.followerSpace = new FollowerSpace(world.clock, () => this.#image);
     const { nodeId } = settings;
     this.quotas = new ReplicationQuotas({ clock: world.clock, settings });
     this.topicMetrics = new TopicMetrics(metrics, () => this.#image);

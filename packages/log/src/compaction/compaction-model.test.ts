@@ -3,7 +3,8 @@
  * key must be at its original offset, and the uncleanable section must be unchanged.
  */
 import { modelSeeds, SeededRandom } from '@tidelog/core';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { FreeSpaceMonitor } from '../shared/free-space-monitor.ts';
 import { CompactionModel, latestOf, readBack, type Entry } from '../testing/compaction-model.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 
@@ -79,10 +80,61 @@ function withoutAbortFlag({ offset, key, value, timestamp }: Entry): Partial<Ent
 
 test("an aborted transaction in the clean part of a log does not affect its producer's later records", () => run(110));
 
-test('compaction of random topics matches the model', async () => {
+/** Cleans a log whose high watermark is inside a sealed segment. The rest is then committed, or finally truncated. */
+async function runOnFullDisk(seed: number): Promise<void> {
+  const random = new SeededRandom(seed);
+  const fixture = await LogFixture.open({
+    seed,
+    config: {
+      cleanupPolicy: ['compact'],
+      compactsForSpace: true,
+      segmentBytes: 1000 + random.below(3000),
+      deleteRetentionMs: random.below(2) * 1000,
+    },
+    store: {
+      transactionVerification: false,
+      cleaner: { dedupeBufferBytes: random.below(3) === 0 ? 400 : 100_000 },
+    },
+  });
+  using _full = vi.spyOn(FreeSpaceMonitor.prototype, 'headroom', 'get').mockReturnValue(-1);
+  const { world } = fixture;
+  let log = fixture.log();
+  const model = new CompactionModel(fixture, random, 5 + random.below(40), seed % 2 === 0 ? ['none'] : undefined);
+  for (let round = 0; round < 4; round++) {
+    model.commits = true;
+    log.updateHighWatermark(log.logEndOffset);
+    for (let i = random.below(30); i >= 0; i--) await model.step(log);
+    if (round === 3 || random.below(2) === 0) while (await model.endOne(log));
+    model.commits = false;
+    for (let i = random.below(30); i >= 0; i--) await model.step(log);
+    const { highWatermark, lastStableOffset: stable } = log;
+    const before = await readBack(fixture, log);
+    await world.advance(61_000);
+    while (await world.run(fixture.store.cleaner.cleanFilthiest()));
+    expect(log.cleanPoint ?? 0, 'clean point').toBe(stable);
+    if (random.below(2) === 0) log = await (random.below(2) === 0 ? fixture.restart() : fixture.kill());
+    const { entries } = await readBack(fixture, log);
+    const isStable = ({ offset }: Entry): boolean => offset < stable;
+    const unstable = (all: readonly Entry[]): Entry[] => all.filter((entry) => !isStable(entry));
+    expect(latestOf(entries.filter(isStable)), 'committed values').toEqual(model.latest(stable));
+    expect(unstable(entries), 'uncommitted records').toEqual(unstable(before.entries));
+    expect(latestOf(entries), 'latest values').toEqual(model.latest());
+    if (round < 3) continue;
+    await world.run(log.truncateTo(highWatermark));
+    expect(log.logEndOffset, 'log end offset after the truncation').toBe(highWatermark);
+    log = await fixture.kill();
+    expect(latestOf((await readBack(fixture, log)).entries), 'values after it').toEqual(model.latest(highWatermark));
+  }
+  await world.run(fixture.store.close({ brokerEpoch: 1 }));
+}
+
+test.for([
+  ['random topics', run],
+  ['partly committed segments', runOnFullDisk],
+] as const)('compaction of %s matches the model', async ([, runSeed]) => {
   for (const seed of modelSeeds(8)) {
     try {
-      await run(seed);
+      await runSeed(seed);
     } catch (error) {
       throw new Error(`seed ${seed}`, { cause: error });
     }

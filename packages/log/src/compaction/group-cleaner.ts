@@ -4,7 +4,7 @@
  * preserve a producer's last sequence number or the group's last offset.
  */
 import { Chunks } from '@tidelog/core';
-import type { BatchHeader } from '@tidelog/protocol';
+import { batchHeaderLength, type BatchHeader } from '@tidelog/protocol';
 import { readMarker } from '../core/admission.ts';
 import {
   decideBatchRetention,
@@ -48,6 +48,35 @@ interface Filtered {
   readonly horizon: number | undefined;
 }
 
+/**
+ * Returns true if a cleaning would retain every record of a segment as it is. Returns false for a segment with
+ * transactions, which GroupCleaner must track, or with compressed batches.
+ */
+export function isUnchanged(run: CleaningRun, source: GroupSource, segment: Segment): Promise<boolean> {
+  const { map } = source;
+  const onBatch = (batch: SourceBatch): boolean => {
+    const { header } = batch;
+    if (header.isTransactional || header.isControl || header.codec !== 'none') return false;
+    const dropTombstones = hasPassedHorizon(header, expiryTimeOf(run, source, header));
+    const filter = new RecordFilter(batch.bytes.subarray(batchHeaderLength), header, { map, dropTombstones });
+    filter.run(Infinity);
+    return filter.kept === header.recordCount && (header.hasDeleteHorizon || !filter.keptTombstones);
+  };
+  return readBatches(segment, { ...run.reader([segment]), from: 0, onBatch });
+}
+
+/**
+ * Returns the time to compare with the batch's delete horizon. Returns -Infinity if a follower still needs the batch,
+ * so that the batch does not expire.
+ */
+function expiryTimeOf(run: CleaningRun, { clock }: GroupSource, header: BatchHeader): number {
+  if (header.lastOffset >= run.expiryEndOffset) return -Infinity;
+  // The batch's base timestamp is its delete horizon. Subtracting delete.retention.ms gives the time at which the
+  // horizon was set, and the batch ages from then on.
+  const setAt = Math.max(0, header.baseTimestamp - run.state.config.deleteRetentionMs);
+  return setAt + clock.ageOf(setAt);
+}
+
 export class GroupCleaner {
   readonly #run: CleaningRun;
   readonly #source: GroupSource;
@@ -75,13 +104,14 @@ export class GroupCleaner {
     const { map, lastRecords, endOffset } = this.#source;
     const isRemovable = this.#isRemovable(batch);
     if (header.baseOffset > map.latestOffset) return this.#copy(batch);
-    const expiryTime = this.#expiryTimeOf(header);
+    const expiryTime = expiryTimeOf(this.#run, this.#source, header);
     if (hasPassedHorizon(header, expiryTime)) this.#run.state.maintenance.mayLackTombstonesBelow(header.nextOffset);
     const retention = decideBatchRetention(
       header,
       {
         isRemovable,
-        isLastOfGroup: header.nextOffset >= endOffset,
+        // A truncation can make the last cleaned batch the end of the log.
+        isLastOfGroup: header.nextOffset >= Math.min(endOffset, map.latestOffset + 1),
         lastOfProducer: header.hasProducerId ? lastRecords.get(header.producerId) : undefined,
       },
       expiryTime,
@@ -154,20 +184,8 @@ export class GroupCleaner {
   }
 
   #filterOf(header: BatchHeader, payload: Buffer): RecordFilter {
-    const dropTombstones = hasPassedHorizon(header, this.#expiryTimeOf(header));
+    const dropTombstones = hasPassedHorizon(header, expiryTimeOf(this.#run, this.#source, header));
     return new RecordFilter(payload, header, { map: this.#source.map, dropTombstones });
-  }
-
-  /**
-   * Returns the time to compare with the batch's delete horizon. Returns -Infinity if a follower still needs the batch,
-   * so that the batch does not expire.
-   */
-  #expiryTimeOf(header: BatchHeader): number {
-    if (header.lastOffset >= this.#run.expiryEndOffset) return -Infinity;
-    // The batch's base timestamp is its delete horizon. Subtracting delete.retention.ms gives the time at which the
-    // horizon was set, and the batch ages from then on.
-    const setAt = Math.max(0, header.baseTimestamp - this.#run.state.config.deleteRetentionMs);
-    return setAt + this.#source.clock.ageOf(setAt);
   }
 
   #finish(batch: SourceBatch, { keepEmpty }: BatchRetention, filter: RecordFilter): Done {

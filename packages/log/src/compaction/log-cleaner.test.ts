@@ -195,7 +195,7 @@ test.for([true, false])('compactsForSpace=%s on a nearly full disk without appen
   const fixture = await LogFixture.open({ config });
   const log = fixture.log();
   await put(fixture, log, 20);
-  vi.spyOn(FreeSpaceMonitor.prototype, 'isFilling', 'get').mockReturnValue(true);
+  vi.spyOn(FreeSpaceMonitor.prototype, 'headroom', 'get').mockReturnValue(-1);
   onTestFinished(() => void vi.restoreAllMocks());
   await fixture.world.advance(61_000);
   await clean(fixture);
@@ -203,4 +203,93 @@ test.for([true, false])('compactsForSpace=%s on a nearly full disk without appen
   await clean(fixture);
   expect((await readBack(fixture, log)).entries).toHaveLength(compactsForSpace ? 2 : 20);
   expect(JSON.stringify(fixture.world.disk.list(log.path))).not.toContain('.deleted');
+});
+
+/** Opens a log with `compactsForSpace` on a disk of 100,000 bytes, of which 8,000 must stay free. */
+async function onSmallDisk() {
+  const config = { cleanupPolicy: ['compact'], compactsForSpace: true, minCleanableDirtyRatio: 1 } as const;
+  const fixture = await LogFixture.open({ config: { ...config, deleteRetentionMs: 0 } });
+  const { world, store } = fixture;
+  const log = fixture.log();
+  world.disk.capacityBytes = 100_000;
+  store.logDirs.setMinFreeSpace(['8000']);
+  await world.run(store.logDirs.refresh());
+  const write = async (keys: Iterable<string>, value: Buffer | null = Buffer.alloc(900)): Promise<void> => {
+    for (const key of keys) {
+      const records = [{ key: Buffer.from(key), value, timestamp: world.clock.wall() }];
+      fixture.append(log, Chunks.of(buildBatch({ records })));
+      await fixture.write();
+    }
+    log.updateHighWatermark(log.logEndOffset);
+    await world.advance(61_000);
+  };
+  return { fixture, log, write };
+}
+
+test('a log with compactsForSpace can be compacted with half of log.min.free.space', async () => {
+  const { fixture, log, write } = await onSmallDisk();
+  const { world, store } = fixture;
+  await write('aabbccddeeffgghh');
+  world.disk.capacityBytes = world.disk.usedBytes() + 4000;
+  await world.run(store.logDirs.refresh());
+  expect(await clean(fixture)).toBe(true);
+  expect((await readBack(fixture, log)).entries).toHaveLength(8);
+});
+
+test('compaction is urgent if the reserved bytes do not fit, and rewrites only segments with garbage', async () => {
+  const { fixture, log, write } = await onSmallDisk();
+  await write('abcdefghh');
+  expect(await clean(fixture)).toBe(false);
+  log.reserve(90_000);
+  const rewritten = new Set<number>();
+  fixture.world.disk.fault = (operation, path) => {
+    if (operation === 'write' && path.endsWith('.log.cleaned')) rewritten.add(Number(/\d{20}/.exec(path)));
+    return undefined;
+  };
+  expect(await clean(fixture)).toBe(true);
+  expect([...rewritten]).toEqual([6]);
+});
+
+test('an urgent cleaning removes an expired tombstone from an otherwise unchanged segment', async () => {
+  const { fixture, log, write } = await onSmallDisk();
+  log.reserve(90_000);
+  await write('a', null);
+  for (const keys of ['bcde', 'fg']) {
+    await write(keys);
+    await clean(fixture);
+  }
+  expect((await readBack(fixture, log)).entries.map(({ key }) => key).join('')).toBe('bcdefg');
+});
+
+test('urgent cleanings pause after a long one that freed nothing', async () => {
+  const { fixture, log, write } = await onSmallDisk();
+  const { world, store } = fixture;
+  log.reserve(90_000);
+  await write('abcdefgh');
+  store.cleaner.reconfigure({ ioMaxBytesPerSecond: 1 });
+  const cleaning = store.cleaner.cleanFilthiest();
+  await world.settle();
+  await world.advance(30_000);
+  store.cleaner.reconfigure({ ioMaxBytesPerSecond: Number.MAX_VALUE });
+  await world.advance(1000);
+  expect(await world.run(cleaning)).toBe(true);
+  await write('i');
+  expect(await clean(fixture)).toBe(false);
+  await world.advance(300_000);
+  expect(await clean(fixture)).toBe(true);
+});
+
+test('a log that is truncated to a clean point inside a segment ends there', async () => {
+  const { fixture, log, write } = await onSmallDisk();
+  log.reserve(90_000);
+  await write('a', null);
+  // The cleaner removes records without a key.
+  log.reconfigure({ ...fixture.config, cleanupPolicy: ['delete'] });
+  for (const value of ['removed', 'uncommitted']) await fixture.put(log, [value]);
+  log.reconfigure(fixture.config);
+  log.updateHighWatermark(2);
+  expect(await clean(fixture)).toBe(true);
+  expect([log.cleanPoint, log.logEndOffset]).toEqual([2, 3]);
+  await fixture.world.run(log.truncateTo(2));
+  expect(log.logEndOffset).toBe(2);
 });

@@ -31,6 +31,9 @@ export interface LogCleanerOptions {
 
 /** Limits how often a full disk makes the cleaner rewrite a log. */
 const urgentSegmentMs = 60_000;
+/** After a cleaning that frees less than this share of a log, urgent cleanings pause for a multiple of its duration. */
+const minGain = 0.01;
+const pausePerDuration = 10;
 
 interface Candidate {
   readonly state: LogState;
@@ -45,6 +48,8 @@ export class LogCleaner {
   readonly #metrics: CleanerMetrics;
   /** The logs whose cleaning has failed since the last backoff. */
   #failed = new Set<LogState>();
+  /** By the monotonic clock. See `minGain`. */
+  readonly #pausedUntil = new WeakMap<LogState, number>();
   #lastRun: number;
   #task: PeriodicTask | undefined;
   #lastPass: Promise<void> = Promise.resolve();
@@ -126,10 +131,10 @@ export class LogCleaner {
     for (const state of this.#options.logs()) {
       if (!isCleanable(state) || this.#failed.has(state)) continue;
       if (state.config.maxCompactionLagMs !== Infinity && !(await loadFirstTimestamps(state))) continue;
-      const isUrgent = state.config.compactsForSpace && state.isCompactionUrgent;
+      const isUrgent = this.#isUrgent(state);
       // A full disk can stop all appends, so the roll must not wait for one.
       if (isUrgent && isCleanable(state)) this.#options.rollIfOld(state, urgentSegmentMs);
-      const plan = planOf(state);
+      const plan = planOf(state, isUrgent);
       if (plan.cleanableBytes > 0 && plan.dirtyRatio > maxDirtyRatio) maxDirtyRatio = plan.dirtyRatio;
       if (plan.overdueMs > maxOverdueMs) maxOverdueMs = plan.overdueMs;
       const isWanted = isUrgent ? plan.cleanableBytes > 0 : isDue(plan, state.config);
@@ -142,11 +147,17 @@ export class LogCleaner {
     return best !== undefined && isCleanable(best.state) ? best : undefined;
   }
 
+  #isUrgent(state: LogState): boolean {
+    if (!state.config.compactsForSpace || !state.isCompactionUrgent) return false;
+    const isPaused = this.#options.world.clock.monotonic() < (this.#pausedUntil.get(state) ?? -Infinity);
+    return !isPaused || state.directory.freeSpace.level === 'critical';
+  }
+
   /** Cleans one log and returns true on success. */
   async #clean({ state }: Candidate): Promise<boolean> {
     const { world, logger } = this.#options;
     // Plan the cleaning again, because the log may have changed while the cleaner was choosing among the logs.
-    const plan = state.maintenance.canStart('clean') ? planOf(state) : undefined;
+    const plan = state.maintenance.canStart('clean') ? planOf(state, this.#isUrgent(state)) : undefined;
     if (plan === undefined || plan.cleanableBytes === 0) return false;
     const run = new CleaningRun(state, { throttler: this.#throttler, config: this.#config });
     const start = world.clock.monotonic();
@@ -157,6 +168,8 @@ export class LogCleaner {
       state.maintenance.onCleaned(Math.max(plan.firstDirtyOffset, result.cleanPoint));
       await this.points.write(state.directory);
       const tookMs = world.clock.monotonic() - start;
+      if (result.bytesAfter > (1 - minGain) * result.bytesBefore)
+        this.#pausedUntil.set(state, start + pausePerDuration * tookMs);
       this.#metrics.onCleaned({ result, tookMs });
       logger.info({ log: state.name, ...result, tookMs: Math.round(tookMs) }, 'log compacted');
       return true;
@@ -216,11 +229,12 @@ function recentFrom(state: LogState): number {
   return bytes > maxRecentBytes ? Infinity : (recent[0]?.baseOffset ?? Infinity);
 }
 
-function planOf(state: LogState): CleaningPlan {
-  const { offsets, config } = state;
+function planOf(state: LogState, isUrgent: boolean): CleaningPlan {
+  const { offsets, config, lastStableOffset } = state;
   const { cleanPoint } = state.maintenance;
-  const lastStableOffset = Math.min(
-    state.lastStableOffset,
+  const rewritableEndOffset = Math.min(
+    // On a full disk, the rest of a partly committed segment cannot be committed until a cleaning has freed space.
+    isUrgent ? offsets.end : lastStableOffset,
     cleaningBound(state),
     state.tier.pinnedFrom,
     recentFrom(state),
@@ -233,7 +247,8 @@ function planOf(state: LogState): CleaningPlan {
       clock.ageOf(segment.maxTimestamp < 0 ? segment.modifiedAt : segment.maxTimestamp, segment.modifiedAt),
     firstBatchAgeMs: () => (segment.firstTimestamp < 0 ? 0 : clock.ageOf(segment.firstTimestamp, segment.modifiedAt)),
   }));
-  return planCleaning({ segments, logStartOffset: offsets.localStart, lastStableOffset, cleanPoint, config });
+  const logStartOffset = offsets.localStart;
+  return planCleaning({ segments, logStartOffset, lastStableOffset, rewritableEndOffset, cleanPoint, config });
 }
 
 function countUncleanable(logs: Iterable<LogState>): [Record<string, string>, number][] {

@@ -2,6 +2,7 @@
  * Cleans one log. It builds the key map over the dirty section, then rewrites all segments up to the end of the map in
  * groups, and returns the offset where the next cleaning starts.
  */
+import { must } from '@tidelog/core';
 import { lastRecordsOfProducers } from '../core/compaction/batch-retention.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
@@ -10,7 +11,7 @@ import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
 import { CleanedSegment } from './cleaned-segment.ts';
 import type { CleaningRun } from './cleaning-run.ts';
-import { GroupCleaner } from './group-cleaner.ts';
+import { GroupCleaner, isUnchanged } from './group-cleaner.ts';
 import { MapBuilder } from './map-builder.ts';
 import { replaceSegments } from './replace-segments.ts';
 
@@ -41,7 +42,9 @@ interface Part {
 export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<CleaningResult> {
   const { state, config } = run;
   const all = state.segments.all.filter(({ baseOffset }) => baseOffset < plan.firstUncleanableOffset);
-  const aborted = state.abortedIn({ from: 0, to: plan.firstUncleanableOffset });
+  const endOffset = must(state.segments.all[all.length]).baseOffset;
+  // The last segment can have aborted transactions after the cleanable range, and its copy must index them too.
+  const aborted = state.abortedIn({ from: 0, to: endOffset });
   const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
   // Write the checkpoints before removing any data. After a crash, recovery from older checkpoints could need data that
   // this cleaning removes:
@@ -51,7 +54,7 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   await state.directory.saveCheckpoints?.();
   const cleanPoint = map.latestOffset + 1;
   const segments = all.filter(({ baseOffset }) => baseOffset < cleanPoint);
-  const parts = partsOf(state, segments, all[segments.length]?.baseOffset ?? plan.firstUncleanableOffset);
+  const parts = partsOf(state, segments, all[segments.length]?.baseOffset ?? endOffset);
   const { aging, world } = state.context;
   const shared = {
     map,
@@ -76,6 +79,9 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
   const first = segments[0];
   if (first === undefined) return 0;
   run.check(segments);
+  // A backlog can be far larger than its garbage.
+  if (state.config.compactsForSpace && segments.length === 1 && (await isUnchanged(run, source, first)))
+    return first.writtenBytes;
   const onWritten = (bytes: number): Promise<void> => run.onWritten(bytes, segments);
   const cleaned = new CleanedSegment(state, { first, buffer, onWritten });
   const cleaner = new GroupCleaner(run, source, cleaned);
@@ -101,7 +107,7 @@ function partsOf(state: LogState, segments: readonly Segment[], endOffset: numbe
     indexEntries: segment.indexes.offsets.count,
     timeIndexEntries: segment.indexes.times.count,
   }));
-  const groups = groupSegments(measured, endOffset, state.config);
+  const groups = groupSegments(measured, endOffset, state.segmentConfig);
   return groups.map((group, index) => ({
     segments: group.map(({ segment }) => segment),
     endOffset: groups[index + 1]?.[0]?.baseOffset ?? endOffset,

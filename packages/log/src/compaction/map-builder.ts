@@ -75,19 +75,22 @@ export class MapBuilder {
     if (!Buffer.isBuffer(payload) || payload.length > this.#run.config.ioBufferBytes / 8) {
       return this.#collectSlowly({ header, bytes }, payload);
     }
-    const collector = new KeyCollector({ payload, header }, { map: this.#map, from: this.#plan.firstDirtyOffset });
-    return collector.run(Infinity) === 'done' && this.#onSeen(header.lastOffset);
+    return this.#collectorOf(header, payload).run(Infinity) === 'done' && this.#onSeen(header.lastOffset);
   }
 
   async #collectSlowly({ header }: SourceBatch, payload: Buffer | Promise<Buffer>): Promise<boolean> {
-    const from = this.#plan.firstDirtyOffset;
-    const collector = new KeyCollector({ payload: await payload, header }, { map: this.#map, from });
+    const collector = this.#collectorOf(header, await payload);
     for (;;) {
       const collected = collector.run(recordsPerStep);
       if (collected === 'full') return false;
       if (collected === 'done') return this.#onSeen(header.lastOffset);
       if (this.#run.scheduler.mustYield) await this.#run.pause(this.#segments);
     }
+  }
+
+  #collectorOf(header: SourceBatch['header'], payload: Buffer): KeyCollector {
+    const { firstDirtyOffset: from, firstUncleanableOffset: to } = this.#plan;
+    return new KeyCollector({ payload, header }, this.#map, { from, to });
   }
 
   #onSeen(lastOffset: number): true {

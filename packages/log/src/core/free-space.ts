@@ -17,6 +17,14 @@ export function minFreeBytes(amounts: readonly string[], totalBytes: number): nu
   return bytes.length === 0 ? 0 : Math.min(...bytes);
 }
 
+/** A tiny minimum must not split a log into more segments than this per disk. */
+const maxSegmentsPerDisk = 1024;
+
+/** Returns the size of a segment whose copy fits at the level `critical`: half of the space that is free then. */
+export function copyableBytes(keep: number, totalBytes: number): number {
+  return keep === 0 ? Infinity : Math.max(keep / 4, totalBytes / maxSegmentsPerDisk);
+}
+
 export function nextFreeSpaceLevel(
   before: FreeSpaceLevel,
   { free, keep }: { readonly free: number; readonly keep: number },

@@ -216,7 +216,7 @@ export class LogAppender {
       timeIndexEntries: active.indexes.times.count,
     };
     const hasEvictedMany = this.#evictedSinceRoll >= evictedPerSegmentMax && active.sizeInBytes > 0;
-    if (!hasEvictedMany && !shouldRoll(facts, incoming, state.config, incoming.wallNow)) return;
+    if (!hasEvictedMany && !shouldRoll(facts, incoming, state.segmentConfig, incoming.wallNow)) return;
     const { segmentLimit, world } = state.context;
     const isOptional = !hasEvictedMany && canPostponeRoll(facts, incoming, state.segments.all.length);
     if (isOptional && !segmentLimit.admit(1, world.clock.monotonic())) return;

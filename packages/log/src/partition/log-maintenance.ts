@@ -28,6 +28,8 @@ export class LogMaintenance {
   #resumableFrom = 0;
   #uncleanable: string | undefined;
   #tombstoneBound: (() => number) | undefined;
+  /** See `PartitionLog.reservedBytes`. */
+  reservedBytes = 0;
 
   get isCleaning(): boolean {
     return this.#running.clean > 0;

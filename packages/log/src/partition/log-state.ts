@@ -136,15 +136,16 @@ export class LogState {
     return this.directory.freeSpace.isFilling || segmentLimit.isNearlyFull(world.clock.monotonic());
   }
 
-  /** The free space that a compaction needs, because it copies one segment at a time. */
-  get compactionBytes(): number {
-    return Math.min(this.sizeInBytes, this.config.segmentBytes);
+  /** The config for rolling and merging segments. With `compactsForSpace`, the copy of one must fit on a full disk. */
+  get segmentConfig(): LogConfig {
+    const { config } = this;
+    const segmentBytes = config.compactsForSpace ? this.directory.freeSpace.copyableBytes : Infinity;
+    return segmentBytes < config.segmentBytes ? { ...config, segmentBytes } : config;
   }
 
-  /** True if the disk is about to fill up, or to lack the space for compacting this log. */
+  /** True if the disk is about to fill up, counting the bytes that are reserved for this log as used. */
   get isCompactionUrgent(): boolean {
-    const { isFilling, headroom } = this.directory.freeSpace;
-    return isFilling || (this.config.compactsForSpace && headroom < this.compactionBytes);
+    return this.directory.freeSpace.headroom < this.maintenance.reservedBytes;
   }
 
   /** Returns a view that becomes stale when the log is truncated or closed, or when the segment leaves the log. */

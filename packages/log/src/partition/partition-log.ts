@@ -110,9 +110,13 @@ export class PartitionLog {
     return this.#state.directory.freeSpace.spareBytes;
   }
 
-  /** The free space that a compaction of this log needs. */
-  get compactionBytes(): number {
-    return this.#state.compactionBytes;
+  /** The spare bytes that the log's leader requires for new records. Compaction is urgent before they are used. */
+  get reservedBytes(): number {
+    return this.#state.maintenance.reservedBytes;
+  }
+
+  reserve(bytes: number): void {
+    this.#state.maintenance.reservedBytes = bytes;
   }
 
   get config(): LogConfig {

@@ -4,7 +4,13 @@
  * burst of writes cannot fill the disk unnoticed. The owners of the logs decide whether to reject writes.
  */
 import { DiskError, type Logger, type World } from '@tidelog/core';
-import { minFreeBytes, bytesUntilNextLevel, nextFreeSpaceLevel, type FreeSpaceLevel } from '../core/free-space.ts';
+import {
+  bytesUntilNextLevel,
+  copyableBytes,
+  minFreeBytes,
+  nextFreeSpaceLevel,
+  type FreeSpaceLevel,
+} from '../core/free-space.ts';
 
 export interface DiskSpace {
   readonly total: number;
@@ -24,6 +30,7 @@ export class FreeSpaceMonitor {
   #level: FreeSpaceLevel = 'normal';
   #writable = 0;
   #headroom = Infinity;
+  #copyableBytes = Infinity;
   #space: DiskSpace = { total: -1, usable: -1 };
   #query: Promise<void> | undefined;
 
@@ -43,6 +50,11 @@ export class FreeSpaceMonitor {
   /** The bytes by which the free space exceeded twice the minimum at the last query. It can be negative. */
   get headroom(): number {
     return this.#headroom;
+  }
+
+  /** The size of a segment that the cleaner can still copy after replication has stopped for lack of space. */
+  get copyableBytes(): number {
+    return this.#copyableBytes;
   }
 
   /** How many bytes can be written before the minimum is reached. Infinity if it is 0 or the free space is unknown. */
@@ -80,6 +92,7 @@ export class FreeSpaceMonitor {
     const before = this.#level;
     this.#level = nextFreeSpaceLevel(before, facts);
     this.#headroom = facts.free - 2 * facts.keep;
+    this.#copyableBytes = copyableBytes(facts.keep, this.#space.total);
     // The result may not include the bytes that were written during the query.
     const writtenSince = Number.isFinite(writableBefore) ? writableBefore - this.#writable : 0;
     this.#writable = bytesUntilNextLevel(this.#level, facts) - writtenSince;

@@ -39,6 +39,8 @@ const allCodecs: readonly Codec[] = ['none', 'none', 'gzip', 'snappy', 'lz4', 'z
 export class CompactionModel {
   /** All written records in offset order. */
   readonly written: Entry[] = [];
+  /** If false, appends leave the high watermark unchanged. */
+  commits = true;
   readonly #fixture: LogFixture;
   readonly #random: SeededRandom;
   readonly #keys: number;
@@ -123,7 +125,7 @@ export class CompactionModel {
     const outcome = this.#fixture.append(log, Chunks.of(bytes), { origin });
     if (outcome.kind !== 'accepted') throw new Error(JSON.stringify(outcome));
     await this.#fixture.write();
-    log.updateHighWatermark(log.logEndOffset);
+    if (this.commits) log.updateHighWatermark(log.logEndOffset);
     return outcome.firstOffset;
   }
 }

@@ -109,6 +109,8 @@ export const Fetch = api('Fetch', {
         // True if the leader still has every tombstone and transaction marker from the fetch offset on.
         // This field is specific to Tidelog, so its tag is far above Kafka's.
         hasAllTombstones: boolean({ since: 12, tag: 10_000 }),
+        // The spare space that the leader of a job queue requires for new jobs. It is specific to Tidelog too.
+        reservedBytes: int64({ since: 12, default: 0, tag: 10_001 }),
       }),
     }),
     nodeEndpoints: array(

@@ -1,5 +1,5 @@
 import { Chunks, must } from '@tidelog/core';
-import { buildBatch, JobOutcome, recordCursor } from '@tidelog/protocol';
+import { buildBatch, JobOutcome, maxSizeOfRecord, recordCursor } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { QueueCore, type AcquiredJob, type AcquireRequest } from './queue-core.ts';
 import { Decision, type JobRecord } from './queue-records.ts';
@@ -14,7 +14,14 @@ class Scenario {
   #nextToken = 0;
   maxLocks = Infinity;
   hasFreeMemory = true;
-  readonly #limits = { maxLocks: () => this.maxLocks, hasFreeMemory: () => this.hasFreeMemory };
+  unreservedDiskBytes = Infinity;
+  isDiskFull = false;
+  readonly #limits = {
+    maxLocks: () => this.maxLocks,
+    hasFreeMemory: () => this.hasFreeMemory,
+    unreservedDiskBytes: () => this.unreservedDiskBytes,
+    isDiskFull: () => this.isDiskFull,
+  };
   core = new QueueCore(1, this.#limits);
   now = 0;
   throttleMs = 0;
@@ -46,6 +53,10 @@ class Scenario {
     };
     this.decide((decision) => this.core.report(request, decision));
     return this.decide((decision) => this.core.acquire(request, Infinity, decision));
+  }
+
+  get logBytes(): number {
+    return this.#log.reduce((sum, record) => sum + maxSizeOfRecord(record), 0);
   }
 
   wait(ms: number): void {
@@ -277,4 +288,23 @@ test('adding the ID of a dead job replaces that job', () => {
   queue.decide((decision) => queue.core.add(jobOf('a'), decision));
   expect(queue.status).toMatchObject({ dead: 0, waiting: 1 });
   expect(queue.core.get(Buffer.from('a'))).toMatchObject({ state: 'waiting', offset: 3, stateOffset: 0 });
+});
+
+test.for([0, 20_000])('errors and stack traces use only the reserve and %i unreserved bytes', (unreserved) => {
+  const scenario = new Scenario(...'abcdefghij');
+  const held = scenario.fetch().map(({ token }) => token);
+  scenario.unreservedDiskBytes = unreserved;
+  const before = scenario.logBytes;
+  const failure = { outcome: JobOutcome.DEAD, error: '€'.repeat(1000), stack: 's'.repeat(4000) };
+  scenario.fetch({ held, outcomes: held.map((token) => ({ token, ...failure })) });
+  expect(scenario.logBytes - before).toBeGreaterThan(unreserved / 2);
+  expect(scenario.logBytes - before).toBeLessThan(unreserved + scenario.core.reservedDiskBytes);
+});
+
+test("no job starts while the leader's disk is full, but active jobs can finish", () => {
+  const scenario = new Scenario('a', 'b');
+  const { token } = must(scenario.fetch({ maxJobs: 1 })[0]);
+  scenario.isDiskFull = true;
+  expect(scenario.fetch({ held: [token], outcomes: [{ token, outcome: JobOutcome.COMPLETE }] })).toEqual([]);
+  expect(scenario.core.status(0)).toMatchObject({ waiting: 1, active: 0 });
 });

@@ -91,6 +91,10 @@ interface BrokerLimits {
   /** Returns the limit on `lockCount`. */
   readonly maxLocks: () => number;
   readonly hasFreeMemory: () => boolean;
+  /** Returns the disk space that is left after `reservedDiskBytes`. It can be negative. */
+  readonly unreservedDiskBytes: () => number;
+  /** Returns true if more locks would take the disk space that compaction needs. */
+  readonly isDiskFull: () => boolean;
 }
 
 interface TakeLimits extends Pick<AcquireRequest, 'maxJobs' | 'acceptsSuspect'> {
@@ -150,6 +154,9 @@ const maxInterruptions = 5;
 const maxBackoffDoublings = 7;
 const maxErrorLength = 1200;
 const maxStackLength = 4000;
+/** The disk space that is reserved for a job holds its lock, its tombstones, or its state with such an error. */
+const reservedErrorBytes = 100;
+const diskBytesPerIndexByte = 4;
 /** These limits keep one step from blocking the event loop. */
 const maxJobsPerStep = 1000;
 const maxSchedulesPerStep = 2;
@@ -159,7 +166,7 @@ const maxCopiedJobs = 4096;
 const minReclaimedRows = 4096;
 
 export class QueueCore {
-  readonly #maxLocks: () => number;
+  readonly #limits: BrokerLimits;
   readonly #workers = new Map<string, WorkerLocks>();
   /** The locks of workers, by row. */
   readonly #locks = new Map<number, { readonly worker: WorkerLocks; readonly token: number }>();
@@ -184,10 +191,10 @@ export class QueueCore {
   readonly alterReceipts: Receipts;
   readonly schedules = new Schedules();
 
-  constructor(seed: number, { maxLocks, hasFreeMemory }: BrokerLimits) {
-    this.addReceipts = new Receipts(keyPrefixes.addReceipt, hasFreeMemory);
-    this.alterReceipts = new Receipts(keyPrefixes.alterReceipt, hasFreeMemory);
-    this.#maxLocks = maxLocks;
+  constructor(seed: number, limits: BrokerLimits) {
+    this.addReceipts = new Receipts(keyPrefixes.addReceipt, limits.hasFreeMemory);
+    this.alterReceipts = new Receipts(keyPrefixes.alterReceipt, limits.hasFreeMemory);
+    this.#limits = limits;
     this.#jobs = new JobTable(seed);
   }
 
@@ -199,9 +206,9 @@ export class QueueCore {
     return this.#jobs.usedBytes + this.#otherBytes;
   }
 
-  /** The part of `usedBytes` that the jobs take. */
-  get jobBytes(): number {
-    return this.#jobs.usedBytes;
+  /** The disk space that finishing the jobs can take until compaction frees their payloads. */
+  get reservedDiskBytes(): number {
+    return diskBytesPerIndexByte * this.#jobs.usedBytes;
   }
 
   get allocatedBytes(): number {
@@ -215,7 +222,7 @@ export class QueueCore {
 
   /** Idle workers must leave most of the limit to locks. */
   get #maxIdleWorkers(): number {
-    return Math.min(maxIdleWorkers, this.#maxLocks() / 4);
+    return Math.min(maxIdleWorkers, this.#limits.maxLocks() / 4);
   }
 
   get #otherBytes(): number {
@@ -634,8 +641,7 @@ export class QueueCore {
   #finish(row: number, report: Omit<JobReport, 'token'>, decision: Decision): void {
     if (report.outcome === JobOutcome.COMPLETE) return this.#delete(row, decision);
     const next = { time: dueTimeOf(report, decision.wall), interruptions: 0 };
-    const { error = '', stack = '' } = report;
-    const failure = { error: error.slice(0, maxErrorLength), stack: stack.slice(0, maxStackLength) };
+    const failure = this.#failureOf(report, decision);
     const attempt = Math.min(this.#jobs.attempt.get(row) + 1, 0x7fff_ffff);
     switch (report.outcome) {
       case JobOutcome.RETRY:
@@ -647,6 +653,13 @@ export class QueueCore {
       default:
         return this.#change(row, {}, decision);
     }
+  }
+
+  /** Returns the error and stack trace to store. Compaction cannot free them, so they must not use the disk reserve. */
+  #failureOf({ error = '', stack = '' }: Partial<JobReport>, { bytes }: Decision): Record<'error' | 'stack', string> {
+    const failure = { error: error.slice(0, maxErrorLength), stack: stack.slice(0, maxStackLength) };
+    if (bytes + Buffer.byteLength(failure.error + failure.stack) <= this.#limits.unreservedDiskBytes()) return failure;
+    return { error: Buffer.from(failure.error).toString('utf8', 0, reservedErrorBytes), stack: '' };
   }
 
   #put(job: JobRecord, offset: number, wall: Millis): void {
@@ -753,9 +766,10 @@ export class QueueCore {
     const { isPaused, concurrency, rateMax } = this.#settings;
     const active = this.#locks.size + this.#memberLocks.size;
     // Idle workers can exceed their share after the limit has shrunk, and must not stop the queue.
-    const freeLocks = Math.max(this.#maxLocks() - this.lockCount, active === 0 ? 1 : 0);
+    const freeLocks = Math.max(this.#limits.maxLocks() - this.lockCount, active === 0 ? 1 : 0);
     const free = Math.min(Math.min(concurrency || Infinity, maxActiveJobs) - active, freeLocks);
-    return isPaused ? 0 : Math.max(0, Math.min(free, (rateMax || Infinity) - this.#startedInWindow(wall)));
+    if (isPaused || this.#limits.isDiskFull()) return 0;
+    return Math.max(0, Math.min(free, (rateMax || Infinity) - this.#startedInWindow(wall)));
   }
 
   /** A window also ends if the clock steps back by its length. */

@@ -151,6 +151,8 @@ export class Decision {
   #nextOffset: number;
   #batchBytes = Infinity;
   readonly batches: RecordInput[][] = [];
+  /** An upper bound on the size of the records so far. */
+  bytes = 0;
   /** Jobs are due by the wall clock. */
   readonly wall: Millis;
   /** Locks expire by the monotonic clock. */
@@ -172,6 +174,7 @@ export class Decision {
     }
     this.batches.at(-1)?.push(...records);
     this.#batchBytes += size;
+    this.bytes += size;
     this.#nextOffset += records.length;
     return this.#nextOffset - records.length;
   }

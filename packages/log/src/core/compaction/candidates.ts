@@ -22,6 +22,8 @@ export interface CleanableLog {
   readonly logStartOffset: number;
   /** Transactions at or after this offset may be open, or their markers may not be replicated yet. */
   readonly lastStableOffset: number;
+  /** Only segments that end at or below this offset may be rewritten. */
+  readonly rewritableEndOffset: number;
   /** The offset where the last cleaning ended, or undefined if the log was never cleaned. */
   readonly cleanPoint: number | undefined;
   readonly config: LogConfig;
@@ -29,7 +31,7 @@ export interface CleanableLog {
 
 export interface CleaningPlan {
   readonly firstDirtyOffset: number;
-  /** The exclusive end of the cleanable range. It is always a segment's base offset. */
+  /** The exclusive end of the cleanable range. It can be inside a segment, whose later records are copied. */
   readonly firstUncleanableOffset: number;
   readonly cleanBytes: number;
   readonly cleanableBytes: number;
@@ -40,7 +42,7 @@ export interface CleaningPlan {
 }
 
 export function planCleaning(log: CleanableLog): CleaningPlan {
-  const { segments, logStartOffset, lastStableOffset, config } = log;
+  const { segments, logStartOffset, lastStableOffset, rewritableEndOffset, config } = log;
   const firstDirtyOffset = Math.max(log.cleanPoint ?? 0, logStartOffset);
   let end = 0;
   let cleanBytes = 0;
@@ -49,11 +51,12 @@ export function planCleaning(log: CleanableLog): CleaningPlan {
   for (; end < segments.length - 1; end++) {
     const segment = segments[end] as CleanableSegment;
     const nextOffset = (segments[end + 1] as CleanableSegment).baseOffset;
-    if (nextOffset > lastStableOffset || segment.baseOffset > firstDirtyOffset + offsetsMax) break;
+    if (nextOffset > rewritableEndOffset || segment.baseOffset > firstDirtyOffset + offsetsMax) break;
     if (nextOffset <= firstDirtyOffset) {
       cleanBytes += segment.sizeInBytes;
       continue;
     }
+    if (Math.max(segment.baseOffset, firstDirtyOffset) >= lastStableOffset) break;
     if (config.minCompactionLagMs > 0 && segment.minAgeMs() < config.minCompactionLagMs) break;
     cleanableBytes += segment.sizeInBytes;
     if (config.maxCompactionLagMs !== Infinity) maxAgeMs = Math.max(maxAgeMs, segment.firstBatchAgeMs());
@@ -61,7 +64,7 @@ export function planCleaning(log: CleanableLog): CleaningPlan {
   const total = cleanBytes + cleanableBytes;
   return {
     firstDirtyOffset,
-    firstUncleanableOffset: segments[end]?.baseOffset ?? firstDirtyOffset,
+    firstUncleanableOffset: Math.min(segments[end]?.baseOffset ?? firstDirtyOffset, lastStableOffset),
     cleanBytes,
     cleanableBytes,
     dirtyRatio: total === 0 ? 0 : cleanableBytes / total,

@@ -35,7 +35,7 @@ describe('the cleanable range', () => {
     firstBatchAgeMs: () => 5000 - time,
   });
   const segments = [segment(0, 1000), segment(10, 2000), segment(20, 3000), segment(30, 4000)];
-  const facts = { segments, logStartOffset: 0, lastStableOffset: 40, cleanPoint: undefined };
+  const facts = { segments, logStartOffset: 0, lastStableOffset: 40, rewritableEndOffset: 40, cleanPoint: undefined };
   const plan = (log: Partial<CleanableLog>, config = {}): CleaningPlan =>
     planCleaning({ ...facts, ...log, config: { ...defaultLogConfig, ...config } });
 
@@ -51,8 +51,14 @@ describe('the cleanable range', () => {
     expect(plan({ cleanPoint: 5, logStartOffset: 12 })).toMatchObject({ firstDirtyOffset: 12, cleanableBytes: 200 });
   });
 
-  test('excludes a segment that extends past the last stable offset', () => {
-    expect(plan({ lastStableOffset: 29 })).toMatchObject({ firstUncleanableOffset: 20 });
+  test('excludes a segment that must not be rewritten', () => {
+    expect(plan({ rewritableEndOffset: 29 })).toMatchObject({ firstUncleanableOffset: 20 });
+  });
+
+  test('ends at the last stable offset, and is empty once the log is clean up to there', () => {
+    expect(plan({ lastStableOffset: 29 })).toMatchObject({ firstUncleanableOffset: 29, cleanableBytes: 300 });
+    expect(plan({ lastStableOffset: 20 })).toMatchObject({ firstUncleanableOffset: 20, cleanableBytes: 200 });
+    expect(plan({ lastStableOffset: 29, cleanPoint: 29 })).toMatchObject({ cleanableBytes: 0 });
   });
 
   test('excludes segments newer than min.compaction.lag.ms', () => {

@@ -6,6 +6,7 @@
  *   slot   hash i32 x 4 | offset - baseOffset + 1, u32 (0: empty)       first probe: (hash[1] ^ hash[3]) / 2^32 * slots
  */
 import { RecordCursor, type BatchHeader } from '@tidelog/protocol';
+import type { OffsetRange } from '../transaction-index.ts';
 import { KeyHash } from './key-hash.ts';
 
 const wordsPerSlot = 5;
@@ -104,12 +105,14 @@ export class KeyCollector {
   readonly #cursor: RecordCursor;
   readonly #map: KeyMap;
   readonly #from: number;
+  readonly #to: number;
 
-  /** Records below `from` are already clean and are skipped. */
-  constructor(cursor: { payload: Buffer; header: BatchHeader }, { map, from }: { map: KeyMap; from: number }) {
+  /** Skips the records below `from`, which are clean, and those from `to` on, which may be uncommitted. */
+  constructor(cursor: { payload: Buffer; header: BatchHeader }, map: KeyMap, { from, to }: OffsetRange) {
     this.#cursor = new RecordCursor(cursor.payload, cursor.header);
     this.#map = map;
     this.#from = from;
+    this.#to = to;
   }
 
   /** Processes up to `limit` records. Throws ProtocolError if the records are malformed. */
@@ -119,7 +122,7 @@ export class KeyCollector {
     for (let left = limit; left > 0; left--) {
       if (!cursor.next()) return 'done';
       const { offset, keyAt, keyLength, bytes } = cursor;
-      if (keyLength < 0 || offset < this.#from) continue;
+      if (keyLength < 0 || offset < this.#from || offset >= this.#to) continue;
       if (!map.put(bytes, { start: keyAt, end: keyAt + keyLength, offset })) return 'full';
     }
     return 'more';
