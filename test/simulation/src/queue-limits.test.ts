@@ -190,8 +190,12 @@ test.for([1, 3])('a backlog that has filled the disks of %i brokers can be retri
     const failFourTimes = ({ attempt }: { attempt: number }): void => {
       if (attempt <= 4) throw new Error('x'.repeat(1000));
     };
-    queue.work(failFourTimes, { concurrency: 20, onCompleted: () => void added--, onFailed: ignore, onError: ignore });
-    while (added > 0) await application.sleep(500);
+    await new Promise<void>((resolve) => {
+      const onCompleted = (): void => {
+        if (--added === 0) resolve();
+      };
+      queue.work(failFourTimes, { concurrency: 20, onCompleted, onFailed: ignore, onError: ignore });
+    });
   });
 });
 
