@@ -293,3 +293,20 @@ test('a log that is truncated to a clean point inside a segment ends there', asy
   await fixture.world.run(log.truncateTo(2));
   expect(log.logEndOffset).toBe(2);
 });
+
+test("a producer's last committed batch is still a duplicate after its uncommitted batch is truncated", async () => {
+  const { fixture, log, write } = await onSmallDisk();
+  const batchOf = (key: string, baseSequence: number): Chunks => {
+    const records = [{ key: Buffer.from(key), value: Buffer.alloc(1), timestamp: fixture.world.clock.wall() }];
+    return Chunks.of(buildBatch({ records, producerId: 7, producerEpoch: 0, baseSequence }));
+  };
+  log.reserve(90_000);
+  fixture.append(log, batchOf('a', 0));
+  await write('a', null);
+  fixture.append(log, batchOf('b', 1));
+  await fixture.write();
+  expect(await clean(fixture)).toBe(true);
+  const restarted = await fixture.restart();
+  await fixture.world.run(restarted.truncateTo(2));
+  expect(fixture.append(restarted, batchOf('a', 0))).toMatchObject({ kind: 'duplicate' });
+});

@@ -60,7 +60,7 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
     map,
     clock: aging.read(),
     transactions: new CleanedTransactions(aborted),
-    lastRecords: lastRecordsOfProducers(state.producers.entries()),
+    lastRecords: lastRecordsOfProducers(state.producers.entries(), state.offsets.highWatermark),
     deleteHorizon: Math.min(aging.timestampOf(world.clock.wall()) + state.config.deleteRetentionMs, horizonMax),
   };
   const buffer = Buffer.allocUnsafe(config.ioBufferBytes);

@@ -5,11 +5,11 @@
  */
 import type { BatchHeader } from '@tidelog/protocol';
 import type { ProducerEntry } from '../producer-entry.ts';
-import { lastOffsetOf } from '../producer-entry.ts';
+import { batchAt, batchCountOf, lastOffsetOf } from '../producer-entry.ts';
 
 /** The last record of a producer, which the cleaner must retain so that the producer state can be rebuilt. */
 export interface LastRecord {
-  /** The offset of the producer's last data record, or -1 if only a marker remains. */
+  /** The offset of the producer's last committed data record, or -1 if only a marker remains. */
   readonly lastDataOffset: number;
   readonly producerEpoch: number;
 }
@@ -44,10 +44,17 @@ export function hasPassedHorizon(header: BatchHeader, wallNow: number): boolean 
   return header.hasDeleteHorizon && header.baseTimestamp <= wallNow;
 }
 
-export function lastRecordsOfProducers(entries: Iterable<ProducerEntry>): Map<number, LastRecord> {
+/** An uncommitted batch does not replace a producer's last committed one, because a truncation can remove it. */
+export function lastRecordsOfProducers(
+  entries: Iterable<ProducerEntry>,
+  highWatermark: number,
+): Map<number, LastRecord> {
   const lasts = new Map<number, LastRecord>();
   for (const entry of entries) {
-    lasts.set(entry.producerId, { lastDataOffset: lastOffsetOf(entry), producerEpoch: entry.producerEpoch });
+    let lastDataOffset = lastOffsetOf(entry);
+    for (let index = batchCountOf(entry) - 2; index >= 0 && lastDataOffset >= highWatermark; index--)
+      lastDataOffset = batchAt(entry, index).lastOffset;
+    lasts.set(entry.producerId, { lastDataOffset, producerEpoch: entry.producerEpoch });
   }
   return lasts;
 }
