@@ -183,6 +183,25 @@ test('a job that crashes late is dead although its queue has a backlog of long j
   expect(await run((kafka) => Array.fromAsync(kafka.queue('videos').dead()))).toMatchObject([{ id: 'crashing' }]);
 });
 
+test('a suspect whose slot a long job has taken ends the pause, and runs after that job', async () => {
+  const { run } = await startWithSuspect();
+  await run(async (kafka, application) => {
+    await application.sleep(2 * fast.lockMs);
+    await kafka.queue('videos').add('long');
+    await kafka.queue('reports').add('report');
+    await new Promise<void>((resolve) => kafka.queue('reports').work(() => (resolve(), application.sleep(15_000))));
+    const started: unknown[] = [];
+    kafka.queue('videos').work(({ value }) => (started.push(value), application.sleep(60_000)));
+    kafka.queue('mail').work(() => undefined);
+    await application.sleep(2000);
+    await kafka.queue('mail').add(Array.from({ length: 100 }, () => 'short'));
+    await application.sleep(40_000);
+    expect([started, await kafka.queue('mail').counts()]).toMatchObject([['long'], { pending: 0 }]);
+    await application.sleep(30_000);
+    expect(started).toEqual(['long', 'suspect']);
+  });
+});
+
 test('canceling a suspect that waits for the running jobs ends the pause', async () => {
   const { run } = await startWithSuspect();
   const waitedMs = await run(async (kafka, application) => {

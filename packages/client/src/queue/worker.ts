@@ -223,6 +223,11 @@ export class Worker implements AsyncDisposable {
     return Math.max(0, Math.min(this.#concurrency - taken, maxJobsPerRequest));
   }
 
+  /** True if the suspect is due, but the jobs that the worker has fetched during the wait occupy all slots. */
+  get #isSuspectBlocked(): boolean {
+    return this.#suspectPhase === 'due' && this.#running.size > this.#concurrency;
+  }
+
   get #isIdle(): boolean {
     return this.#state === 'working' && !this.#isThrottled && this.#startedJobs === 0;
   }
@@ -237,7 +242,7 @@ export class Worker implements AsyncDisposable {
   get #isAlone(): boolean {
     const { isolation } = this.#host.idle;
     const runsLostJob = this.#running.size + this.#results.length > this.#held.size;
-    if (this.#isStopping || runsLostJob) return false;
+    if (this.#isStopping || runsLostJob || this.#isSuspectBlocked) return false;
     return this.#suspect?.isExclusive ? isolation.isAlone(this.#idle) : isolation.workers.size === 1;
   }
 
@@ -358,6 +363,8 @@ export class Worker implements AsyncDisposable {
       // After a failed request, the leader would still count a crash of another job against the former suspect.
       const mustStayPaused = this.#pending !== undefined && idle.isolation.isExclusive && this.#idle.isReportedAlone();
       if (!hadSuspect && this.#suspect === undefined && !mustStayPaused) idle.isolation.release(this.#idle);
+      // The jobs that block the suspect can run for hours.
+      if (this.#isSuspectBlocked && !this.#idle.isReportedAlone()) idle.isolation.release(this.#idle);
     }
   }
 
@@ -417,6 +424,14 @@ export class Worker implements AsyncDisposable {
     this.#start(suspect);
   }
 
+  /** Isolates a suspect that is no longer blocked. If another suspect is isolated by now, it runs as an ordinary job. */
+  #resumeSuspect(): void {
+    if (this.#suspect === undefined || this.#suspectPhase !== 'due' || this.#isSuspectBlocked) return;
+    if (this.#isStopping || this.#host.idle.isolation.resumeExclusive(this.#idle)) return;
+    this.#start(this.#suspect);
+    this.#endProbation();
+  }
+
   /** The next request releases the slot, so that the leader learns first that the job is no longer alone. */
   #endProbation(): void {
     this.#deadlines.cancel(this.#suspectTimer);
@@ -441,6 +456,7 @@ export class Worker implements AsyncDisposable {
     this.#running.delete(delivery);
     if (this.#held.has(delivery.token)) this.#results.push(result);
     if (this.#suspect === delivery) this.#endProbation();
+    this.#resumeSuspect();
     this.#host.idle.isolation.wakeOwner();
     if (this.#running.size === 0) this.#leave();
     this.#schedule();
