@@ -339,3 +339,19 @@ test('a queue whose reserve exceeds log.min.free.space frees the space of cancel
     for (let i = 0; i < 5; i++) while (!(await add(`next-${i}`))) await application.sleep(5000);
   });
 });
+
+test('a worker is unhealthy while a full disk keeps its due jobs from starting', async () => {
+  const { cluster, run } = await start(1, { 'log.min.free.space': '400000' });
+  await run((kafka) => kafka.queue('jobs').add('due'));
+  const { disk } = must(cluster.nodes[0]?.dataVolumes[0]);
+  disk.capacityBytes = disk.usedBytes() + 190_000;
+  await cluster.runUntil(() => false, 5000);
+  await run(async (kafka, application) => {
+    const worker = kafka.queue('jobs').work(() => undefined);
+    await application.sleep(15_000);
+    expect(worker.health().problems).toEqual([expect.stringContaining("the broker's disk is full")]);
+    disk.capacityBytes += 10_000_000;
+    await application.sleep(15_000);
+    expect(worker.health().isHealthy).toBe(true);
+  });
+});

@@ -173,7 +173,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: A transaction that no coordinator knows blocks read_committed consumers
-          description: Run "tidelog transactions find-hanging", which prints the command that aborts the transaction.
+          description: Run "tidelog transactions find-hanging --max-transaction-timeout 0", which prints the command that ends it.
           runbook_url: docs/troubleshooting.md#open-or-hanging-transaction
       - alert: TidelogLimitReached
         expr: max by (kafka_cluster, instance) (tidelog_health_findings{job="tidelog",cause="limit-reached"}) > 0

@@ -101,7 +101,14 @@ export async function fetchAsWorker(
       ...empty,
       errorCode: ErrorCode.NONE,
       responses: [{ topicId: replica.topicId, partitions: [partition] }],
-      worker: { lost, jobs, quotaDelayMs, hasJobs: available.jobs > 0, hasSuspects: available.suspects > 0 },
+      worker: {
+        lost,
+        jobs,
+        quotaDelayMs,
+        hasJobs: available.jobs > 0,
+        hasSuspects: available.suspects > 0,
+        isDiskFull: core.isStoppedByDisk,
+      },
     };
   } catch (error) {
     return { ...empty, ...rejection(deps, error, context) };

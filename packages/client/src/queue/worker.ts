@@ -66,6 +66,8 @@ export class Worker implements AsyncDisposable {
   #holdUp: { readonly since: Millis; readonly timer: Deadline } | undefined;
   /** True from sending a request with `isAlone` until one without it succeeds. */
   #hasSentAlone = false;
+  /** Set while the leader reports that its full disk keeps due jobs from starting. */
+  #diskFullSince: Millis | undefined;
   #nextToken = 0;
   /** The most jobs to acquire at once. It shrinks after a failure, because the response may have been too slow. */
   #maxJobs = maxJobsPerRequest;
@@ -134,7 +136,8 @@ export class Worker implements AsyncDisposable {
   /**
    * Reports problems that keep the worker from making progress, for use in a health check: a non-retriable error, 10
    * seconds without a successful request, a failing deserializer, or 10 seconds in which the worker has due jobs but
-   * runs none, because the client isolates a job that may crash the process. Sends no request.
+   * runs none, because the client isolates a job that may crash the process or the broker's disk is full. Sends no
+   * request.
    */
   health(): ConsumerHealth {
     const { problems } = this.#runner;
@@ -151,6 +154,9 @@ export class Worker implements AsyncDisposable {
       const reason = 'the client isolates a job that may crash the process';
       problems.push(`Cannot acquire jobs for ${Math.round(heldUpMs / 1000)} s: ${reason}`);
     }
+    const stoppedMs = now - (this.#diskFullSince ?? now);
+    if (stoppedMs > unresponsiveAfterMs && this.#isIdle)
+      problems.push(`Cannot acquire jobs for ${Math.round(stoppedMs / 1000)} s: the broker's disk is full`);
     return { isHealthy: problems.length === 0, problems };
   }
 
@@ -378,6 +384,8 @@ export class Worker implements AsyncDisposable {
     this.#ready.resolve();
     if (this.#holdUp !== undefined && this.#hasJobs && !response.hasJobs) this.#host.idle.isolation.wakeOwner();
     ({ hasJobs: this.#hasJobs, hasSuspects: this.#hasSuspects } = response);
+    if (response.isDiskFull) this.#diskFullSince ??= this.#host.cluster.world.clock.monotonic();
+    else this.#diskFullSince = undefined;
     for (const result of results) if (!rejected.has(result.report.token)) this.#onConfirmed(result);
     for (const token of response.lost) this.#onLost(token);
     if (response.quotaDelayMs > 0) this.#throttle(response.quotaDelayMs);

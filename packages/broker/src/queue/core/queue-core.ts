@@ -418,6 +418,11 @@ export class QueueCore {
     return { jobs: Math.min(capacity, this.#count(priorityLists)), suspects };
   }
 
+  /** True if a full disk keeps due jobs from starting. */
+  get isStoppedByDisk(): boolean {
+    return this.#limits.isDiskFull() && !this.#settings.isPaused && this.#count([List.SUSPECT, ...priorityLists]) > 0;
+  }
+
   cancel(id: Buffer, decision: Decision): boolean {
     const row = this.#jobs.find(id);
     if (row !== 0) this.#delete(row, decision);
