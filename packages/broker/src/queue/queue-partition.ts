@@ -150,7 +150,8 @@ export class QueuePartition implements ReplicaWatcher {
     const diskFull = ErrorCode.KAFKA_STORAGE_ERROR;
     if (!this.replica.hasDiskSpace) throw new ProtocolError(diskFull, this.replica.errorMessageFor(diskFull, -1));
     if (!this.#hasDiskReserve) {
-      const usage = `the queue is full: its replicas need ${this.core.reservedDiskBytes} bytes above log.min.free.space`;
+      const { reservedDiskBytes } = this.core;
+      const usage = `the queue is full: its replicas need ${reservedDiskBytes} bytes above log.min.free.space`;
       const fix = 'Add workers, purge jobs, or free disk space';
       throw new ProtocolError(ErrorCode.POLICY_VIOLATION, `${usage} to finish its jobs. ${fix}`);
     }

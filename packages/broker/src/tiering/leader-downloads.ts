@@ -366,8 +366,8 @@ export class LeaderDownloads {
       if (to <= log.nextOffset) continue;
       if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
       logger.error(
-        { topic: log.topic, partition: log.partition, from, to },
-        `skipping lost records, and aborting the transactions whose markers may be among them: ${content?.message ?? 'no backup'}`,
+        { topic: log.topic, partition: log.partition, from, to, reason: content?.message ?? 'they have no backup' },
+        'skipping lost records, and aborting the transactions whose markers may be among them',
       );
       await restored.skipTo(
         to,
@@ -464,7 +464,8 @@ function adviceFor(error: unknown): string {
     return 'Set remote.skip.corrupt=true to abort the transaction in this partition, even though it may have committed';
   if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';
   return parseKey(error.key)?.kind === 'checkpoint'
-    ? 'Both copies of the checkpoint are lost. If this persists after a restore, repeat the restore, which then uses another checkpoint'
+    ? 'Both copies of the checkpoint are lost. If this persists after a restore, repeat the restore, ' +
+        'which then uses another checkpoint'
     : 'Put the object back, or set remote.skip.corrupt=true to continue without its records';
 }
 

@@ -432,7 +432,7 @@ export class Worker implements AsyncDisposable {
     this.#start(suspect);
   }
 
-  /** Isolates a suspect that is no longer blocked. If another suspect is isolated by now, it runs as an ordinary job. */
+  /** Isolates a suspect that is no longer blocked. If another one is isolated by now, it runs as an ordinary job. */
   #resumeSuspect(): void {
     if (this.#suspect === undefined || this.#suspectPhase !== 'due' || this.#isSuspectBlocked) return;
     if (this.#isStopping || this.#host.idle.isolation.resumeExclusive(this.#idle)) return;

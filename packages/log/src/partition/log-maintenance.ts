@@ -28,8 +28,16 @@ export class LogMaintenance {
   #resumableFrom = 0;
   #uncleanable: string | undefined;
   #tombstoneBound: (() => number) | undefined;
+  #reservedBytes = 0;
+
   /** See `PartitionLog.reservedBytes`. */
-  reservedBytes = 0;
+  get reservedBytes(): number {
+    return this.#reservedBytes;
+  }
+
+  reserve(bytes: number): void {
+    this.#reservedBytes = bytes;
+  }
 
   get isCleaning(): boolean {
     return this.#running.clean > 0;

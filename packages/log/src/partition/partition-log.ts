@@ -116,7 +116,7 @@ export class PartitionLog {
   }
 
   reserve(bytes: number): void {
-    this.#state.maintenance.reservedBytes = bytes;
+    this.#state.maintenance.reserve(bytes);
   }
 
   get config(): LogConfig {

@@ -150,9 +150,8 @@ export function parseJobs(batch: Chunks, limits: { readonly maxJobs: number; rea
 export class Decision {
   #nextOffset: number;
   #batchBytes = Infinity;
+  #bytes = 0;
   readonly batches: RecordInput[][] = [];
-  /** An upper bound on the size of the records so far. */
-  bytes = 0;
   /** Jobs are due by the wall clock. */
   readonly wall: Millis;
   /** Locks expire by the monotonic clock. */
@@ -162,6 +161,11 @@ export class Decision {
     this.#nextOffset = nextOffset;
     this.wall = Math.floor(wall);
     this.monotonic = monotonic;
+  }
+
+  /** An upper bound on the size of the records so far. */
+  get bytes(): number {
+    return this.#bytes;
   }
 
   /** Adds records to one batch, so that a failure keeps all of them or none. Returns the offset of the first. */
@@ -174,7 +178,7 @@ export class Decision {
     }
     this.batches.at(-1)?.push(...records);
     this.#batchBytes += size;
-    this.bytes += size;
+    this.#bytes += size;
     this.#nextOffset += records.length;
     return this.#nextOffset - records.length;
   }

@@ -54,7 +54,8 @@ function queueFindings(report: QueueReport, stallMs: number): Finding[] {
       finding('queue-without-workers', `${jobs} and has had no workers for ${duration(unattendedMs)}.`, { group }),
     ];
   if (stalled > 0) {
-    const problem = `Queue ${group} has ${counted(stalled, 'job')} whose lock keeps expiring. A job may be crashing the workers.`;
+    const jobs = counted(stalled, 'job');
+    const problem = `Queue ${group} has ${jobs} whose lock keeps expiring. A job may be crashing the workers.`;
     return [finding('queue-overdue', problem, { group })];
   }
   if (oldestDueAgeMs < overdueMs) return [];
