@@ -72,7 +72,8 @@ test(
     for (const [round, ends] of ['commit', 'abort', 'commit', 'abort'].entries()) {
       const transaction = await producer.transaction();
       const messages = [0, 1, 2].map((each) => ({ value: `${ends} ${round} ${each}`, partition: each }));
-      await transaction.send({ topic: 'out', messages });
+      // If one broker of a send fails, kafkajs repeats the requests that are still in flight with new sequence numbers.
+      for (const message of messages) await transaction.send({ topic: 'out', messages: [message] });
       const partitions = [{ partition: 0, offset: String(10 + round) }];
       await transaction.sendOffsets({ consumerGroupId: 'copier', topics: [{ topic: 'out', partitions }] });
       if (ends === 'commit') await transaction.commit();

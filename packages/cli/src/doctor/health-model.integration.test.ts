@@ -9,7 +9,8 @@ import { situations, type Expected } from '../testing/failure-situations.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
 import { examine } from './examine.ts';
 
-vi.setConfig({ maxConcurrency: 12 });
+// All clusters share one event loop. With more of them, a busy machine makes their requests time out.
+vi.setConfig({ maxConcurrency: 5 });
 
 const rules = readFileSync(new URL('../../../../deploy/alerts.yml', import.meta.url), 'utf8').split('- alert: ');
 const ruleOf = (cause: string): string | undefined => rules.find((rule) => rule.includes(`,cause="${cause}"}) > 0`));
