@@ -30,4 +30,5 @@ export { StateChanges } from './share/core/state-changes.ts';
 export type { SharePartitionStats } from './share/share-metrics.ts';
 export { topicSettingsOf } from './topic-settings.ts';
 export { isInternalTopic } from './internal-topics.ts';
+export { lostOffsetsOf } from './tiering/core/download-plan.ts';
 export { LeaderDownloads } from './tiering/leader-downloads.ts';

@@ -91,7 +91,6 @@ export class LeaderDownloads {
   readonly #waiting = new Map<Replica, Download>();
   /** The leader epoch for which each replica has completed a download. */
   readonly #downloadedIn = new WeakMap<Replica, number>();
-  readonly #lostRanges = new WeakMap<Replica, LostRange>();
   /** The checkpoints that the current attempt has requested. */
   readonly #checkpoints = new Map<string, Promise<Checkpoint>>();
   /** A compacted log can take hours, so its restart has separate slots and can outlast an attempt. */
@@ -117,14 +116,14 @@ export class LeaderDownloads {
     const backup = this.#deps.replicas.image.remoteTopics.get(topicId);
     const hasDownloaded = this.#downloadedIn.get(replica) === leaderEpoch;
     const plan = hasDownloaded ? undefined : planDownload(log, partition, backup);
-    const lost = lostBeyondBackup(log, backup);
-    if (partition.isr.length > 1 && (plan !== undefined || lost !== undefined || startsAfterRemoteEnd(log))) {
+    if (partition.isr.length > 1 && (plan !== undefined || startsAfterRemoteEnd(log))) {
       log.tier.reportLoss();
       return false;
     }
-    // A log that has lost its end continues at the end of the backup, so it leaves no gap.
-    if (!hasDownloaded) this.#noteLoss(replica, plan?.hasLostEnd === true ? undefined : lost);
     if (plan !== undefined) {
+      const lost = lostBeyondBackup(log, backup);
+      // A log that has lost its end continues at the end of the backup, so it leaves no gap.
+      if (lost !== undefined && !plan.hasLostEnd) this.#logLoss(replica, lost);
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
       const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
       this.#waiting.set(replica, {
@@ -163,12 +162,6 @@ export class LeaderDownloads {
     return download?.plan.kind === 'rebuild' && !download.restored.isCanceled();
   }
 
-  /** Returns the loss that the backup must record, until the operator accepts it with remote.skip.corrupt. */
-  lostRangeOf(replica: Replica): LostRange | undefined {
-    if (this.#deps.storage.skipsCorrupt?.() === true) this.#lostRanges.delete(replica);
-    return this.#lostRanges.get(replica);
-  }
-
   /** The elected replicas that do not lead yet. */
   get pending(): Replica[] {
     return [...this.#waiting.values()].flatMap(({ replica, restored }) => (restored.isCanceled() ? [] : replica));
@@ -178,9 +171,7 @@ export class LeaderDownloads {
     this.#task.stop();
   }
 
-  #noteLoss(replica: Replica, lost: LostRange | undefined): void {
-    if (lost === undefined) return void this.#lostRanges.delete(replica);
-    this.#lostRanges.set(replica, lost);
+  #logLoss(replica: Replica, lost: LostRange): void {
     this.#deps.logger.error(
       { topic: replica.topic, partition: replica.partition, ...lost },
       'the elected replica has lost records that have no backup. Keep the stray directories of the other replicas, ' +

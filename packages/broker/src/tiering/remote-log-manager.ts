@@ -16,7 +16,7 @@ import {
   type Millis,
   type World,
 } from '@tidelog/core';
-import type { LostRange, PartitionLog, RetentionHold } from '@tidelog/log';
+import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
@@ -106,11 +106,6 @@ export class RemoteLogManager {
   /** See `LeaderDownloads.awaitsUpload`. */
   awaitsUpload(replica: Replica): boolean {
     return this.#downloads.awaitsUpload(replica);
-  }
-
-  /** See `LeaderDownloads.lostRangeOf`. */
-  lostRangeOf(replica: Replica): LostRange | undefined {
-    return this.#downloads.lostRangeOf(replica);
   }
 
   /** See `ObjectAudit.onReadFailed`. */

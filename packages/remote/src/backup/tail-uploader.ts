@@ -13,7 +13,7 @@ import {
   type PeriodicTask,
   type Uuid,
 } from '@tidelog/core';
-import type { LostRange, PartitionLog } from '@tidelog/log';
+import { coveringRange, type LostRange, type PartitionLog } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { decodeEntries, encodeEntries, type CheckpointEntry, type EntryTransaction } from '../format/checkpoint.ts';
@@ -34,8 +34,10 @@ interface TailLeader {
   readonly upTo: number;
   /** False if an earlier leader may have committed records beyond `upTo` (KIP-207). */
   readonly hasAllCommitted: boolean;
-  /** The offsets that neither the log nor the backup had when this replica was elected. */
+  /** The offsets whose segment files the log has lost. Those beyond the end of the backup become its gap. */
   readonly lost?: LostRange | undefined;
+  /** True if the replica uploads no segments until tails have extended the backup. */
+  readonly awaitsTails?: boolean;
 }
 
 type Response = ResponseOf<typeof BackupRound>;
@@ -200,12 +202,13 @@ export class TailUploader {
       leaderEpoch,
     };
     const { logStartOffset, localLogStartOffset: localStart, tier } = log;
+    const gap = leader.lost && coveringRange([{ ...leader.lost, from: Math.max(leader.lost.from, entry.endOffset) }]);
     // Retention may have deleted records before tiering was enabled.
     if (entry.startOffset === entry.endOffset && entry.endOffset < logStartOffset) {
       entry = { ...entry, startOffset: logStartOffset, endOffset: logStartOffset };
     }
     const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
-    entry = withGaps(entry, isLossAccepted ? [] : previous.gaps.concat(leader.lost ?? []));
+    entry = withGaps(entry, isLossAccepted ? [] : previous.gaps.concat(gap ?? []));
     const unstable = tier.unstableTransactions;
     if (unstable === undefined) return [];
     const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));
@@ -222,6 +225,7 @@ export class TailUploader {
         localStart,
         segmentOffset: tier.activeSegmentOffset,
         mayExtendRun: previous.isComplete,
+        awaitsTails: leader.awaitsTails === true || gap !== undefined,
       },
     ];
   }
@@ -358,7 +362,8 @@ function newerOf(a: RemotePointer, b: RemotePointer): RemotePointer {
 }
 
 /** Returns true if so many sealed segments wait for their upload that tails would only duplicate them. */
-function awaitsSegments({ log, entry }: Upload): boolean {
+function awaitsSegments({ log, entry, awaitsTails }: Upload): boolean {
+  if (awaitsTails === true) return false;
   let bytes = 0;
   return log.tier.sealedSegments(entry.endOffset).some(({ sizeInBytes }) => (bytes += sizeInBytes) > maxSealedBytes);
 }

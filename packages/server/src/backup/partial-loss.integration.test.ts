@@ -1,7 +1,7 @@
 import { KafkaError } from '@tidelog/client';
 import { BucketError, must } from '@tidelog/core';
 import { MemoryBucket, readCheckpoint, verifyBackup } from '@tidelog/remote';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 const keptOnDisk = { 'internal.segment.bytes': 300 };
@@ -210,40 +210,126 @@ test('a fetch that finds a corrupt segment starts an audit', async () => {
   await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
 });
 
-test.each([
-  { index: 0, backedUp: 0, offsets: '0 to 3' },
-  { index: 1, backedUp: 6, offsets: '6 to 7' },
-])('records that were lost before their backup are reported until the loss is accepted: %o', async (loss) => {
-  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'remote.tail.interval.ms': 10 });
-  const { bucket } = cluster;
+function deny(bucket: MemoryBucket, keys: RegExp): { readonly count: () => number } {
+  let count = 0;
+  bucket.intercept = ({ key }) => {
+    if (!keys.test(key)) return;
+    count++;
+    throw new BucketError('denied', key, 'no access');
+  };
+  return { count: () => count };
+}
+
+const logOf2 = (cluster: BackedUpCluster) => must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log);
+
+/** Restarts node 2 without one segment of `orders`. */
+async function loseSegment(cluster: BackedUpCluster, index: number, whileStopped?: () => void): Promise<void> {
+  const { path } = must(logOf2(cluster).segments()[index]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  whileStopped?.();
+  await cluster.start(2);
+}
+
+async function expectGap(cluster: BackedUpCluster, offsets: string): Promise<void> {
+  await cluster.backedUp();
+  expect((await verifyBackup(cluster.bucket))?.damage).toMatchObject([
+    { problem: `records were lost before their backup (offsets ${offsets} of orders-0)` },
+  ]);
+}
+
+/** Node 2 has the only replica of `orders`, and the offsets below `backedUp` of its 14 records are in the bucket. */
+async function clusterWithBacklog(backedUp: number): Promise<BackedUpCluster> {
+  const cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'remote.tail.interval.ms': 10 });
   cluster.voters = [1];
   await cluster.start();
   await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]], config: keptOnDisk } });
-  await cluster.produce('orders', numbers(0, loss.backedUp));
+  await cluster.produce('orders', numbers(0, backedUp));
   await cluster.backedUp();
-  bucket.intercept = ({ key }) => {
-    if (/^(tails|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
-  };
-  await cluster.produce('orders', numbers(loss.backedUp, 14));
-  const { path } = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.segments()[loss.index]);
-  await cluster.stop(2);
-  cluster.disk(2).remove(path);
-  bucket.intercept = undefined;
-  await cluster.start(2);
-  await cluster.backedUp();
-  await cluster.stop(2);
-  await cluster.start(2);
-  await cluster.backedUp();
-  expect((await verifyBackup(bucket))?.damage).toMatchObject([
-    { problem: `records were lost before their backup (offsets ${loss.offsets} of orders-0)` },
-  ]);
-  await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
+  deny(cluster.bucket, /^(tails|topics)\//);
+  await cluster.produce('orders', numbers(backedUp, 14));
+  return cluster;
+}
 
-  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
-  await eventually(() => lostObjectsOf(cluster, 2)).toBe(0);
-  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': false });
+const lossesBeforeBackup = [
+  { index: 0, backedUp: 0, offsets: '0 to 3' },
+  { index: 1, backedUp: 6, offsets: '6 to 7' },
+];
+
+test.each(lossesBeforeBackup)(
+  'records that were lost before their backup are reported until the loss is accepted: %o',
+  async ({ index, backedUp, offsets }) => {
+    await using cluster = await clusterWithBacklog(backedUp);
+    const { bucket } = cluster;
+    await loseSegment(cluster, index, () => (bucket.intercept = undefined));
+    await cluster.backedUp();
+    await cluster.stop(2);
+    await cluster.start(2);
+    await expectGap(cluster, offsets);
+    await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
+
+    await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+    await eventually(() => lostObjectsOf(cluster, 2)).toBe(0);
+    await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': false });
+    await cluster.backedUp();
+    expect((await verifyBackup(bucket))?.damage).toEqual([]);
+  },
+);
+
+test.each(lossesBeforeBackup)(
+  'a gap is reported even if the broker crashes before a checkpoint has it: %o',
+  async ({ index, backedUp, offsets }) => {
+    await using cluster = await clusterWithBacklog(backedUp);
+    await loseSegment(cluster, index, () => deny(cluster.bucket, /^checkpoints\/./));
+    const endOffsets = () => cluster.node(2).broker?.broker.replicas.image.remoteTopics.get(logOf2(cluster).topicId);
+    await eventually(() => endOffsets()?.endOffsets[0]).toBe(14);
+    cluster.kill(2);
+    cluster.bucket.intercept = undefined;
+    await cluster.start(2);
+    await expectGap(cluster, offsets);
+  },
+);
+
+test('a gap from the time without uploads is reported when they are enabled', async () => {
+  await using cluster = await clusterWithBacklog(0);
+  const { admin } = cluster.kafka;
+  await admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': true });
+  await eventually(() => logOf2(cluster).config.remoteLogCopyDisable).toBe(true);
+  await loseSegment(cluster, 1);
+  expect(await cluster.consume('orders')).toEqual([...numbers(0, 4), ...numbers(8, 14)]);
+  const denied = deny(cluster.bucket, /^(tails|checkpoints)\/./);
+  await admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': false });
+  await eventually(() => logOf2(cluster).config.remoteLogCopyDisable).toBe(false);
+  const before = denied.count();
+  await eventually(denied.count).toBeGreaterThan(before + 2);
+  expect(cluster.keys('segment').filter((key) => key.includes(logOf2(cluster).topicId))).toEqual([]);
+  cluster.bucket.intercept = undefined;
+  await expectGap(cluster, '4 to 7');
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(12);
+});
+
+test('a replica that has lost a segment leads again even if its backlog is too large for tails', async () => {
+  await using cluster = await clusterWithBacklog(6);
+  await loseSegment(cluster, 1);
+  const { tier } = logOf2(cluster);
+  const sealedSegments = tier.sealedSegments.bind(tier);
+  using _ = vi
+    .spyOn(tier, 'sealedSegments')
+    .mockImplementation(function* (from) {
+      for (const segment of sealedSegments(from))
+        yield tier.lostRange === undefined ? segment : Object.assign(segment, { sizeInBytes: 2 ** 30 });
+    });
+  cluster.bucket.intercept = undefined;
+  expect(await cluster.consume('orders')).toEqual([...numbers(0, 6), ...numbers(8, 14)]);
+});
+
+test('a quiet partition gets a lost segment back, although its backup has no tails', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'segment.ms': 1 });
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(14);
   await cluster.backedUp();
-  expect((await verifyBackup(bucket))?.damage).toEqual([]);
+  await loseSegment(cluster, 1);
+  await expectWhole(cluster);
 });
 
 test.each([false, true])('a restored cluster starts after its checkpoint is lost (promoted: %s)', async (promotes) => {

@@ -1,5 +1,5 @@
 /** Connects a node's broker and controller to its continuous backup. */
-import { isInternalTopic, type Broker } from '@tidelog/broker';
+import { isInternalTopic, lostOffsetsOf, type Broker } from '@tidelog/broker';
 import { authorizationFailure, type Controller } from '@tidelog/controller';
 import { BucketError } from '@tidelog/core';
 import type { BoundHandler, ControllerChannel, RequestContext } from '@tidelog/net';
@@ -60,9 +60,9 @@ export function backUpBroker(
       const replica = replicas.getById(topicId, partition);
       if (replica?.log === undefined) return undefined;
       const { log, leaderEpoch, core } = replica;
-      const lost = replicas.tiering?.lostRangeOf(replica);
+      const lost = lostOffsetsOf(log);
       if (replicas.tiering?.awaitsUpload(replica))
-        return { log, leaderEpoch, lost, upTo: log.logEndOffset, hasAllCommitted: false };
+        return { log, leaderEpoch, lost, upTo: log.logEndOffset, hasAllCommitted: false, awaitsTails: true };
       if (core.leader === undefined || !core.mayServe({ leaderOnly: true })) return undefined;
       return {
         log,

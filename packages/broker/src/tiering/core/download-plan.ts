@@ -7,7 +7,8 @@ export interface DownloadPlan {
   /**
    * - `append`: keeps the log as far as it matches the tails, and appends the rest.
    * - `restart`: discards the log, which ends or diverges below the remote end.
-   * - `rebuild`: discards a log that has lost segment files, but only after the backup has its newest records.
+   * - `rebuild`: discards a log that has lost segment files, but only after a checkpoint has its newest records and
+   *   its gap. No other replica or segment upload can therefore pass a gap that the backup has not recorded.
    */
   readonly kind: 'append' | 'restart' | 'rebuild';
   /** True if the log may have lost its last records, and with them the markers of its open transactions. */
@@ -21,11 +22,16 @@ export function startsAfterRemoteEnd({ logStartOffset, localLogStartOffset, tier
   return localLogStartOffset > Math.max(logStartOffset, tier.remote?.endOffset ?? 0);
 }
 
-/** Returns the offsets whose records are neither in the log nor in the backup. */
-export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | undefined): LostRange | undefined {
+/** Returns the offsets whose segment files a tiered log has lost. */
+export function lostOffsetsOf(log: PartitionLog): LostRange | undefined {
   if (!log.config.remoteStorageEnable) return undefined;
   const atStart = startsAfterRemoteEnd(log) ? { from: log.logStartOffset, to: log.localLogStartOffset } : undefined;
-  const lost = coveringRange([atStart, log.tier.lostRange]);
+  return atStart === undefined ? log.tier.lostRange : coveringRange([atStart, log.tier.lostRange]);
+}
+
+/** Returns the offsets whose records are neither in the log nor in the backup. */
+export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | undefined): LostRange | undefined {
+  const lost = lostOffsetsOf(log);
   const backupEnd = Math.max(backup?.endOffsets[log.partition] ?? 0, log.tier.remote?.endOffset ?? 0);
   return lost && coveringRange([{ from: Math.max(lost.from, backupEnd), to: lost.to }]);
 }
@@ -65,14 +71,11 @@ export function planDownload(
   const neededFrom = config.keepsWholeLog ? startOffset : Math.max(startOffset, remoteEnd);
   // The share coordinator prunes its log without moving the pointer.
   const hasLostStart =
-    log.topic !== shareStateTopic && (config.keepsWholeLog ? logStartOffset : localLogStartOffset) > neededFrom;
-  if (
     offsets !== undefined &&
-    neededFrom < Math.max(endOffset, remoteEnd) &&
-    (hasLostStart || tier.lostRange !== undefined)
-  ) {
+    log.topic !== shareStateTopic &&
+    neededFrom < Math.min(config.keepsWholeLog ? logStartOffset : localLogStartOffset, Math.max(endOffset, remoteEnd));
+  if (hasLostStart || lostOffsetsOf(log) !== undefined)
     return { kind: hasLostEnd ? 'restart' : 'rebuild', hasLostEnd, isRestore };
-  }
   if (!hasLostEnd && !isRestore) return undefined;
   return { kind: logEndOffset < startOffset ? 'restart' : 'append', hasLostEnd, isRestore };
 }
