@@ -1,10 +1,9 @@
 /** Breaks clusters and checks the cause and the advice in `doctor`, the console, `/readyz` and the alerts. */
 import { readFileSync } from 'node:fs';
 import { causes, diagnose, type Cause, type Finding } from '@tidelog/operations';
-import type { ClusterView } from '@tidelog/operations/views';
 import { expect, test, vi } from 'vitest';
 import { addBrokers } from '../commands/brokers.ts';
-import { adminToken, BreakableCluster } from '../testing/breakable-cluster.ts';
+import { BreakableCluster } from '../testing/breakable-cluster.ts';
 import { situations, type Expected } from '../testing/failure-situations.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
 import { examine } from './examine.ts';
@@ -30,9 +29,8 @@ function checkFindings(findings: readonly Finding[], expected: readonly Expected
 test.concurrent.for(situations)('$name', async (situation) => {
   await using cluster = await BreakableCluster.start(situation);
   const repeat = await situation.inflict?.(cluster);
-  const { port, httpPort, adminPort } = cluster.node(1);
-  const get = (at: number, path: string): Promise<Response> =>
-    fetch(`http://127.0.0.1:${at}${path}`, { headers: { authorization: `Bearer ${adminToken}` } });
+  const { port, httpPort } = cluster.node(1);
+  const get = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${httpPort}${path}`);
   const { expected, onConsole = expected, onNode = expected, brokerStates } = situation;
   // /readyz and the alerts omit notes.
   const alerting = onNode.filter(({ cause }) => causes[cause].severity !== 'info');
@@ -41,13 +39,13 @@ test.concurrent.for(situations)('$name', async (situation) => {
       checkFindings(diagnose(await examine({ bootstrapServer: `127.0.0.1:${port}`, timeout: '2500' })), expected);
     },
     async console() {
-      const view = (await (await get(adminPort, '/api/cluster')).json()) as ClusterView;
+      const view = await cluster.view();
       checkFindings(view.findings, onConsole);
       if (brokerStates !== undefined) expect(view.brokers.map(({ state }) => state)).toEqual(brokerStates);
       expect(view.offline === undefined).toBe(expected[0]?.cause === 'no-quorum');
     },
     async readyz() {
-      const response = await get(httpPort, '/readyz');
+      const response = await get('/readyz');
       const { warnings = [] } = (await response.json()) as { warnings?: string[] };
       for (const { problem, remedy } of alerting) {
         expect(warnings.find((text) => problem.test(text))).toMatch(new RegExp(remedy.source.replace('^', '')));
@@ -57,7 +55,7 @@ test.concurrent.for(situations)('$name', async (situation) => {
       if (expected[0]?.cause !== 'no-quorum') expect(response.status).toBe(200);
     },
     async alerts() {
-      const metrics = await (await get(httpPort, '/metrics')).text();
+      const metrics = await (await get('/metrics')).text();
       for (const { cause } of alerting) {
         expect(metrics).toMatch(new RegExp(`^tidelog_health_findings\\{cause="${cause}"\\} [1-9]`, 'm'));
         expect(ruleOf(cause)).toContain(causes[cause].advice);
@@ -82,8 +80,7 @@ test('a hung disk is named after its broker is demoted, and "brokers list" shows
     nodes: 3,
     settings: () => ({ 'self.healing.timeout.ms': 2000 }),
   });
-  const { port, adminPort } = cluster.node(1);
-  const bootstrapServer = `127.0.0.1:${port}`;
+  const bootstrapServer = `127.0.0.1:${cluster.node(1).port}`;
   const findings = async () => diagnose(await examine({ bootstrapServer, timeout: '2500' }));
   const poll = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 90_000, interval: 500 });
   await cluster.kafka.admin.createTopics({ orders: { assignment: [[3, 1, 2]], config: { 'flush.before.ack': true } } });
@@ -98,8 +95,7 @@ test('a hung disk is named after its broker is demoted, and "brokers list" shows
     { cause: 'broker-demoted', nodeId: 3 },
   ]);
   const reason = 'it cannot open, read or write files';
-  const headers = { authorization: `Bearer ${adminToken}` };
-  await poll(async () => (await fetch(`http://127.0.0.1:${adminPort}/api/cluster`, { headers })).json()).toMatchObject({
+  await poll(() => cluster.view()).toMatchObject({
     brokers: [{ nodeId: 1 }, { nodeId: 2 }, { state: 'degraded', demotion: reason }],
   });
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);

@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
 import { DiskError, must, silentLogger, type DiskErrorCode, type DiskFile, type World } from '@tidelog/core';
+import type { ClusterView } from '@tidelog/operations/views';
 import { MemoryBucket } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
@@ -81,6 +82,13 @@ export class BreakableCluster implements AsyncDisposable {
 
   node(id: number): Ports & { readonly process: TestNode; readonly faults: Faults } {
     return must(this.#nodes[id - 1]);
+  }
+
+  /** Returns the cluster as the console of node 1 shows it. */
+  async view(): Promise<ClusterView> {
+    const headers = { authorization: `Bearer ${adminToken}` };
+    const response = await fetch(`http://${host}:${this.node(1).adminPort}/api/cluster`, { headers });
+    return (await response.json()) as ClusterView;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -7,6 +7,7 @@ import { BucketError, Chunks, metadataTopicId, testCa, testNode } from '@tidelog
 import type { Cause } from '@tidelog/operations';
 import { buildBatch, JoinGroup, Produce, RestoreTopic, SyncGroup } from '@tidelog/protocol';
 import { generationKey, verifyBackup } from '@tidelog/remote';
+import { assert, vi } from 'vitest';
 import type { BreakableCluster, BreakableOptions } from './breakable-cluster.ts';
 
 export interface Expected {
@@ -105,7 +106,12 @@ const nodeSituations: readonly Situation[] = [
   {
     name: 'a lost majority',
     nodes: 3,
-    inflict: (cluster) => [2, 3].forEach((id) => cluster.node(id).process.kill()),
+    inflict: async (cluster) => {
+      // Without a quorum, node 1 keeps the metadata that it has now, so it must know that no broker is fenced.
+      const states = async () => (await cluster.view()).brokers.map(({ state }) => state);
+      await vi.waitFor(async () => assert.deepEqual(await states(), ['up', 'up', 'up']), 90_000);
+      for (const id of [2, 3]) cluster.node(id).process.kill();
+    },
     expected: [is('no-quorum', /node 1 can reach only 1 of 3 controllers/, /^Start nodes 2 and 3\./), brokerDown],
     brokerStates: ['up', 'down', 'down'],
   },

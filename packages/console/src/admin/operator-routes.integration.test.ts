@@ -33,9 +33,13 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
+/** Repeats the request after status 503, with which the API reports a retriable error such as a timeout. */
 async function send(method: string, path: string, body?: object): Promise<number> {
   const init = body && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
-  return (await fetch(`http://127.0.0.1:${admin?.port}/api${path}`, { method, ...init })).status;
+  for (let attempt = 1; ; attempt++) {
+    const { status } = await fetch(`http://127.0.0.1:${admin?.port}/api${path}`, { method, ...init });
+    if (status !== 503 || attempt === 5) return status;
+  }
 }
 
 /** Polls a resource, because a broker may lag behind the controller. */
