@@ -277,15 +277,17 @@ test.each(lossesBeforeBackup)(
 );
 
 test.each(lossesBeforeBackup)(
-  'a gap is reported even if the broker crashes before a checkpoint has it: %o',
+  'a gap is reported even if the cluster crashes before a checkpoint has it: %o',
   async ({ index, backedUp, offsets }) => {
     await using cluster = await clusterWithBacklog(backedUp);
-    await loseSegment(cluster, index, () => deny(cluster.bucket, /^checkpoints\/./));
+    let denied = { count: () => 0 };
+    await loseSegment(cluster, index, () => (denied = deny(cluster.bucket, /^checkpoints\/./)));
     const endOffsets = () => cluster.node(2).broker?.broker.replicas.image.remoteTopics.get(logOf2(cluster).topicId);
     await eventually(() => endOffsets()?.endOffsets[0]).toBe(14);
-    cluster.kill(2);
+    await eventually(denied.count).toBeGreaterThan(denied.count() + 2);
+    cluster.kill();
     cluster.bucket.intercept = undefined;
-    await cluster.start(2);
+    await cluster.start();
     await expectGap(cluster, offsets);
   },
 );
@@ -300,8 +302,7 @@ test('a gap from the time without uploads is reported when they are enabled', as
   const denied = deny(cluster.bucket, /^(tails|checkpoints)\/./);
   await admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': false });
   await eventually(() => logOf2(cluster).config.remoteLogCopyDisable).toBe(false);
-  const before = denied.count();
-  await eventually(denied.count).toBeGreaterThan(before + 2);
+  await eventually(denied.count).toBeGreaterThan(denied.count() + 2);
   expect(cluster.keys('segment').filter((key) => key.includes(logOf2(cluster).topicId))).toEqual([]);
   cluster.bucket.intercept = undefined;
   await expectGap(cluster, '4 to 7');
