@@ -21,7 +21,7 @@ import {
 } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
 import { indexBytesOf } from './core/job-table.ts';
-import type { JobState, UnchangedJobs } from './core/queue-core.ts';
+import type { JobState, UnchangedJobs } from './core/job-lists.ts';
 import {
   decodeValue,
   dueTimeOf,

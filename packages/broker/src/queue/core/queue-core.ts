@@ -12,7 +12,6 @@ import {
   JobOutcome,
   maxSizeOfRecord,
   type EncodeOf,
-  type jobStates,
   jobTimingOf,
   type JobReport,
   type JobTiming,
@@ -21,6 +20,21 @@ import {
 } from '@tidelog/protocol';
 import { AcknowledgeType, type Acknowledgement } from '../../share/core/acknowledgements.ts';
 import type { DeliveryPolicy } from '../../share/core/delivery-policy.ts';
+import {
+  countOf,
+  firstOf,
+  firstTimeOf,
+  isUnchanged,
+  JobScanner,
+  List,
+  listsOf,
+  priorityLists,
+  viewOf,
+  waitingListOf,
+  type JobState,
+  type JobView,
+  type UnchangedJobs,
+} from './job-lists.ts';
 import { JobTable, rangeOf, type IdRange } from './job-table.ts';
 import {
   decodeValue,
@@ -34,7 +48,6 @@ import {
 import { Receipts } from './receipts.ts';
 import { Schedules, type Throttle } from './schedules.ts';
 
-export type JobState = (typeof jobStates)[number];
 type StateChange = EncodeOf<typeof JobStateValue>;
 type Settings = ValueOf<typeof SettingsValue>;
 
@@ -57,18 +70,6 @@ export interface MemberRules {
   readonly policy: DeliveryPolicy;
 }
 
-export interface JobView {
-  readonly id: Buffer;
-  readonly state: JobState;
-  readonly offset: number;
-  readonly stateOffset: number;
-  readonly time: Millis;
-  readonly attempt: number;
-  readonly interruptions: number;
-  /** An upper bound on the size of the job's record. */
-  readonly maxBytes: number;
-}
-
 export interface AcquiredJob extends Pick<JobView, 'offset' | 'attempt' | 'interruptions' | 'maxBytes'> {
   readonly token: number;
   readonly row: number;
@@ -81,12 +82,6 @@ export interface QueueStatus extends Record<JobState, number> {
   readonly stalled: number;
   readonly workers: number;
   readonly isPaused: boolean;
-}
-
-/** The jobs in a state that have no record at or after an offset. */
-export interface UnchangedJobs {
-  readonly state: JobState;
-  readonly endOffset: number;
 }
 
 interface BrokerLimits {
@@ -134,16 +129,6 @@ interface MemberLock extends MemberRules {
 /** The evidence against a job. Only an interruption of its client's only job raises it above `AS_SUSPECT`. */
 const Strikes = { NONE: 0, AS_SUSPECT: 1, ALONE_TWICE: 3 } as const;
 
-/** Lists 1 to 5 hold the waiting jobs of each priority. */
-const List = { SUSPECT: 0, DELAYED: 6, ACTIVE: 7, DEAD: 8 } as const;
-const priorityLists = [1, 2, 3, 4, 5];
-const listsOf: Record<JobState, readonly number[]> = {
-  waiting: [List.SUSPECT, ...priorityLists],
-  delayed: [List.DELAYED],
-  active: [List.ACTIVE],
-  dead: [List.DEAD],
-};
-
 /** What a reserved ID counts toward the broker's budget. It is generous, because reservations are on the heap. */
 export const reservationBytes = 2048;
 export const maxActiveJobs = 10_000;
@@ -163,7 +148,6 @@ const diskBytesPerIndexByte = 4;
 /** These limits keep one step from blocking the event loop. */
 const maxJobsPerStep = 1000;
 const maxSchedulesPerStep = 2;
-const maxScannedPerStep = 4096;
 /** A table that is mostly free is copied, if that is quick and frees enough memory. */
 const maxCopiedJobs = 4096;
 const minReclaimedRows = 4096;
@@ -188,8 +172,7 @@ export class QueueCore {
   readonly #reserved = new Set<string>();
   /** The jobs of each open transaction, by producer ID. */
   readonly #transactions = new Map<number, TransactionalJob[]>();
-  /** Where `findUnchanged` continues, so that a purge does not scan the rows again that it has freed. */
-  #scannedRow = 0;
+  readonly #scanner = new JobScanner(() => this.#jobs);
   #stalledCount = 0;
   readonly addReceipts: Receipts;
   readonly alterReceipts: Receipts;
@@ -415,12 +398,14 @@ export class QueueCore {
   available(wall: Millis): { readonly jobs: number; readonly suspects: number } {
     const capacity = this.#capacity(wall);
     const suspects = Math.min(capacity, this.#jobs.sizeOf(List.SUSPECT));
-    return { jobs: Math.min(capacity, this.#count(priorityLists)), suspects };
+    return { jobs: Math.min(capacity, countOf(this.#jobs, priorityLists)), suspects };
   }
 
   /** True if a full disk keeps due jobs from starting. */
   get isStoppedByDisk(): boolean {
-    return this.#limits.isDiskFull() && !this.#settings.isPaused && this.#count([List.SUSPECT, ...priorityLists]) > 0;
+    return (
+      this.#limits.isDiskFull() && !this.#settings.isPaused && countOf(this.#jobs, [List.SUSPECT, ...priorityLists]) > 0
+    );
   }
 
   cancel(id: Buffer, decision: Decision): boolean {
@@ -429,25 +414,14 @@ export class QueueCore {
     return row !== 0;
   }
 
-  /** Scans the rows for jobs that match. The queue may change whenever the generator yields. */
-  *findUnchanged(filter: UnchangedJobs, limit: number): Generator<undefined, Buffer[]> {
-    const ids: Buffer[] = [];
-    const jobs = this.#jobs;
-    const rows = jobs.lastRow;
-    let row = this.#scannedRow;
-    for (let left = rows; left > 0 && ids.length < limit && this.#count(listsOf[filter.state]) > 0; left--) {
-      if (left % maxScannedPerStep === 0) yield;
-      if (this.#jobs !== jobs) return yield* this.findUnchanged(filter, limit);
-      row = row < rows ? row + 1 : 1;
-      if (this.#isUnchanged(row, filter)) ids.push(this.#jobs.idOf(row, keyPrefixes.job));
-    }
-    this.#scannedRow = row;
-    return ids;
+  /** See {@link JobScanner.findUnchanged}. */
+  findUnchanged(filter: UnchangedJobs, limit: number): Generator<undefined, Buffer[]> {
+    return this.#scanner.findUnchanged(filter, limit);
   }
 
   /** Removes a job if it matches. */
   purge(id: Buffer, filter: UnchangedJobs, decision: Decision): boolean {
-    return this.#isUnchanged(this.#jobs.find(id), filter) && this.cancel(id, decision);
+    return isUnchanged(this.#jobs, this.#jobs.find(id), filter) && this.cancel(id, decision);
   }
 
   reschedule(id: Buffer, time: Millis, decision: Decision): boolean {
@@ -472,9 +446,9 @@ export class QueueCore {
   /** Makes due jobs wait. This needs no record, because a job's time determines it. */
   promote(wall: Millis): void {
     const jobs = this.#jobs;
-    for (let left = maxJobsPerStep; left > 0 && this.#firstTime(List.DELAYED) <= wall; left--) {
+    for (let left = maxJobsPerStep; left > 0 && firstTimeOf(this.#jobs, List.DELAYED) <= wall; left--) {
       const row = jobs.first(List.DELAYED);
-      jobs.move(row, this.#waitingListOf(row), jobs.timeOf(row));
+      jobs.move(row, waitingListOf(this.#jobs, row), jobs.timeOf(row));
     }
   }
 
@@ -514,19 +488,19 @@ export class QueueCore {
   nextReleaseAt(wall: Millis): Millis {
     const { windowStart, rateWindowMs } = this.#settings;
     return Math.min(
-      this.#firstTime(List.DELAYED),
+      firstTimeOf(this.#jobs, List.DELAYED),
       this.#startedInWindow(wall) > 0 ? windowStart + rateWindowMs : Infinity,
     );
   }
 
   status(wall: Millis): QueueStatus {
-    const dueTimes = [...listsOf.waiting, List.DELAYED].map((list) => this.#firstTime(list));
+    const dueTimes = [...listsOf.waiting, List.DELAYED].map((list) => firstTimeOf(this.#jobs, list));
     const oldest = Math.min(...dueTimes, this.schedules.earliestOccurrence);
     return {
-      waiting: this.#count(listsOf.waiting),
-      delayed: this.#count(listsOf.delayed),
-      active: this.#count(listsOf.active),
-      dead: this.#count(listsOf.dead),
+      waiting: countOf(this.#jobs, listsOf.waiting),
+      delayed: countOf(this.#jobs, listsOf.delayed),
+      active: countOf(this.#jobs, listsOf.active),
+      dead: countOf(this.#jobs, listsOf.dead),
       oldestDueAgeMs: Math.max(0, Math.floor(wall - oldest)),
       stalled: this.#stalledCount,
       workers: this.#workers.size,
@@ -536,7 +510,7 @@ export class QueueCore {
 
   get(id: Buffer): JobView | undefined {
     const row = this.#jobs.find(id);
-    return row === 0 ? undefined : this.#viewOf(row);
+    return row === 0 ? undefined : viewOf(this.#jobs, row);
   }
 
   oldestDeadId(): Buffer | undefined {
@@ -544,36 +518,9 @@ export class QueueCore {
     return row === 0 ? undefined : this.#jobs.idOf(row, keyPrefixes.job);
   }
 
-  /** Scans all rows for the first jobs after a position. The queue may change whenever the generator yields. */
-  *list(state: JobState, limit: number, after?: Pick<JobView, 'time' | 'offset'>): Generator<undefined, JobView[]> {
-    const lists = listsOf[state];
-    if (this.#count(lists) === 0) return [];
-    const sign = state === 'dead' ? -1 : 1;
-    const compare = (time: number, offset: number, to: Pick<JobView, 'time' | 'offset'>): number =>
-      sign * (time - to.time || offset - to.offset);
-    const best = (views: JobView[]) => views.sort((one, other) => compare(one.time, one.offset, other)).slice(0, limit);
-    const jobs = this.#jobs;
-    let found: JobView[] = [];
-    let last: JobView | undefined;
-    for (let row = 1; row <= this.#jobs.lastRow; row++) {
-      if (row % maxScannedPerStep === 0) yield;
-      if (this.#jobs !== jobs) return yield* this.list(state, limit, after);
-      if (!lists.includes(this.#jobs.listOf(row))) continue;
-      const time = this.#jobs.timeOf(row);
-      const offset = this.#jobs.offsetOf(row);
-      if ((after && compare(time, offset, after) <= 0) || (last && compare(time, offset, last) > 0)) continue;
-      if (found.push(this.#viewOf(row)) < 2 * limit) continue;
-      found = best(found);
-      last = found.at(-1);
-    }
-    return best(found);
-  }
-
-  #isUnchanged(row: number, { state, endOffset }: UnchangedJobs): boolean {
-    const jobs = this.#jobs;
-    return (
-      listsOf[state].includes(jobs.listOf(row)) && Math.max(jobs.offsetOf(row), jobs.stateOffset.get(row)) < endOffset
-    );
+  /** See {@link JobScanner.list}. */
+  list(state: JobState, limit: number, after?: Pick<JobView, 'time' | 'offset'>): Generator<undefined, JobView[]> {
+    return this.#scanner.list(state, limit, after);
   }
 
   /** Decides what the expired lock of a worker means for its job. Only a job that ran alone can be dead. */
@@ -596,7 +543,8 @@ export class QueueCore {
     const error = `The job was interrupted ${interruptions} times: it crashes its worker or blocks the event loop`;
     if (isDead) return this.#change(row, { interruptions, isDead, error, time: decision.wall }, decision);
     // The suspect that started last is the likeliest cause, so it runs first next time.
-    const latest = interruptions > suspectInterruptions ? Math.max(0, this.#firstTime(List.SUSPECT) - 1) : Infinity;
+    const latest =
+      interruptions > suspectInterruptions ? Math.max(0, firstTimeOf(this.#jobs, List.SUSPECT) - 1) : Infinity;
     const time = backoffMs > 0 ? decision.wall + backoffMs : Math.min(this.#jobs.timeOf(row), decision.wall, latest);
     this.#change(row, { interruptions, strikes, time }, decision);
   }
@@ -623,7 +571,7 @@ export class QueueCore {
     const acquired: AcquiredJob[] = [];
     const count = Math.min(limits.maxJobs, this.#capacity(decision.wall));
     for (let bytes = 0; acquired.length < count && bytes < limits.maxBytes;) {
-      const row = this.#first(limits.acceptsSuspect && acquired.length === 0 ? listsOf.waiting : priorityLists);
+      const row = firstOf(this.#jobs, limits.acceptsSuspect && acquired.length === 0 ? listsOf.waiting : priorityLists);
       if (row === 0) break;
       const token = lock(row, acquired.length);
       const interruptions = jobs.interruptions.get(row);
@@ -731,7 +679,7 @@ export class QueueCore {
     jobs.strikes.set(row, state.strikes);
     if (isDead) return jobs.move(row, List.DEAD, time);
     if (workerId === undefined || lockMs === 0)
-      return jobs.move(row, time > wall ? List.DELAYED : this.#waitingListOf(row), time);
+      return jobs.move(row, time > wall ? List.DELAYED : waitingListOf(this.#jobs, row), time);
     const worker = this.#workerOf(workerId);
     worker.lockMs = lockMs;
     worker.rows.set(token, row);
@@ -792,36 +740,5 @@ export class QueueCore {
   #startedInWindow(wall: Millis): number {
     const { windowStart, windowCount, rateWindowMs } = this.#settings;
     return Math.abs(wall - windowStart) < rateWindowMs ? windowCount : 0;
-  }
-
-  #waitingListOf(row: number): number {
-    return this.#jobs.interruptions.get(row) >= suspectInterruptions ? List.SUSPECT : this.#jobs.priority.get(row);
-  }
-
-  #first(lists: readonly number[]): number {
-    for (const list of lists) if (this.#jobs.sizeOf(list) > 0) return this.#jobs.first(list);
-    return 0;
-  }
-
-  #firstTime(list: number): Millis {
-    return this.#jobs.sizeOf(list) === 0 ? Infinity : this.#jobs.timeOf(this.#jobs.first(list));
-  }
-
-  #count(lists: readonly number[]): number {
-    return lists.reduce((sum, list) => sum + this.#jobs.sizeOf(list), 0);
-  }
-
-  #viewOf(row: number): JobView {
-    const jobs = this.#jobs;
-    return {
-      id: jobs.idOf(row, keyPrefixes.job),
-      state: (['delayed', 'active', 'dead'] as const)[jobs.listOf(row) - List.DELAYED] ?? 'waiting',
-      offset: jobs.offsetOf(row),
-      stateOffset: jobs.stateOffset.get(row),
-      time: jobs.timeOf(row),
-      attempt: jobs.attempt.get(row),
-      interruptions: jobs.interruptions.get(row),
-      maxBytes: 1 << jobs.sizeBits.get(row),
-    };
   }
 }

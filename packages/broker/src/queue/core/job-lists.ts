@@ -1,0 +1,126 @@
+/** Maps the states of jobs to the lists of a `JobTable`, and queries those lists. Nothing here changes a job. */
+import type { Millis } from '@tidelog/core';
+import { suspectInterruptions, type jobStates } from '@tidelog/protocol';
+import type { JobTable } from './job-table.ts';
+import { keyPrefixes } from './queue-records.ts';
+
+export type JobState = (typeof jobStates)[number];
+
+export interface JobView {
+  readonly id: Buffer;
+  readonly state: JobState;
+  readonly offset: number;
+  readonly stateOffset: number;
+  readonly time: Millis;
+  readonly attempt: number;
+  readonly interruptions: number;
+  /** An upper bound on the size of the job's record. */
+  readonly maxBytes: number;
+}
+
+/** The jobs in a state that have no record at or after an offset. */
+export interface UnchangedJobs {
+  readonly state: JobState;
+  readonly endOffset: number;
+}
+
+/** Lists 1 to 5 hold the waiting jobs of each priority. */
+export const List = { SUSPECT: 0, DELAYED: 6, ACTIVE: 7, DEAD: 8 } as const;
+export const priorityLists = [1, 2, 3, 4, 5];
+export const listsOf: Record<JobState, readonly number[]> = {
+  waiting: [List.SUSPECT, ...priorityLists],
+  delayed: [List.DELAYED],
+  active: [List.ACTIVE],
+  dead: [List.DEAD],
+};
+
+/** This limit keeps one step of a scan from blocking the event loop. */
+const maxScannedPerStep = 4096;
+
+export function waitingListOf(jobs: JobTable, row: number): number {
+  return jobs.interruptions.get(row) >= suspectInterruptions ? List.SUSPECT : jobs.priority.get(row);
+}
+
+export function firstOf(jobs: JobTable, lists: readonly number[]): number {
+  for (const list of lists) if (jobs.sizeOf(list) > 0) return jobs.first(list);
+  return 0;
+}
+
+export function firstTimeOf(jobs: JobTable, list: number): Millis {
+  return jobs.sizeOf(list) === 0 ? Infinity : jobs.timeOf(jobs.first(list));
+}
+
+export function countOf(jobs: JobTable, lists: readonly number[]): number {
+  return lists.reduce((sum, list) => sum + jobs.sizeOf(list), 0);
+}
+
+export function viewOf(jobs: JobTable, row: number): JobView {
+  return {
+    id: jobs.idOf(row, keyPrefixes.job),
+    state: (['delayed', 'active', 'dead'] as const)[jobs.listOf(row) - List.DELAYED] ?? 'waiting',
+    offset: jobs.offsetOf(row),
+    stateOffset: jobs.stateOffset.get(row),
+    time: jobs.timeOf(row),
+    attempt: jobs.attempt.get(row),
+    interruptions: jobs.interruptions.get(row),
+    maxBytes: 1 << jobs.sizeBits.get(row),
+  };
+}
+
+export function isUnchanged(jobs: JobTable, row: number, { state, endOffset }: UnchangedJobs): boolean {
+  return (
+    listsOf[state].includes(jobs.listOf(row)) && Math.max(jobs.offsetOf(row), jobs.stateOffset.get(row)) < endOffset
+  );
+}
+
+/** Scans a queue's jobs in steps. A scan starts again if the queue has replaced its table between two steps. */
+export class JobScanner {
+  readonly #table: () => JobTable;
+  /** Where `findUnchanged` continues, so that a purge does not scan the rows again that it has freed. */
+  #scannedRow = 0;
+
+  constructor(table: () => JobTable) {
+    this.#table = table;
+  }
+
+  /** Scans the rows for jobs that match. The queue may change whenever the generator yields. */
+  *findUnchanged(filter: UnchangedJobs, limit: number): Generator<undefined, Buffer[]> {
+    const ids: Buffer[] = [];
+    const jobs = this.#table();
+    const rows = jobs.lastRow;
+    let row = this.#scannedRow;
+    for (let left = rows; left > 0 && ids.length < limit && countOf(jobs, listsOf[filter.state]) > 0; left--) {
+      if (left % maxScannedPerStep === 0) yield;
+      if (this.#table() !== jobs) return yield* this.findUnchanged(filter, limit);
+      row = row < rows ? row + 1 : 1;
+      if (isUnchanged(jobs, row, filter)) ids.push(jobs.idOf(row, keyPrefixes.job));
+    }
+    this.#scannedRow = row;
+    return ids;
+  }
+
+  /** Scans all rows for the first jobs after a position. The queue may change whenever the generator yields. */
+  *list(state: JobState, limit: number, after?: Pick<JobView, 'time' | 'offset'>): Generator<undefined, JobView[]> {
+    const jobs = this.#table();
+    const lists = listsOf[state];
+    if (countOf(jobs, lists) === 0) return [];
+    const sign = state === 'dead' ? -1 : 1;
+    const compare = (time: number, offset: number, to: Pick<JobView, 'time' | 'offset'>): number =>
+      sign * (time - to.time || offset - to.offset);
+    const best = (views: JobView[]) => views.sort((one, other) => compare(one.time, one.offset, other)).slice(0, limit);
+    let found: JobView[] = [];
+    let last: JobView | undefined;
+    for (let row = 1; row <= jobs.lastRow; row++) {
+      if (row % maxScannedPerStep === 0) yield;
+      if (this.#table() !== jobs) return yield* this.list(state, limit, after);
+      if (!lists.includes(jobs.listOf(row))) continue;
+      const time = jobs.timeOf(row);
+      const offset = jobs.offsetOf(row);
+      if ((after && compare(time, offset, after) <= 0) || (last && compare(time, offset, last) > 0)) continue;
+      if (found.push(viewOf(jobs, row)) < 2 * limit) continue;
+      found = best(found);
+      last = found.at(-1);
+    }
+    return best(found);
+  }
+}
