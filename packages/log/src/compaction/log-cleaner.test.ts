@@ -310,3 +310,55 @@ test("a producer's last committed batch is still a duplicate after its uncommitt
   await fixture.world.run(restarted.truncateTo(2));
   expect(fixture.append(restarted, batchOf('a', 0))).toMatchObject({ kind: 'duplicate' });
 });
+
+test.for([
+  { uncommitted: 5, producerEpoch: 0, firstSequence: 2, cleanings: 1 },
+  { uncommitted: 7, producerEpoch: 0, firstSequence: 2, cleanings: 1 },
+  { uncommitted: 1, producerEpoch: 1, firstSequence: 0, cleanings: 1 },
+  { uncommitted: 5, producerEpoch: 0, firstSequence: 2, cleanings: 2 },
+])(
+  "a producer's sequence survives $cleanings cleanings and a truncation ($uncommitted of epoch $producerEpoch)",
+  async ({ uncommitted, producerEpoch, firstSequence, cleanings }) => {
+    const { fixture, log, write } = await onSmallDisk();
+    const batchOf = (key: string, baseSequence: number, epoch = 0): Chunks => {
+      const records = [{ key: Buffer.from(key), value: Buffer.alloc(1), timestamp: fixture.world.clock.wall() }];
+      return Chunks.of(buildBatch({ records, producerId: 7, producerEpoch: epoch, baseSequence }));
+    };
+    log.reserve(90_000);
+    fixture.append(log, batchOf('a', 0));
+    fixture.append(log, batchOf('b', 1));
+    await write('b', null);
+    for (const key of 'aa') fixture.append(log, Chunks.of(buildBatch({ records: [keyed(key, fixture)] })));
+    for (let i = 0; i < uncommitted; i++) fixture.append(log, batchOf(`c${i}`, firstSequence + i, producerEpoch));
+    await fixture.write();
+    for (let cleaning = 1; cleaning <= cleanings; cleaning++) {
+      log.updateHighWatermark(1 + 2 * cleaning);
+      await fixture.world.advance(61_000);
+      expect(await clean(fixture)).toBe(true);
+    }
+    const restarted = await fixture.restart();
+    await fixture.world.run(restarted.truncateTo(5));
+    expect(fixture.append(restarted, batchOf('b', 1))).toMatchObject({ kind: 'duplicate' });
+    expect(fixture.append(restarted, batchOf('c0', 2))).toMatchObject({ kind: 'accepted' });
+  },
+);
+
+test('a producer with an uncommitted batch retains only the last of its superseded batches', async () => {
+  const { fixture, log, write } = await onSmallDisk();
+  const append = (baseSequence: number) => {
+    const batch = buildBatch({ records: [keyed('a', fixture)], producerId: 7, producerEpoch: 0, baseSequence });
+    fixture.append(log, Chunks.of(batch));
+  };
+  log.reserve(90_000);
+  for (let sequence = 0; sequence < 10; sequence++) append(sequence);
+  await write('a', null);
+  for (let sequence = 10; sequence < 15; sequence++) append(sequence);
+  await fixture.write();
+  expect(await clean(fixture)).toBe(true);
+  const { bounds } = await readBack(fixture, log);
+  expect(bounds.map(([first]) => first)).toEqual([9, 10, 11, 12, 13, 14, 15]);
+});
+
+function keyed(key: string, { world }: LogFixture) {
+  return { key: Buffer.from(key), value: Buffer.alloc(1), timestamp: world.clock.wall() };
+}

@@ -45,7 +45,8 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   const endOffset = must(state.segments.all[all.length]).baseOffset;
   // The last segment can have aborted transactions after the cleanable range, and its copy must index them too.
   const aborted = state.abortedIn({ from: 0, to: endOffset });
-  const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
+  const builder = new MapBuilder(run, { plan, segments: all, aborted });
+  const map = await builder.build();
   // Write the checkpoints before removing any data. After a crash, recovery from older checkpoints could need data that
   // this cleaning removes:
   //
@@ -56,11 +57,12 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   const segments = all.filter(({ baseOffset }) => baseOffset < cleanPoint);
   const parts = partsOf(state, segments, all[segments.length]?.baseOffset ?? endOffset);
   const { aging, world } = state.context;
+  const { highWatermark } = state.offsets;
   const shared = {
     map,
     clock: aging.read(),
     transactions: new CleanedTransactions(aborted),
-    lastRecords: lastRecordsOfProducers(state.producers.entries(), state.offsets.highWatermark),
+    lastRecords: lastRecordsOfProducers(state.producers.entries(), highWatermark, builder.lastOffsetsOfProducers),
     deleteHorizon: Math.min(aging.timestampOf(world.clock.wall()) + state.config.deleteRetentionMs, horizonMax),
   };
   const buffer = Buffer.allocUnsafe(config.ioBufferBytes);

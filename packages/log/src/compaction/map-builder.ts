@@ -23,6 +23,7 @@ export class MapBuilder {
   readonly #segments: readonly Segment[];
   readonly #map: KeyMap;
   readonly #transactions: CleanedTransactions;
+  readonly #lastOffsets = new Map<number, number>();
 
   constructor(run: CleaningRun, { plan, segments, aborted }: MapSource) {
     const { config, state } = run;
@@ -40,6 +41,11 @@ export class MapBuilder {
       loadFactor: config.loadFactor,
       hashKey: state.context.world.random.bytes(16),
     });
+  }
+
+  /** By producer ID, the offset of the last data record that `build` has read in the cleanable range. */
+  get lastOffsetsOfProducers(): ReadonlyMap<number, number> {
+    return this.#lastOffsets;
   }
 
   async build(): Promise<KeyMap> {
@@ -67,6 +73,8 @@ export class MapBuilder {
       if (header.isTransactional) this.#transactions.onMarker(header, readMarker(Chunks.of(bytes), 0, header)?.type);
       return this.#onSeen(header.lastOffset);
     }
+    if (header.lastOffset < this.#plan.firstUncleanableOffset && this.#run.state.producers.has(header.producerId))
+      this.#lastOffsets.set(header.producerId, header.lastOffset);
     const isAborted = this.#transactions.onData(header);
     if (isAborted || header.recordCount === 0 || header.lastOffset < this.#plan.firstDirtyOffset) {
       return this.#onSeen(header.lastOffset);

@@ -5,11 +5,11 @@
  */
 import type { BatchHeader } from '@tidelog/protocol';
 import type { ProducerEntry } from '../producer-entry.ts';
-import { batchAt, batchCountOf, lastOffsetOf } from '../producer-entry.ts';
+import { lastOffsetOf } from '../producer-entry.ts';
 
 /** The last record of a producer, which the cleaner must retain so that the producer state can be rebuilt. */
 export interface LastRecord {
-  /** The offset of the producer's last committed data record, or -1 if only a marker remains. */
+  /** A lower bound on the offset of the producer's last committed data record, or -1 if only a marker remains. */
   readonly lastDataOffset: number;
   readonly producerEpoch: number;
 }
@@ -44,27 +44,31 @@ export function hasPassedHorizon(header: BatchHeader, wallNow: number): boolean 
   return header.hasDeleteHorizon && header.baseTimestamp <= wallNow;
 }
 
-/** An uncommitted batch does not replace a producer's last committed one, because a truncation can remove it. */
+/**
+ * An uncommitted batch does not replace a producer's last committed one, because a truncation can remove it. The
+ * producer state may no longer have that committed batch, so the bound is then the producer's last batch in the dirty
+ * section, or else the start of the log.
+ */
 export function lastRecordsOfProducers(
   entries: Iterable<ProducerEntry>,
   highWatermark: number,
+  lastDirtyOffsets: ReadonlyMap<number, number>,
 ): Map<number, LastRecord> {
   const lasts = new Map<number, LastRecord>();
   for (const entry of entries) {
-    let lastDataOffset = lastOffsetOf(entry);
-    for (let index = batchCountOf(entry) - 2; index >= 0 && lastDataOffset >= highWatermark; index--)
-      lastDataOffset = batchAt(entry, index).lastOffset;
+    const lastOffset = lastOffsetOf(entry);
+    const lastDataOffset = lastOffset < highWatermark ? lastOffset : (lastDirtyOffsets.get(entry.producerId) ?? 0);
     lasts.set(entry.producerId, { lastDataOffset, producerEpoch: entry.producerEpoch });
   }
   return lasts;
 }
 
 /**
- * Returns true if the batch holds the producer's last sequence number. For a producer with no data left, returns true
- * for a marker with the producer's current epoch.
+ * Returns true if the batch may hold the producer's last committed sequence number. For a producer with no data left,
+ * returns true for a marker with the producer's current epoch.
  */
 function isLastOfProducer(header: BatchHeader, last: LastRecord | undefined): boolean {
   if (last === undefined || !header.hasProducerId) return false;
-  if (last.lastDataOffset >= 0) return header.lastOffset === last.lastDataOffset;
+  if (last.lastDataOffset >= 0) return !header.isControl && header.lastOffset >= last.lastDataOffset;
   return header.isControl && header.producerEpoch === last.producerEpoch;
 }
