@@ -36,12 +36,17 @@ async function start(brokers: number, overrides: Record<string, string> = {}) {
   return { cluster, run };
 }
 
+/** Adds a job to a queue, and kills its worker repeatedly. */
+async function addSuspect(run: Awaited<ReturnType<typeof start>>['run'], name: string, crashes: number) {
+  await run((kafka) => kafka.queue(name).add('suspect'));
+  for (let crash = 0; crash < crashes; crash++)
+    await run((kafka) => new Promise((resolve) => kafka.queue(name).work(() => hang(resolve), fast)));
+}
+
 /** Adds a job to the queue `videos`, and kills its worker three times. The job must then run alone. */
 async function startWithSuspect(brokers = 1) {
   const { cluster, run } = await start(brokers);
-  await run((kafka) => kafka.queue('videos').add('suspect'));
-  for (let crash = 0; crash < 3; crash++)
-    await run((kafka) => new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), fast)));
+  await addSuspect(run, 'videos', 3);
   return { cluster, run };
 }
 
@@ -69,9 +74,7 @@ test.for(['mail', 'videos'])('an idle worker of %s runs due jobs every 10 s whil
 
 test('a worker that has only suspects to run takes the slot of another suspect within 10 s', async () => {
   const { run } = await startWithSuspect();
-  await run((kafka) => kafka.queue('mail').add('suspect'));
-  for (let crash = 0; crash < 2; crash++)
-    await run((kafka) => new Promise((resolve) => kafka.queue('mail').work(() => hang(resolve), fast)));
+  await addSuspect(run, 'mail', 2);
   const waitedMs = await run(async (kafka, application) => {
     await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), { lockMs: 120_000 }));
     const startedAt = application.now;
@@ -79,6 +82,61 @@ test('a worker that has only suspects to run takes the slot of another suspect w
     return application.now - startedAt;
   });
   expect(waitedMs).toBeLessThan(10_000);
+});
+
+test('an idle worker starts a newly due suspect within 10 s although the suspect of a busy worker waits', async () => {
+  const { run } = await start(1);
+  for (const name of ['videos', 'reports', 'mail']) await addSuspect(run, name, 2);
+  const waitedMs = await run(async (kafka, application) => {
+    const options = { lockMs: 120_000, concurrency: 2 };
+    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), options));
+    await kafka.queue('reports').add('long');
+    await new Promise((resolve) => kafka.queue('reports').work(() => hang(resolve), options));
+    await kafka.queue('mail').pause();
+    const started = new Promise((resolve) => kafka.queue('mail').work(() => hang(resolve), options));
+    await application.sleep(2000);
+    await kafka.queue('mail').resume();
+    const dueAt = application.now;
+    await started;
+    return application.now - dueAt;
+  });
+  expect(waitedMs).toBeLessThan(10_000);
+});
+
+test('the health of each worker has a warning while the client pauses its queues for a suspect', async () => {
+  const { run } = await startWithSuspect();
+  await run(async (kafka, application) => {
+    await kafka.queue('reports').add('long');
+    const busy = kafka.queue('reports').work(() => application.sleep(25_000), { concurrency: 2 });
+    const idle = kafka.queue('mail').work(() => undefined);
+    await application.sleep(2000);
+    kafka.queue('videos').work(() => undefined);
+    await application.sleep(1000);
+    for (const name of ['reports', 'mail']) await kafka.queue(name).add(Array.from({ length: 100 }, () => 'short'));
+    const warnings = [expect.stringMatching(/slowed down.*isolates a job of queue videos/)];
+    for (let second = 0; second < 20; second++) {
+      await application.sleep(1000);
+      for (const worker of [busy, idle]) expect(worker.health()).toEqual({ isHealthy: true, problems: [], warnings });
+    }
+    expect((await kafka.queue('mail').counts()).pending).toBeGreaterThan(90);
+    await application.sleep(60_000);
+    expect([busy.health().warnings, idle.health().warnings]).toEqual([[], []]);
+  });
+});
+
+test('the health of a busy worker has a warning while its suspect waits for another one', async () => {
+  const { run } = await start(1);
+  for (const name of ['videos', 'mail']) await addSuspect(run, name, 2);
+  await run(async (kafka, application) => {
+    await new Promise<void>((resolve) => kafka.queue('videos').work(() => (resolve(), application.sleep(20_000))));
+    await kafka.queue('mail').add('long');
+    const mail = kafka.queue('mail').work(() => hang(), { concurrency: 2 });
+    await application.sleep(15_000);
+    const warnings = [expect.stringMatching(/interrupted jobs wait.*isolates a job of queue videos/)];
+    expect(mail.health()).toEqual({ isHealthy: true, problems: [], warnings });
+    await application.sleep(10_000);
+    expect(mail.health().warnings).toEqual([]);
+  });
 });
 
 test('a suspect waits for a busy worker for lockMs, and both workers are healthy meanwhile', async () => {

@@ -144,7 +144,7 @@ export async function fetchAsMember(
       const jobs = queue.decide((decision) => queue.core.acquireAsMember(rules, limits, decision), { confirm: false });
       if (jobs.length > 0 || clock.monotonic() >= endAt) return await deliver(deps, queue, jobs, context);
       context.reserveResponse(0);
-      const waiter = awaitJobs(deps, [queue], { acceptsSuspect: true, maxWaitMs: endAt - clock.monotonic() });
+      const waiter = awaitJobs(deps, [queue], { acceptsSuspect: () => true, maxWaitMs: endAt - clock.monotonic() });
       ({ wake } = waiter);
       await waiter.woken;
     }

@@ -128,25 +128,24 @@ function checkUnreserved({ core }: QueuePartition, id: Buffer): void {
     throw new ProtocolError(ErrorCode.CONCURRENT_TRANSACTIONS, 'an uncommitted record has the ID of a job');
 }
 
-const handleAwaitJobs: Handle<typeof AwaitJobs> = async (
-  deps,
-  { queues: names, acceptsSuspect, maxWaitMs },
-  context,
-) => {
+const handleAwaitJobs: Handle<typeof AwaitJobs> = async (deps, { queues: awaited, maxWaitMs }, context) => {
   const { waiters, world } = deps;
   waiters.get(context.connectionId)?.wake();
-  checkRange('the number of queues', names.length, maxAwaitedQueues);
+  checkRange('the number of queues', awaited.length, maxAwaitedQueues);
+  const acceptsByName = new Map(awaited.map(({ queue, acceptsSuspect }) => [queue, acceptsSuspect]));
+  const acceptsSuspect = ({ replica }: QueuePartition): boolean => acceptsByName.get(replica.topic) === true;
   const queues: QueuePartition[] = [];
   const failed: ResponseInputOf<typeof AwaitJobs>['queues'][number][] = [];
-  for (const name of new Set(names)) {
+  for (const name of acceptsByName.keys()) {
     const queue = find(deps, context, name, 'READ');
     if ('errorCode' in queue) failed.push({ queue: name, ...queue });
     else queues.push(queue);
   }
   const ready = () =>
-    queues.flatMap(({ core, replica, isLoaded }) => {
+    queues.flatMap((queue) => {
+      const { core, replica, isLoaded } = queue;
       const { jobs, suspects } = core.available(world.clock.wall());
-      const isReady = !isLoaded || jobs > 0 || (acceptsSuspect && suspects > 0);
+      const isReady = !isLoaded || jobs > 0 || (suspects > 0 && acceptsSuspect(queue));
       return isReady ? { queue: replica.topic, hasSuspects: suspects > 0 } : [];
     });
   if (failed.length === 0 && ready().length === 0) {

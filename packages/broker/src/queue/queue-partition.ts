@@ -37,7 +37,7 @@ export interface QueuePartitionDeps {
 
 /** A parked AwaitJobs or ShareFetch request. `wake` must remove it from all queues. */
 export interface JobWaiter {
-  readonly acceptsSuspect: boolean;
+  readonly acceptsSuspect: (queue: QueuePartition) => boolean;
   readonly wake: () => void;
 }
 
@@ -365,7 +365,7 @@ export class QueuePartition implements ReplicaWatcher {
     const waiting = this.#waiters.size;
     for (const waiter of this.#waiters) {
       if (jobs <= 0 && suspects <= 0) break;
-      if ((waiter.acceptsSuspect && suspects-- > 0) || jobs-- > 0) waiter.wake();
+      if ((waiter.acceptsSuspect(this) && suspects-- > 0) || jobs-- > 0) waiter.wake();
     }
     const hasWokenSome = this.#waiters.size > 0 && this.#waiters.size < waiting;
     this.#arm(Math.max(1, Math.min(this.#nextEventAt(wall) - wall, hasWokenSome ? wakeAgainMs : tickMs)));

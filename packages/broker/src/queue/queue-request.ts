@@ -69,7 +69,7 @@ export function invalid(detail: string): ProtocolError {
 export function awaitJobs(
   { replicas }: QueueRequestDeps,
   queues: readonly QueuePartition[],
-  { acceptsSuspect, maxWaitMs }: { readonly acceptsSuspect: boolean; readonly maxWaitMs: Millis },
+  { acceptsSuspect, maxWaitMs }: Pick<JobWaiter, 'acceptsSuspect'> & { readonly maxWaitMs: Millis },
 ): JobWaiter & { readonly woken: Promise<void> } {
   const { promise: woken, resolve } = Promise.withResolvers<void>();
   const wake = (): void => {

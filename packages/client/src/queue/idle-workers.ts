@@ -14,20 +14,20 @@ export interface IdleWorker {
   readonly wake: (hasSuspects: boolean) => void;
 }
 
+/** For each queue of a poll, whether a due suspect ends the poll too. */
+type AwaitedQueues = ReadonlyMap<string, boolean>;
+
 const purpose = 'queue await';
 const maxWaitMs: Millis = 5000;
 
 export class IdleWorkers {
   readonly #cluster: Cluster;
   readonly #idle = new Set<IdleWorker>();
-  /** The queues of the latest poll in flight, by broker. */
-  readonly #polls = new Map<number, ReadonlySet<string>>();
+  /** The latest poll in flight, by broker. */
+  readonly #polls = new Map<number, AwaitedQueues>();
   #isScheduled = false;
   /** Once its slot is free, new polls must wait for suspects too. */
-  readonly isolation: SuspectIsolation = new SuspectIsolation(() => {
-    this.#polls.clear();
-    this.#schedule();
-  });
+  readonly isolation: SuspectIsolation = new SuspectIsolation(() => this.#schedule());
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -51,21 +51,26 @@ export class IdleWorkers {
       const { image } = this.#cluster.metadata;
       const byLeader = Map.groupBy(this.#idle, ({ queue }) => image.leaderOf(queue, 0)?.nodeId);
       for (const [nodeId, workers] of byLeader) {
-        const queues = workers.map(({ queue }) => queue);
-        if (nodeId === undefined) this.#wake(new Set(queues), false);
-        else if (queues.some((queue) => this.#polls.get(nodeId)?.has(queue) !== true)) void this.#poll(nodeId, workers);
+        const queues = this.#queuesOf(workers);
+        if (nodeId === undefined) this.#wake(queues, false);
+        else if (!covers(this.#polls.get(nodeId), queues)) void this.#poll(nodeId, queues);
       }
     });
   }
 
-  async #poll(nodeId: number, workers: readonly IdleWorker[]): Promise<void> {
+  /** Every worker must learn of its due suspects, but a suspect that cannot be acquired yet must end only one poll. */
+  #queuesOf(workers: readonly IdleWorker[]): AwaitedQueues {
+    const queues = new Map<string, boolean>();
+    for (const { queue, hasSuspects } of workers)
+      queues.set(queue, queues.get(queue) === true || this.isolation.isFree || !hasSuspects());
+    return queues;
+  }
+
+  async #poll(nodeId: number, queues: AwaitedQueues): Promise<void> {
     const cluster = this.#cluster;
-    const queues = new Set(workers.map(({ queue }) => queue));
     this.#polls.set(nodeId, queues);
-    // A suspect that cannot be acquired yet must end only one poll.
-    const acceptsSuspect = this.isolation.isFree || !workers.some((worker) => worker.hasSuspects());
-    const request = { queues: [...queues], acceptsSuspect, maxWaitMs };
-    const routedPartitions = () => request.queues.map((topic) => ({ topic, partition: 0 }));
+    const request = { queues: Array.from(queues, ([queue, acceptsSuspect]) => ({ queue, acceptsSuspect })), maxWaitMs };
+    const routedPartitions = () => request.queues.map(({ queue }) => ({ topic: queue, partition: 0 }));
     const options = { purpose, waitMs: maxWaitMs, requestTimeoutMs: 2 * maxWaitMs, routedPartitions };
     try {
       const response = await cluster.requestOnce(routeTo.broker(nodeId), AwaitJobs, request, options);
@@ -83,9 +88,14 @@ export class IdleWorkers {
     this.#schedule();
   }
 
-  #wake(queues: ReadonlySet<string>, hasSuspects: boolean): void {
+  #wake(queues: Pick<ReadonlySet<string>, 'has'>, hasSuspects: boolean): void {
     for (const worker of this.#idle) {
       if (queues.has(worker.queue) && this.#idle.delete(worker)) worker.wake(hasSuspects);
     }
   }
+}
+
+/** Returns true if a poll in flight ends for every job that a new poll would wait for. */
+function covers(poll: AwaitedQueues | undefined, wanted: AwaitedQueues): boolean {
+  return [...wanted].every(([queue, acceptsSuspect]) => (acceptsSuspect ? poll?.get(queue) : poll?.has(queue)));
 }

@@ -21,6 +21,15 @@ interface WorkerHost extends Pick<JobRunnerOptions, 'cluster' | 'topic' | 'polic
   readonly onClosed: () => void;
 }
 
+/** The result of {@link Worker.health}. */
+export interface WorkerHealth extends ConsumerHealth {
+  /**
+   * Says why the worker starts fewer jobs than its `concurrency` allows while the client isolates a job that may crash
+   * the process. A warning does not affect `isHealthy`, because killing the process would count against that job.
+   */
+  readonly warnings: readonly string[];
+}
+
 const defaultLockMs: Millis = 30_000;
 const defaultGraceMs: Millis = 30_000;
 /** The time limit for reporting the last outcomes and releasing the unfinished jobs. */
@@ -136,10 +145,10 @@ export class Worker implements AsyncDisposable {
   /**
    * Reports problems that keep the worker from making progress, for use in a health check: a non-retriable error, 10
    * seconds without a successful request, a failing deserializer, or 10 seconds in which the worker has due jobs but
-   * runs none, because the client isolates a job that may crash the process or the broker's disk is full. Sends no
-   * request.
+   * runs none, because the client isolates a job that may crash the process or the broker's disk is full. If
+   * that isolation only slows the worker down, it is healthy and has a warning. Sends no request.
    */
-  health(): ConsumerHealth {
+  health(): WorkerHealth {
     const { problems } = this.#runner;
     const now = this.#host.cluster.world.clock.monotonic();
     const { since = now } = this.#failedAcquisition ?? this.#pending ?? {};
@@ -157,7 +166,7 @@ export class Worker implements AsyncDisposable {
     const stoppedMs = now - (this.#diskFullSince ?? now);
     if (stoppedMs > unresponsiveAfterMs && this.#isIdle)
       problems.push(`Cannot acquire jobs for ${Math.round(stoppedMs / 1000)} s: the broker's disk is full`);
-    return { isHealthy: problems.length === 0, problems };
+    return { isHealthy: problems.length === 0, problems, warnings: this.#warnings };
   }
 
   /**
@@ -242,6 +251,14 @@ export class Worker implements AsyncDisposable {
   get #isHeldUp(): boolean {
     const { isExclusive, isFree } = this.#host.idle.isolation;
     return this.#isIdle && (this.#hasJobs ? isExclusive : this.#hasSuspects && !isFree);
+  }
+
+  get #warnings(): string[] {
+    const { isExclusive, queue } = this.#host.idle.isolation;
+    if (this.#state !== 'working' || queue === undefined) return [];
+    const reason = `the client isolates a job of queue ${queue} that may crash the process`;
+    if (isExclusive) return [`The worker is slowed down and fetches only when it runs no jobs: ${reason}`];
+    return this.#hasSuspects ? [`Repeatedly interrupted jobs wait: ${reason}`] : [];
   }
 
   /** True if only a job that this worker holds can crash the process. A stopping process may be killed instead. */

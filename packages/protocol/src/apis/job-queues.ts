@@ -111,7 +111,7 @@ export const workerResponseFields = {
 export const AwaitJobs = api('AwaitJobs', {
   key: 1011,
   ...version0,
-  request: { queues: array(string()), acceptsSuspect: boolean(), maxWaitMs: int32() },
+  request: { queues: array({ queue: string(), acceptsSuspect: boolean() }), maxWaitMs: int32() },
   response: { ...result, queues: array({ queue: string(), ...error, hasSuspects: boolean({ default: false }) }) },
 });
 

@@ -6,6 +6,7 @@ import type { Millis, Random } from '@tidelog/core';
 import { suspectInterruptions } from '@tidelog/protocol';
 
 export interface IsolatedWorker {
+  readonly queue: string;
   readonly runningJobs: () => number;
   /** True if the worker's queue has due jobs that are not suspects. */
   readonly hasJobs: () => boolean;
@@ -50,6 +51,11 @@ export class SuspectIsolation {
 
   get isFree(): boolean {
     return this.#owner === undefined;
+  }
+
+  /** The queue of the worker that has the slot, if any. */
+  get queue(): string | undefined {
+    return this.#owner?.queue;
   }
 
   /** True while only starved workers may start jobs other than the suspect. */
