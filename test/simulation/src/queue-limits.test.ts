@@ -158,6 +158,20 @@ test('a suspect waits for a busy worker for lockMs, and both workers are healthy
   });
 });
 
+test('the wait of a suspect for a busy worker doubles with its fourth interruption', async () => {
+  const { run } = await start(1);
+  await addSuspect(run, 'videos', 4);
+  const waitedMs = await run(async (kafka, application) => {
+    await kafka.queue('mail').add('long');
+    kafka.queue('mail').work(() => hang());
+    await application.sleep(2000);
+    const startedAt = application.now;
+    await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve), { lockMs: 20_000 }));
+    return application.now - startedAt;
+  });
+  expect(Math.floor(waitedMs / 1000)).toBe(40);
+});
+
 test.for([1000, Infinity])('other jobs wait while the leader believes that a job of %d ms is alone', async (ms) => {
   const { cluster, run } = await startWithSuspect(3);
   await run(async (kafka, application) => {
