@@ -112,18 +112,22 @@ export class ObjectAudit {
     const { replicas } = this.#deps;
     const key = replicas.image.remoteCheckpoint?.key ?? '';
     if (!this.#mayWrite || key === '') return false;
-    await this.#auditTails(key);
+    let lost = await this.#auditTails(key).then(
+      () => 0,
+      (error: unknown) => this.#onTailsUnchecked(error),
+    );
     const cleared = new Set(this.#suspects);
     this.#scrub.beginAudit();
-    let lost = 0;
     for (const ofTopic of Map.groupBy(replicas.all(), ({ topicId }) => topicId).values()) {
       // The pointers must be older than the listing.
       const { image } = replicas;
       const sizeOf = this.#listing();
       for (const replica of ofTopic) {
-        lost += await this.#auditSegments(replica, image, sizeOf, cleared).catch((error: unknown) =>
-          this.#onLost(replica, readFault(error)),
-        );
+        lost += await this.#auditSegments(replica, image, sizeOf, cleared).catch((error: unknown) => {
+          // Any suspect may belong to the segments that were not reached.
+          cleared.clear();
+          return this.#onLost(replica, readFault(error));
+        });
       }
     }
     this.#scrub.endAudit();
@@ -153,6 +157,16 @@ export class ObjectAudit {
         { partitions: lost.length },
         'a tail is missing from remote storage; uploading its records again as segments',
       );
+  }
+
+  /** Counts a denied checkpoint as a lost object. Rejects after any other error, or if the store denies listings too. */
+  async #onTailsUnchecked(error: unknown): Promise<number> {
+    if (!(error instanceof BucketError) || error.kind !== 'denied') throw error;
+    const { key, message: reason } = error;
+    await this.#deps.storage.bucket.list(key);
+    const message = 'cannot read the newest checkpoint of the backup; run "tidelog remote verify"';
+    this.#log.write('error', 'checkpoint', { key, reason }, message);
+    return 1;
   }
 
   /** Lists the objects of a topic ID on first use. A restored topic has objects under several IDs. */
@@ -185,8 +199,10 @@ export class ObjectAudit {
       const fault = await readProducerSnapshot(bucket, segment)
         .then(async () => readsAll && (await Array.fromAsync(readSegment(bucket, segment), () => undefined)))
         .catch(readFault);
-      if (!(fault instanceof BucketError)) continue;
-      if (fault.isObjectFault && (await this.#uploadAgain(replica, segment))) continue;
+      if (!(fault instanceof BucketError) || (fault.isObjectFault && (await this.#uploadAgain(replica, segment)))) {
+        if (readsAll) this.#suspects.delete(key);
+        continue;
+      }
       this.#suspect(key);
       cleared.delete(key);
       this.#onLost(replica, fault);

@@ -188,6 +188,44 @@ test('an unreadable segment does not stop the repair of other segments', async (
   await eventually(() => bucket.objects.has(lost)).toBe(true);
 });
 
+test('unreadable checkpoints are reported, and do not stop the repair of segments', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  const { bucket } = cluster;
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.startsWith('checkpoints/')) throw new BucketError('denied', key, 'no access');
+  };
+  await expect(verifyBackup(bucket)).rejects.toThrow('no access');
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
+  const lost = must(cluster.keys('segment')[0]);
+  bucket.objects.delete(lost);
+  await eventually(() => bucket.objects.has(lost)).toBe(true);
+  bucket.intercept = undefined;
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(0);
+});
+
+test('a corrupt segment is still reported after an audit whose listing was denied', async () => {
+  await using cluster = await clusterWith(smallSegments);
+  const { bucket } = cluster;
+  // One audit reads only 32 small segments.
+  await cluster.produce('orders', numbers(14, 170));
+  const log = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log);
+  await eventually(() => log.localLogStartOffset).toBeGreaterThan(160);
+  const corrupt = must(cluster.keys('segment')[36]);
+  const content = must(bucket.objects.get(corrupt));
+  content.writeUInt8(content.readUInt8(70) ^ 1, 70);
+  await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
+  const reported = new Set<number | undefined>();
+  let listings = 0;
+  bucket.intercept = ({ operation, key }) => {
+    reported.add(lostObjectsOf(cluster, 2));
+    // A denied request is repeated once.
+    if (operation === 'list' && key === `topics/${log.topicId}/` && ++listings <= 2)
+      throw new BucketError('denied', key, 'the token has expired');
+  };
+  await eventually(() => listings).toBeGreaterThan(3);
+  expect([...reported]).toEqual([1]);
+});
+
 test('a corrupt segment that no replica has is reported until it is put back', async () => {
   await using cluster = await clusterWith(smallSegments);
   await eventually(() => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.localLogStartOffset).toBe(12);
