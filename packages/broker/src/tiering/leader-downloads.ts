@@ -329,7 +329,13 @@ export class LeaderDownloads {
     if (isCanceled()) return;
     if (download.plan.kind === 'rebuild') {
       await this.#checkIntact(log, entry);
-      download.openAfterLosses = await log.tier.transactionsAfterLosses();
+      const lost = lossOf(download, entry);
+      if (lost !== undefined) download.openAfterLosses = await log.tier.transactionsAfterLosses(lost);
+      // The gap can hide the latest state of any transactional ID, as a lost end does.
+      if (lost !== undefined && log.topic === transactionTopic && !isCanceled()) {
+        download.plan = { ...download.plan, hasLostEnd: true };
+        log.tier.setLostEnd({ isLost: true });
+      }
     }
     download.plan = { ...download.plan, kind: 'restart' };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
@@ -356,7 +362,7 @@ export class LeaderDownloads {
     const { restored } = download;
     const { log } = restored;
     const batches: Chunks[] = [];
-    const lost = coveringRange([download.lost, ...entry.gaps]);
+    const lost = lossOf(download, entry);
     for (const { from, to, content } of pieces.flatMap((piece) => splitAtHoles(piece, lost))) {
       if (content instanceof Chunks) {
         batches.push(content);
@@ -414,6 +420,8 @@ export class LeaderDownloads {
           'lowered group offsets that were beyond the end of a restored partition',
         );
     }
+    // The tails lack the abort markers in the gap, so a segment must replace them before the loss is accepted.
+    if (lossOf(download, entry) !== undefined && !restored.isCanceled()) log.tier.rollIfOld(-1);
     if (log.config.flushBeforeAck || log.tier.hasLostEnd) await log.flush();
     if (log.tier.hasLostEnd && !restored.isCanceled()) await log.tier.clearLostEnd();
     if (restored.isCanceled()) return;
@@ -450,6 +458,11 @@ export class LeaderDownloads {
     const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
+}
+
+/** Returns the offsets that were lost before their backup. */
+function lossOf({ lost }: Download, { gaps }: CheckpointEntry): LostRange | undefined {
+  return coveringRange([lost, ...gaps]);
 }
 
 function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {

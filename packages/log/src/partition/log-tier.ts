@@ -14,7 +14,7 @@ import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogTruncation, RemoteEnd, TruncateOptions } from './log-truncation.ts';
 import type { LogWriter } from './log-writer.ts';
-import { readProducers } from './producer-files.ts';
+import { readSnapshotAt } from './producer-files.ts';
 import { SealedSegment } from './sealed-segment.ts';
 
 /** The parts of PartitionLog that LogTier uses. */
@@ -64,15 +64,14 @@ export class LogTier {
   }
 
   /**
-   * Returns the first offsets of the transactions that were open at the start of each segment after a lost one. The
-   * producer snapshots have them, even if a marker was in the lost segment. Throws DiskError or LogOfflineError.
+   * Returns the first offsets of the transactions that were open at the start of each segment after a lost one. Only a
+   * segment's own producer snapshot is used, because a replay would miss the lost markers. Throws DiskError.
    */
-  async transactionsAfterLosses(): Promise<Map<number, ReadonlySet<number>>> {
-    const { from, to } = this.lostRange ?? { from: 0, to: 0 };
+  async transactionsAfterLosses({ from, to }: LostRange): Promise<Map<number, ReadonlySet<number>>> {
     const open = new Map<number, ReadonlySet<number>>();
     for (const { baseOffset } of this.#state.segments.all) {
       if (baseOffset <= from || baseOffset > to) continue;
-      const producers = await readProducers(this.#state, baseOffset);
+      const producers = await readSnapshotAt(this.#state, baseOffset);
       open.set(baseOffset, new Set(Array.from(producers.entries(), (entry) => entry.currentTxnFirstOffset)));
     }
     return open;

@@ -1,8 +1,8 @@
 import { BucketError, must } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import { MemoryBucket } from '@tidelog/remote';
+import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
-import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
+import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 /** Node 1 has the only replica of `intact` and of `__transaction_state`, and node 2 that of `lost`. */
 async function startCluster(version = 2) {
@@ -112,70 +112,114 @@ test('a coordinator that goes back to its backup does not reuse its producer IDs
   await eventually(() => cluster.consume('intact')).toEqual(['first', ...numbers(0, 5), 'restarted']);
 });
 
-test('a transaction whose abort marker is in a lost segment stays aborted', async () => {
-  await using site = await startCluster();
-  const { cluster, producer } = site;
+function logOf(cluster: BackedUpCluster, topic = 'lost') {
+  return must(cluster.node(2).broker?.broker.replicas.get(topic, 0)?.log);
+}
+
+/** Waits for the backup, and then denies the uploads of the tails of node 2 and of all segments. */
+async function denyUploads(cluster: BackedUpCluster): Promise<void> {
+  await cluster.backedUp();
+  cluster.bucket.intercept = ({ key }) => {
+    if (/^(tails\/2|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+  };
+}
+
+/** Restarts node 2 without the segment that has the offset, and allows uploads again. */
+async function loseSegment(cluster: BackedUpCluster, offset: number, { topic = 'lost', losesSnapshot = false } = {}) {
+  const segments = logOf(cluster, topic).segments();
+  const index = segments.findLastIndex(({ baseOffset }) => baseOffset <= offset);
+  await cluster.stop(2);
+  cluster.disk(2).remove(must(segments[index]).path);
+  if (losesSnapshot) cluster.disk(2).remove(must(segments[index + 1]).path.replace('.log', '.snapshot'));
+  cluster.bucket.intercept = undefined;
+  await cluster.start(2);
+}
+
+/** Aborts a transaction in `lost` whose record has a backup, and whose marker has none. Returns the marker's offset. */
+async function abortWithoutBackup({ cluster, producer }: Awaited<ReturnType<typeof startCluster>>): Promise<number> {
   await cluster.kafka.admin.alterConfig({ topic: 'lost' }, { 'internal.segment.bytes': 300 });
-  const log = () => must(cluster.node(2).broker?.broker.replicas.get('lost', 0)?.log);
   const aborted = producer.transaction(async (transaction) => {
     await transaction.send('lost', { value: 'aborted' });
     await cluster.produce('lost', numbers(0, 4));
-    await cluster.backedUp();
-    cluster.bucket.intercept = ({ key }) => {
-      if (/^(tails\/2|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
-    };
+    await denyUploads(cluster);
     throw new Error('abort');
   });
   await expect(aborted).rejects.toThrow('abort');
   const markerOffset = 5;
-  await eventually(() => log().lastStableOffset).toBe(markerOffset + 1);
+  await eventually(() => logOf(cluster).lastStableOffset).toBe(markerOffset + 1);
   await cluster.produce('lost', numbers(4, 14));
-  const { path } = must(
-    log()
-      .segments()
-      .findLast(({ baseOffset }) => baseOffset <= markerOffset),
-  );
-  await cluster.stop(2);
-  for (const suffix of ['.log', '.txnindex']) cluster.disk(2).remove(path.replace('.log', suffix));
-  cluster.bucket.intercept = undefined;
-  await cluster.start(2);
+  return markerOffset;
+}
+
+test.each([{ losesSnapshot: false }, { losesSnapshot: true }])(
+  'a transaction whose abort marker is in a lost segment stays aborted: %o',
+  async (loss) => {
+    await using site = await startCluster();
+    const { cluster, producer } = site;
+    await loseSegment(cluster, await abortWithoutBackup(site), loss);
+    await producer.transaction((transaction) => transaction.send('lost', { value: 'committed' }));
+    await eventually(() => cluster.consume('lost')).toContain('committed');
+    expect(await cluster.consume('lost')).not.toContain('aborted');
+  },
+);
+
+test('a transaction whose abort marker was lost stays aborted in a restore after the loss is accepted', async () => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  const { admin } = cluster.kafka;
+  const markerOffset = await abortWithoutBackup(site);
+  // The rebuilt log fits in its active segment.
+  await admin.alterConfig({ topic: 'lost' }, { 'internal.segment.bytes': 1_000_000 });
+  await loseSegment(cluster, markerOffset);
   await producer.transaction((transaction) => transaction.send('lost', { value: 'committed' }));
-  await eventually(() => cluster.consume('lost')).toContain('committed');
-  expect(await cluster.consume('lost')).not.toContain('aborted');
+  await eventually(() => cluster.partition('lost')?.remote?.endOffset ?? 0).toBeGreaterThan(markerOffset);
+  await admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  await cluster.backedUp();
+  await eventually(() => verifyBackup(cluster.bucket)).toMatchObject({ damage: [] });
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(cluster.bucket);
+  await eventually(() => restored.consume('lost')).toContain('committed');
+  expect(await restored.consume('lost')).not.toContain('aborted');
 });
 
 test.each(['before', 'after'])('a transaction that spans a lost segment can commit %s the loss', async (when) => {
   await using site = await startCluster();
   const { cluster, producer } = site;
   await cluster.kafka.admin.alterConfig({ topic: 'lost' }, { 'internal.segment.bytes': 300 });
-  const log = () => must(cluster.node(2).broker?.broker.replicas.get('lost', 0)?.log);
   const lose = async () => {
-    const { path } = must(
-      log()
-        .segments()
-        .findLast(({ baseOffset }) => baseOffset <= 9),
-    );
-    await cluster.stop(2);
-    cluster.disk(2).remove(path);
-    cluster.bucket.intercept = undefined;
-    await cluster.start(2);
+    await loseSegment(cluster, 9);
     await cluster.produce('lost', ['next']);
   };
   await producer.transaction(async (transaction) => {
     for (const topic of ['intact', 'lost']) await transaction.send(topic, { value: 'transfer' });
     await cluster.produce('lost', numbers(0, 4));
-    await cluster.backedUp();
-    cluster.bucket.intercept = ({ key }) => {
-      if (/^(tails\/2|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
-    };
+    await denyUploads(cluster);
     await cluster.produce('lost', numbers(4, 16));
     if (when === 'after') await lose();
   });
   if (when === 'before') {
-    await eventually(() => log().lastStableOffset).toBe(18);
+    await eventually(() => logOf(cluster).lastStableOffset).toBe(18);
     await lose();
   }
   await eventually(() => cluster.consume('intact')).toEqual(['first', 'transfer']);
+  await eventually(() => cluster.consume('lost')).toContain('next');
+  expect(await cluster.consume('lost')).toContain('transfer');
+});
+
+test('a transaction that spans the first segment after the remote end stays committed if that is lost', async () => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  await cluster.kafka.admin.alterConfig({ topic: 'lost' }, smallSegments);
+  await cluster.produce('lost', numbers(0, 5));
+  await eventually(() => logOf(cluster).localLogStartOffset).toBe(4);
+  await producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'transfer' });
+    await denyUploads(cluster);
+    await cluster.produce('lost', numbers(6, 14));
+  });
+  await eventually(() => logOf(cluster).lastStableOffset).toBe(15);
+  await loseSegment(cluster, 4);
+  await cluster.produce('lost', ['next']);
   await eventually(() => cluster.consume('lost')).toContain('next');
   expect(await cluster.consume('lost')).toContain('transfer');
 });
@@ -210,6 +254,11 @@ test('a partition waits for the operator if the outcome of its transaction is co
   expect(await cluster.consume('lost')).toEqual(['next']);
 });
 
+function rejectedAppend() {
+  const outcome = { kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] } as const;
+  return { outcome, committed: Promise.resolve(ErrorCode.NOT_ENOUGH_REPLICAS) };
+}
+
 /** Node 2 has the only replica of `__transaction_state` and of `lost`. Node 1 can delay the markers for `intact`. */
 async function startWithCoordinatorOnNode2(version: number) {
   const site = await startCluster(version);
@@ -217,11 +266,7 @@ async function startWithCoordinatorOnNode2(version: number) {
   await cluster.kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [2] } });
   await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([2]);
   const intact = must(cluster.node().broker?.broker.replicas);
-  const delayMarkers = () => {
-    const committed = Promise.resolve(ErrorCode.NOT_ENOUGH_REPLICAS);
-    const outcome = { kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] } as const;
-    return vi.spyOn(intact, 'appendAndCommit').mockReturnValue({ outcome, committed });
-  };
+  const delayMarkers = () => vi.spyOn(intact, 'appendAndCommit').mockReturnValue(rejectedAppend());
   /** Commits a transaction that is still in PrepareCommit when the uploads of node 2 stop. */
   const backUpPrepareCommit = async () => {
     const delay = delayMarkers();
@@ -261,6 +306,69 @@ test.each([1, 2])('a backed-up commit of version %i neither ends nor blocks late
   await send('restarted', cluster.kafka.producer({ transactionalId: 'app' }));
   await eventually(() => loggedErrors(cluster)).toContain('transactions abort intact --partition 0 --start-offset 4');
   expect(await cluster.consume('intact')).toEqual(['first', 'decided']);
+});
+
+test('a coordinator that has lost a segment does not repeat a commit marker for a later transaction', async () => {
+  await using site = await startWithCoordinatorOnNode2(1);
+  const { cluster, producer } = site;
+  const topic = '__transaction_state';
+  (await site.backUpPrepareCommit()).mockRestore();
+  cluster.bucket.intercept = ({ key }) => {
+    if (/^(tails\/2|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+  };
+  const { promise: isSent, resolve: onSent } = Promise.withResolvers<void>();
+  void producer.transaction(async (transaction) => {
+    await transaction.send('intact', { value: 'never committed' });
+    onSent();
+    await new Promise(() => undefined);
+  });
+  await isSent;
+  const log = logOf(cluster, topic);
+  await eventually(() => (log.tier.rollIfOld(-1), log.segments().length)).toBe(2);
+  const other = cluster.kafka.producer({ transactionalId: 'other' });
+  await other.transaction((transaction) => transaction.send('lost', { value: 'other' }));
+  await loseSegment(cluster, 0, { topic });
+  await site.send('restarted', cluster.kafka.producer({ transactionalId: 'app' }));
+  expect(await cluster.consume('intact')).toEqual(['first', 'decided']);
+});
+
+test('a checkpoint is partial if a transaction begins and loses its coordinator between two rounds', async () => {
+  await using site = await startWithCoordinatorOnNode2(2);
+  const { cluster, producer } = site;
+  await cluster.kafka.admin.createTopics({ marked: { assignment: [[1]] } });
+  await cluster.produce('marked', ['plain']);
+  await cluster.backedUp();
+  const { promise: isPaused, resolve: onPaused } = Promise.withResolvers<void>();
+  const { promise: isResumed, resolve: resume } = Promise.withResolvers<void>();
+  cluster.bucket.intercept = ({ operation, key }) => {
+    if (operation !== 'put' || !key.startsWith('checkpoints/')) return undefined;
+    onPaused();
+    return isResumed;
+  };
+  await isPaused;
+  const replicas = must(cluster.node().broker?.broker.replicas);
+  const append = replicas.appendAndCommit.bind(replicas);
+  vi.spyOn(replicas, 'appendAndCommit').mockImplementation((one) =>
+    one.topic === 'intact' ? rejectedAppend() : append(one),
+  );
+  await producer.transaction(async (transaction) => {
+    for (const topic of ['intact', 'marked']) await transaction.send(topic, { value: 'transfer' });
+  });
+  await eventually(() => replicas.get('marked', 0)?.lastStableOffset).toBe(3);
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  await cluster.start(2);
+  const coordinator = must(cluster.node(2).broker).broker;
+  await eventually(() => coordinator.transactions.serves(0) && coordinator.replicas.get('lost', 0)?.role).toBe(
+    'leader',
+  );
+  const progress = () => must(replicas.image.remoteCheckpoint);
+  const { sequence } = progress();
+  resume();
+  await eventually(() => progress().sequence).toBeGreaterThan(sequence + 3);
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(cluster.bucket);
+  expect([await restored.consume('intact'), await restored.consume('marked')]).toEqual([['first'], ['plain']]);
 });
 
 test('a transaction that is lost together with its coordinator stays open, because it may have committed', async () => {

@@ -40,10 +40,17 @@ export class CheckpointDraft {
   readonly incompleteTopics: string[] = [];
   readonly #round: RoundResult;
   readonly #latest: MetadataImage;
+  /** True if a transaction coordinator may have lost its state since the previous round. */
+  readonly #followsCoordinatorOutage: boolean;
 
   constructor(round: RoundResult, latest: MetadataImage) {
     this.#round = round;
     this.#latest = latest;
+    const coordinators = round.image.topics.get('__transaction_state');
+    this.#followsCoordinatorOutage =
+      coordinators !== undefined &&
+      isBackedUp(round.image, coordinators) &&
+      this.#entriesOf(coordinators).some((entry) => this.#followsOutage(entry));
     for (const topic of round.image.topics) {
       const entries = isTiered(round.image, topic) ? this.#entriesOf(topic) : [];
       const known = latest.remoteTopics.get(topic.id);
@@ -79,17 +86,22 @@ export class CheckpointDraft {
   /**
    * Returns true if no coordinator has an open transaction. A restore would abort it, although it may have committed in
    * other partitions. A transaction that is newer than the previous round is exempt, because it may have been aborted
-   * right after it began.
+   * right after it began. None is exempt after an outage of the partition or of a coordinator.
    */
   #hasHangingTransaction(entry: CheckpointEntry): boolean {
     const { previous, transactionStarts, wasHeld } = this.#round;
     if (!wasHeld || !entry.isComplete || entry.transactions.length === 0) return false;
-    const before = previous.get(partitionId(entry));
-    const followsOutage = before !== undefined && (!before.isComplete || before.leaderEpoch !== entry.leaderEpoch);
-    const newFrom = followsOutage ? Infinity : (before?.endOffset ?? 0);
+    const followsOutage = this.#followsCoordinatorOutage || this.#followsOutage(entry);
+    const newFrom = followsOutage ? Infinity : (previous.get(partitionId(entry))?.endOffset ?? 0);
     return entry.transactions.some(
       (one) => one.firstOffset < newFrom && !one.isCommitting && !transactionStarts.has(one.producerId),
     );
+  }
+
+  /** Returns true unless the previous round has a complete entry from the same leader. */
+  #followsOutage(entry: CheckpointEntry): boolean {
+    const before = this.#round.previous.get(partitionId(entry));
+    return before?.isComplete !== true || before.leaderEpoch !== entry.leaderEpoch;
   }
 
   /** Returns true for a restored topic whose origin is unreadable. Its leaders must not start with fewer records. */
