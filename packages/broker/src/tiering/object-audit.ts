@@ -159,7 +159,7 @@ export class ObjectAudit {
       );
   }
 
-  /** Counts a denied checkpoint as a lost object. Rejects after any other error, or if the store denies listings too. */
+  /** Counts a denied checkpoint as a lost object. Rejects after other errors, or if listings are denied too. */
   async #onTailsUnchecked(error: unknown): Promise<number> {
     if (!(error instanceof BucketError) || error.kind !== 'denied') throw error;
     const { key, message: reason } = error;
