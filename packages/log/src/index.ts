@@ -71,4 +71,4 @@ export { defaultMaxOpenFiles } from './store/store-options.ts';
 export { decodeSnapshot as decodeProducerSnapshot } from './core/producer-snapshot.ts';
 export type { RemoteLog, RemoteObject } from './core/remote-log.ts';
 export { SegmentChangedError, type SealedSegment } from './partition/sealed-segment.ts';
-export { coveringRange, type LostRange } from './core/lost-range.ts';
+export { coveringRange, type ContinuingTransaction, type LostRange } from './core/lost-range.ts';

@@ -25,7 +25,7 @@ import {
   type NextRun,
   type World,
 } from '@tidelog/core';
-import { coveringRange, Semaphore, type LostRange, type PartitionLog } from '@tidelog/log';
+import { Semaphore, type LostRange, type PartitionLog } from '@tidelog/log';
 import { hasRemoteData, initialRemotePointer, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import {
   entryAt,
@@ -65,10 +65,6 @@ interface Download {
   readonly replica: Replica;
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
-  /** The offsets that the replica has lost before their upload. */
-  readonly lost: LostRange | undefined;
-  /** See `LogTier.transactionsAfterLosses`. It is read before a rebuild discards the log. */
-  openAfterLosses?: ReadonlyMap<number, ReadonlySet<number>>;
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
   plan: DownloadPlan;
@@ -130,7 +126,6 @@ export class LeaderDownloads {
         replica,
         restored,
         leaderEpoch,
-        lost,
         isResumed: log.tier.hasLostEnd,
         plan,
         outcomes: [],
@@ -320,10 +315,8 @@ export class LeaderDownloads {
     if (isCanceled()) return;
     if (download.plan.kind === 'rebuild') {
       await this.#checkIntact(log, entry);
-      const lost = lossOf(download, entry);
-      if (lost !== undefined) download.openAfterLosses = await log.tier.transactionsAfterLosses(lost);
       // The gap can hide the latest state of any transactional ID, as a lost end does.
-      if (lost !== undefined && log.topic === transactionTopic && !isCanceled()) {
+      if (entry.gaps.length > 0 && log.topic === transactionTopic && !isCanceled()) {
         download.plan = { ...download.plan, hasLostEnd: true };
         log.tier.setLostEnd({ isLost: true });
       }
@@ -353,8 +346,8 @@ export class LeaderDownloads {
     const { restored } = download;
     const { log } = restored;
     const batches: Chunks[] = [];
-    const lost = lossOf(download, entry);
-    for (const { from, to, content } of pieces.flatMap((piece) => splitAtHoles(piece, lost))) {
+    const [gap] = entry.gaps;
+    for (const { from, to, content } of pieces.flatMap((piece) => splitAtHoles(piece, gap))) {
       if (content instanceof Chunks) {
         batches.push(content);
         continue;
@@ -369,7 +362,7 @@ export class LeaderDownloads {
       await restored.skipTo(
         to,
         to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
-        download.openAfterLosses?.get(to),
+        new Set(gap?.continuing.flatMap(({ firstOffset, openAt }) => (openAt === to ? firstOffset : []))),
       );
     }
     await restored.merge(Chunks.join(batches));
@@ -412,7 +405,7 @@ export class LeaderDownloads {
         );
     }
     // The tails lack the abort markers in the gap, so a segment must replace them before the loss is accepted.
-    if (lossOf(download, entry) !== undefined && !restored.isCanceled()) log.tier.rollIfOld(-1);
+    if (entry.gaps.length > 0 && !restored.isCanceled()) log.tier.rollIfOld(-1);
     if (log.config.flushBeforeAck || log.tier.hasLostEnd) await log.flush();
     if (log.tier.hasLostEnd && !restored.isCanceled()) await log.tier.clearLostEnd();
     if (restored.isCanceled()) return;
@@ -449,11 +442,6 @@ export class LeaderDownloads {
     const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
-}
-
-/** Returns the offsets that were lost before their backup. */
-function lossOf({ lost }: Download, { gaps }: CheckpointEntry): LostRange | undefined {
-  return coveringRange([lost, ...gaps]);
 }
 
 function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {

@@ -4,7 +4,7 @@
  */
 import type { Millis } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
-import type { LostRange } from '../core/lost-range.ts';
+import type { ContinuingTransaction, LostRange } from '../core/lost-range.ts';
 import type { OpenTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
@@ -64,15 +64,15 @@ export class LogTier {
   }
 
   /**
-   * Returns the first offsets of the transactions that were open at the start of each segment after a lost one. Only a
-   * segment's own producer snapshot is used, because a replay would miss the lost markers. Throws DiskError.
+   * Returns the transactions that were open at the start of each segment after a lost one. Only a segment's own
+   * producer snapshot is used, because a replay would miss the lost markers. Throws DiskError.
    */
-  async transactionsAfterLosses({ from, to }: LostRange): Promise<Map<number, ReadonlySet<number>>> {
-    const open = new Map<number, ReadonlySet<number>>();
-    for (const { baseOffset } of this.#state.segments.all) {
-      if (baseOffset <= from || baseOffset > to) continue;
-      const producers = await readSnapshotAt(this.#state, baseOffset);
-      open.set(baseOffset, new Set(Array.from(producers.entries(), (entry) => entry.currentTxnFirstOffset)));
+  async transactionsAfterLosses({ from, to }: LostRange): Promise<ContinuingTransaction[]> {
+    const open: ContinuingTransaction[] = [];
+    for (const { baseOffset: openAt } of this.#state.segments.all) {
+      if (openAt <= from || openAt > to) continue;
+      for (const { currentTxnFirstOffset: firstOffset } of (await readSnapshotAt(this.#state, openAt)).entries())
+        if (firstOffset >= 0) open.push({ firstOffset, openAt });
     }
     return open;
   }

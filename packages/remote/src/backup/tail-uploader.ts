@@ -7,13 +7,15 @@ import {
   BucketError,
   Chunks,
   crc32c,
+  DiskError,
+  must,
   Scheduler,
   type Counter,
   type Millis,
   type PeriodicTask,
   type Uuid,
 } from '@tidelog/core';
-import { coveringRange, type LostRange, type PartitionLog } from '@tidelog/log';
+import { coveringRange, LogOfflineError, type LostRange, type PartitionLog } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { decodeEntries, encodeEntries, type CheckpointEntry, type EntryTransaction } from '../format/checkpoint.ts';
@@ -22,7 +24,7 @@ import { Stamps } from '../format/stamp.ts';
 import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
 import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { deletionSettingsOf } from './core/deletion-settings.ts';
-import { entryAt, withGaps, withTail } from './core/entries.ts';
+import { entryAt, tailStartOf, withGaps, withTail } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type UnfinishedTransaction } from './core/round.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
@@ -156,6 +158,7 @@ export class TailUploader {
     const unreportedTopicIds = this.#unreportedTopics(previous, uploads);
     const held = release && this.#within(maxHoldMs, release());
     if (sampled === undefined) return false;
+    await addContinuingTransactions(uploads);
     await this.#upload(start, uploads);
     const entries = uploads.map(reportedEntry);
     unpin(uploads);
@@ -208,7 +211,9 @@ export class TailUploader {
       entry = { ...entry, startOffset: logStartOffset, endOffset: logStartOffset };
     }
     const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
-    entry = withGaps(entry, isLossAccepted ? [] : previous.gaps.concat(gap ?? []));
+    // Tails lack the abort markers in a gap, so even an accepted gap stays until segments have replaced them.
+    const gaps = previous.gaps.concat(gap === undefined ? [] : { ...gap, continuing: [] });
+    entry = withGaps(entry, isLossAccepted ? gaps.filter(({ to }) => to > tailStartOf(entry)) : gaps);
     const unstable = tier.unstableTransactions;
     if (unstable === undefined) return [];
     const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));
@@ -348,6 +353,23 @@ export class TailUploader {
 function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: CheckpointEntry): boolean {
   if (runs.length === 0 || endOffset <= Math.max(log.localLogStartOffset, log.cleanPoint ?? 0)) return true;
   return endOffset <= log.logEndOffset && log.epochAt(endOffset - 1) === lastEpoch;
+}
+
+/**
+ * Copies the transactions that span a gap from the producer snapshots, which the replica's rebuild will delete. Removes
+ * the uploads whose snapshots cannot be read. The log reports its own errors.
+ */
+async function addContinuingTransactions(uploads: Upload[]): Promise<void> {
+  for (const upload of uploads.filter(({ entry, lost }) => entry.gaps.length > 0 && lost !== undefined)) {
+    const gap = must(upload.entry.gaps[0]);
+    try {
+      const continuing = await upload.log.tier.transactionsAfterLosses(gap);
+      upload.entry = withGaps(upload.entry, [gap, { ...gap, continuing }]);
+    } catch (error) {
+      if (!(error instanceof DiskError || error instanceof LogOfflineError)) throw error;
+      unpin(uploads.splice(uploads.indexOf(upload), 1));
+    }
+  }
 }
 
 /** An entry that has not moved keeps its transactions, which may have ended between its end and the high watermark. */

@@ -1,7 +1,7 @@
 /** A checkpoint states everything that the backup contains at one time. See docs/design/backup.md. */
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { BucketError, Chunks, must, type Bucket, type Millis, type Scheduler, type Uuid } from '@tidelog/core';
-import type { LostRange } from '@tidelog/log';
+import type { ContinuingTransaction, LostRange } from '@tidelog/log';
 import type { RemotePointer } from '@tidelog/metadata';
 import { array, boolean, bytes, data, int32, int64, string, struct, uuid } from '@tidelog/protocol';
 import { putWithCopy, readEitherCopy } from './copies.ts';
@@ -30,13 +30,18 @@ export interface CheckpointEntry extends RemotePartition {
   readonly lastEpoch: number;
   readonly runs: readonly TailRun[];
   /** The records that were lost before their upload, as one range at most. It is empty once the loss is accepted. */
-  readonly gaps: readonly LostRange[];
+  readonly gaps: readonly Gap[];
   /** The epoch of the leader that reported the entry in this round, or -1. */
   readonly leaderEpoch: number;
   /** True if the entry has all records that were committed when this round read the high watermark. */
   readonly isComplete: boolean;
   /** The transactions that are open at `endOffset`. A download aborts any that is not listed. */
   readonly transactions: readonly EntryTransaction[];
+}
+
+export interface Gap extends LostRange {
+  /** A download aborts every other transaction that is open at a lost segment, whose marker may have been in it. */
+  readonly continuing: readonly ContinuingTransaction[];
 }
 
 export interface EntryTransaction {
@@ -95,7 +100,7 @@ const slice = data('checkpoint entries', {
         leaderEpoch: int32(),
         segmentOffset: int64(),
       }),
-      gaps: array({ from: int64(), to: int64() }),
+      gaps: array({ from: int64(), to: int64(), continuing: array({ firstOffset: int64(), openAt: int64() }) }),
       leaderEpoch: int32(),
       isComplete: boolean(),
       transactions: array({ producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() }),

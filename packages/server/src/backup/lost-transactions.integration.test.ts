@@ -125,13 +125,18 @@ async function denyUploads(cluster: BackedUpCluster): Promise<void> {
 }
 
 /** Restarts node 2 without the segment that has the offset, and allows uploads again. */
-async function loseSegment(cluster: BackedUpCluster, offset: number, { topic = 'lost', losesSnapshot = false } = {}) {
+async function loseSegment(
+  cluster: BackedUpCluster,
+  offset: number,
+  options: { topic?: string; losesSnapshot?: boolean; intercept?: MemoryBucket['intercept'] } = {},
+) {
+  const { topic = 'lost', losesSnapshot = false, intercept } = options;
   const segments = logOf(cluster, topic).segments();
   const index = segments.findLastIndex(({ baseOffset }) => baseOffset <= offset);
   await cluster.stop(2);
   cluster.disk(2).remove(must(segments[index]).path);
   if (losesSnapshot) cluster.disk(2).remove(must(segments[index + 1]).path.replace('.log', '.snapshot'));
-  cluster.bucket.intercept = undefined;
+  cluster.bucket.intercept = intercept;
   await cluster.start(2);
 }
 
@@ -204,6 +209,58 @@ test.each(['before', 'after'])('a transaction that spans a lost segment can comm
   await eventually(() => cluster.consume('intact')).toEqual(['first', 'transfer']);
   await eventually(() => cluster.consume('lost')).toContain('next');
   expect(await cluster.consume('lost')).toContain('transfer');
+});
+
+test.each(['a crash during the rebuild', 'a restore before the rebuild'])(
+  'a committed transaction that spans a lost segment survives %s',
+  async (event) => {
+    await using site = await startCluster();
+    const { cluster, producer } = site;
+    const { bucket } = cluster;
+    await cluster.kafka.admin.alterConfig({ topic: 'lost' }, { 'internal.segment.bytes': 300 });
+    await producer.transaction(async (transaction) => {
+      await transaction.send('lost', { value: 'transfer' });
+      await cluster.produce('lost', numbers(0, 4));
+      await denyUploads(cluster);
+      await cluster.produce('lost', numbers(4, 16));
+    });
+    await eventually(() => logOf(cluster).lastStableOffset).toBe(18);
+    let isDiscarded = false;
+    await loseSegment(cluster, 9, {
+      intercept: ({ operation, key }) => {
+        if (operation !== 'get' || !key.startsWith('tails/2/') || logOf(cluster).logEndOffset === 18) return undefined;
+        isDiscarded = true;
+        return new Promise(() => undefined);
+      },
+    });
+    await eventually(() => isDiscarded).toBe(true);
+    const restores = event === 'a restore before the rebuild';
+    cluster.kill(...(restores ? [1, 2] : [2]));
+    bucket.intercept = undefined;
+    await using restored = restores
+      ? await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true, acceptsPartial: true })
+      : undefined;
+    if (!restores) await cluster.start(2);
+    const values = await (restored ?? cluster).consume('lost');
+    expect([values.at(0), values.at(-1)]).toEqual(['transfer', '15']);
+  },
+);
+
+test('an accepted gap is reported until segments have replaced the tails, which lack its abort markers', async () => {
+  await using site = await startCluster();
+  const { cluster } = site;
+  const markerOffset = await abortWithoutBackup(site);
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  await loseSegment(cluster, markerOffset, {
+    intercept: ({ operation, key }) => {
+      if (operation === 'put' && key.startsWith('topics/')) throw new BucketError('denied', key, 'no access');
+    },
+  });
+  expect(await cluster.consume('lost')).not.toContain('aborted');
+  await cluster.backedUp();
+  expect((await verifyBackup(cluster.bucket))?.damage).toHaveLength(1);
+  cluster.bucket.intercept = undefined;
+  await eventually(() => verifyBackup(cluster.bucket)).toMatchObject({ damage: [] });
 });
 
 test('a transaction that spans the first segment after the remote end stays committed if that is lost', async () => {

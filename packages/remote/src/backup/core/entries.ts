@@ -1,8 +1,8 @@
 /** The only ways in which a partition's checkpoint entry changes. None of them lowers its end offset. */
 import { assert, zeroUuid, type Uuid } from '@tidelog/core';
-import { coveringRange, type LostRange } from '@tidelog/log';
+import { coveringRange } from '@tidelog/log';
 import { initialRemotePointer, type RemotePointer, type RemoteTopicRecord } from '@tidelog/metadata';
-import type { Checkpoint, CheckpointEntry, TailRun } from '../../format/checkpoint.ts';
+import type { Checkpoint, CheckpointEntry, Gap, TailRun } from '../../format/checkpoint.ts';
 import { parseKey, partitionId, type RemotePartition } from '../../format/keys.ts';
 import type { Stamp } from '../../format/stamp.ts';
 
@@ -29,9 +29,14 @@ export function entryAt(
  * Replaces an entry's gaps with those that retention has not passed. The loss of a first segment moves the start offset
  * to the end of the gap, so that gap still counts.
  */
-export function withGaps(entry: Omit<CheckpointEntry, 'gaps'>, gaps: readonly LostRange[]): CheckpointEntry {
-  const gap = coveringRange(gaps.filter(({ to }) => to >= entry.startOffset));
-  return { ...entry, gaps: gap === undefined ? [] : [gap] };
+export function withGaps(entry: Omit<CheckpointEntry, 'gaps'>, gaps: readonly Gap[]): CheckpointEntry {
+  const kept = gaps.filter(({ to }) => to >= entry.startOffset);
+  const range = coveringRange(kept);
+  if (range === undefined) return { ...entry, gaps: [] };
+  const continuing = new Map(
+    kept.flatMap((gap) => gap.continuing).map((one) => [`${one.firstOffset} ${one.openAt}`, one]),
+  );
+  return { ...entry, gaps: [{ ...range, continuing: [...continuing.values()] }] };
 }
 
 export interface WrittenRange extends Pick<TailRun, 'nextOffset' | 'segmentOffset'> {
