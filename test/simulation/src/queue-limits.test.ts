@@ -100,16 +100,22 @@ test('a suspect waits for a busy worker for lockMs, and both workers are healthy
   });
 });
 
+/** Returns the leader of `videos`, and the name of a queue that has another leader. */
+async function queueOnAnotherLeader(kafka: Kafka) {
+  const leaderOf = async (name: string) => {
+    await kafka.queue(name).setUp();
+    return (await kafka.admin.describeTopics([name]))[name]?.partitions[0]?.leaderId;
+  };
+  const leaderId = await leaderOf('videos');
+  let name = 'mail';
+  while ((await leaderOf(name)) === leaderId) name += '-2';
+  return { leaderId, name };
+}
+
 test.for([1000, Infinity])('other jobs wait while the leader believes that a job of %d ms is alone', async (ms) => {
   const { cluster, run } = await startWithSuspect(3);
   await run(async (kafka, application) => {
-    const leaderOf = async (name: string) => {
-      await kafka.queue(name).setUp();
-      return (await kafka.admin.describeTopics([name]))[name]?.partitions[0]?.leaderId;
-    };
-    const leaderId = await leaderOf('videos');
-    let name = 'mail';
-    while ((await leaderOf(name)) === leaderId) name += '-2';
+    const { leaderId, name } = await queueOnAnotherLeader(kafka);
     let isStarted = false;
     const mail = kafka.queue(name).work(() => hang(() => (isStarted = true)));
     await mail.ready();
@@ -199,6 +205,33 @@ test('a suspect whose slot a long job has taken ends the pause, and runs after t
     expect([started, await kafka.queue('mail').counts()]).toMatchObject([['long'], { pending: 0 }]);
     await application.sleep(30_000);
     expect(started).toEqual(['long', 'suspect']);
+  });
+});
+
+test('a suspect that cannot start because its leader is unreachable ends the pause, and runs later', async () => {
+  const { cluster, run } = await startWithSuspect(3);
+  await run(async (kafka, application) => {
+    const { leaderId, name } = await queueOnAnotherLeader(kafka);
+    const mail = kafka.queue(name);
+    await application.sleep(2 * fast.lockMs);
+    await mail.add('long');
+    await new Promise<void>((resolve) =>
+      mail.work(({ value }) => (value === 'long' ? (resolve(), application.sleep(5000)) : undefined)),
+    );
+    let starts = 0;
+    kafka.queue('videos').work(() => starts++);
+    await application.sleep(2000);
+    const link = cluster.network.link(
+      application.hostName,
+      must(cluster.nodes.find(({ id }) => id === leaderId)).hostName,
+    );
+    link.cut();
+    await mail.add(Array.from({ length: 100 }, () => 'short'));
+    await application.sleep(120_000);
+    expect([starts, await mail.counts()]).toMatchObject([0, { pending: 0 }]);
+    link.heal();
+    await application.sleep(60_000);
+    expect([starts, await kafka.queue('videos').counts()]).toMatchObject([1, { pending: 0, dead: 0 }]);
   });
 });
 

@@ -366,6 +366,7 @@ export class Worker implements AsyncDisposable {
       }
       throw error;
     } finally {
+      if (this.#pending !== undefined && this.#canHaveExpired) this.#dropWaitingSuspect();
       // After a failed request, the leader would still count a crash of another job against the former suspect.
       const mustStayPaused = this.#pending !== undefined && idle.isolation.isExclusive && this.#idle.isReportedAlone();
       if (!hadSuspect && this.#suspect === undefined && !mustStayPaused) idle.isolation.release(this.#idle);
@@ -438,6 +439,15 @@ export class Worker implements AsyncDisposable {
     if (this.#isStopping || this.#host.idle.isolation.resumeExclusive(this.#idle)) return;
     this.#start(this.#suspect);
     this.#endProbation();
+  }
+
+  /** A suspect cannot start without its leader, so it must not pause the client. The next report releases it. */
+  #dropWaitingSuspect(): void {
+    if (this.#suspect === undefined || this.#suspectPhase === 'started') return;
+    this.#held.delete(this.#suspect.token);
+    this.#running.delete(this.#suspect);
+    this.#endProbation();
+    if (this.#running.size === 0) this.#leave();
   }
 
   /** The next request releases the slot, so that the leader learns first that the job is no longer alone. */
