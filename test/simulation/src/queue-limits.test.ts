@@ -388,3 +388,20 @@ test('a worker is unhealthy while a full disk keeps its due jobs from starting',
     expect(worker.health().isHealthy).toBe(true);
   });
 });
+
+test('the health of an idle worker with a long lockMs follows the state of the disk', async () => {
+  const { cluster, run } = await start(1, { 'log.min.free.space': '400000' });
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    await queue.add('due', { id: 'due', delayMs: 10_000 });
+    const worker = queue.work(() => undefined, { lockMs: 600_000 });
+    await worker.ready();
+    const { disk } = must(cluster.nodes[0]?.dataVolumes[0]);
+    disk.capacityBytes = disk.usedBytes() + 190_000;
+    await application.sleep(35_000);
+    expect(worker.health().problems).toEqual([expect.stringContaining("the broker's disk is full")]);
+    await queue.cancel('due');
+    await application.sleep(11_000);
+    expect(worker.health().problems).toEqual([]);
+  });
+});

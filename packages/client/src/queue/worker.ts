@@ -252,10 +252,10 @@ export class Worker implements AsyncDisposable {
     return this.#suspect?.isExclusive ? isolation.isAlone(this.#idle) : isolation.workers.size === 1;
   }
 
-  /** An idle worker reports too, so that the leader can count the workers. */
+  /** An idle worker reports too, so that the leader can count the workers and `health()` learns of a full disk. */
   #renewPeriodically(): void {
     this.#reportSoon();
-    this.#deadlines.after(this.#lockMs / 3, () => this.#renewPeriodically());
+    this.#deadlines.after(Math.min(this.#lockMs / 3, unresponsiveAfterMs), () => this.#renewPeriodically());
   }
 
   #reportSoon(): void {
