@@ -307,6 +307,65 @@ test('a suspect that cannot start because its leader is unreachable ends the pau
   });
 });
 
+/** Makes the suspect of `videos` wait for a job of another queue, while its own worker fetches long jobs. */
+async function blockSuspect(kafka: Kafka, application: Application, runLongJob: () => Promise<unknown>) {
+  await application.sleep(2 * fast.lockMs);
+  await kafka.queue('videos').add(Array.from({ length: 10 }, () => 'long'));
+  await kafka.queue('reports').add('report');
+  await new Promise((resolve) => kafka.queue('reports').work(() => hang(resolve)));
+  const started: unknown[] = [];
+  kafka.queue('videos').work(({ value }) => (started.push(value), runLongJob()));
+  await application.sleep(40_000);
+  expect(started).toEqual(['long']);
+  return started;
+}
+
+test('a suspect whose slot a hung job has taken is overdue, and runs in another process', async () => {
+  const { cluster, run } = await startWithSuspect();
+  await run(async (kafka, application) => {
+    await blockSuspect(kafka, application, hang);
+    expect(await kafka.queue('videos').describe()).toMatchObject({ active: 1, waiting: 10 });
+    const other = new Application({ cluster, random: new SeededRandom(5), name: 'idle', number: 50 });
+    const started: unknown[] = [];
+    other.run(
+      async () =>
+        other.kafka
+          .queue('videos')
+          .work(({ value }) => started.push(value))
+          .ready(),
+      () => undefined,
+    );
+    await application.sleep(5000);
+    expect(started).toContain('suspect');
+  });
+});
+
+test('a suspect whose slot a long job has taken runs before the other long jobs of its queue', async () => {
+  const { run } = await startWithSuspect();
+  await run(async (kafka, application) => {
+    const started = await blockSuspect(kafka, application, () => application.sleep(60_000));
+    await application.sleep(40_000);
+    expect(started).toEqual(['long', 'suspect']);
+  });
+});
+
+test.for([390_000, 190_000])('a worker is unhealthy while a disk with %i free bytes stops a schedule', async (free) => {
+  const { cluster, run } = await start(1, { 'log.min.free.space': '400000' });
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    await queue.schedule('tick', 'x', { everyMs: 5000 });
+    const worker = queue.work(() => undefined);
+    await application.sleep(12_000);
+    const { disk } = must(cluster.nodes[0]?.dataVolumes[0]);
+    disk.capacityBytes = disk.usedBytes() + free;
+    await application.sleep(45_000);
+    expect(worker.health().problems).toEqual([expect.stringContaining('disk is full')]);
+    disk.capacityBytes += 10_000_000;
+    await application.sleep(30_000);
+    expect(worker.health().problems).toEqual([]);
+  });
+});
+
 test('canceling a suspect that waits for the running jobs ends the pause', async () => {
   const { run } = await startWithSuspect();
   const waitedMs = await run(async (kafka, application) => {

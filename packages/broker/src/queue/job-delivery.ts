@@ -87,7 +87,8 @@ export async function fetchAsWorker(
     // The errors that a worker makes the leader store count too.
     const errorBytes = worker.failures.reduce((sum, { error, stack }) => sum + error.length + stack.length, 0);
     deps.quotas.charge('consumer_byte_rate', context, records.byteLength + errorBytes);
-    const available = core.available(deps.world.clock.wall());
+    const wall = deps.world.clock.wall();
+    const available = core.available(wall);
     const currentLeader = { leaderId: -1, leaderEpoch: -1 };
     const partition = {
       partitionIndex: 0,
@@ -107,7 +108,7 @@ export async function fetchAsWorker(
         quotaDelayMs,
         hasJobs: available.jobs > 0,
         hasSuspects: available.suspects > 0,
-        isDiskFull: core.isStoppedByDisk,
+        isFull: queue.isStoppedByLimit(wall),
       },
     };
   } catch (error) {

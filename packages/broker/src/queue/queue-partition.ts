@@ -145,6 +145,11 @@ export class QueuePartition implements ReplicaWatcher {
     return this.#deps.budget.used + this.core.usedBytes + 2 * bytes;
   }
 
+  /** See `QueueCore.isStoppedByLimit`. */
+  isStoppedByLimit(wall: Millis): boolean {
+    return this.core.isStoppedByLimit(wall, { canSchedule: this.#canSchedule });
+  }
+
   /** Throws a ProtocolError unless the index can grow by `bytes` and the disk has space. */
   checkCapacity(bytes: number): void {
     const diskFull = ErrorCode.KAFKA_STORAGE_ERROR;

@@ -70,13 +70,15 @@ export class Worker implements AsyncDisposable {
   #suspect: Delivery | undefined;
   /** An exclusive suspect is `waiting` for the other jobs to end. After `drainMs` it is `due`, and starts anyway. */
   #suspectPhase: 'waiting' | 'due' | 'started' = 'started';
+  /** The last suspect that the worker has released for lack of a slot. It does not wait a second time. */
+  #blockedJobId: string | undefined;
   /** Ends the suspect's wait, and then its probation. */
   #suspectTimer: Deadline | undefined;
   #holdUp: { readonly since: Millis; readonly timer: Deadline } | undefined;
   /** True from sending a request with `isAlone` until one without it succeeds. */
   #hasSentAlone = false;
-  /** Set while the leader reports that its full disk keeps due jobs from starting. */
-  #diskFullSince: Millis | undefined;
+  /** Set while the leader reports that a full queue or disk keeps due jobs or schedules from starting. */
+  #fullSince: Millis | undefined;
   #nextToken = 0;
   /** The most jobs to acquire at once. It shrinks after a failure, because the response may have been too slow. */
   #maxJobs = maxJobsPerRequest;
@@ -144,8 +146,8 @@ export class Worker implements AsyncDisposable {
 
   /**
    * Reports problems that keep the worker from making progress, for use in a health check: a non-retriable error, 10
-   * seconds without a successful request, a failing deserializer, or 10 seconds in which the worker has due jobs but
-   * runs none, because the client isolates a job that may crash the process or the broker's disk is full. If
+   * seconds without a successful request, a failing deserializer, or 10 seconds in which jobs or schedules are due but
+   * the worker runs none, because the client isolates a job that may crash the process or the queue or disk is full. If
    * that isolation only slows the worker down, it is healthy and has a warning. Sends no request.
    */
   health(): WorkerHealth {
@@ -163,9 +165,11 @@ export class Worker implements AsyncDisposable {
       const reason = 'the client isolates a job that may crash the process';
       problems.push(`Cannot acquire jobs for ${Math.round(heldUpMs / 1000)} s: ${reason}`);
     }
-    const stoppedMs = now - (this.#diskFullSince ?? now);
+    const stoppedMs = now - (this.#fullSince ?? now);
     if (stoppedMs > unresponsiveAfterMs && this.#isIdle)
-      problems.push(`Cannot acquire jobs for ${Math.round(stoppedMs / 1000)} s: the broker's disk is full`);
+      problems.push(
+        `Cannot acquire jobs for ${Math.round(stoppedMs / 1000)} s: the queue or the broker's disk is full`,
+      );
     return { isHealthy: problems.length === 0, problems, warnings: this.#warnings };
   }
 
@@ -238,11 +242,6 @@ export class Worker implements AsyncDisposable {
     return Math.max(0, Math.min(this.#concurrency - taken, maxJobsPerRequest));
   }
 
-  /** True if the suspect is due, but the jobs that the worker has fetched during the wait occupy all slots. */
-  get #isSuspectBlocked(): boolean {
-    return this.#suspectPhase === 'due' && this.#running.size > this.#concurrency;
-  }
-
   get #isIdle(): boolean {
     return this.#state === 'working' && !this.#isThrottled && this.#startedJobs === 0;
   }
@@ -265,7 +264,7 @@ export class Worker implements AsyncDisposable {
   get #isAlone(): boolean {
     const { isolation } = this.#host.idle;
     const runsLostJob = this.#running.size + this.#results.length > this.#held.size;
-    if (this.#isStopping || runsLostJob || this.#isSuspectBlocked) return false;
+    if (this.#isStopping || runsLostJob) return false;
     return this.#suspect?.isExclusive ? isolation.isAlone(this.#idle) : isolation.workers.size === 1;
   }
 
@@ -291,6 +290,7 @@ export class Worker implements AsyncDisposable {
     if (this.#state === 'closed') return;
     const { idle } = this.#host;
     this.#limitHoldUp();
+    this.#dropBlockedSuspect();
     const hasSlots = this.#freeSlots > 0;
     const acceptsSuspect = hasSlots && this.#hasSuspects && idle.isolation.claim(this.#idle);
     if (!this.#mustReport && this.#results.length === 0 && !acceptsSuspect && !(hasSlots && this.#hasJobs)) {
@@ -387,8 +387,6 @@ export class Worker implements AsyncDisposable {
       // After a failed request, the leader would still count a crash of another job against the former suspect.
       const mustStayPaused = this.#pending !== undefined && idle.isolation.isExclusive && this.#idle.isReportedAlone();
       if (!hadSuspect && this.#suspect === undefined && !mustStayPaused) idle.isolation.release(this.#idle);
-      // The jobs that block the suspect can run for hours.
-      if (this.#isSuspectBlocked && !this.#idle.isReportedAlone()) idle.isolation.release(this.#idle);
     }
   }
 
@@ -402,8 +400,8 @@ export class Worker implements AsyncDisposable {
     this.#ready.resolve();
     if (this.#holdUp !== undefined && this.#hasJobs && !response.hasJobs) this.#host.idle.isolation.wakeOwner();
     ({ hasJobs: this.#hasJobs, hasSuspects: this.#hasSuspects } = response);
-    if (response.isDiskFull) this.#diskFullSince ??= this.#host.cluster.world.clock.monotonic();
-    else this.#diskFullSince = undefined;
+    if (response.isFull) this.#fullSince ??= this.#host.cluster.world.clock.monotonic();
+    else this.#fullSince = undefined;
     for (const result of results) if (!rejected.has(result.report.token)) this.#onConfirmed(result);
     for (const token of response.lost) this.#onLost(token);
     if (response.quotaDelayMs > 0) this.#throttle(response.quotaDelayMs);
@@ -422,6 +420,7 @@ export class Worker implements AsyncDisposable {
     this.#suspectPhase = 'waiting';
     if (!delivery.isExclusive) return this.#endWait();
     this.#host.idle.isolation.startExclusive();
+    if (String(delivery.record.key) === this.#blockedJobId) return this.#endWait();
     this.#suspectTimer = this.#deadlines.after(drainMs(delivery.interruptions, this.#lockMs), () => this.#endWait());
     this.#reportSoon();
   }
@@ -432,9 +431,9 @@ export class Worker implements AsyncDisposable {
     this.#reportSoon();
   }
 
-  /** An exclusive suspect runs once it is alone, or once it is due and has a slot. A stopping worker releases it. */
+  /** An exclusive suspect runs once it is alone or due. A stopping worker releases it. */
   #mayRunSuspect(isAlone: boolean): boolean {
-    return isAlone || this.#isStopping || (this.#suspectPhase !== 'waiting' && this.#running.size <= this.#concurrency);
+    return isAlone || this.#isStopping || this.#suspectPhase !== 'waiting';
   }
 
   /** An exclusive suspect starts only after a request has announced that, so that a crash counts against it. */
@@ -450,15 +449,14 @@ export class Worker implements AsyncDisposable {
     this.#start(suspect);
   }
 
-  /** Isolates a suspect that is no longer blocked. If another one is isolated by now, it runs as an ordinary job. */
-  #resumeSuspect(): void {
-    if (this.#suspect === undefined || this.#suspectPhase !== 'due' || this.#isSuspectBlocked) return;
-    if (this.#isStopping || this.#host.idle.isolation.resumeExclusive(this.#idle)) return;
-    this.#start(this.#suspect);
-    this.#endProbation();
+  /** Releases a due suspect if the jobs that were fetched during its wait occupy all slots. They can run for hours. */
+  #dropBlockedSuspect(): void {
+    if (this.#suspectPhase !== 'due' || this.#running.size <= this.#concurrency) return;
+    this.#blockedJobId = String(this.#suspect?.record.key);
+    this.#dropWaitingSuspect();
   }
 
-  /** A suspect cannot start without its leader, so it must not pause the client. The next report releases it. */
+  /** Drops a suspect that cannot start, so that it does not pause the client. The next report releases it. */
   #dropWaitingSuspect(): void {
     if (this.#suspect === undefined || this.#suspectPhase === 'started') return;
     this.#held.delete(this.#suspect.token);
@@ -491,7 +489,6 @@ export class Worker implements AsyncDisposable {
     this.#running.delete(delivery);
     if (this.#held.has(delivery.token)) this.#results.push(result);
     if (this.#suspect === delivery) this.#endProbation();
-    this.#resumeSuspect();
     this.#host.idle.isolation.wakeOwner();
     if (this.#running.size === 0) this.#leave();
     this.#schedule();

@@ -101,8 +101,8 @@ export const workerResponseFields = {
   jobs: array({ token: int64(), attempt: int32(), interruptions: int8(), isExclusive: boolean() }),
   hasJobs: boolean(),
   hasSuspects: boolean(),
-  // True if jobs are due, but cannot start because the leader's disk is full.
-  isDiskFull: boolean(),
+  // True if jobs or schedules are due, but cannot start because the queue or a disk is full.
+  isFull: boolean(),
   // How long the fetch quota withholds jobs. The connection is not muted, because that would delay renewals.
   quotaDelayMs: int32(),
 };

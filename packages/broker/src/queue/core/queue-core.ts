@@ -401,11 +401,11 @@ export class QueueCore {
     return { jobs: Math.min(capacity, countOf(this.#jobs, priorityLists)), suspects };
   }
 
-  /** True if a full disk keeps due jobs from starting. */
-  get isStoppedByDisk(): boolean {
-    return (
-      this.#limits.isDiskFull() && !this.#settings.isPaused && countOf(this.#jobs, [List.SUSPECT, ...priorityLists]) > 0
-    );
+  /** Returns true if a lack of disk space or memory keeps due jobs from starting, or a due schedule from adding one. */
+  isStoppedByLimit(wall: Millis, { canSchedule }: { readonly canSchedule: boolean }): boolean {
+    if (this.#settings.isPaused) return false;
+    if (!canSchedule && this.schedules.nextAt <= wall) return true;
+    return this.#limits.isDiskFull() && countOf(this.#jobs, [List.SUSPECT, ...priorityLists]) > 0;
   }
 
   cancel(id: Buffer, decision: Decision): boolean {

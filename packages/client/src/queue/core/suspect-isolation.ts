@@ -91,13 +91,6 @@ export class SuspectIsolation {
     this.#isExclusive = true;
   }
 
-  /** Pauses the client again for a worker that may have released the slot. Returns false if another worker has it. */
-  resumeExclusive(worker: IsolatedWorker): boolean {
-    if (this.#owner !== worker && !this.claim(worker)) return false;
-    this.startExclusive();
-    return true;
-  }
-
   setStarved(worker: IsolatedWorker, isStarved: boolean): void {
     if (isStarved) this.#starved.add(worker);
     else if (!this.#starved.delete(worker)) return;
