@@ -172,16 +172,22 @@ test('the wait of a suspect for a busy worker doubles with its fourth interrupti
   expect(Math.floor(waitedMs / 1000)).toBe(40);
 });
 
+/** Returns the leader of `videos`, and the name of a queue that has another leader. */
+async function queueOnAnotherLeader(kafka: Kafka) {
+  const leaderOf = async (name: string) => {
+    await kafka.queue(name).setUp();
+    return (await kafka.admin.describeTopics([name]))[name]?.partitions[0]?.leaderId;
+  };
+  const leaderId = await leaderOf('videos');
+  let name = 'mail';
+  while ((await leaderOf(name)) === leaderId) name += '-2';
+  return { leaderId, name };
+}
+
 test.for([1000, Infinity])('other jobs wait while the leader believes that a job of %d ms is alone', async (ms) => {
   const { cluster, run } = await startWithSuspect(3);
   await run(async (kafka, application) => {
-    const leaderOf = async (name: string) => {
-      await kafka.queue(name).setUp();
-      return (await kafka.admin.describeTopics([name]))[name]?.partitions[0]?.leaderId;
-    };
-    const leaderId = await leaderOf('videos');
-    let name = 'mail';
-    while ((await leaderOf(name)) === leaderId) name += '-2';
+    const { leaderId, name } = await queueOnAnotherLeader(kafka);
     let isStarted = false;
     const mail = kafka.queue(name).work(() => hang(() => (isStarted = true)));
     await mail.ready();
@@ -271,6 +277,92 @@ test('a suspect whose slot a long job has taken ends the pause, and runs after t
     expect([started, await kafka.queue('mail').counts()]).toMatchObject([['long'], { pending: 0 }]);
     await application.sleep(30_000);
     expect(started).toEqual(['long', 'suspect']);
+  });
+});
+
+test('a suspect that cannot start because its leader is unreachable ends the pause, and runs later', async () => {
+  const { cluster, run } = await startWithSuspect(3);
+  await run(async (kafka, application) => {
+    const { leaderId, name } = await queueOnAnotherLeader(kafka);
+    const mail = kafka.queue(name);
+    await application.sleep(2 * fast.lockMs);
+    await mail.add('long');
+    await new Promise<void>((resolve) =>
+      mail.work(({ value }) => (value === 'long' ? (resolve(), application.sleep(5000)) : undefined)),
+    );
+    let starts = 0;
+    kafka.queue('videos').work(() => starts++);
+    await application.sleep(2000);
+    const link = cluster.network.link(
+      application.hostName,
+      must(cluster.nodes.find(({ id }) => id === leaderId)).hostName,
+    );
+    link.cut();
+    await mail.add(Array.from({ length: 100 }, () => 'short'));
+    await application.sleep(120_000);
+    expect([starts, await mail.counts()]).toMatchObject([0, { pending: 0 }]);
+    link.heal();
+    await application.sleep(60_000);
+    expect([starts, await kafka.queue('videos').counts()]).toMatchObject([1, { pending: 0, dead: 0 }]);
+  });
+});
+
+/** Makes the suspect of `videos` wait for a job of another queue, while its own worker fetches long jobs. */
+async function blockSuspect(kafka: Kafka, application: Application, runLongJob: () => Promise<unknown>) {
+  await application.sleep(2 * fast.lockMs);
+  await kafka.queue('videos').add(Array.from({ length: 10 }, () => 'long'));
+  await kafka.queue('reports').add('report');
+  await new Promise((resolve) => kafka.queue('reports').work(() => hang(resolve)));
+  const started: unknown[] = [];
+  kafka.queue('videos').work(({ value }) => (started.push(value), runLongJob()));
+  await application.sleep(40_000);
+  expect(started).toEqual(['long']);
+  return started;
+}
+
+test('a suspect whose slot a hung job has taken is overdue, and runs in another process', async () => {
+  const { cluster, run } = await startWithSuspect();
+  await run(async (kafka, application) => {
+    await blockSuspect(kafka, application, hang);
+    expect(await kafka.queue('videos').describe()).toMatchObject({ active: 1, waiting: 10 });
+    const other = new Application({ cluster, random: new SeededRandom(5), name: 'idle', number: 50 });
+    const started: unknown[] = [];
+    other.run(
+      async () =>
+        other.kafka
+          .queue('videos')
+          .work(({ value }) => started.push(value))
+          .ready(),
+      () => undefined,
+    );
+    await application.sleep(5000);
+    expect(started).toContain('suspect');
+  });
+});
+
+test('a suspect whose slot a long job has taken runs before the other long jobs of its queue', async () => {
+  const { run } = await startWithSuspect();
+  await run(async (kafka, application) => {
+    const started = await blockSuspect(kafka, application, () => application.sleep(60_000));
+    await application.sleep(40_000);
+    expect(started).toEqual(['long', 'suspect']);
+  });
+});
+
+test.for([390_000, 190_000])('a worker is unhealthy while a disk with %i free bytes stops a schedule', async (free) => {
+  const { cluster, run } = await start(1, { 'log.min.free.space': '400000' });
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    await queue.schedule('tick', 'x', { everyMs: 5000 });
+    const worker = queue.work(() => undefined);
+    await application.sleep(12_000);
+    const { disk } = must(cluster.nodes[0]?.dataVolumes[0]);
+    disk.capacityBytes = disk.usedBytes() + free;
+    await application.sleep(45_000);
+    expect(worker.health().problems).toEqual([expect.stringContaining('disk is full')]);
+    disk.capacityBytes += 10_000_000;
+    await application.sleep(30_000);
+    expect(worker.health().problems).toEqual([]);
   });
 });
 
@@ -425,5 +517,22 @@ test('a worker is unhealthy while a full disk keeps its due jobs from starting',
     disk.capacityBytes += 10_000_000;
     await application.sleep(15_000);
     expect(worker.health().isHealthy).toBe(true);
+  });
+});
+
+test('the health of an idle worker with a long lockMs follows the state of the disk', async () => {
+  const { cluster, run } = await start(1, { 'log.min.free.space': '400000' });
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    await queue.add('due', { id: 'due', delayMs: 10_000 });
+    const worker = queue.work(() => undefined, { lockMs: 600_000 });
+    await worker.ready();
+    const { disk } = must(cluster.nodes[0]?.dataVolumes[0]);
+    disk.capacityBytes = disk.usedBytes() + 190_000;
+    await application.sleep(35_000);
+    expect(worker.health().problems).toEqual([expect.stringContaining("the broker's disk is full")]);
+    await queue.cancel('due');
+    await application.sleep(11_000);
+    expect(worker.health().problems).toEqual([]);
   });
 });
