@@ -45,7 +45,13 @@ import {
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
-import { lostBeyondBackup, planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
+import {
+  lostBeyondBackup,
+  lostOffsetsOf,
+  planDownload,
+  startsAfterRemoteEnd,
+  type DownloadPlan,
+} from './core/download-plan.ts';
 import { splitAtHoles } from './core/tail-holes.ts';
 import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
@@ -111,10 +117,12 @@ export class LeaderDownloads {
   mayLead(replica: Replica, partition: PartitionImage): boolean {
     const { log, topicId } = replica;
     const { leaderEpoch, remote } = partition;
-    if (log === undefined || replica.role === 'leader') return true;
+    // A leader with other ISR members continues until the controller has elected one of them.
+    const mustRebuild = partition.isr.length === 1 && this.mustRebuild(replica);
+    if (log === undefined || (replica.role === 'leader' && !mustRebuild)) return true;
     if (this.#waiting.get(replica)?.leaderEpoch === leaderEpoch) return false;
     const backup = this.#deps.replicas.image.remoteTopics.get(topicId);
-    const hasDownloaded = this.#downloadedIn.get(replica) === leaderEpoch;
+    const hasDownloaded = this.#downloadedIn.get(replica) === leaderEpoch && !mustRebuild;
     const plan = hasDownloaded ? undefined : planDownload(log, partition, backup);
     if (partition.isr.length > 1 && (plan !== undefined || startsAfterRemoteEnd(log))) {
       log.tier.reportLoss();
@@ -156,6 +164,11 @@ export class LeaderDownloads {
     return true;
   }
 
+  /** Returns true if the log has lost a segment. It may lead without a rebuild only while it cannot be backed up. */
+  mustRebuild({ log }: Replica): boolean {
+    return log !== undefined && lostOffsetsOf(log) !== undefined && this.#expectsUploads(log);
+  }
+
   /** Returns true if the replica does not lead yet, because the backup must first get the end of its log. */
   awaitsUpload(replica: Replica): boolean {
     const download = this.#waiting.get(replica);
@@ -169,6 +182,11 @@ export class LeaderDownloads {
 
   close(): void {
     this.#task.stop();
+  }
+
+  #expectsUploads({ topic }: PartitionLog): boolean {
+    const { storage, replicas } = this.#deps;
+    return expectsCheckpoints(storage) && isBackedUp(replicas.image, { name: topic });
   }
 
   #logLoss(replica: Replica, lost: LostRange): void {
@@ -245,8 +263,8 @@ export class LeaderDownloads {
     const entry = await entryOf(log, image, (key) => this.#load(key));
     // The controller commits an end offset before it writes the checkpoint. If that fails, the next round corrects it.
     if (entry.endOffset < committedEnd && expectsCheckpoints(storage)) return undefined;
-    if (download.plan.kind === 'rebuild' && entry.endOffset < log.logEndOffset) {
-      if (expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic })) return undefined;
+    if (download.plan.kind === 'rebuild' && entry.endOffset < log.nextOffset) {
+      if (this.#expectsUploads(log)) return undefined;
       const message = 'the log has lost segment files, but cannot be downloaded because its end has no backup';
       this.#deps.logger.error({ topic: log.topic, partition: log.partition }, message);
       this.#lead(download);

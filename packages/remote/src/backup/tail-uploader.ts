@@ -225,7 +225,6 @@ export class TailUploader {
         localStart,
         segmentOffset: tier.activeSegmentOffset,
         mayExtendRun: previous.isComplete,
-        awaitsTails: leader.awaitsTails === true || gap !== undefined,
       },
     ];
   }

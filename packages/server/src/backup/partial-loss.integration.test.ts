@@ -305,7 +305,9 @@ test('a gap from the time without uploads is reported when they are enabled', as
   expect(cluster.keys('segment').filter((key) => key.includes(logOf2(cluster).topicId))).toEqual([]);
   cluster.bucket.intercept = undefined;
   await expectGap(cluster, '4 to 7');
-  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(12);
+  await admin.alterConfig({ topic: 'orders' }, { 'segment.ms': 1 });
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(14);
+  await expectGap(cluster, '4 to 7');
 });
 
 test('a replica that has lost a segment leads again even if its backlog is too large for tails', async () => {

@@ -1,0 +1,114 @@
+import { BucketError, must } from '@tidelog/core';
+import { MemoryBucket, verifyBackup } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
+
+/** Each segment has four records. */
+const keptOnDisk = { 'internal.segment.bytes': 300 };
+
+const logOf = (cluster: BackedUpCluster) => must(cluster.node().broker?.broker.replicas.get('orders', 0)?.log);
+const remoteEndOf = (cluster: BackedUpCluster) => cluster.partition('orders')?.remote?.endOffset ?? 0;
+
+function denyWrites({ bucket }: BackedUpCluster, keys: RegExp): { readonly count: () => number } {
+  let count = 0;
+  bucket.intercept = ({ operation, key }) => {
+    if (operation !== 'put' || !keys.test(key)) return;
+    count++;
+    throw new BucketError('denied', key, 'no access');
+  };
+  return { count: () => count };
+}
+
+async function start(config: Record<string, string | number> = keptOnDisk): Promise<BackedUpCluster> {
+  const cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[1]], config } });
+  return cluster;
+}
+
+/** The offsets 0 to 11 are in three segments of the backup, and 12 and 13 in its tails. */
+async function startBackedUp(config?: Record<string, string | number>): Promise<BackedUpCluster> {
+  const cluster = await start(config);
+  await cluster.produce('orders', numbers(0, 14));
+  await eventually(() => remoteEndOf(cluster)).toBe(12);
+  await cluster.backedUp();
+  return cluster;
+}
+
+/** Restarts the node without the second segment of `orders`. */
+async function loseSegment(cluster: BackedUpCluster, whileStopped?: () => void): Promise<void> {
+  const { path } = must(logOf(cluster).segments()[1]);
+  await cluster.stop(1);
+  cluster.disk(1).remove(path);
+  whileStopped?.();
+  await cluster.start();
+}
+
+async function setCopyDisable(cluster: BackedUpCluster, { isDisabled }: { isDisabled: boolean }): Promise<void> {
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': isDisabled });
+  await eventually(() => logOf(cluster).config.remoteLogCopyDisable).toBe(isDisabled);
+}
+
+/** Seals the active segment, and waits until segments have replaced the tails. */
+async function uploadSegments(cluster: BackedUpCluster, endOffset: number): Promise<void> {
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'segment.ms': 1 });
+  await eventually(() => remoteEndOf(cluster)).toBe(endOffset);
+}
+
+async function expectRestorable(cluster: BackedUpCluster, values: readonly string[]): Promise<void> {
+  await cluster.backedUp();
+  cluster.kill();
+  expect((await verifyBackup(cluster.bucket))?.damage).toEqual([]);
+  await using restored = await BackedUpCluster.restore(cluster.bucket);
+  expect(await restored.consume('orders')).toEqual(values);
+}
+
+test('a compacted log that lost a segment before the promotion does not replace its backup', async () => {
+  await using lost = await startBackedUp({ ...keptOnDisk, 'cleanup.policy': 'compact' });
+  lost.kill();
+  await using cluster = await BackedUpCluster.create(lost.bucket, 1, { 'remote.compacted.upload.interval.ms': 1 });
+  await cluster.restore({ promotes: false });
+  await cluster.start();
+  await cluster.produce('orders', numbers(14, 24));
+  await loseSegment(cluster);
+  await cluster.produce('orders', ['24']);
+  expect(await cluster.promote()).toBe('');
+  await uploadSegments(cluster, 25);
+  await expectRestorable(cluster, numbers(0, 25));
+});
+
+test('a log that lost a segment while its uploads were disabled does not replace the tails that have it', async () => {
+  await using cluster = await start();
+  denyWrites(cluster, /^topics\//);
+  await cluster.produce('orders', numbers(0, 13));
+  await cluster.backedUp();
+  await setCopyDisable(cluster, { isDisabled: true });
+  await cluster.backedUp();
+  await cluster.produce('orders', ['13']);
+  await loseSegment(cluster, () => (cluster.bucket.intercept = undefined));
+  await cluster.produce('orders', ['14']);
+  await setCopyDisable(cluster, { isDisabled: false });
+  await uploadSegments(cluster, 15);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 15));
+  await expectRestorable(cluster, numbers(0, 15));
+});
+
+test('a gap from the time without uploads is reported even if the controller fails to store it', async () => {
+  await using cluster = await start();
+  await setCopyDisable(cluster, { isDisabled: true });
+  await cluster.produce('orders', numbers(0, 14));
+  await loseSegment(cluster);
+  await cluster.produce('orders', ['14']);
+  const denied = denyWrites(cluster, /^checkpoints\/./);
+  await setCopyDisable(cluster, { isDisabled: false });
+  const { replicas } = must(cluster.node().broker).broker;
+  await eventually(() => replicas.image.remoteTopics.get(logOf(cluster).topicId)?.endOffsets[0]).toBe(15);
+  const before = denied.count();
+  await eventually(() => remoteEndOf(cluster) > 0 || denied.count() > before + 6).toBe(true);
+  await cluster.stop(1);
+  cluster.bucket.intercept = undefined;
+  await cluster.start();
+  await cluster.backedUp();
+  expect((await verifyBackup(cluster.bucket))?.damage).toMatchObject([
+    { problem: 'records were lost before their backup (offsets 4 to 7 of orders-0)' },
+  ]);
+});
