@@ -35,6 +35,7 @@ import {
   parseKey,
   partitionId,
   readCheckpoint,
+  readProducerSnapshot,
   readSegment,
   readTails,
   tailStartOf,
@@ -350,9 +351,15 @@ export class LeaderDownloads {
   async #checkIntact(log: PartitionLog, entry: CheckpointEntry): Promise<void> {
     const { bucket, manifests, skipsCorrupt } = this.#deps.storage;
     if (skipsCorrupt?.() === true) return;
-    if (log.config.keepsWholeLog && hasRemoteData(entry.pointer)) {
-      for await (const segment of manifests.segments(await manifests.load(entry.pointer.manifest), entry.startOffset)) {
-        await Array.fromAsync(readSegment(bucket, segment), () => undefined);
+    const { keepsWholeLog } = log.config;
+    const from = keepsWholeLog ? entry.startOffset : Math.max(entry.startOffset, log.localLogStartOffset);
+    const lost = log.tier.lostRange ?? { from: 0, to: 0 };
+    if (hasRemoteData(entry.pointer)) {
+      for await (const segment of manifests.segments(await manifests.load(entry.pointer.manifest), from)) {
+        if (keepsWholeLog) await Array.fromAsync(readSegment(bucket, segment), () => undefined);
+        // Reading the whole segments would keep a large partition offline for too long.
+        else if (segment.nextOffset <= lost.from || lost.to <= segment.baseOffset)
+          await readProducerSnapshot(bucket, segment);
       }
     }
     for await (const group of readTails(bucket, [entry])) {

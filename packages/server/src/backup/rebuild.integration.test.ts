@@ -112,3 +112,18 @@ test('a gap from the time without uploads is reported even if the controller fai
     { problem: 'records were lost before their backup (offsets 4 to 7 of orders-0)' },
   ]);
 });
+
+test('a rebuild keeps a segment that is missing from the bucket until it is uploaded again', async () => {
+  await using cluster = await startBackedUp();
+  const missing = must(cluster.keys('segment')[0]);
+  await loseSegment(cluster, () => {
+    cluster.bucket.objects.delete(missing);
+    denyWrites(cluster, /\.segment$/);
+  });
+  const isWaiting = () => cluster.lines.some(({ message }) => message.includes('Put the object back'));
+  await eventually(() => isWaiting() || logOf(cluster).localLogStartOffset > 0).toBe(true);
+  expect(logOf(cluster).localLogStartOffset).toBe(0);
+  cluster.bucket.intercept = undefined;
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+  await expectRestorable(cluster, numbers(0, 14));
+});
