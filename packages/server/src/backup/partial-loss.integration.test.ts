@@ -315,12 +315,10 @@ test('a replica that has lost a segment leads again even if its backlog is too l
   await loseSegment(cluster, 1);
   const { tier } = logOf2(cluster);
   const sealedSegments = tier.sealedSegments.bind(tier);
-  using _ = vi
-    .spyOn(tier, 'sealedSegments')
-    .mockImplementation(function* (from) {
-      for (const segment of sealedSegments(from))
-        yield tier.lostRange === undefined ? segment : Object.assign(segment, { sizeInBytes: 2 ** 30 });
-    });
+  using _ = vi.spyOn(tier, 'sealedSegments').mockImplementation(function* (from) {
+    for (const segment of sealedSegments(from))
+      yield tier.lostRange === undefined ? segment : Object.assign(segment, { sizeInBytes: 2 ** 30 });
+  });
   cluster.bucket.intercept = undefined;
   expect(await cluster.consume('orders')).toEqual([...numbers(0, 6), ...numbers(8, 14)]);
 });
