@@ -230,7 +230,6 @@ export class TailUploader {
         localStart,
         segmentOffset: tier.activeSegmentOffset,
         mayExtendRun: previous.isComplete,
-        awaitsTails: leader.awaitsTails === true || gap !== undefined,
       },
     ];
   }
