@@ -48,7 +48,6 @@ import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
 import {
   lostBeyondBackup,
-  lostOffsetsOf,
   planDownload,
   startsAfterRemoteEnd,
   type DownloadPlan,
@@ -80,6 +79,7 @@ interface Download {
 }
 
 class UnknownOutcomeError extends Error {}
+class NoUploadsError extends Error {}
 
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
 const concurrentLogs = 32;
@@ -114,12 +114,10 @@ export class LeaderDownloads {
   mayLead(replica: Replica, partition: PartitionImage): boolean {
     const { log, topicId } = replica;
     const { leaderEpoch, remote } = partition;
-    // A leader with other ISR members continues until the controller has elected one of them.
-    const mustRebuild = partition.isr.length === 1 && this.mustRebuild(replica);
-    if (log === undefined || (replica.role === 'leader' && !mustRebuild)) return true;
+    if (log === undefined || replica.role === 'leader') return true;
     if (this.#waiting.get(replica)?.leaderEpoch === leaderEpoch) return false;
     const backup = this.#deps.replicas.image.remoteTopics.get(topicId);
-    const hasDownloaded = this.#downloadedIn.get(replica) === leaderEpoch && !mustRebuild;
+    const hasDownloaded = this.#downloadedIn.get(replica) === leaderEpoch;
     const plan = hasDownloaded ? undefined : planDownload(log, partition, backup);
     if (partition.isr.length > 1 && (plan !== undefined || startsAfterRemoteEnd(log))) {
       log.tier.reportLoss();
@@ -160,11 +158,6 @@ export class LeaderDownloads {
     return true;
   }
 
-  /** Returns true if the log has lost a segment. It may lead without a rebuild only while it cannot be backed up. */
-  mustRebuild({ log }: Replica): boolean {
-    return log !== undefined && lostOffsetsOf(log) !== undefined && this.#expectsUploads(log);
-  }
-
   /** Returns true if the replica does not lead yet, because the backup must first get the end of its log. */
   awaitsUpload(replica: Replica): boolean {
     const download = this.#waiting.get(replica);
@@ -178,11 +171,6 @@ export class LeaderDownloads {
 
   close(): void {
     this.#task.stop();
-  }
-
-  #expectsUploads({ topic }: PartitionLog): boolean {
-    const { storage, replicas } = this.#deps;
-    return expectsCheckpoints(storage) && isBackedUp(replicas.image, { name: topic });
   }
 
   #logLoss(replica: Replica, lost: LostRange): void {
@@ -260,9 +248,10 @@ export class LeaderDownloads {
     // The controller commits an end offset before it writes the checkpoint. If that fails, the next round corrects it.
     if (entry.endOffset < committedEnd && expectsCheckpoints(storage)) return undefined;
     if (download.plan.kind === 'rebuild' && entry.endOffset < log.nextOffset) {
-      if (this.#expectsUploads(log)) return undefined;
-      const message = 'the log has lost segment files, but cannot be downloaded because its end has no backup';
-      this.#deps.logger.error({ topic: log.topic, partition: log.partition }, message);
+      if (expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic })) return undefined;
+      const problem = 'the log has lost segment files, and cannot be rebuilt because its end has no backup';
+      if (storage.skipsCorrupt?.() !== true) throw new NoUploadsError(problem);
+      this.#deps.logger.error({ topic: log.topic, partition: log.partition }, `${problem}; skipping their records`);
       this.#lead(download);
       return undefined;
     }
@@ -479,6 +468,12 @@ function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: numb
 function adviceFor(error: unknown): string {
   if (error instanceof UnknownOutcomeError)
     return 'Set remote.skip.corrupt=true to abort the transaction in this partition, even though it may have committed';
+  if (error instanceof NoUploadsError) {
+    return (
+      'Resume the backup with "tidelog remote promote" or remote.log.copy.disable=false, ' +
+      'or set remote.skip.corrupt=true to continue without the lost records'
+    );
+  }
   if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';
   return parseKey(error.key)?.kind === 'checkpoint'
     ? 'Both copies of the checkpoint are lost. If this persists after a restore, repeat the restore, ' +

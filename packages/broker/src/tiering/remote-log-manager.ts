@@ -221,7 +221,6 @@ export class RemoteLogManager {
     const { log } = replica;
     this.#keepCommitRecords(replica);
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
-    if (replica.role === 'leader' && this.#downloads.mustRebuild(replica)) return this.#deps.reassign(replica);
     const maxAgeMs = this.#audit.mustSeal(log) ? -1 : this.#deps.settings.current['remote.segment.max.age.ms'];
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);
     else if (log.tier.activeSegmentOffset < backupEndOf(log, this.#deps.replicas.image)) log.tier.rollIfOld(-1);

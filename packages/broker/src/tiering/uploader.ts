@@ -11,7 +11,6 @@ import { generationsPrefix, Stamps } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { tieringBackoff } from './core/backoff.ts';
-import { lostOffsetsOf } from './core/download-plan.ts';
 import { planUpload, type UploadPlan } from './core/upload-plan.ts';
 import type { PointerSender } from './pointer-sender.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
@@ -218,8 +217,6 @@ export function backupEndOf({ topicId, partition }: PartitionLog, { remoteTopics
  * records of other topics, which would otherwise stay in the bucket.
  */
 function mayCopy(log: PartitionLog, image: MetadataImage): boolean {
-  // A manifest cannot show that records are missing, and would replace the tails or segments that still have them.
-  if (lostOffsetsOf(log) !== undefined) return false;
   return (
     !log.config.remoteLogCopyDisable ||
     Math.max(log.logStartOffset, log.tier.remote?.endOffset ?? 0) < backupEndOf(log, image)

@@ -36,10 +36,11 @@ interface TailLeader {
   readonly upTo: number;
   /** False if an earlier leader may have committed records beyond `upTo` (KIP-207). */
   readonly hasAllCommitted: boolean;
-  /** The offsets whose segment files the log has lost. Those beyond the end of the backup become its gap. */
-  readonly lost?: LostRange | undefined;
-  /** True if the replica uploads no segments until tails have extended the backup. */
-  readonly awaitsTails?: boolean;
+  /**
+   * Set if the replica has lost segment files, and waits for tails of its other records before it rebuilds the log.
+   * The lost offsets beyond the end of the backup become its gap.
+   */
+  readonly rebuild?: { readonly lost: LostRange | undefined };
 }
 
 type Response = ResponseOf<typeof BackupRound>;
@@ -205,7 +206,8 @@ export class TailUploader {
       leaderEpoch,
     };
     const { logStartOffset, localLogStartOffset: localStart, tier } = log;
-    const gap = leader.lost && coveringRange([{ ...leader.lost, from: Math.max(leader.lost.from, entry.endOffset) }]);
+    const lost = leader.rebuild?.lost;
+    const gap = lost && coveringRange([{ from: Math.max(lost.from, entry.endOffset), to: lost.to }]);
     // Retention may have deleted records before tiering was enabled.
     if (entry.startOffset === entry.endOffset && entry.endOffset < logStartOffset) {
       entry = { ...entry, startOffset: logStartOffset, endOffset: logStartOffset };
@@ -359,7 +361,7 @@ function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: Checkpoint
  * the uploads whose snapshots cannot be read. The log reports its own errors.
  */
 async function addContinuingTransactions(uploads: Upload[]): Promise<void> {
-  for (const upload of uploads.filter(({ entry, lost }) => entry.gaps.length > 0 && lost !== undefined)) {
+  for (const upload of uploads.filter(({ entry, rebuild }) => entry.gaps.length > 0 && rebuild !== undefined)) {
     const gap = must(upload.entry.gaps[0]);
     try {
       const continuing = await upload.log.tier.transactionsAfterLosses(gap);
@@ -383,8 +385,8 @@ function newerOf(a: RemotePointer, b: RemotePointer): RemotePointer {
 }
 
 /** Returns true if so many sealed segments wait for their upload that tails would only duplicate them. */
-function awaitsSegments({ log, entry, awaitsTails }: Upload): boolean {
-  if (awaitsTails === true) return false;
+function awaitsSegments({ log, entry, rebuild }: Upload): boolean {
+  if (rebuild !== undefined) return false;
   let bytes = 0;
   return log.tier.sealedSegments(entry.endOffset).some(({ sizeInBytes }) => (bytes += sizeInBytes) > maxSealedBytes);
 }

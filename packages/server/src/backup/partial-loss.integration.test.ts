@@ -330,25 +330,6 @@ test.each(lossesBeforeBackup)(
   },
 );
 
-test('a gap from the time without uploads is reported when they are enabled', async () => {
-  await using cluster = await clusterWithBacklog(0);
-  const { admin } = cluster.kafka;
-  await admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': true });
-  await eventually(() => logOf2(cluster).config.remoteLogCopyDisable).toBe(true);
-  await loseSegment(cluster, 1);
-  expect(await cluster.consume('orders')).toEqual([...numbers(0, 4), ...numbers(8, 14)]);
-  const denied = deny(cluster.bucket, /^(tails|checkpoints)\/./);
-  await admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': false });
-  await eventually(() => logOf2(cluster).config.remoteLogCopyDisable).toBe(false);
-  await eventually(denied.count).toBeGreaterThan(denied.count() + 2);
-  expect(cluster.keys('segment').filter((key) => key.includes(logOf2(cluster).topicId))).toEqual([]);
-  cluster.bucket.intercept = undefined;
-  await expectGap(cluster, '4 to 7');
-  await admin.alterConfig({ topic: 'orders' }, { 'segment.ms': 1 });
-  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(14);
-  await expectGap(cluster, '4 to 7');
-});
-
 test('a replica that has lost a segment leads again even if its backlog is too large for tails', async () => {
   await using cluster = await clusterWithBacklog(6);
   await loseSegment(cluster, 1);

@@ -48,6 +48,12 @@ async function setCopyDisable(cluster: BackedUpCluster, { isDisabled }: { isDisa
   await eventually(() => logOf(cluster).config.remoteLogCopyDisable).toBe(isDisabled);
 }
 
+/** Waits until the partition is offline for lack of a backup. */
+async function expectOffline(cluster: BackedUpCluster): Promise<void> {
+  await eventually(() => cluster.lines.some(({ message }) => message.includes('Resume the backup'))).toBe(true);
+  expect(cluster.node().broker?.broker.replicas.get('orders', 0)?.role).not.toBe('leader');
+}
+
 /** Seals the active segment, and waits until segments have replaced the tails. */
 async function uploadSegments(cluster: BackedUpCluster, endOffset: number): Promise<void> {
   await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'segment.ms': 1 });
@@ -70,8 +76,9 @@ test('a compacted log that lost a segment before the promotion does not replace 
   await cluster.start();
   await cluster.produce('orders', numbers(14, 24));
   await loseSegment(cluster);
-  await cluster.produce('orders', ['24']);
+  await expectOffline(cluster);
   expect(await cluster.promote()).toBe('');
+  await cluster.produce('orders', ['24']);
   await uploadSegments(cluster, 25);
   await expectRestorable(cluster, numbers(0, 25));
 });
@@ -85,8 +92,9 @@ test('a log that lost a segment while its uploads were disabled does not replace
   await cluster.backedUp();
   await cluster.produce('orders', ['13']);
   await loseSegment(cluster, () => (cluster.bucket.intercept = undefined));
-  await cluster.produce('orders', ['14']);
+  await expectOffline(cluster);
   await setCopyDisable(cluster, { isDisabled: false });
+  await cluster.produce('orders', ['14']);
   await uploadSegments(cluster, 15);
   expect(await cluster.consume('orders')).toEqual(numbers(0, 15));
   await expectRestorable(cluster, numbers(0, 15));
@@ -97,11 +105,11 @@ test('a gap from the time without uploads is reported even if the controller fai
   await setCopyDisable(cluster, { isDisabled: true });
   await cluster.produce('orders', numbers(0, 14));
   await loseSegment(cluster);
-  await cluster.produce('orders', ['14']);
+  await expectOffline(cluster);
   const denied = denyWrites(cluster, /^checkpoints\/./);
   await setCopyDisable(cluster, { isDisabled: false });
   const { replicas } = must(cluster.node().broker).broker;
-  await eventually(() => replicas.image.remoteTopics.get(logOf(cluster).topicId)?.endOffsets[0]).toBe(15);
+  await eventually(() => replicas.image.remoteTopics.get(logOf(cluster).topicId)?.endOffsets[0]).toBe(14);
   const before = denied.count();
   await eventually(() => remoteEndOf(cluster) > 0 || denied.count() > before + 6).toBe(true);
   await cluster.stop(1);
@@ -111,6 +119,16 @@ test('a gap from the time without uploads is reported even if the controller fai
   expect((await verifyBackup(cluster.bucket))?.damage).toMatchObject([
     { problem: 'records were lost before their backup (offsets 4 to 7 of orders-0)' },
   ]);
+});
+
+test('a log that cannot be backed up leads without its lost segment once the operator accepts that', async () => {
+  await using cluster = await start();
+  await setCopyDisable(cluster, { isDisabled: true });
+  await cluster.produce('orders', numbers(0, 14));
+  await loseSegment(cluster);
+  await expectOffline(cluster);
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  expect(await cluster.consume('orders')).toEqual([...numbers(0, 4), ...numbers(8, 14)]);
 });
 
 test('a rebuild keeps a segment that is missing from the bucket until it is uploaded again', async () => {

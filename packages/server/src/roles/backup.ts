@@ -60,14 +60,12 @@ export function backUpBroker(
       const replica = replicas.getById(topicId, partition);
       if (replica?.log === undefined) return undefined;
       const { log, leaderEpoch, core } = replica;
-      const lost = lostOffsetsOf(log);
       if (replicas.tiering?.awaitsUpload(replica))
-        return { log, leaderEpoch, lost, upTo: log.logEndOffset, hasAllCommitted: false, awaitsTails: true };
+        return { log, leaderEpoch, upTo: log.logEndOffset, hasAllCommitted: false, rebuild: { lost: lostOffsetsOf(log) } };
       if (core.leader === undefined || !core.mayServe({ leaderOnly: true })) return undefined;
       return {
         log,
         leaderEpoch,
-        lost,
         upTo: log.highWatermark,
         hasAllCommitted: log.highWatermark >= core.leader.epochStartOffset,
       };
