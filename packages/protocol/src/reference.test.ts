@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { expect, test } from 'vitest';
-import { allMessages } from './testing/sample-value.ts';
+import { kafkaMessages } from './testing/sample-value.ts';
 import { compareWithReference, type ReferenceMessage } from './testing/reference-messages.ts';
 
 const directory = process.env['TIDELOG_KAFKA_MESSAGES'];
@@ -12,7 +12,7 @@ const skipReason =
 test('every message declaration matches its Kafka definition', ({ skip }) => {
   skip(directory === undefined, skipReason);
   const reference = readReference(directory as string);
-  const messages = allMessages();
+  const messages = kafkaMessages();
   const differences = messages.flatMap((message) => compareWithReference(message, reference.get(message.name)));
   const declared = new Set(messages.map(({ name }) => name));
   const undeclared = [...reference.keys()].filter((name) => !declared.has(name));
@@ -23,7 +23,7 @@ test('every message declaration matches its Kafka definition', ({ skip }) => {
 test('the comparison detects a mismatched declaration', ({ skip }) => {
   skip(directory === undefined, skipReason);
   const reference = readReference(directory as string);
-  const [request, response] = allMessages() as [never, never];
+  const [request, response] = kafkaMessages() as [never, never];
   expect(compareWithReference(request, reference.get('ProduceResponse'))).not.toEqual([]);
   expect(compareWithReference(response, reference.get('ProduceResponse'))).toEqual([]);
 });
@@ -31,7 +31,7 @@ test('the comparison detects a mismatched declaration', ({ skip }) => {
 test('the record types of coordinator keys and values match those of Kafka', ({ skip }) => {
   skip(directory === undefined, skipReason);
   const reference = readReference(directory as string);
-  const wrong = allMessages().filter(({ name, recordType }) => {
+  const wrong = kafkaMessages().filter(({ name, recordType }) => {
     const key = reference.get(name)?.apiKey;
     return recordType !== undefined ? recordType !== key : key !== undefined && !/(Request|Response)$/.test(name);
   });

@@ -4,13 +4,19 @@
  */
 import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/core';
 import { apis } from '../apis/all.ts';
+import { jobQueueApis } from '../apis/job-queues.ts';
 import * as messages from '../messages.ts';
 import { defaultOf } from '../schema/codec.ts';
 import { Message } from '../schema/message.ts';
 import { planMessage, type FieldPlan, type StructPlan, type ValuePlan } from '../schema/plan.ts';
 
-/** Returns all messages: requests and responses in API key order, then the data messages. */
+/** Returns Kafka's messages, then the requests and responses of job queues. */
 export function allMessages(): Message[] {
+  return [...kafkaMessages(), ...jobQueueApis.flatMap((api) => [api.request, api.response])];
+}
+
+/** Returns Kafka's messages: requests and responses in API key order, then the data messages. */
+export function kafkaMessages(): Message[] {
   const others = Object.values<unknown>(messages).filter((message) => message instanceof Message);
   return [...apis.flatMap((api) => [api.request, api.response]), ...others];
 }
