@@ -9,6 +9,7 @@ import { readMarker } from '../core/admission.ts';
 import {
   decideBatchRetention,
   hasPassedHorizon,
+  type BatchContext,
   type BatchRetention,
   type LastRecord,
 } from '../core/compaction/batch-retention.ts';
@@ -49,7 +50,7 @@ interface Filtered {
 }
 
 /**
- * Returns true if a cleaning would retain every record of a segment as it is. Returns false for a segment with
+ * Returns true if a cleaning would retain every batch of a segment as it is. Returns false for a segment with
  * transactions, which GroupCleaner must track, or with compressed batches.
  */
 export function isUnchanged(run: CleaningRun, source: GroupSource, segment: Segment): Promise<boolean> {
@@ -57,12 +58,25 @@ export function isUnchanged(run: CleaningRun, source: GroupSource, segment: Segm
   const onBatch = (batch: SourceBatch): boolean => {
     const { header } = batch;
     if (header.isTransactional || header.isControl || header.codec !== 'none') return false;
-    const dropTombstones = hasPassedHorizon(header, expiryTimeOf(run, source, header));
+    const expiryTime = expiryTimeOf(run, source, header);
+    if (header.recordCount === 0)
+      return decideBatchRetention(header, contextOf(source, header, false), expiryTime).keepEmpty;
+    const dropTombstones = hasPassedHorizon(header, expiryTime);
     const filter = new RecordFilter(batch.bytes.subarray(batchHeaderLength), header, { map, dropTombstones });
     filter.run(Infinity);
     return filter.kept === header.recordCount && (header.hasDeleteHorizon || !filter.keptTombstones);
   };
   return readBatches(segment, { ...run.reader([segment]), from: 0, onBatch });
+}
+
+function contextOf(source: GroupSource, header: BatchHeader, isRemovable: boolean): BatchContext {
+  const { map, lastRecords, endOffset } = source;
+  return {
+    isRemovable,
+    // A truncation can make the last cleaned batch the end of the log.
+    isLastOfGroup: header.nextOffset >= Math.min(endOffset, map.latestOffset + 1),
+    lastOfProducer: header.hasProducerId ? lastRecords.get(header.producerId) : undefined,
+  };
 }
 
 /**
@@ -101,21 +115,12 @@ export class GroupCleaner {
 
   #onBatch(batch: SourceBatch): Done {
     const { header } = batch;
-    const { map, lastRecords, endOffset } = this.#source;
+    const { map } = this.#source;
     const isRemovable = this.#isRemovable(batch);
     if (header.baseOffset > map.latestOffset) return this.#copy(batch);
     const expiryTime = expiryTimeOf(this.#run, this.#source, header);
     if (hasPassedHorizon(header, expiryTime)) this.#run.state.maintenance.mayLackTombstonesBelow(header.nextOffset);
-    const retention = decideBatchRetention(
-      header,
-      {
-        isRemovable,
-        // A truncation can make the last cleaned batch the end of the log.
-        isLastOfGroup: header.nextOffset >= Math.min(endOffset, map.latestOffset + 1),
-        lastOfProducer: header.hasProducerId ? lastRecords.get(header.producerId) : undefined,
-      },
-      expiryTime,
-    );
+    const retention = decideBatchRetention(header, contextOf(this.#source, header, isRemovable), expiryTime);
     if (header.recordCount === 0) return retention.keepEmpty ? this.#copy(batch) : undefined;
     if (retention.records === 'drop') return retention.keepEmpty ? this.#empty(batch) : undefined;
     if (retention.records === 'keep') return this.#keep(batch, retention);

@@ -359,6 +359,28 @@ test('a producer with an uncommitted batch retains only the last of its supersed
   expect(bounds.map(([first]) => first)).toEqual([9, 10, 11, 12, 13, 14, 15]);
 });
 
+test('an urgent cleaning removes the empty batches that an earlier one retained for a producer', async () => {
+  const { fixture, log, write } = await onSmallDisk();
+  const append = (key: string, baseSequence: number) => {
+    const batch = buildBatch({ records: [keyed(key, fixture)], producerId: 7, producerEpoch: 0, baseSequence });
+    fixture.append(log, Chunks.of(batch));
+  };
+  log.reserve(90_000);
+  for (const [sequence, key] of [...'abcde'].entries()) append(key, sequence);
+  // These records keep the segment too large to be merged with another one.
+  await write('wxyz');
+  expect(await clean(fixture)).toBe(true);
+  log.reconfigure({ ...fixture.config, segmentBytes: 4000 });
+  await write('abcde', null);
+  append('f', 5);
+  await fixture.write();
+  expect(await clean(fixture)).toBe(true);
+  await write('g');
+  expect(await clean(fixture)).toBe(true);
+  const { bounds } = await readBack(fixture, log);
+  expect(bounds[0]).toEqual([5, 5]);
+});
+
 function keyed(key: string, { world }: LogFixture) {
   return { key: Buffer.from(key), value: Buffer.alloc(1), timestamp: world.clock.wall() };
 }
