@@ -72,6 +72,24 @@ test.for(['mail', 'videos'])('an idle worker of %s runs due jobs every 10 s whil
   expect(gaps.length).toBeLessThan(12);
 });
 
+test('an idle worker runs due jobs every 10 s while several suspects run alone in turn', async () => {
+  const { run } = await start(1);
+  const names = Array.from({ length: 12 }, (_, index) => `q${index}`);
+  for (const name of names) await addSuspect(run, name, 3);
+  const gaps = await run(async (kafka, application) => {
+    await kafka.queue('mail').add('first');
+    for (const name of names) kafka.queue(name).work(() => application.sleep(3000));
+    const starts: Millis[] = [application.now];
+    kafka.queue('mail').work(() => starts.push(application.now));
+    await application.sleep(1000);
+    await kafka.queue('mail').add(Array.from({ length: 100 }, () => 'short'));
+    await application.sleep(60_000);
+    return starts.slice(1).map((at, index) => at - must(starts[index]));
+  });
+  expect(gaps).toHaveLength(101);
+  expect(Math.max(...gaps)).toBeLessThan(10_000);
+});
+
 test('a worker that has only suspects to run takes the slot of another suspect within 10 s', async () => {
   const { run } = await startWithSuspect();
   await addSuspect(run, 'mail', 2);

@@ -312,8 +312,9 @@ export class Worker implements AsyncDisposable {
   /** Keeps isolation from making a worker unhealthy, because a liveness probe's kill looks like a crash. */
   #limitHoldUp(): void {
     const { cluster, idle } = this.#host;
-    if (!this.#isHeldUp) this.#endHoldUp();
-    else if (this.#holdUp === undefined) {
+    // The next suspect can pause the client again before this worker has started a job.
+    if (!this.#isHeldUp && !(this.#isIdle && this.#hasJobs)) this.#endHoldUp();
+    else if (this.#isHeldUp && this.#holdUp === undefined) {
       const timer = this.#deadlines.after(holdUpMs(unresponsiveAfterMs, cluster.world.random), () => {
         idle.isolation.setStarved(this.#idle, true);
         this.#schedule();
