@@ -135,6 +135,7 @@ const plausibleValues: readonly (readonly [name: RegExp, values: readonly unknow
   [/^(memberEpoch|sessionId|keyType|isolationLevel|fetchOffset)$/, [0]],
   [/^sessionEpoch$/, [0, -1]],
   [/^(resourceType|patternType|resourcePatternType)$/, [2, 3, 4]],
+  [/^queue$/, ['queue']],
   [/^protocolType$/, ['consumer']],
   [/^memberId$/, ['', 'member']],
   [/^entityType$/, ['user', 'client-id']],

@@ -36,6 +36,7 @@ const topicConfigs: Readonly<Record<string, Readonly<Record<string, string>>>> =
   gzip: { 'compression.type': 'gzip', 'compression.gzip.level': '9' },
   zstd: { 'compression.type': 'zstd', 'compression.zstd.level': '22' },
   compacted: { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' },
+  queue: { 'cleanup.policy': 'compact', 'job.queue.enable': 'true' },
   unlimited: { 'max.message.bytes': '2147483647', 'max.decompressed.message.bytes': '2147483639' },
 };
 
@@ -120,7 +121,8 @@ export class ExtremeTarget implements AsyncDisposable {
     const admin = await this.connect('admin');
     const topics = Object.entries(topicConfigs).map(([name, own]) => {
       const configs = Object.entries(own).map(([key, value]) => ({ name: key, value }));
-      return { name, numPartitions: 2, replicationFactor: 1, assignments: [], configs };
+      const numPartitions = 'job.queue.enable' in own ? 1 : 2;
+      return { name, numPartitions, replicationFactor: 1, assignments: [], configs };
     });
     const created = await admin.request(CreateTopics, 7, { topics, timeoutMs: 60_000 });
     for (const { name, topicId } of must(created).topics) this.topicIds.set(name, topicId);

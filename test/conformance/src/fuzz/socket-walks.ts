@@ -146,9 +146,7 @@ export class SocketWalks {
       const api = must(this.#apis[random.below(this.#apis.length)]);
       const version = api.versions.min + random.below(api.versions.max - api.versions.min + 1);
       try {
-        const request = sampleValue(api.request, version, random.below(1 << 30)) as object;
-        // A random name would only reach the check for a missing queue.
-        return requestFrame(api, version, 'queue' in request ? { ...request, queue } : request);
+        return requestFrame(api, version, withQueue(sampleValue(api.request, version, random.below(1 << 30))));
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
       }
@@ -163,6 +161,13 @@ export class SocketWalks {
     const batch = buildBatch({ records, codec });
     return random.below(3) === 0 ? mutate(batch, random) : batch;
   }
+}
+
+/** Names the existing queue in a request, because a random name would only reach the check for a missing queue. */
+function withQueue(request: object): object {
+  if ('queue' in request) return { ...request, queue };
+  if (!('queues' in request) || !Array.isArray(request.queues)) return request;
+  return { ...request, queues: request.queues.map(withQueue) };
 }
 
 /** Sends about the first 200 bytes in pieces of up to 16 bytes. */
