@@ -46,12 +46,7 @@ import {
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
-import {
-  lostBeyondBackup,
-  planDownload,
-  startsAfterRemoteEnd,
-  type DownloadPlan,
-} from './core/download-plan.ts';
+import { lostBeyondBackup, planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
 import { splitAtHoles } from './core/tail-holes.ts';
 import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';

@@ -61,7 +61,13 @@ export function backUpBroker(
       if (replica?.log === undefined) return undefined;
       const { log, leaderEpoch, core } = replica;
       if (replicas.tiering?.awaitsUpload(replica))
-        return { log, leaderEpoch, upTo: log.logEndOffset, hasAllCommitted: false, rebuild: { lost: lostOffsetsOf(log) } };
+        return {
+          log,
+          leaderEpoch,
+          upTo: log.logEndOffset,
+          hasAllCommitted: false,
+          rebuild: { lost: lostOffsetsOf(log) },
+        };
       if (core.leader === undefined || !core.mayServe({ leaderOnly: true })) return undefined;
       return {
         log,
