@@ -366,7 +366,7 @@ test('an urgent cleaning removes the empty batches that an earlier one retained 
     fixture.append(log, Chunks.of(batch));
   };
   log.reserve(90_000);
-  for (const [sequence, key] of [...'abcde'].entries()) append(key, sequence);
+  for (const [sequence, key] of ['a', 'b', 'c', 'd', 'e'].entries()) append(key, sequence);
   // These records keep the segment too large to be merged with another one.
   await write('wxyz');
   expect(await clean(fixture)).toBe(true);
