@@ -312,8 +312,8 @@ export class Worker implements AsyncDisposable {
   /** Keeps isolation from making a worker unhealthy, because a liveness probe's kill looks like a crash. */
   #limitHoldUp(): void {
     const { cluster, idle } = this.#host;
-    // The next suspect can pause the client again before this worker has started a job.
-    if (!this.#isHeldUp && !(this.#isIdle && this.#hasJobs)) this.#endHoldUp();
+    // The next suspect, even this worker's own, can pause the client again before this worker has started a job.
+    if (!this.#isIdle || !(this.#hasJobs || this.#hasSuspects)) this.#endHoldUp();
     else if (this.#isHeldUp && this.#holdUp === undefined) {
       const timer = this.#deadlines.after(holdUpMs(unresponsiveAfterMs, cluster.world.random), () => {
         idle.isolation.setStarved(this.#idle, true);
@@ -410,7 +410,6 @@ export class Worker implements AsyncDisposable {
     // The next request does not list the jobs, which releases them.
     if (this.#isStopping || !this.#host.idle.isolation.mayStartJobs(this.#idle)) return this.#reportSoon();
     for (const delivery of response.deliveries) this.#onDelivered(delivery);
-    this.#endHoldUp();
   }
 
   #onDelivered(delivery: Delivery): void {
@@ -475,6 +474,7 @@ export class Worker implements AsyncDisposable {
   }
 
   #start(delivery: Delivery): void {
+    this.#endHoldUp();
     void this.#runner.run(delivery).then((result) => this.#onRun(delivery, result));
   }
 

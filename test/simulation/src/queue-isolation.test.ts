@@ -1,0 +1,95 @@
+/** Tests the progress and health of workers that isolate several suspects or compete for jobs. */
+import type { Kafka } from '@tidelog/client';
+import { must, SeededRandom } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { pickSettings, withoutOptionalFeatures } from './cluster/settings.ts';
+import { SimCluster } from './cluster/sim-cluster.ts';
+import { Application } from './workload/application.ts';
+
+type Program<Result> = (kafka: Kafka, application: Application) => Promise<Result>;
+
+async function start(brokers: number, overrides: Record<string, string> = {}) {
+  const random = new SeededRandom(1);
+  const picked = { ...pickSettings(random), ...withoutOptionalFeatures, separateMetadataVolume: true };
+  const replication = { brokers, replicationFactor: brokers, minInsyncReplicas: Math.min(brokers, 2) };
+  const cluster = new SimCluster({
+    random,
+    settings: { ...picked, ...replication, overrides },
+    onLine: () => undefined,
+  });
+  let number = 0;
+  /** Runs a program in a new process, which is killed when the program ends. */
+  const run = async <Result>(program: Program<Result>): Promise<Result> => {
+    const application = new Application({ cluster, random: random.fork(), name: `c${++number}`, number });
+    const results: Result[] = [];
+    application.run(
+      async () => void results.push(await program(application.kafka, application)),
+      (error) => error && cluster.fail(error),
+    );
+    await cluster.runUntil(() => results.length > 0, 300_000);
+    application.kill({ announced: true });
+    expect([cluster.violation, results.length]).toEqual([undefined, 1]);
+    return results[0] as Result;
+  };
+  for (const node of cluster.allNodes) node.start();
+  await cluster.runUntil(() => false, 5000);
+  return { cluster, run };
+}
+
+/** Adds a job to a queue, and kills its worker repeatedly. */
+async function addSuspect(run: Awaited<ReturnType<typeof start>>['run'], name: string, crashes: number) {
+  await run((kafka) => kafka.queue(name).add('suspect'));
+  for (let crash = 0; crash < crashes; crash++)
+    await run((kafka) => new Promise((resolve) => kafka.queue(name).work(() => hang(resolve), fast)));
+}
+
+/** Adds a job to the queue `videos`, and kills its worker three times. The job must then run alone. */
+async function startWithSuspect(brokers = 1) {
+  const { cluster, run } = await start(brokers);
+  await addSuspect(run, 'videos', 3);
+  return { cluster, run };
+}
+
+const fast = { lockMs: 1000 };
+const hang = (onStarted?: (value: undefined) => void): Promise<never> => new Promise(() => onStarted?.(undefined));
+
+/** Makes the suspect of `videos` wait for a job of another queue, while its own worker fetches long jobs. */
+async function blockSuspect(kafka: Kafka, application: Application, runLongJob: () => Promise<unknown>) {
+  await application.sleep(2 * fast.lockMs);
+  await kafka.queue('videos').add(Array.from({ length: 10 }, () => 'long'));
+  await kafka.queue('reports').add('report');
+  await new Promise((resolve) => kafka.queue('reports').work(() => hang(resolve)));
+  const started: unknown[] = [];
+  kafka.queue('videos').work(({ value }) => (started.push(value), runLongJob()));
+  await application.sleep(40_000);
+  expect(started).toEqual(['long']);
+  return started;
+}
+
+test.for(['job', 'suspect'])('a worker whose new suspect must wait starts a %s within 10 s', async (next) => {
+  const { run } = await startWithSuspect();
+  if (next === 'suspect') {
+    await run((kafka) => kafka.queue('mail').add('second', { id: 'second' }));
+    for (let crash = 0; crash < 3; crash++)
+      await run((kafka) => new Promise((resolve) => kafka.queue('mail').work(() => hang(resolve), fast)));
+    await run(async (kafka, application) => {
+      await application.sleep(3 * fast.lockMs);
+      await kafka.queue('mail').reschedule('second', { delayMs: 3_600_000 });
+    });
+  }
+  await addSuspect(run, 'mail', 3);
+  const waitedMs = await run(async (kafka, application) => {
+    await application.sleep(2 * fast.lockMs);
+    if (next === 'job') await kafka.queue('mail').add('short');
+    else await kafka.queue('mail').reschedule('second', { delayMs: 0 });
+    await kafka.queue('reports').add('report');
+    await new Promise((resolve) => kafka.queue('reports').work(() => hang(resolve)));
+    // This suspect frees the slot while the next worker is held up.
+    kafka.queue('videos').work(() => undefined, { lockMs: 5000 });
+    await application.sleep(300);
+    const since = application.now;
+    await new Promise((resolve) => kafka.queue('mail').work(resolve));
+    return application.now - since;
+  });
+  expect(waitedMs).toBeLessThan(10_000);
+});
