@@ -93,3 +93,30 @@ test.for(['job', 'suspect'])('a worker whose new suspect must wait starts a %s w
   });
   expect(waitedMs).toBeLessThan(10_000);
 });
+
+test('a suspect that was released for lack of a slot waits again after its next interruption', async () => {
+  const { cluster, run } = await startWithSuspect();
+  await run(async (kafka, application) => {
+    let handler = Promise.withResolvers<void>();
+    const started = await blockSuspect(kafka, application, () => handler.promise);
+    const finishJob = (): void => {
+      handler.resolve();
+      handler = Promise.withResolvers();
+    };
+    finishJob();
+    await application.sleep(1000);
+    expect(started).toEqual(['long', 'suspect']);
+    await kafka.queue('videos').purge();
+    // The lock expires but the process survives, as if the job had blocked the event loop.
+    const link = cluster.network.link(application.hostName, must(cluster.nodes[0]).hostName);
+    link.cut();
+    await application.sleep(35_000);
+    link.heal();
+    await application.sleep(20_000);
+    finishJob();
+    await application.sleep(20_000);
+    expect(started).toEqual(['long', 'suspect']);
+    await application.sleep(60_000);
+    expect(started).toEqual(['long', 'suspect', 'suspect']);
+  });
+});

@@ -70,7 +70,7 @@ export class Worker implements AsyncDisposable {
   #suspect: Delivery | undefined;
   /** An exclusive suspect is `waiting` for the other jobs to end. After `drainMs` it is `due`, and starts anyway. */
   #suspectPhase: 'waiting' | 'due' | 'started' = 'started';
-  /** The last suspect that the worker has released for lack of a slot. It does not wait a second time. */
+  /** The last suspect that the worker has released for lack of a slot. It does not wait again before it starts. */
   #blockedJobId: string | undefined;
   /** Ends the suspect's wait, and then its probation. */
   #suspectTimer: Deadline | undefined;
@@ -442,6 +442,7 @@ export class Worker implements AsyncDisposable {
     if (suspect === undefined || this.#suspectPhase === 'started') return;
     if (suspect.isExclusive && suspect.token !== suspectToken) return;
     this.#suspectPhase = 'started';
+    if (String(suspect.record.key) === this.#blockedJobId) this.#blockedJobId = undefined;
     this.#deadlines.cancel(this.#suspectTimer);
     this.#suspectTimer = this.#deadlines.after(probationMs(suspect.interruptions, this.#lockMs), () =>
       this.#endProbation(),
