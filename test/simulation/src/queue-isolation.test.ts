@@ -120,3 +120,21 @@ test('a suspect that was released for lack of a slot waits again after its next 
     expect(started).toEqual(['long', 'suspect', 'suspect']);
   });
 });
+
+test('a worker that keeps running jobs is healthy while a full disk stops a schedule', async () => {
+  const { cluster, run } = await start(1, { 'log.min.free.space': '400000' });
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    await queue.schedule('tick', 'x', { everyMs: 5000 });
+    for (let second = 1; second <= 40; second++) await queue.add('reminder', { delayMs: 1000 * second });
+    let finished = 0;
+    const worker = queue.work(({ value }) => (finished += Number(value === 'reminder')));
+    const { disk } = must(cluster.nodes[0]?.dataVolumes[0]);
+    disk.capacityBytes = disk.usedBytes() + 390_000;
+    await application.sleep(35_500);
+    expect(finished).toBeGreaterThan(30);
+    expect(worker.health().problems).toEqual([]);
+    await application.sleep(20_000);
+    expect(worker.health().problems).toEqual([expect.stringContaining('disk is full')]);
+  });
+});

@@ -77,7 +77,7 @@ export class Worker implements AsyncDisposable {
   #holdUp: { readonly since: Millis; readonly timer: Deadline } | undefined;
   /** True from sending a request with `isAlone` until one without it succeeds. */
   #hasSentAlone = false;
-  /** Set while the leader reports that a full queue or disk keeps due jobs or schedules from starting. */
+  /** Set while the leader reports that a full queue or disk stops due jobs or schedules. A finished job resets it. */
   #fullSince: Millis | undefined;
   #nextToken = 0;
   /** The most jobs to acquire at once. It shrinks after a failure, because the response may have been too slow. */
@@ -489,6 +489,7 @@ export class Worker implements AsyncDisposable {
 
   #onRun(delivery: Delivery, result: RunResult): void {
     this.#running.delete(delivery);
+    this.#fullSince = undefined;
     if (this.#held.has(delivery.token)) this.#results.push(result);
     if (this.#suspect === delivery) this.#endProbation();
     this.#host.idle.isolation.wakeOwner();
