@@ -138,3 +138,21 @@ test('a worker that keeps running jobs is healthy while a full disk stops a sche
     expect(worker.health().problems).toEqual([expect.stringContaining('disk is full')]);
   });
 });
+
+test('an idle worker starts its only due job within 10 s while several suspects run alone in turn', async () => {
+  const { run } = await start(1);
+  const names = Array.from({ length: 12 }, (_, index) => `q${index}`);
+  for (const name of names) await addSuspect(run, name, 3);
+  const waitedMs = await run(async (kafka, application) => {
+    await kafka.queue('mail').setUp();
+    await application.sleep(2 * fast.lockMs);
+    for (const name of names) kafka.queue(name).work(() => application.sleep(3000));
+    const started = new Promise((resolve) => kafka.queue('mail').work(resolve));
+    await application.sleep(1000);
+    await kafka.queue('mail').add('short');
+    const dueAt = application.now;
+    await started;
+    return application.now - dueAt;
+  });
+  expect(waitedMs).toBeLessThan(10_000);
+});

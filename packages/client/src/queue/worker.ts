@@ -407,8 +407,11 @@ export class Worker implements AsyncDisposable {
     for (const token of response.lost) this.#onLost(token);
     if (response.quotaDelayMs > 0) this.#throttle(response.quotaDelayMs);
     if (response.deliveries.length === 0) return;
-    // The next request does not list the jobs, which releases them.
-    if (this.#isStopping || !this.#host.idle.isolation.mayStartJobs(this.#idle)) return this.#reportSoon();
+    if (this.#isStopping || !this.#host.idle.isolation.mayStartJobs(this.#idle)) {
+      // The next request does not list the jobs, which releases them.
+      this.#hasJobs = true;
+      return this.#reportSoon();
+    }
     for (const delivery of response.deliveries) this.#onDelivered(delivery);
   }
 
