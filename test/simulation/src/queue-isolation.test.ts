@@ -156,3 +156,18 @@ test('an idle worker starts its only due job within 10 s while several suspects 
   });
   expect(waitedMs).toBeLessThan(10_000);
 });
+
+test('a crashing job is dead although a starved worker finds that another one has taken its job', async () => {
+  const { run } = await startWithSuspect();
+  for (let crash = 0; crash < 2; crash++) {
+    await run(async (kafka, application) => {
+      const mail = kafka.queue('mail');
+      for (let count = 0; count < 2; count++) await mail.work(() => undefined).ready();
+      await new Promise((resolve) => kafka.queue('videos').work(() => hang(resolve)));
+      await mail.add('short');
+      await application.sleep(15_000);
+    });
+    await run((_, application) => application.sleep(32_000));
+  }
+  expect(await run((kafka) => kafka.queue('videos').counts())).toMatchObject({ dead: 1 });
+});

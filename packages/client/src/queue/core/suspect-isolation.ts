@@ -10,6 +10,8 @@ export interface IsolatedWorker {
   readonly runningJobs: () => number;
   /** True if the worker's queue has due jobs that are not suspects. */
   readonly hasJobs: () => boolean;
+  /** True if the worker's queue has due suspects. */
+  readonly hasSuspects: () => boolean;
   /** True if the worker's leader may still believe that the worker runs the client's only jobs. */
   readonly isReportedAlone: () => boolean;
   /** Called when the worker may be able to acquire jobs again, or to start its suspect. */
@@ -65,7 +67,7 @@ export class SuspectIsolation {
 
   /** True if a starved worker has only suspects to run, so the current suspect must free the slot. */
   get isSlotNeeded(): boolean {
-    return [...this.#starved].some((worker) => !worker.hasJobs());
+    return [...this.#starved].some((worker) => !worker.hasJobs() && worker.hasSuspects());
   }
 
   /** A starved worker waits until its jobs can no longer crash the process at the suspect's expense. */
