@@ -70,14 +70,14 @@ export class Worker implements AsyncDisposable {
   #suspect: Delivery | undefined;
   /** An exclusive suspect is `waiting` for the other jobs to end. After `drainMs` it is `due`, and starts anyway. */
   #suspectPhase: 'waiting' | 'due' | 'started' = 'started';
-  /** The last suspect that the worker has released for lack of a slot. It does not wait a second time. */
+  /** The last suspect that the worker has released for lack of a slot. It does not wait again before it starts. */
   #blockedJobId: string | undefined;
   /** Ends the suspect's wait, and then its probation. */
   #suspectTimer: Deadline | undefined;
   #holdUp: { readonly since: Millis; readonly timer: Deadline } | undefined;
   /** True from sending a request with `isAlone` until one without it succeeds. */
   #hasSentAlone = false;
-  /** Set while the leader reports that a full queue or disk keeps due jobs or schedules from starting. */
+  /** Set while the leader reports that a full queue or disk stops due jobs or schedules. A finished job resets it. */
   #fullSince: Millis | undefined;
   #nextToken = 0;
   /** The most jobs to acquire at once. It shrinks after a failure, because the response may have been too slow. */
@@ -312,8 +312,8 @@ export class Worker implements AsyncDisposable {
   /** Keeps isolation from making a worker unhealthy, because a liveness probe's kill looks like a crash. */
   #limitHoldUp(): void {
     const { cluster, idle } = this.#host;
-    // The next suspect can pause the client again before this worker has started a job.
-    if (!this.#isHeldUp && !(this.#isIdle && this.#hasJobs)) this.#endHoldUp();
+    // The next suspect, even this worker's own, can pause the client again before this worker has started a job.
+    if (!this.#isIdle || !(this.#hasJobs || this.#hasSuspects)) this.#endHoldUp();
     else if (this.#isHeldUp && this.#holdUp === undefined) {
       const timer = this.#deadlines.after(holdUpMs(unresponsiveAfterMs, cluster.world.random), () => {
         idle.isolation.setStarved(this.#idle, true);
@@ -407,10 +407,12 @@ export class Worker implements AsyncDisposable {
     for (const token of response.lost) this.#onLost(token);
     if (response.quotaDelayMs > 0) this.#throttle(response.quotaDelayMs);
     if (response.deliveries.length === 0) return;
-    // The next request does not list the jobs, which releases them.
-    if (this.#isStopping || !this.#host.idle.isolation.mayStartJobs(this.#idle)) return this.#reportSoon();
+    if (this.#isStopping || !this.#host.idle.isolation.mayStartJobs(this.#idle)) {
+      // The next request does not list the jobs, which releases them.
+      this.#hasJobs = true;
+      return this.#reportSoon();
+    }
     for (const delivery of response.deliveries) this.#onDelivered(delivery);
-    this.#endHoldUp();
   }
 
   #onDelivered(delivery: Delivery): void {
@@ -443,6 +445,7 @@ export class Worker implements AsyncDisposable {
     if (suspect === undefined || this.#suspectPhase === 'started') return;
     if (suspect.isExclusive && suspect.token !== suspectToken) return;
     this.#suspectPhase = 'started';
+    if (String(suspect.record.key) === this.#blockedJobId) this.#blockedJobId = undefined;
     this.#deadlines.cancel(this.#suspectTimer);
     this.#suspectTimer = this.#deadlines.after(probationMs(suspect.interruptions, this.#lockMs), () =>
       this.#endProbation(),
@@ -475,6 +478,7 @@ export class Worker implements AsyncDisposable {
   }
 
   #start(delivery: Delivery): void {
+    this.#endHoldUp();
     void this.#runner.run(delivery).then((result) => this.#onRun(delivery, result));
   }
 
@@ -488,6 +492,7 @@ export class Worker implements AsyncDisposable {
 
   #onRun(delivery: Delivery, result: RunResult): void {
     this.#running.delete(delivery);
+    this.#fullSince = undefined;
     if (this.#held.has(delivery.token)) this.#results.push(result);
     if (this.#suspect === delivery) this.#endProbation();
     this.#host.idle.isolation.wakeOwner();
