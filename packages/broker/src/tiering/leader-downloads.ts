@@ -145,6 +145,7 @@ export class LeaderDownloads {
       return false;
     }
     log.tier.setLostEnd({ isLost: false });
+    log.tier.onLeading();
     if (remote === undefined) return true;
     // Uploaded records are committed, so raise the high watermark to the remote end. `setRemote` can then apply the
     // committed log start offset immediately.
@@ -371,7 +372,7 @@ export class LeaderDownloads {
       await restored.skipTo(
         to,
         to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
-        new Set(gap?.continuing.flatMap(({ firstOffset, openAt }) => (openAt === to ? firstOffset : []))),
+        gap?.continuing.filter(({ openAt }) => openAt === to),
       );
     }
     await restored.merge(Chunks.join(batches));

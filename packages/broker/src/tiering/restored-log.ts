@@ -1,7 +1,7 @@
 /** Rebuilds the log of one partition from a backup, while its replica neither leads nor follows. */
 import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator';
 import { Chunks, type Millis } from '@tidelog/core';
-import type { PartitionLog } from '@tidelog/log';
+import type { ContinuingTransaction, PartitionLog } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
 
 const readBytes = 1024 * 1024;
@@ -53,11 +53,13 @@ export class RestoredLog {
 
   /**
    * Continues after lost records. The gap may hide abort markers, so its first offsets abort the open transactions. A
-   * later commit marker would otherwise make their records visible. `stillOpen` has the first offsets of the
-   * transactions that are known to continue after the gap.
+   * later commit marker would otherwise make their records visible. `stillOpen` has the transactions that are known to
+   * continue after the gap.
    */
-  async skipTo(offset: number, partitionLeaderEpoch: number, stillOpen?: ReadonlySet<number>): Promise<void> {
-    const outcome = (_: number, firstOffset: number) => (stillOpen?.has(firstOffset) === true ? undefined : false);
+  async skipTo(offset: number, partitionLeaderEpoch: number, stillOpen: ContinuingTransaction[] = []): Promise<void> {
+    // The log's transaction starts later than the listed one if its first records are deleted or lost.
+    const outcome = (producerId: number, firstOffset: number) =>
+      stillOpen.some((one) => one.producerId === producerId && one.firstOffset <= firstOffset) ? undefined : false;
     await this.endTransactions(outcome, { partitionLeaderEpoch, timestamp: -1 }, offset);
     await this.padTo(offset, partitionLeaderEpoch);
   }

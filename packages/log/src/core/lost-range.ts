@@ -6,6 +6,7 @@ export interface LostRange {
 
 /** A transaction that began at `firstOffset`, and is still open at `openAt`, where a lost segment ends. */
 export interface ContinuingTransaction {
+  readonly producerId: number;
   readonly firstOffset: number;
   readonly openAt: number;
 }

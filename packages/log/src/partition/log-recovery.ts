@@ -9,6 +9,8 @@
 import { DiskError, must } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import type { EpochStart } from '../core/leader-epochs.ts';
+import { decodeSnapshot } from '../core/producer-snapshot.ts';
+import { Producers } from '../core/producers.ts';
 import { suffixes } from '../core/segment-names.ts';
 import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -16,7 +18,7 @@ import { corruptLogError } from '../shared/log-offline-error.ts';
 import { asWritten } from './index-rebuild.ts';
 import type { LogState } from './log-state.ts';
 import type { SegmentStart } from './log-writer.ts';
-import { readProducers, replayProducer, saveSnapshot } from './producer-files.ts';
+import { readProducers, replayProducer, saveSnapshot, snapshotPath } from './producer-files.ts';
 import { removeFiles, removeSegments, removeSnapshots } from './segment-files.ts';
 
 export class LogRecovery {
@@ -30,6 +32,8 @@ export class LogRecovery {
   #end = 0;
   /** The highest epoch of the batches so far. It ignores the checkpoint, which must never cause a truncation. */
   #epoch = -1;
+  /** The producer state after the segment with the recovery point. A replay cannot rebuild it if that is lost. */
+  #afterLoss: Producers | undefined;
 
   constructor(state: LogState, recoveryPoint: number) {
     this.state = state;
@@ -48,6 +52,7 @@ export class LogRecovery {
     this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
     state.replaceProducers(await readProducers(state, start));
+    this.#afterLoss = start < this.#recoveryPoint ? this.#readSnapshotOf(state.segments.all[first + 1]) : undefined;
     removeSnapshots(state, (offset) => offset > start);
     this.#end = start;
     const durableEpochs = state.segments.all.slice(0, first + 1).flatMap(({ indexes }) => indexes.epochs);
@@ -67,9 +72,12 @@ export class LogRecovery {
         const problem = `offsets ${this.#end} to ${baseOffset} are missing`;
         return this.#truncateTornWrite(index - 1, { end: must(state.segments.all[index - 1]).writtenBytes, problem });
       }
+      const followsLoss = baseOffset > this.#end;
       this.#end = Math.max(this.#end, baseOffset);
       if (index > first) {
-        await this.#saveProducers(baseOffset);
+        if (followsLoss && this.#afterLoss !== undefined) state.replaceProducers(this.#afterLoss);
+        // A snapshot from the replay would list the transactions whose markers are lost as open.
+        if (!followsLoss || this.#afterLoss !== undefined) await this.#saveProducers(baseOffset);
         segment.resetDerivedState();
       }
       const next = state.segments.all[index + 1];
@@ -88,6 +96,18 @@ export class LogRecovery {
       // Startup must not fill the descriptor table with files that may never be read.
       segment.close();
     }
+  }
+
+  /** Returns the producer state at the start of a segment, or undefined if it has no valid snapshot. */
+  #readSnapshotOf(segment: Segment | undefined): Producers | undefined {
+    if (segment === undefined) return undefined;
+    const { disk } = this.state.context.world;
+    const path = snapshotPath(this.state, segment.baseOffset);
+    const entries = disk.stat(path) && decodeSnapshot(disk.readFile(path));
+    if (entries === undefined) return undefined;
+    const producers = new Producers();
+    producers.load(entries, segment.baseOffset);
+    return producers;
   }
 
   async #saveProducers(baseOffset: number): Promise<void> {

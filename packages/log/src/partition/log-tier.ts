@@ -71,10 +71,16 @@ export class LogTier {
     const open: ContinuingTransaction[] = [];
     for (const { baseOffset: openAt } of this.#state.segments.all) {
       if (openAt <= from || openAt > to) continue;
-      for (const { currentTxnFirstOffset: firstOffset } of (await readSnapshotAt(this.#state, openAt)).entries())
-        if (firstOffset >= 0) open.push({ firstOffset, openAt });
+      const producers = await readSnapshotAt(this.#state, openAt);
+      for (const { producerId, currentTxnFirstOffset: firstOffset } of producers.entries())
+        if (firstOffset >= 0) open.push({ producerId, firstOffset, openAt });
     }
     return open;
+  }
+
+  /** Lets the cleaner pass the lost segments, because the replica leads without a rebuild. */
+  onLeading(): void {
+    this.#state.tier.onLeading();
   }
 
   /** See `Producers.unstable`. */

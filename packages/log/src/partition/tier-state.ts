@@ -38,6 +38,7 @@ export class TierState {
   /** One range for each marker file. */
   #lostRanges: LostRange[] = [];
   #hasLostEnd = false;
+  #hasLed = false;
   #cleansBefore: Millis = Infinity;
   #inheritedBelow = 0;
 
@@ -118,6 +119,15 @@ export class TierState {
     if (this.#lostRanges.some(({ from, to }) => from <= lost.from && lost.to <= to)) return;
     this.#lostRanges.push(lost);
     this.#createFile(lostSegmentMarkerName(lost));
+  }
+
+  /** The cleaner stays below this offset, because a rebuild needs the segment boundaries after a lost segment. */
+  get rebuildsFrom(): number {
+    return this.#log.config.remoteStorageEnable && !this.#hasLed ? (this.lostRange?.from ?? Infinity) : Infinity;
+  }
+
+  onLeading(): void {
+    this.#hasLed = true;
   }
 
   clearLostRange(): void {

@@ -100,7 +100,11 @@ const slice = data('checkpoint entries', {
         leaderEpoch: int32(),
         segmentOffset: int64(),
       }),
-      gaps: array({ from: int64(), to: int64(), continuing: array({ firstOffset: int64(), openAt: int64() }) }),
+      gaps: array({
+        from: int64(),
+        to: int64(),
+        continuing: array({ producerId: int64(), firstOffset: int64(), openAt: int64() }),
+      }),
       leaderEpoch: int32(),
       isComplete: boolean(),
       transactions: array({ producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() }),
