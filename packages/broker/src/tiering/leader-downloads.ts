@@ -42,6 +42,7 @@ import {
   type Checkpoint,
   type CheckpointEntry,
   type EntryTransaction,
+  type RemoteSegment,
   type TailPiece,
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
@@ -244,7 +245,9 @@ export class LeaderDownloads {
     // The controller commits an end offset before it writes the checkpoint. If that fails, the next round corrects it.
     if (entry.endOffset < committedEnd && expectsCheckpoints(storage)) return undefined;
     if (download.plan.kind === 'rebuild' && entry.endOffset < log.nextOffset) {
-      if (expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic })) return undefined;
+      const expectsTails = expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic });
+      // The upload stops at a corrupt batch.
+      if (expectsTails && log.corruption === undefined) return undefined;
       const problem = 'the log has lost segment files, and cannot be rebuilt because its end has no backup';
       if (storage.skipsCorrupt?.() !== true) throw new NoUploadsError(problem);
       this.#deps.logger.error({ topic: log.topic, partition: log.partition }, `${problem}; skipping their records`);
@@ -337,13 +340,11 @@ export class LeaderDownloads {
     if (skipsCorrupt?.() === true) return;
     const { keepsWholeLog } = log.config;
     const from = keepsWholeLog ? entry.startOffset : Math.max(entry.startOffset, log.localLogStartOffset);
-    const lost = log.tier.lostRange ?? { from: 0, to: 0 };
     if (hasRemoteData(entry.pointer)) {
       for await (const segment of manifests.segments(await manifests.load(entry.pointer.manifest), from)) {
         if (keepsWholeLog) await Array.fromAsync(readSegment(bucket, segment), () => undefined);
         // Reading the whole segments would keep a large partition offline for too long.
-        else if (segment.nextOffset <= lost.from || lost.to <= segment.baseOffset)
-          await readProducerSnapshot(bucket, segment);
+        else if (hasLocalCopy(log, segment)) await readProducerSnapshot(bucket, segment);
       }
     }
     for await (const group of readTails(bucket, [entry])) {
@@ -454,6 +455,13 @@ export class LeaderDownloads {
   }
 }
 
+/** The lost range also covers the intact segments between two lost ones. */
+function hasLocalCopy(log: PartitionLog, { baseOffset, nextOffset }: RemoteSegment): boolean {
+  const lost = log.tier.lostRange;
+  if (lost === undefined || nextOffset <= lost.from || lost.to <= baseOffset) return true;
+  return log.segments().some((local) => baseOffset <= local.baseOffset && local.baseOffset < nextOffset);
+}
+
 function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {
   // The log's transaction starts later than the listed one if its first records are deleted or lost.
   const listed = outcomes.findLast((one) => one.producerId === producerId && one.firstOffset <= firstOffset);
@@ -466,7 +474,7 @@ function adviceFor(error: unknown): string {
     return 'Set remote.skip.corrupt=true to abort the transaction in this partition, even though it may have committed';
   if (error instanceof NoUploadsError) {
     return (
-      'Resume the backup with "tidelog remote promote" or remote.log.copy.disable=false, ' +
+      'Resume the backup ("tidelog remote promote" or remote.log.copy.disable=false) if it is stopped, ' +
       'or set remote.skip.corrupt=true to continue without the lost records'
     );
   }

@@ -131,17 +131,41 @@ test('a log that cannot be backed up leads without its lost segment once the ope
   expect(await cluster.consume('orders')).toEqual([...numbers(0, 4), ...numbers(8, 14)]);
 });
 
-test('a rebuild keeps a segment that is missing from the bucket until it is uploaded again', async () => {
-  await using cluster = await startBackedUp();
-  const missing = must(cluster.keys('segment')[0]);
+test('a corrupt batch that has no backup stops a rebuild only until the operator accepts the loss', async () => {
+  await using cluster = await start();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await cluster.produce('orders', numbers(0, 14));
+  const { path } = must(logOf(cluster).segments()[2]);
   await loseSegment(cluster, () => {
-    cluster.bucket.objects.delete(missing);
-    denyWrites(cluster, /\.segment$/);
+    const file = cluster.disk(1).open(path, 'write');
+    file.write([Buffer.from('corrupt')], 61);
+    file.close();
+    cluster.bucket.intercept = undefined;
   });
-  const isWaiting = () => cluster.lines.some(({ message }) => message.includes('Put the object back'));
-  await eventually(() => isWaiting() || logOf(cluster).localLogStartOffset > 0).toBe(true);
-  expect(logOf(cluster).localLogStartOffset).toBe(0);
-  cluster.bucket.intercept = undefined;
-  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
-  await expectRestorable(cluster, numbers(0, 14));
+  await expectOffline(cluster);
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  await eventually(() => cluster.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('leader');
 });
+
+test.each([false, true])(
+  'a rebuild keeps a segment that the bucket lacks (between two lost ones: %s)',
+  async (isBetween) => {
+    await using cluster = await start();
+    await cluster.produce('orders', numbers(0, 22));
+    await eventually(() => remoteEndOf(cluster)).toBe(20);
+    await cluster.backedUp();
+    const missing = must(cluster.keys('segment')[2]);
+    const { path } = must(logOf(cluster).segments()[3]);
+    await loseSegment(cluster, () => {
+      if (isBetween) cluster.disk(1).remove(path);
+      cluster.bucket.objects.delete(missing);
+      denyWrites(cluster, /\.segment$/);
+    });
+    const isWaiting = () => cluster.lines.some(({ message }) => message.includes('Put the object back'));
+    await eventually(() => isWaiting() || logOf(cluster).localLogStartOffset > 0).toBe(true);
+    expect(logOf(cluster).localLogStartOffset).toBe(0);
+    cluster.bucket.intercept = undefined;
+    expect(await cluster.consume('orders')).toEqual(numbers(0, 22));
+    await expectRestorable(cluster, numbers(0, 22));
+  },
+);
