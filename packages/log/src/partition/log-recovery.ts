@@ -98,16 +98,21 @@ export class LogRecovery {
     }
   }
 
-  /** Returns the producer state at the start of a segment, or undefined if it has no valid snapshot. */
+  /** Returns the producer state at the start of a segment, or undefined if it has no readable, valid snapshot. */
   #readSnapshotOf(segment: Segment | undefined): Producers | undefined {
     if (segment === undefined) return undefined;
     const { disk } = this.state.context.world;
-    const path = snapshotPath(this.state, segment.baseOffset);
-    const entries = disk.stat(path) && decodeSnapshot(disk.readFile(path));
-    if (entries === undefined) return undefined;
-    const producers = new Producers();
-    producers.load(entries, segment.baseOffset);
-    return producers;
+    try {
+      const entries = decodeSnapshot(disk.readFile(snapshotPath(this.state, segment.baseOffset)));
+      if (entries === undefined) return undefined;
+      const producers = new Producers();
+      producers.load(entries, segment.baseOffset);
+      return producers;
+    } catch (error) {
+      // An intact log does not need this file, so a bad sector in it must not take the log directory offline.
+      if (!(error instanceof DiskError) || error.isResourceExhausted) throw error;
+      return undefined;
+    }
   }
 
   async #saveProducers(baseOffset: number): Promise<void> {
