@@ -75,6 +75,8 @@ export class Worker implements AsyncDisposable {
   /** Ends the suspect's wait, and then its probation. */
   #suspectTimer: Deadline | undefined;
   #holdUp: { readonly since: Millis; readonly timer: Deadline } | undefined;
+  /** True if the worker is starved as soon as a response confirms that its queue still has work. */
+  #isCheckingSuspects = false;
   /** True from sending a request with `isAlone` until one without it succeeds. */
   #hasSentAlone = false;
   /** Set while the leader reports that a full queue or disk stops due jobs or schedules. A finished job resets it. */
@@ -316,6 +318,9 @@ export class Worker implements AsyncDisposable {
     if (!this.#isIdle || !(this.#hasJobs || this.#hasSuspects)) this.#endHoldUp();
     else if (this.#isHeldUp && this.#holdUp === undefined) {
       const timer = this.#deadlines.after(holdUpMs(unresponsiveAfterMs, cluster.world.random), () => {
+        // Another worker may have taken the suspects since the last response.
+        this.#isCheckingSuspects = !this.#hasJobs;
+        if (this.#isCheckingSuspects) return this.#reportSoon();
         idle.isolation.setStarved(this.#idle, true);
         this.#schedule();
       });
@@ -330,6 +335,7 @@ export class Worker implements AsyncDisposable {
     if (this.#holdUp === undefined) return;
     this.#deadlines.cancel(this.#holdUp.timer);
     this.#holdUp = undefined;
+    this.#isCheckingSuspects = false;
     this.#host.idle.isolation.setStarved(this.#idle, false);
   }
 
@@ -401,6 +407,10 @@ export class Worker implements AsyncDisposable {
     this.#ready.resolve();
     if (this.#holdUp !== undefined && this.#hasJobs && !response.hasJobs) this.#host.idle.isolation.wakeOwner();
     ({ hasJobs: this.#hasJobs, hasSuspects: this.#hasSuspects } = response);
+    if (this.#isCheckingSuspects && (response.hasJobs || response.hasSuspects)) {
+      this.#isCheckingSuspects = false;
+      this.#host.idle.isolation.setStarved(this.#idle, true);
+    }
     if (response.isFull) this.#fullSince ??= this.#host.cluster.world.clock.monotonic();
     else this.#fullSince = undefined;
     for (const result of results) if (!rejected.has(result.report.token)) this.#onConfirmed(result);
