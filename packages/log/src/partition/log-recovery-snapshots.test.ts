@@ -1,7 +1,7 @@
 /** Tests how recovery uses the producer snapshot after the segment with the recovery point. */
 import { must } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { LogFixture } from '../testing/log-fixture.ts';
+import { batch, LogFixture } from '../testing/log-fixture.ts';
 
 test.for(['unreadable', 'corrupt', 'missing'])('an intact log recovers if a later snapshot is %s', async (fault) => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
@@ -26,4 +26,27 @@ test.for(['unreadable', 'corrupt', 'missing'])('an intact log recovers if a late
   const log = await fixture.kill();
   expect([log.offline, log.logEndOffset]).toEqual([undefined, 6]);
   expect((await put(6)).kind).toBe('accepted');
+});
+
+test('a recovery does not touch the only snapshot that lists the transactions after a lost segment', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
+  const { disk } = fixture.world;
+  const log = fixture.log();
+  const transactional = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true };
+  fixture.append(log, batch(['v'], transactional), { origin: 'replication' });
+  for (let count = 0; count < 5; count++) await fixture.put(log, ['v']);
+  await fixture.world.run(log.flush());
+  await fixture.world.run(fixture.store.checkpoint());
+  for (let count = 0; count < 8; count++) await fixture.put(log, ['v']);
+  await fixture.world.run(log.flush());
+  const [, lost, next] = log.segments();
+  disk.remove(must(lost).path);
+  const snapshot = must(next).path.replace('.log', '.snapshot');
+  const operations = new Set<string>();
+  disk.fault = (operation, path) => void (path === snapshot && operations.add(operation));
+  const { tier } = await fixture.kill();
+  expect([operations.has('name'), operations.has('write')]).toEqual([false, false]);
+  expect(await fixture.world.run(tier.transactionsAfterLosses(must(tier.lostRange)))).toMatchObject([
+    { producerId: 7 },
+  ]);
 });

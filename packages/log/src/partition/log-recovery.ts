@@ -52,12 +52,17 @@ export class LogRecovery {
     this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
     state.replaceProducers(await readProducers(state, start));
-    this.#afterLoss = start < this.#recoveryPoint ? this.#readSnapshotOf(state.segments.all[first + 1]) : undefined;
-    removeSnapshots(state, (offset) => offset > start);
+    const next = state.segments.all[first + 1];
+    this.#afterLoss = start < this.#recoveryPoint ? this.#readSnapshotOf(next) : undefined;
+    // That file stays, so that a recovery that is interrupted can be repeated.
+    const kept = this.#afterLoss && next?.baseOffset;
+    removeSnapshots(state, (offset) => offset > start && offset !== kept);
     this.#end = start;
     const durableEpochs = state.segments.all.slice(0, first + 1).flatMap(({ indexes }) => indexes.epochs);
     this.#epoch = durableEpochs.reduce((highest, { epoch }) => Math.max(highest, epoch), -1);
     await this.#readFrom(first);
+    if (kept !== undefined && !state.segments.all.includes(must(next)))
+      removeSnapshots(state, (offset) => offset === kept);
     state.epochFile.write();
     return this.#end;
   }
@@ -75,9 +80,9 @@ export class LogRecovery {
       const followsLoss = baseOffset > this.#end;
       this.#end = Math.max(this.#end, baseOffset);
       if (index > first) {
-        if (followsLoss && this.#afterLoss !== undefined) state.replaceProducers(this.#afterLoss);
-        // A snapshot from the replay would list the transactions whose markers are lost as open.
-        if (!followsLoss || this.#afterLoss !== undefined) await this.#saveProducers(baseOffset);
+        // After a loss, a snapshot from the replay would list the transactions whose markers are lost as open.
+        if (!followsLoss) await this.#saveProducers(baseOffset);
+        else if (this.#afterLoss !== undefined) state.replaceProducers(this.#afterLoss);
         segment.resetDerivedState();
       }
       const next = state.segments.all[index + 1];
