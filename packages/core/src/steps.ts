@@ -14,3 +14,11 @@ export type StepsTo<Result> = Iterator<unknown, Result, undefined>;
 export function firstStepOf(steps: Steps): Steps | undefined {
   return steps.next().done === true ? undefined : steps;
 }
+
+/** Runs all steps at once, and returns their result. */
+export function runSteps<Result>(steps: Iterator<undefined, Result, undefined>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}

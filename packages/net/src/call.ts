@@ -101,6 +101,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   /** The queue of a large request. Undefined for a small one. */
   #queue: LargeRequests | undefined;
   #closeCallbacks: (() => void)[] | undefined;
+  /** The steps of `inSteps` while they are running. */
+  #steps: Promise<unknown> | undefined;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
   readonly authenticator: SaslServerAuthenticator | undefined;
@@ -204,10 +206,18 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     const result = this.#route.scheduler.run(this.#queue === undefined ? timed : markingBusy(this, timed));
     if (!(result instanceof Promise)) return result;
     this.isInOrderedWork = true;
+    this.#steps = result;
     return result.finally(() => {
+      this.#steps = undefined;
       this.isInOrderedWork = false;
       this.#owner.onCallAdvanced();
     });
+  }
+
+  /** Runs the callback once no steps are running. They hold the request even after its connection has closed. */
+  afterSteps(callback: () => void): void {
+    if (this.#steps === undefined) callback();
+    else void this.#steps.then(callback, callback);
   }
 
   throttle(delayMs: Millis): void {

@@ -418,7 +418,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#outbox.discard();
     for (const call of this.#pipeline.clear()) {
       runCallbacks(call.abandon(), this.#peer, this.shared.log);
-      requestBytes.release(call.frameBytes);
+      call.afterSteps(() => requestBytes.release(call.frameBytes));
     }
   }
 }

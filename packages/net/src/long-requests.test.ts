@@ -43,7 +43,7 @@ async function serving(handlers: readonly BoundHandler[], unreadResponsesMaxByte
   const started = await startListener({ handlers, budgets });
   running.push(started.listener);
   built.length = 0;
-  return started;
+  return { ...started, budgets };
 }
 
 test('other clients are served while a large response is built lazily', async () => {
@@ -93,6 +93,24 @@ test('a pipelined request waits while an earlier request on its connection is sp
   await until(() => client.frames.length === 2);
   expect(log).toEqual(['a1', 'a2', 'a3', 'b1', 'b2', 'b3']);
   expect(client.correlationIds).toEqual([1, 2]);
+});
+
+test('a request counts toward the request memory until its steps end, even if its client disconnects', async () => {
+  const { promise: resumed, resolve: resume } = Promise.withResolvers<void>();
+  let isClosed: (() => boolean) | undefined;
+  const waiting = handler(Produce, [9, 9], (_: undefined, _request, context) => {
+    isClosed = () => context.closed;
+    return Promise.resolve(context.inSteps([resumed].values())).then(() => ({ responses: [] }));
+  });
+  const { connect, budgets } = await serving([bind(waiting, undefined)]);
+  const client = connect();
+  client.produce('a', 1);
+  await until(() => isClosed !== undefined);
+  client.socket.resetAndDestroy();
+  await until(() => isClosed?.() === true);
+  expect(budgets.requestBytes.used).toBeGreaterThan(0);
+  resume();
+  await until(() => budgets.requestBytes.used === 0);
 });
 
 test('clients that exhaust the response memory budget leave that of other nodes intact', async () => {

@@ -2,7 +2,7 @@
 import type { Settings } from '@tidelog/config';
 import type { ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
 import { PeakUsage, registerLimit, type Metrics, type RateLimitedLog, type World } from '@tidelog/core';
-import { defaultLogConfig, type LogStore } from '@tidelog/log';
+import { defaultLogConfig, Semaphore, type LogStore } from '@tidelog/log';
 import { bind, type BoundHandler } from '@tidelog/net';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import { fetch } from '../fetch/fetch.ts';
@@ -52,7 +52,7 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
   const rackAwareReads = deps.settings.current['replica.selector.class'] !== null;
   const followers = new FollowerConnections();
   return [
-    bind(produce, { ...deps, decompressedUsage, metrics: topicMetrics }),
+    bind(produce, { ...deps, decompressedUsage, largeBatches: new Semaphore(1), metrics: topicMetrics }),
     bind(fetch, { ...deps, sessions, followers, rackAwareReads, metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(describeRecordAges, deps),

@@ -1,6 +1,6 @@
-import { Chunks, must } from '@tidelog/core';
-import { defaultLogConfig, validateLargeBatch, type LogConfig } from '@tidelog/log';
-import { buildBatch, ErrorCode, readBatchHeader } from '@tidelog/protocol';
+import { Chunks, must, SeededRandom } from '@tidelog/core';
+import { defaultLogConfig, isLargeBatch, Semaphore, validateLargeBatch, type LogConfig } from '@tidelog/log';
+import { buildBatch, ErrorCode, readBatchHeader, type Codec } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { produce } from '../testing/client.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -45,4 +45,72 @@ test('Produce yields while it validates a large batch, and reports the invalid r
   expect(broker.replicas.get('events', 0)?.log?.nextOffset).toBe(0);
   expect(await pending).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 });
   expect(broker.replicas.get('events', 0)?.log?.nextOffset).toBe(count);
+});
+
+/** Returns a batch of 6 MB that compresses to about half of that. */
+function compressedBatch(codec: Codec, lastKey: Buffer | null = Buffer.from('k')): Chunks {
+  const random = new SeededRandom(1);
+  const records = Array.from({ length: 3000 }, (_, i) => {
+    const value = Buffer.concat([random.bytes(1000), Buffer.alloc(1000)]);
+    return { key: i < 2999 ? Buffer.from('k') : lastKey, value, timestamp };
+  });
+  return Chunks.of(buildBatch({ records, codec }));
+}
+
+/** Returns the result of the steps, and their number. */
+async function runAll<T>(steps: Generator<Promise<unknown> | undefined, T, undefined>): Promise<[T, number]> {
+  for (let count = 1; ; count++) {
+    const step = steps.next();
+    if (step.done === true) return [step.value, count];
+    await step.value;
+  }
+}
+
+test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])('a large %s batch is validated in steps', async (codec) => {
+  const validate = (records: Chunks, overrides: Partial<LogConfig> = {}, used = 0) => {
+    const [header, config] = [must(readBatchHeader(records)), { ...defaultLogConfig, ...log, ...overrides }];
+    const decompressed = { bytes: used, maxBytes: 10_000_000 };
+    expect(isLargeBatch(header, config)).toBe(true);
+    const steps = validateLargeBatch(records, header, { config, decompressed, wallNow: timestamp });
+    return runAll(steps).then(([result, count]) => ({ ...result, count, charged: decompressed.bytes - used }));
+  };
+  const records = compressedBatch(codec);
+  const valid = await validate(records);
+  expect([valid.error, valid.count > 20, Math.floor(valid.charged / 1e6)]).toEqual([ErrorCode.NONE, true, 6]);
+  expect(await validate(compressedBatch(codec, null))).toMatchObject({ recordErrors: [{ batchIndex: 2999 }] });
+  expect(await validate(records, { maxDecompressedBatchBytes: 5e6 })).toMatchObject({
+    error: ErrorCode.MESSAGE_TOO_LARGE,
+    charged: 5e6,
+  });
+  expect(await validate(records, { maxDecompressedMessageBytes: 1000 })).toMatchObject({
+    error: ErrorCode.INVALID_RECORD,
+  });
+  expect(await validate(records, {}, 5e6)).toMatchObject({ error: ErrorCode.KAFKA_STORAGE_ERROR });
+  const corrupt = records.toBuffer().fill(0xff, 61, 100);
+  expect(await validate(Chunks.of(corrupt))).toMatchObject({ error: ErrorCode.CORRUPT_MESSAGE });
+});
+
+test('Produce appends a large compressed batch, and reports an invalid record in another', async () => {
+  const cluster = await TestCluster.start({ brokers: 1, log });
+  onTestFinished(() => cluster.stop());
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
+  const batches = [compressedBatch('lz4', null), compressedBatch('lz4')];
+  const responses = await Promise.all(batches.map((records) => produce(cluster.broker(1), { topicId, records })));
+  expect(responses).toMatchObject([
+    { errorCode: ErrorCode.INVALID_RECORD, recordErrors: [{ batchIndex: 2999 }] },
+    { errorCode: ErrorCode.NONE, baseOffset: 0 },
+  ]);
+});
+
+test('large batches are validated one at a time, even if one of them throws', async () => {
+  const semaphore = new Semaphore(1);
+  const events: string[] = [];
+  function* steps(name: string): Generator<undefined, void, undefined> {
+    events.push(`start ${name}`);
+    yield;
+    events.push(`end ${name}`);
+    throw new Error(name);
+  }
+  await Promise.allSettled(['a', 'b'].map((name) => runAll(semaphore.runSteps(steps(name)))));
+  expect(events).toEqual(['start a', 'end a', 'start b', 'end b']);
 });

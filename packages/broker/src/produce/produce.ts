@@ -11,7 +11,7 @@
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
 import type { Chunks, PeakUsage, RateLimitedLog, TopicPartition, World } from '@tidelog/core';
-import { isLargeBatch, validateLargeBatch } from '@tidelog/log';
+import { isLargeBatch, validateLargeBatch, type Semaphore } from '@tidelog/log';
 import { handler, noResponse, RejectedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
 import {
   ErrorCode,
@@ -52,6 +52,8 @@ export interface ProduceDeps {
   readonly metrics: TopicMetrics;
   /** The usage of the limit on a batch's decompressed size. */
   readonly decompressedUsage: PeakUsage;
+  /** Limits the large compressed batches that are validated at once, because each holds its decompressed records. */
+  readonly largeBatches: Semaphore;
   readonly verifier: TransactionVerifier;
   readonly log: RateLimitedLog;
 }
@@ -119,14 +121,19 @@ function* appendAll(
     for (const { index, records, header } of topic.batches) {
       const config = error === ErrorCode.NONE ? deps.replicas.get(name ?? '', index)?.log?.config : undefined;
       const isLarge = config !== undefined && records !== null && header !== undefined && isLargeBatch(header, config);
+      const decompressedBefore = decompressed.bytes;
       const validated = isLarge
-        ? yield* validateLargeBatch(records, header, { config, wallNow: deps.world.clock.wall() })
+        ? yield* validateInTurn(deps, { topic: name ?? '', partition: index }, { records, header, decompressed })
         : undefined;
       const response = pending.add(index);
       if (error !== ErrorCode.NONE) reject(response, error);
       // The topic may have been deleted while this generator was paused, and its name may now belong to a new topic.
       else if (nameOf(deps, topic, context.apiVersion) === undefined) reject(response, ErrorCode.UNKNOWN_TOPIC_ID);
       else append(deps, { state, response, topic: name ?? '', records, header, decompressed, validated, admission });
+      // A corrupt batch is charged with the whole limit, but a higher limit would not help it.
+      const isCorrupt = (validated?.error ?? response.errorCode) === ErrorCode.CORRUPT_MESSAGE;
+      if (decompressed.bytes > decompressedBefore && !isCorrupt)
+        recordDecompressed(deps, { topic: name ?? '', partition: index }, decompressed.bytes - decompressedBefore);
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
       partitionResponses.push(response);
       yield undefined;
@@ -134,6 +141,20 @@ function* appendAll(
     topics.push({ name: name ?? topic.name, topicId: topic.topicId, partitionResponses });
   }
   return topics;
+}
+
+/** Validates a large batch. Returns undefined if the log no longer exists. */
+function* validateInTurn(
+  { world, replicas, largeBatches }: ProduceDeps,
+  { topic, partition }: TopicPartition,
+  { records, header, decompressed }: { records: Chunks; header: BatchHeader; decompressed: Decompressed },
+): Generator<Promise<void> | undefined, RecordErrors | undefined, undefined> {
+  // The configuration is read after the wait for the semaphore.
+  function* validate(): Generator<undefined, RecordErrors | undefined, undefined> {
+    const config = replicas.get(topic, partition)?.log?.config;
+    return config && (yield* validateLargeBatch(records, header, { config, decompressed, wallNow: world.clock.wall() }));
+  }
+  return yield* header.codec === 'none' ? validate() : largeBatches.runSteps(validate());
 }
 
 /** Waits until the quota admits the request, then charges it. Returns false if the client disconnects first. */
@@ -268,7 +289,6 @@ function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
   }
   const acks = request.acks as Acks;
   const waiter = acks === 0 ? undefined : pending.waiterOf(response);
-  const decompressedBefore = decompressed.bytes;
   const outcome = deps.queues.append(replica, records, {
     acks,
     origin: 'client',
@@ -278,13 +298,6 @@ function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
     verificationGuard,
     waiter,
   });
-  // A corrupt batch is charged with the whole limit, but a higher limit would not help it.
-  if (
-    decompressed.bytes > decompressedBefore &&
-    !(outcome.kind === 'rejected' && outcome.error === ErrorCode.CORRUPT_MESSAGE)
-  ) {
-    recordDecompressed(deps, replica, decompressed.bytes - decompressedBefore);
-  }
   if (outcome.kind === 'rejected') {
     waiter?.withdraw();
     reject(response, outcome.error, outcome.detail);

@@ -93,18 +93,16 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
 
 /** Returns true if scanning the records of the batch in one step could block the event loop. */
 export function isLargeBatch(header: BatchHeader, config: LogConfig): boolean {
-  return (
-    header.sizeInBytes > maxBytesInOneStep && header.sizeInBytes <= config.maxMessageBytes && header.codec === 'none'
-  );
+  return header.sizeInBytes > maxBytesInOneStep && header.sizeInBytes <= config.maxMessageBytes;
 }
 
 /** Validates the records of a large batch in short steps. The caller passes the result to the append as `validated`. */
 export function validateLargeBatch(
   records: Chunks,
   header: BatchHeader,
-  { config, wallNow }: { readonly config: LogConfig; readonly wallNow: number },
+  options: Pick<AppendOptions, 'wallNow' | 'decompressed'> & { readonly config: LogConfig },
 ): Generator<undefined, RecordErrors, undefined> {
-  return validateRecordsInSteps(records, header, validationOf(config, { wallNow }));
+  return validateRecordsInSteps(records, header, validationOf(options.config, options));
 }
 
 function validationOf(

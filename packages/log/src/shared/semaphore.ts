@@ -18,4 +18,19 @@ export class Semaphore {
       else next();
     }
   }
+
+  /** Like `run`, for a task of the scheduler. */
+  *runSteps<Step, T>(steps: Generator<Step, T, undefined>): Generator<Step | Promise<void>, T, undefined> {
+    const [started, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    void this.run(() => {
+      started.resolve();
+      return ended.promise;
+    });
+    try {
+      yield started.promise;
+      return yield* steps;
+    } finally {
+      ended.resolve();
+    }
+  }
 }

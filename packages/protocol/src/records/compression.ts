@@ -10,6 +10,7 @@ import { gunzip, gunzipAsync, gzip, gzipAsync } from './compression-gzip.ts';
 import { lz4Compress, lz4CompressAsync, lz4Decompress, lz4DecompressAsync } from './compression-lz4.ts';
 import { snappyCompress, snappyCompressAsync, snappyDecompress, snappyDecompressAsync } from './compression-snappy.ts';
 import { zstdCompress, zstdCompressAsync, zstdDecompress, zstdDecompressAsync } from './compression-zstd.ts';
+import { readLz4FrameInSteps } from './lz4-frame.ts';
 
 /** Compresses synchronously. `level` is codec-specific (`compression.gzip.level`, `compression.zstd.level`). */
 export function compress(codec: Codec, input: Buffer | Chunks, level?: number): Buffer {
@@ -91,6 +92,16 @@ export async function decompressAsync(codec: Codec, input: Buffer | Chunks, maxO
     default:
       return unreachable(codec);
   }
+}
+
+/** Like `decompress`, but the LZ4 decoder yields between blocks. It is the slowest one, because it is not native. */
+export function* decompressInSteps(
+  codec: Codec,
+  input: Chunks,
+  maxOutputLength: number,
+): Generator<undefined, Buffer, undefined> {
+  if (codec !== 'lz4') return decompress(codec, input, maxOutputLength);
+  return yield* readLz4FrameInSteps(joined(input), maxOutputLength);
 }
 
 function joined(input: Buffer | Chunks): Buffer {

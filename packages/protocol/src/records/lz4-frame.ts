@@ -9,7 +9,7 @@
  *   magic | FLG BD [content size u64] [dictionary id u32] HC | { size u32 | block | [checksum] }* | 0 u32 | [checksum]
  *   block  { token: literals 4 bits, match 4 bits | [more literals] | literals | offset u16 | [more match] }*
  */
-import type { Chunks } from '@tidelog/core';
+import { runSteps, type Chunks } from '@tidelog/core';
 import { corrupt, tooLarge } from './compression-errors.ts';
 import { xxhash32 } from './xxhash32.ts';
 
@@ -43,6 +43,11 @@ interface Frame {
 
 /** Decompresses a frame. Throws a ProtocolError if it is corrupt or its content exceeds `maxOutputLength` bytes. */
 export function readLz4Frame(bytes: Buffer, maxOutputLength: number): Buffer {
+  return runSteps(readLz4FrameInSteps(bytes, maxOutputLength));
+}
+
+/** Like `readLz4Frame`, but yields after each block. */
+export function* readLz4FrameInSteps(bytes: Buffer, maxOutputLength: number): Generator<undefined, Buffer, undefined> {
   const { isIndependent, maxBlock, blocks, contentSize, contentChecksum } = readFrame(bytes);
   let length = 0;
   for (const block of blocks) {
@@ -50,6 +55,7 @@ export function readLz4Frame(bytes: Buffer, maxOutputLength: number): Buffer {
     if (content > maxBlock) throw corrupt(codec, `block size ${content} exceeds the frame's maximum of ${maxBlock}`);
     length += content;
     if (length > maxOutputLength) throw tooLarge(codec, maxOutputLength);
+    yield;
   }
   if (contentSize !== undefined && contentSize !== length)
     throw corrupt(codec, `content size is ${length} bytes, expected ${contentSize}`);
@@ -58,6 +64,7 @@ export function readLz4Frame(bytes: Buffer, maxOutputLength: number): Buffer {
   for (const block of blocks) {
     if (block.isCompressed) at = expand(bytes, block, out, { at, oldest: isIndependent ? at : 0 });
     else at += bytes.copy(out, at, block.start, block.end);
+    yield;
   }
   if (contentChecksum !== undefined && xxhash32(out) !== contentChecksum)
     throw corrupt(codec, 'content checksum mismatch');

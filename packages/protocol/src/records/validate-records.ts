@@ -5,10 +5,10 @@
  * One invalid record rejects the whole batch. Up to 1,000 invalid records are reported by index (KIP-467).
  * INVALID_TIMESTAMP takes precedence over INVALID_RECORD.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks, runSteps } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
-import { decompressShared } from './compression.ts';
+import { decompressInSteps, decompressShared } from './compression.ts';
 import { hasLinkedBlocks } from './lz4-frame.ts';
 import { PieceCursor } from './piece-cursor.ts';
 import { RecordCursor } from './record-cursor.ts';
@@ -71,52 +71,81 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
   const wrong = checkHeader(batch, header);
   if (wrong !== undefined) return wrong;
   if ((header.attributes & 7) === 0) return validatePayload(batch, batchHeaderLength, header, options);
-  const { maxBytes, decompressed = { bytes: 0, maxBytes } } = options;
-  const left = decompressed.bytes === 0 ? maxBytes : decompressed.maxBytes - decompressed.bytes;
-  const allowed = Math.min(maxBytes, left);
+  const allowed = allowedBytes(options);
   if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
   let payload: Buffer;
   try {
     payload = recordsPayload(batch, header, allowed, decompressShared);
   } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
-    // Decompression failed, so its output size is unknown. Charge the request's budget with the maximum that this batch
-    // was allowed to produce.
-    decompressed.bytes += allowed;
-    if (error.code !== ErrorCode.INVALID_RECORD) return rejected(error.code, error.detail);
-    if (allowed < maxBytes) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
-    // The Java producer splits a batch and retries after MESSAGE_TOO_LARGE, but fails its records after INVALID_RECORD.
-    const code = header.recordCount > 1 ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.INVALID_RECORD;
-    return rejected(code, `${error.detail} ${limitSetting}`);
+    return onDecompressionFailed(error, header, options);
   }
-  decompressed.bytes += payload.length;
-  if (header.codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength)) {
-    return rejected(
-      ErrorCode.INVALID_RECORD,
-      'lz4: linked blocks are not supported because the Java consumer cannot read them',
-    );
-  }
-  const result = validatePayload(Chunks.of(payload), 0, header, options);
-  const { maxRecordBytes = maxBytes } = options;
-  if (result.error !== ErrorCode.NONE || payload.length <= maxRecordBytes) return result;
-  return findOversizedRecord(payload, maxRecordBytes) ?? result;
+  return (
+    onDecompressed(batch, header, payload, options) ??
+    checkRecordSizes(validatePayload(Chunks.of(payload), 0, header, options), payload, options)
+  );
 }
 
 /**
- * Like `validateRecords`, but yields after each short step. Only uncompressed batches are split into steps, because
- * `maxBytes` bounds the work for a compressed batch.
+ * Like `validateRecords`, but yields after each step. It holds the decompressed records between its steps, so the
+ * caller must limit the number of compressed batches that it validates at once.
  */
 export function* validateRecordsInSteps(
   batch: Chunks,
   header: BatchHeader,
   options: ValidationOptions,
 ): Generator<undefined, RecordErrors, undefined> {
-  if (header.codec !== 'none' || checkHeader(batch, header) !== undefined) {
-    return validateRecords(batch, header, options);
+  const { codec } = header;
+  if (codec === 'unknown' || checkHeader(batch, header) !== undefined) return validateRecords(batch, header, options);
+  if (codec === 'none') return yield* validatePayloadInSteps(batch.slice(batchHeaderLength), header, options);
+  const allowed = allowedBytes(options);
+  if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
+  let payload: Buffer;
+  try {
+    payload = yield* decompressInSteps(codec, batch.slice(batchHeaderLength), allowed);
+  } catch (error) {
+    return onDecompressionFailed(error, header, options);
   }
-  const walk = newRecordWalk(header.recordCount);
-  yield* walkRecordsInSteps(new PieceCursor(batch, batchHeaderLength), walk, bytesPerStep);
-  return resultOf(walk, header, options) ?? (yield* findRecordErrors(batch.slice(batchHeaderLength), header, options));
+  return (
+    onDecompressed(batch, header, payload, options) ??
+    checkRecordSizes(yield* validatePayloadInSteps(Chunks.of(payload), header, options), payload, options)
+  );
+}
+
+/** Returns the size to which the request's next batch may decompress. */
+function allowedBytes({ maxBytes, decompressed }: ValidationOptions): number {
+  if (decompressed === undefined || decompressed.bytes === 0) return maxBytes;
+  return Math.min(maxBytes, decompressed.maxBytes - decompressed.bytes);
+}
+
+/** The size of the output is unknown, so the request's budget is charged with the most that the batch was allowed. */
+function onDecompressionFailed(error: unknown, header: BatchHeader, options: ValidationOptions): RecordErrors {
+  if (!(error instanceof ProtocolError)) throw error;
+  const allowed = allowedBytes(options);
+  if (options.decompressed !== undefined) options.decompressed.bytes += allowed;
+  if (error.code !== ErrorCode.INVALID_RECORD) return rejected(error.code, error.detail);
+  if (allowed < options.maxBytes) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
+  // The Java producer splits a batch and retries after MESSAGE_TOO_LARGE, but fails its records after INVALID_RECORD.
+  const code = header.recordCount > 1 ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.INVALID_RECORD;
+  return rejected(code, `${error.detail} ${limitSetting}`);
+}
+
+/** Charges the request's budget. Returns an error if consumers could not decompress the batch. */
+function onDecompressed(
+  batch: Chunks,
+  header: BatchHeader,
+  payload: Buffer,
+  { decompressed }: ValidationOptions,
+): RecordErrors | undefined {
+  if (decompressed !== undefined) decompressed.bytes += payload.length;
+  if (header.codec !== 'lz4' || !hasLinkedBlocks(batch, batchHeaderLength)) return undefined;
+  const detail = 'lz4: linked blocks are not supported because the Java consumer cannot read them';
+  return rejected(ErrorCode.INVALID_RECORD, detail);
+}
+
+function checkRecordSizes(result: RecordErrors, payload: Buffer, options: ValidationOptions): RecordErrors {
+  const { maxRecordBytes = options.maxBytes } = options;
+  if (result.error !== ErrorCode.NONE || payload.length <= maxRecordBytes) return result;
+  return findOversizedRecord(payload, maxRecordBytes) ?? result;
 }
 
 function checkHeader(batch: Chunks, header: BatchHeader): RecordErrors | undefined {
@@ -149,13 +178,17 @@ const budgetExhausted = 'earlier batches in this request exhausted the per-reque
 function validatePayload(bytes: Chunks, start: number, header: BatchHeader, options: ValidationOptions): RecordErrors {
   const walk = newRecordWalk(header.recordCount);
   walkRecords(bytes, start, walk);
-  const result = resultOf(walk, header, options);
-  if (result !== undefined) return result;
-  const steps = findRecordErrors(bytes.slice(start), header, options);
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
+  return resultOf(walk, header, options) ?? runSteps(findRecordErrors(bytes.slice(start), header, options));
+}
+
+function* validatePayloadInSteps(
+  payload: Chunks,
+  header: BatchHeader,
+  options: ValidationOptions,
+): Generator<undefined, RecordErrors, undefined> {
+  const walk = newRecordWalk(header.recordCount);
+  yield* walkRecordsInSteps(new PieceCursor(payload, 0), walk, bytesPerStep);
+  return resultOf(walk, header, options) ?? (yield* findRecordErrors(payload, header, options));
 }
 
 /** Returns the result of a completed scan, or undefined if the records must be checked one by one. */
