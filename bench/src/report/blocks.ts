@@ -92,29 +92,30 @@ function shortfallsOf(results: Results): Record<'kafkaWins' | 'missedGoals', str
   };
 }
 
-/** Names the benchmarks whose results come from a Kafka that was not shown to be warmed up. */
+/** Names the results that come from a Kafka that was not shown to be warmed up. */
 function warmUpOf(results: Results): string {
-  const isCold = ({ baseline, jitShare = 1 }: Measurement) => baseline?.name === kafkaLabel && jitShare >= maxJitShare;
-  const cold = Object.entries(results)
-    .filter(([name, { measurements }]) => !withoutWarmUp.has(name) && measurements.some(isCold))
-    .map(([name]) => `\`${name}\``);
+  const cold = Object.entries(results).flatMap(([benchmark, { measurements }]) => {
+    const compared = measurements.filter(({ baseline }) => baseline?.name === kafkaLabel);
+    const affected = withoutWarmUp.has(benchmark) ? [] : compared.filter(({ jitShare = 1 }) => jitShare >= maxJitShare);
+    if (affected.length > 0 && affected.length === compared.length) return `\`${benchmark}\``;
+    return [...new Set(affected.map(({ name }) => `"${name.split(':')[0]}" in \`${benchmark}\``))];
+  });
   const criterion = `JIT compilation took less than ${100 * maxJitShare}% of its CPU time`;
-  if (cold.length === 0) return `Before each throughput, CPU and latency comparison, Kafka ran until ${criterion}.`;
-  return [
-    '**Throughput, CPU and latency comparisons with Kafka used a warm-up that is too short, so they favor Tidelog.**',
-    `Kafka was measured without waiting until ${criterion}. Its throughput can double during`,
-    `that time. This affects results of ${new Intl.ListFormat('en-US').format(cold.toSorted())}.`,
-  ].join('\n');
+  const method = `Before each throughput, CPU and latency comparison, Kafka ran until ${criterion}`;
+  if (cold.length === 0) return `${method}.`;
+  const exceptions = new Intl.ListFormat('en-US').format(cold.toSorted());
+  return `${method},\nwith exceptions that may favor Tidelog: ${exceptions}.`;
 }
 
 function environmentsOf(results: Results): string {
-  const runs = Object.values(results);
-  const dates = [...new Set(runs.map(({ date }) => date))].toSorted().join(' and ');
-  const sentences = runs.map(({ machine, node, kafka: version }) => {
+  const byEnvironment = Map.groupBy(Object.values(results), ({ machine, node, kafka: version }) => {
     const software = `Node.js ${node} and ${kafkaLabel} ${version}`;
-    return `Measured on ${dates} with ${software}.\nThe brokers and the clients shared one machine: ${machine}.`;
+    return `with ${software}.\nThe brokers and the clients shared one machine: ${machine}.`;
   });
-  return [...new Set(sentences)].join('\n\n');
+  return Array.from(byEnvironment, ([environment, runs]) => {
+    const dates = [...new Set(runs.map(({ date }) => date))].toSorted().join(' and ');
+    return `Measured on ${dates} ${environment}`;
+  }).join('\n\n');
 }
 
 function captionOf({ date, commit, rounds, skipped }: Run): string {

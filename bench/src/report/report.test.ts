@@ -67,9 +67,16 @@ test('the summary shows latency and memory under load only when they have been m
 test('warns about the benchmarks in which Kafka was not warmed up', () => {
   const run = (jitShare?: number) => runOf('2027-01-01', { ...versusKafka('time', 'ms', 1, 2), jitShare });
   const { blocks } = reportOf({ tls: run(), queues: run(0.2), transactions: run(0.031), failover: run() });
-  expect(blocks.get('warm-up')).toMatch(/favor Tidelog.*results of `queues` and `tls`\.$/s);
+  expect(blocks.get('warm-up')).toMatch(/favor Tidelog: `queues` and `tls`\.$/);
   expect(blocks.get('transactions')).toContain('| time | 1 ms | 2 ms | 0.5× | 3.1% |');
   expect(reportOf({ transactions: run(0.031) }).blocks.get('warm-up')).not.toContain('favor');
+  const mixed = [0.3, 0.01].map((jitShare, i) => ({ ...versusKafka(`Load ${i}: time`, 'ms', 1, 2), jitShare }));
+  expect(reportOf({ tls: runOf('2027-01-01', ...mixed) }).blocks.get('warm-up')).toMatch(/: "Load 0" in `tls`\.$/);
+});
+
+test('names each machine with the dates of its own results', () => {
+  const { blocks } = reportOf({ tls: runOf('2027-01-01'), queues: { ...runOf('2027-01-02'), machine: 'a laptop' } });
+  expect(blocks.get('environment')).toMatch(/^Measured on 2027-01-01 with.*Measured on 2027-01-02 with.*a laptop\.$/s);
 });
 
 test('replaces the generated blocks and keeps the handwritten text', () => {

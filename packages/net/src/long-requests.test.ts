@@ -106,7 +106,7 @@ test('a request counts toward the request memory until its steps end, even if it
   const client = connect();
   client.produce('a', 1);
   await until(() => isClosed !== undefined);
-  client.socket.resetAndDestroy();
+  client.socket.destroy();
   await until(() => isClosed?.() === true);
   expect(budgets.requestBytes.used).toBeGreaterThan(0);
   resume();

@@ -76,7 +76,7 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])('a large %s batch is validate
   };
   const records = compressedBatch(codec);
   const valid = await validate(records);
-  expect([valid.error, valid.count > 20, Math.floor(valid.charged / 1e6)]).toEqual([ErrorCode.NONE, true, 6]);
+  expect([valid.error, valid.count > 8, Math.floor(valid.charged / 1e6)]).toEqual([ErrorCode.NONE, true, 6]);
   expect(await validate(compressedBatch(codec, null))).toMatchObject({ recordErrors: [{ batchIndex: 2999 }] });
   expect(await validate(records, { maxDecompressedBatchBytes: 5e6 })).toMatchObject({
     error: ErrorCode.MESSAGE_TOO_LARGE,

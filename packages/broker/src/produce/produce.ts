@@ -152,7 +152,9 @@ function* validateInTurn(
   // The configuration is read after the wait for the semaphore.
   function* validate(): Generator<undefined, RecordErrors | undefined, undefined> {
     const config = replicas.get(topic, partition)?.log?.config;
-    return config && (yield* validateLargeBatch(records, header, { config, decompressed, wallNow: world.clock.wall() }));
+    return (
+      config && (yield* validateLargeBatch(records, header, { config, decompressed, wallNow: world.clock.wall() }))
+    );
   }
   return yield* header.codec === 'none' ? validate() : largeBatches.runSteps(validate());
 }

@@ -7,7 +7,7 @@ const logOf = (cluster: BackedUpCluster, topic = 'orders') =>
   must(cluster.node(2).broker?.broker.replicas.get(topic, 0)?.log);
 
 /** Node 1 has the transaction coordinator. Node 2 has the only replica of `orders`, with four records per segment. */
-async function start(config: Record<string, string | number> = {}): Promise<BackedUpCluster> {
+async function start(config: Record<string, string | number | boolean> = {}): Promise<BackedUpCluster> {
   const cluster = await BackedUpCluster.create(new MemoryBucket(), 2, {
     'transaction.state.log.replication.factor': 1,
     'transaction.state.log.min.isr': 1,
