@@ -75,8 +75,8 @@ test('warns about the benchmarks in which Kafka was not warmed up', () => {
 });
 
 test('names each machine with the dates of its own results', () => {
-  const { blocks } = reportOf({ tls: runOf('2027-01-01'), queues: { ...runOf('2027-01-02'), machine: 'a laptop' } });
-  expect(blocks.get('environment')).toMatch(/^Measured on 2027-01-01 with.*Measured on 2027-01-02 with.*a laptop\.$/s);
+  const { blocks } = reportOf({ tls: runOf('2027-01-01'), queues: { ...runOf('2027-01-02'), machine: 'a server' } });
+  expect(blocks.get('environment')).toMatch(/^Measured on 2027-01-01 with.*Measured on 2027-01-02 with.*a server\.$/s);
 });
 
 test('replaces the generated blocks and keeps the handwritten text', () => {
