@@ -358,7 +358,7 @@ export class LeaderDownloads {
     const { log } = restored;
     const batches: Chunks[] = [];
     const [gap] = entry.gaps;
-    for (const { from, to, content } of pieces.flatMap((piece) => splitAtHoles(piece, gap))) {
+    for (const { from, to, content } of pieces.flatMap((piece) => splitAtHoles(piece, gap?.ends))) {
       if (content instanceof Chunks) {
         batches.push(content);
         continue;
@@ -455,11 +455,9 @@ export class LeaderDownloads {
   }
 }
 
-/** The lost range also covers the intact segments between two lost ones. */
-function hasLocalCopy(log: PartitionLog, { baseOffset, nextOffset }: RemoteSegment): boolean {
-  const lost = log.tier.lostRange;
-  if (lost === undefined || nextOffset <= lost.from || lost.to <= baseOffset) return true;
-  return log.segments().some((local) => baseOffset <= local.baseOffset && local.baseOffset < nextOffset);
+/** Returns true if the log may still have some of the segment's records. */
+function hasLocalCopy({ tier }: PartitionLog, { baseOffset, nextOffset }: RemoteSegment): boolean {
+  return !tier.lostSegments.some(({ from, to }) => from <= baseOffset && nextOffset <= to);
 }
 
 function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {

@@ -63,6 +63,11 @@ export class LogTier {
     return this.#state.tier.lostRange;
   }
 
+  /** The parts of `lostRange` that are really lost. Intact segments can lie between them. */
+  get lostSegments(): readonly LostRange[] {
+    return this.#state.tier.lostSegments;
+  }
+
   /**
    * Returns the transactions that were open at the start of each segment after a lost one. Only a segment's own
    * producer snapshot is used, because a replay would miss the lost markers. Throws DiskError.

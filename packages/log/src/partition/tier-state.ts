@@ -114,6 +114,11 @@ export class TierState {
     return coveringRange(this.#lostRanges);
   }
 
+  /** See `LogTier.lostSegments`. */
+  get lostSegments(): readonly LostRange[] {
+    return this.#lostRanges;
+  }
+
   /** Records the loss in a file, because the next cleaning can hide the gap. */
   onSegmentLost(lost: LostRange): void {
     if (this.#lostRanges.some(({ from, to }) => from <= lost.from && lost.to <= to)) return;

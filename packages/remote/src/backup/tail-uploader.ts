@@ -213,8 +213,9 @@ export class TailUploader {
       entry = { ...entry, startOffset: logStartOffset, endOffset: logStartOffset };
     }
     const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
+    const ends = [localStart, ...tier.lostSegments.map(({ to }) => to)];
+    const gaps = previous.gaps.concat(gap === undefined ? [] : { ...gap, ends, continuing: [] });
     // Tails lack the abort markers in a gap, so even an accepted gap stays until segments have replaced them.
-    const gaps = previous.gaps.concat(gap === undefined ? [] : { ...gap, continuing: [] });
     entry = withGaps(entry, isLossAccepted ? gaps.filter(({ to }) => to > tailStartOf(entry)) : gaps);
     const unstable = tier.unstableTransactions;
     if (unstable === undefined) return [];

@@ -40,6 +40,8 @@ export interface CheckpointEntry extends RemotePartition {
 }
 
 export interface Gap extends LostRange {
+  /** The offsets at which the lost segments end. Other holes in the range are the result of compaction. */
+  readonly ends: readonly number[];
   /** A download aborts every other transaction that is open at a lost segment, whose marker may have been in it. */
   readonly continuing: readonly ContinuingTransaction[];
 }
@@ -103,6 +105,7 @@ const slice = data('checkpoint entries', {
       gaps: array({
         from: int64(),
         to: int64(),
+        ends: array(int64()),
         continuing: array({ producerId: int64(), firstOffset: int64(), openAt: int64() }),
       }),
       leaderEpoch: int32(),

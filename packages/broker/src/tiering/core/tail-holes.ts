@@ -9,12 +9,12 @@ interface Hole extends LostRange {
   readonly content?: undefined;
 }
 
-/** Splits a piece at its holes within `lost`. Other holes are the result of compaction. */
-export function splitAtHoles(piece: TailPiece, lost: LostRange | undefined): (TailPiece | Hole)[] {
+/** Splits a piece at the holes in which a lost segment ends. Other holes are the result of compaction. */
+export function splitAtHoles(piece: TailPiece, lostEnds: readonly number[] | undefined): (TailPiece | Hole)[] {
   const { content } = piece;
-  if (lost === undefined || !(content instanceof Chunks)) return [piece];
+  if (lostEnds === undefined || !(content instanceof Chunks)) return [piece];
   const pieces: (TailPiece | Hole)[] = [];
-  const isLost = (from: number, to: number): boolean => Math.max(from, lost.from) < Math.min(to, lost.to);
+  const isLost = (from: number, to: number): boolean => lostEnds.some((end) => from < end && end <= to);
   let [from, end, start] = [piece.from, piece.from, 0];
   for (const { header, position } of batchesOf(content)) {
     if (isLost(end, header.baseOffset)) {

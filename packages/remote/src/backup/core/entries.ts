@@ -36,7 +36,8 @@ export function withGaps(entry: Omit<CheckpointEntry, 'gaps'>, gaps: readonly Ga
   const continuing = new Map(
     kept.flatMap((gap) => gap.continuing).map((one) => [`${one.firstOffset} ${one.openAt}`, one]),
   );
-  return { ...entry, gaps: [{ ...range, continuing: [...continuing.values()] }] };
+  const ends = [...new Set(kept.flatMap((gap) => gap.ends))].filter((end) => end > range.from && end <= range.to);
+  return { ...entry, gaps: [{ ...range, ends, continuing: [...continuing.values()] }] };
 }
 
 export interface WrittenRange extends Pick<TailRun, 'nextOffset' | 'segmentOffset'> {
