@@ -214,10 +214,10 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     });
   }
 
-  /** Runs the callback once no steps are running. They hold the request even after its connection has closed. */
-  afterSteps(callback: () => void): void {
-    if (this.#steps === undefined) callback();
-    else void this.#steps.then(callback, callback);
+  /** Runs the action once no steps are running. They hold the request even after its connection has closed. */
+  afterSteps(action: () => void): void {
+    if (this.#steps === undefined) action();
+    else void this.#steps.then(action, action);
   }
 
   throttle(delayMs: Millis): void {
