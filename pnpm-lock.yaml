@@ -301,6 +301,9 @@ importers:
       '@tidelog/client':
         specifier: workspace:*
         version: link:../packages/client
+      '@tidelog/schemas':
+        specifier: workspace:*
+        version: link:../packages/schemas
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../packages/testing
@@ -388,6 +391,9 @@ importers:
       '@tidelog/remote':
         specifier: workspace:*
         version: link:../remote
+      '@tidelog/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@tidelog/security':
         specifier: workspace:*
         version: link:../security
@@ -489,6 +495,9 @@ importers:
       '@tidelog/raft':
         specifier: workspace:*
         version: link:../raft
+      '@tidelog/registry':
+        specifier: workspace:*
+        version: link:../registry
       '@tidelog/security':
         specifier: workspace:*
         version: link:../security
@@ -498,6 +507,9 @@ importers:
       avsc:
         specifier: 5.7.9
         version: 5.7.9
+      diff:
+        specifier: 10.0.1
+        version: 10.0.1
       eventsource-parser:
         specifier: 4.1.3
         version: 4.1.3
@@ -665,6 +677,52 @@ importers:
         specifier: workspace:*
         version: link:../protocol
 
+  packages/registry:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 2.17.0
+        version: 2.17.0
+      '@cfworker/json-schema':
+        specifier: 4.1.8
+        version: 4.1.8
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../client
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../core
+      '@tidelog/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@tidelog/net':
+        specifier: workspace:*
+        version: link:../net
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@tidelog/security':
+        specifier: workspace:*
+        version: link:../security
+      lru-cache:
+        specifier: 11.6.8
+        version: 11.6.8
+      protobufjs:
+        specifier: 8.8.1
+        version: 8.8.1
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
+    devDependencies:
+      '@tidelog/testing':
+        specifier: workspace:*
+        version: link:../testing
+      protoc:
+        specifier: 36.2.0
+        version: 36.2.0
+
   packages/remote:
     dependencies:
       '@aws-sdk/client-s3':
@@ -688,6 +746,34 @@ importers:
       lru-cache:
         specifier: 11.6.8
         version: 11.6.8
+
+  packages/schemas:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 2.17.0
+        version: 2.17.0
+      '@cfworker/json-schema':
+        specifier: 4.1.8
+        version: 4.1.8
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../client
+      avsc:
+        specifier: 5.7.9
+        version: 5.7.9
+    devDependencies:
+      '@bufbuild/protoc-gen-es':
+        specifier: 2.17.0
+        version: 2.17.0(@bufbuild/protobuf@2.17.0)(supports-color@8.1.1)
+      '@tidelog/testing':
+        specifier: workspace:*
+        version: link:../testing
+      protoc:
+        specifier: 36.2.0
+        version: 36.2.0
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   packages/security:
     dependencies:
@@ -773,6 +859,9 @@ importers:
       '@tidelog/raft':
         specifier: workspace:*
         version: link:../raft
+      '@tidelog/registry':
+        specifier: workspace:*
+        version: link:../registry
       '@tidelog/remote':
         specifier: workspace:*
         version: link:../remote
@@ -824,6 +913,9 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@tidelog/registry':
+        specifier: workspace:*
+        version: link:../registry
       '@tidelog/server':
         specifier: workspace:*
         version: link:../server
@@ -837,6 +929,12 @@ importers:
 
   test/conformance:
     dependencies:
+      '@bufbuild/protobuf':
+        specifier: 2.17.0
+        version: 2.17.0
+      '@kafkajs/confluent-schema-registry':
+        specifier: 4.1.0
+        version: 4.1.0
       '@platformatic/kafka':
         specifier: 2.12.1
         version: 2.12.1(supports-color@8.1.1)
@@ -864,6 +962,9 @@ importers:
       '@tidelog/remote':
         specifier: workspace:*
         version: link:../../packages/remote
+      '@tidelog/schemas':
+        specifier: workspace:*
+        version: link:../../packages/schemas
       '@tidelog/security':
         specifier: workspace:*
         version: link:../../packages/security
@@ -894,6 +995,9 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   test/harness:
     dependencies:
@@ -1369,6 +1473,25 @@ packages:
 
   '@braidai/lang@1.1.2':
     resolution: {integrity: sha512-qBcknbBufNHlui137Hft8xauQMTZDKdophmLFv05r2eNmdIv/MlPuP4TdUknHG68UdWLgVZwgxVe735HzJNIwA==}
+
+  '@bufbuild/protobuf@2.17.0':
+    resolution: {integrity: sha512-hcPkSz6D7MiTU/5VBBhK+kxaYDoOdQ6yJRFJ3kS8Nydp+VZXfg1vrpABKPNod8bXMufsVCmiUJVIKFzCzta4uw==}
+
+  '@bufbuild/protoc-gen-es@2.17.0':
+    resolution: {integrity: sha512-Uk8Hx145z76lDOEPhWChy53jtKITUnqG0vASuOiRybbZbBbx4oho9JDqt8QZsHemeTCNl6q4yy4Qpc2iV5outQ==}
+    engines: {node: '>=22'}
+    hasBin: true
+    peerDependencies:
+      '@bufbuild/protobuf': 2.17.0
+    peerDependenciesMeta:
+      '@bufbuild/protobuf':
+        optional: true
+
+  '@bufbuild/protoplugin@2.17.0':
+    resolution: {integrity: sha512-4ExU8AGygKkwIx3U8D5kyBOn9rcCM1qnj4wCP95RbP1CRe73QvVGHQ/lOp6IQiyvQMh9BGrYGht+ZDa8gwC2fg==}
+
+  '@cfworker/json-schema@4.1.8':
+    resolution: {integrity: sha512-VwbbNDbsYFimYnp9xSdm37HwWj8EAomlWWdPB37wzxUF6CREMB5jXvJB2+/EwLiOVmbyotefzWekLWCwVhMM8Q==}
 
   '@changesets/apply-release-plan@8.2.0':
     resolution: {integrity: sha512-ZtItaDXkswepcTn4U8smOs66iRvsIzqhTLAe3YmMA7rgmqr2DYsIFk83PZP8mbjGRtDQS8FQLskYwle17VLA7A==}
@@ -3022,6 +3145,11 @@ packages:
     cpu: [x64]
     os: [win32]
 
+  '@typescript/vfs@1.6.6':
+    resolution: {integrity: sha512-gXw0+tpchiQUjTcbnNIPnyLFIhbwJ7M1VaxLQ1vXhjQxtTBK3sdDLY1ih0jxCu1I5K3V0dDxq8CkVZtIMspC3A==}
+    peerDependencies:
+      typescript: '*'
+
   '@ungap/structured-clone@1.4.1':
     resolution: {integrity: sha512-Xbfi8Fb8nlnv2fxnjYiTB2lBaeXxMK6v7n+mQsSAZ6F1I8GA8Bv5j01/rjIPswXU2tRL34ZdWBqMYDpGxPpNcA==}
 
@@ -3467,6 +3595,9 @@ packages:
   detect-newline@3.1.0:
     resolution: {integrity: sha512-TLz+x/vEXm/Y7P7wn1EJFNLxYpUD4TgMosxY6fAVJUnJMbupHBOncxyWUG9OpTaH9EBD7uFI5LfEgmMOc54DsA==}
     engines: {node: '>=8'}
+
+  diff@10.0.1:
+    resolution: {integrity: sha512-fWUzbsVHDNoW/++dd0s3nrRiidk2uU12VJYV+km5D1KrDmYeBytG2aNcdHQqB/M2dHGBtrKAV2/sFVCvk1392w==}
 
   dot-properties@1.1.2:
     resolution: {integrity: sha512-ePbFJ3EVLXRFAwR91iSEMEvn9erYIPCPGP4Ly+/eaU4tRwoPuOcNsPed36V3RsQUOmkpwIVSCiQWXQelfbvBAA==}
@@ -4407,6 +4538,11 @@ packages:
     resolution: {integrity: sha512-d9e9179bjXSJdpJ3+R9fP8hzXsnKLyxTjHLG1dUzje8a27pPyXCe6PrcRtgx2rjoM3IZzHd2vAs+6J/BsO1k7Q==}
     engines: {node: '>=12.0.0'}
 
+  protoc@36.2.0:
+    resolution: {integrity: sha512-wEkV74KVGrLQOAN95DUcqFNMEBmDRdrPxV+dXoUWmPXEW4f9yVeX6Xgif3FNGC/MMHc3/HsFTDB3LQWBsBUUtA==}
+    engines: {node: '>=20.0.0'}
+    hasBin: true
+
   publint@0.3.25:
     resolution: {integrity: sha512-WMMbn/d7JqRlfXQL/JUI4n5skC8cJ5WVr8/wT5mmiYWkUdENkZr1I5rgs2+dQPVRgoJd+JRYtB46MTsuDylw9g==}
     engines: {node: '>=18'}
@@ -4688,6 +4824,11 @@ packages:
 
   typebox@1.4.7:
     resolution: {integrity: sha512-KonYdBj3gOgG/rH96TlUs/f+eaEDqiKRW7KU4/LE/tEjEnRCcfpYLofBfHfNMBAiBosmY55e4YeCPuE+NXmJtg==}
+
+  typescript@5.4.5:
+    resolution: {integrity: sha512-vcI4UpRgg81oIRUFwR0WSIHKt11nJ7SAVlYNIu+QpqeyXP+gpQJy/Z4+F0aGxSE4MqwjyXvW/TzgkLAx2AGHwQ==}
+    engines: {node: '>=14.17'}
+    hasBin: true
 
   typescript@5.6.1-rc:
     resolution: {integrity: sha512-E3b2+1zEFu84jB0YQi9BORDjz9+jGbwwy1Zi3G0LUNw7a7cePUrHMRNy8aPh53nXpkFGVHSxIZo5vKTfYaFiBQ==}
@@ -5377,6 +5518,26 @@ snapshots:
   '@bcoe/v8-coverage@1.0.2': {}
 
   '@braidai/lang@1.1.2': {}
+
+  '@bufbuild/protobuf@2.17.0': {}
+
+  '@bufbuild/protoc-gen-es@2.17.0(@bufbuild/protobuf@2.17.0)(supports-color@8.1.1)':
+    dependencies:
+      '@bufbuild/protoplugin': 2.17.0(supports-color@8.1.1)
+    optionalDependencies:
+      '@bufbuild/protobuf': 2.17.0
+    transitivePeerDependencies:
+      - supports-color
+
+  '@bufbuild/protoplugin@2.17.0(supports-color@8.1.1)':
+    dependencies:
+      '@bufbuild/protobuf': 2.17.0
+      '@typescript/vfs': 1.6.6(supports-color@8.1.1)(typescript@5.4.5)
+      typescript: 5.4.5
+    transitivePeerDependencies:
+      - supports-color
+
+  '@cfworker/json-schema@4.1.8': {}
 
   '@changesets/apply-release-plan@8.2.0':
     dependencies:
@@ -6664,6 +6825,13 @@ snapshots:
   '@typescript/typescript-win32-x64@7.0.2':
     optional: true
 
+  '@typescript/vfs@1.6.6(supports-color@8.1.1)(typescript@5.4.5)':
+    dependencies:
+      debug: 4.4.3(supports-color@8.1.1)
+      typescript: 5.4.5
+    transitivePeerDependencies:
+      - supports-color
+
   '@ungap/structured-clone@1.4.1': {}
 
   '@unrs/resolver-binding-android-arm-eabi@1.13.0':
@@ -7019,6 +7187,8 @@ snapshots:
   detect-libc@2.1.2: {}
 
   detect-newline@3.1.0: {}
+
+  diff@10.0.1: {}
 
   dot-properties@1.1.2: {}
 
@@ -8216,6 +8386,8 @@ snapshots:
     dependencies:
       long: 5.3.2
 
+  protoc@36.2.0: {}
+
   publint@0.3.25:
     dependencies:
       '@publint/pack': 0.1.7
@@ -8464,6 +8636,8 @@ snapshots:
   type-fest@0.21.3: {}
 
   typebox@1.4.7: {}
+
+  typescript@5.4.5: {}
 
   typescript@5.6.1-rc: {}
 
