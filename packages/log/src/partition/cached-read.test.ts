@@ -41,6 +41,15 @@ test('small reads of cached data are synchronous, in any order, and reuse only r
   expect(kept.records.toBuffer().includes(valueOf(7))).toBe(true);
 });
 
+test('a read is synchronous although the index points at a large previous batch', async () => {
+  const { fixture, log } = await logWith(0);
+  for (let batch = 0; batch < 10; batch++) await fixture.put(log, [valueOf(batch), valueOf(batch)]);
+  for (const offset of [14, 6, 18, 2]) {
+    const { records } = dataOf(read(log, offset, { maxBytes: 20_200 }));
+    expect(readBatchHeader(records, 0)).toMatchObject({ baseOffset: offset, sizeInBytes: records.byteLength });
+  }
+});
+
 test('a cached read stops at the upper bound', async () => {
   const { log } = await logWith(5);
   const { records } = dataOf(read(log, 0, { maxBytes: 100_000, upTo: 1 }));

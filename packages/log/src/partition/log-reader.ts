@@ -4,13 +4,13 @@
  * below `upTo`. A read verifies the CRCs of data that predates this process, and `scrubNext` does the same for data
  * that is never read.
  */
-import { Chunks, DiskError, must } from '@tidelog/core';
+import { Chunks, DiskError, must, type DiskFile } from '@tidelog/core';
 import { batchHeaderLength, ErrorCode } from '@tidelog/protocol';
 import type { ReadData, ReadOptions, ReadOutcome } from '../core/outcomes.ts';
 import type { AheadRead, FileBytes } from '../memory/read-ahead.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
-import { isMissing, type Segment } from '../segment/segment.ts';
+import { isMissing, type ReadPosition, type Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import { corruptionAt, CorruptLogError } from '../shared/log-offline-error.ts';
 import type { LogView } from './log-checkpoint.ts';
@@ -174,15 +174,17 @@ class SegmentRead {
     this.#upTo = Math.min(options.upTo, state.offsets.end);
   }
 
-  /** Makes one read that does not wait for the disk. Returns undefined if that read does not find the batch. */
+  /** Reads without waiting for the disk. Returns undefined if that does not find the batch. */
   runCached(): ReadData | undefined {
+    const file = this.#segment.cachedFile('read');
+    const start = this.#segment.cachedPositionBefore(this.#options.offset);
+    return file === undefined || start === undefined ? undefined : this.#fromCached(file, start);
+  }
+
+  #fromCached(file: DiskFile, { position, isIndexed }: ReadPosition): ReadData | undefined {
     const { offset, maxBytes } = this.#options;
     const { cachedReads, readBuffers, stats } = this.#state.context;
     const segment = this.#segment;
-    const file = segment.cachedFile('read');
-    const start = segment.cachedPositionBefore(offset);
-    if (file === undefined || start === undefined) return undefined;
-    const { position, isIndexed } = start;
     const length = Math.min(maxBytes + (isIndexed ? slackBytes : 0), segment.writtenBytes - position);
     if (length <= 0 || length >= largeReadBytes || !cachedReads.take(Math.max(length, minReadCostBytes)))
       return undefined;
@@ -190,7 +192,7 @@ class SegmentRead {
     const scan = new BatchScan(pooled.subarray(0, length));
     const isRead = file.readCached?.(position, scan.bytes) === true;
     if (isRead && (!isIndexed || scan.mayPrecede(offset, segment.baseOffset))) {
-      while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) this.#skip(scan, position);
+      while (scan.readHeader() && scan.lastOffset < offset) this.#skip(scan, position);
       if (scan.readHeader() && this.#isWhole(scan, position)) {
         stats.fileReads++;
         stats.bytesFromFiles += length;
@@ -199,7 +201,9 @@ class SegmentRead {
       }
     }
     readBuffers.release(pooled);
-    return undefined;
+    // The index usually points at the previous batch. If that batch is large, a second read starts after it.
+    if (scan.at === 0) return undefined;
+    return this.#fromCached(file, { position: position + scan.at, isIndexed: false });
   }
 
   /** Returns undefined if no batch in this segment reaches the offset. */
