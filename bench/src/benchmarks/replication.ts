@@ -55,10 +55,10 @@ export const replication: Benchmark = {
     await using theirs = await LiveCluster.start({ name: 'kafka', jars }, deleteQuickly);
     const comparison = { ...context, clusters: [ours, theirs], jars };
     const measurements: Measurement[] = [];
-    for (const load of loads) {
-      const scaled = { ...load, records: context.scaled(load.records) };
-      measurements.push(...(await produce(comparison, scaled)), ...(await consume(comparison, scaled)));
-    }
+    const scaled = loads.map((load) => ({ ...load, records: context.scaled(load.records) }));
+    for (const load of scaled) measurements.push(...(await produce(comparison, load)));
+    // Consuming is cheap for a broker, so it needs the longest warm-up, and benefits from that of producing.
+    for (const load of scaled) measurements.push(...(await consume(comparison, load)));
     return [...measurements, ...(await idleLatency(comparison))];
   },
 };
@@ -81,7 +81,12 @@ async function consume(comparison: Comparison, load: Load): Promise<Measurement[
   note(description.name);
   await using topic = await createSharedTopic(clusters, { partitions });
   const targetOf = ({ bootstrap }: LiveCluster) => ({ bootstrap, topic: topic.name, jars });
-  for (const cluster of clusters) await producePerf(targetOf(cluster), load, settings);
+  for (const cluster of clusters) {
+    await producePerf(targetOf(cluster), load, settings);
+    // A run has only a few hundred fetch requests, and the JVM optimizes a method after thousands of calls. One run
+    // with small fetches shortens the warm-up that follows.
+    await consumePerf(targetOf(cluster), load.records, ['--fetch-size', '1']);
+  }
   const { compared, jitShare } = await compareClusters(comparison, (cluster) =>
     workOf(cluster, load, () => consumePerf(targetOf(cluster), load.records)),
   );

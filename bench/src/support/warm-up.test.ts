@@ -28,7 +28,7 @@ test("ends after the first step in which compilation takes less than 5% of Kafka
 });
 
 test('returns the share that was reached if the compilers do not settle', async () => {
-  expect(await simulate([tidelog, kafka], () => 20)).toEqual({ share: 0.2, tidelog: 8, kafka: 60 });
+  expect(await simulate([tidelog, kafka], () => 20)).toEqual({ share: 0.2, tidelog: 8, kafka: 120 });
 });
 
 test('--scale shortens the warm-up', async () => {

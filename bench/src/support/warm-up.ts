@@ -16,7 +16,7 @@ interface System {
 const stepMs = 10_000;
 /** V8 has optimized a broker's code after this many steps, so only Kafka runs any further ones. */
 const maxSharedSteps = 4;
-const maxSteps = 30;
+const maxSteps = 60;
 
 /** What `warmUp` reads from the operating system. */
 export interface Probes {
