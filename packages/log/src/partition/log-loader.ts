@@ -12,7 +12,7 @@ import { LogRecovery } from './log-recovery.ts';
 import type { LogState } from './log-state.ts';
 import type { UnsavedFiles } from './log-syncer.ts';
 import { readProducers, snapshotPath } from './producer-files.ts';
-import { removeIfExists, removeSegments } from './segment-files.ts';
+import { removeFiles, removeIfExists, removeSegments } from './segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 
 /** The entries for one log, from its directory's checkpoint files. */
@@ -30,6 +30,9 @@ interface Recovered {
   readonly end: number;
   readonly unsavedSnapshots: Loaded['unsavedSnapshots'];
 }
+
+/** The paths and base offsets of the index files whose .log file is missing between two segments. */
+type Orphans = ReadonlyMap<string, number>;
 
 const indexSuffixes: ReadonlySet<string> = new Set([
   suffixes.index,
@@ -60,14 +63,14 @@ export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<L
 
 async function load(state: LogState, facts: LogCheckpoints, names: readonly string[]): Promise<Loaded> {
   const { recoveryPoint = 0, highWatermark = 0 } = facts;
-  const snapshots = loadSegments(state, facts, names);
+  const { snapshots, orphans } = loadSegments(state, facts, names);
   const { start, localStart } = state.offsets;
   const cleanEnd = facts.clean ? await loadClean(state, recoveryPoint) : undefined;
   // A recovery point at or below the log start offset does not prove that any batch is durable. In that case, recover
   // from the first segment's base offset, because the first batch may start before the log start offset.
   const durableEnd = recoveryPoint > localStart ? recoveryPoint : state.segments.first.baseOffset;
   const { end: found, unsavedSnapshots } =
-    cleanEnd === undefined ? await recover(state, durableEnd) : { end: cleanEnd };
+    cleanEnd === undefined ? await recover(state, durableEnd, orphans) : { end: cleanEnd };
   const isRecovered = cleanEnd === undefined;
   let hasUnsavedState = isRecovered && (found > localStart || state.segments.active.sizeInBytes > 0);
   if (localStart > found) restartAt(state, localStart);
@@ -84,6 +87,8 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   finishEpochs(state);
   state.tier.onLoaded();
   for (const gap of findGaps(state.segments.all, localStart)) onSegmentLost(state, gap);
+  // The orphans prove a loss until its marker exists.
+  if (orphans.size > 0) removeFiles(state, [...orphans.keys()]);
   state.tier.markStart();
   if (!isRecovered && end > 0) {
     await loadProducers(state, snapshots);
@@ -110,14 +115,18 @@ async function loadClean(state: LogState, recoveryPoint: number): Promise<number
 }
 
 /** Recovers the batches that no summary below the recovery point describes. */
-async function recover(state: LogState, recoveryPoint: number): Promise<Recovered> {
+async function recover(state: LogState, recoveryPoint: number, orphans: Orphans): Promise<Recovered> {
   const { segments } = state;
   const index = segments.floorIndex(recoveryPoint);
   await restoreIndexes(state, segments.all.slice(0, index));
   const durableEnd = Math.min(recoveryPoint, segments.all[index + 1]?.baseOffset ?? Infinity);
   restoreCheckpointedPrefix(state, segments.floor(recoveryPoint), durableEnd);
   restoreEpochs(state, segments.all.slice(0, index + 1));
-  const recovery = new LogRecovery(state, recoveryPoint);
+  const { tier } = state;
+  // Only a tiered log gets a lost segment back. Any other must end there, so that a follower fetches the rest again.
+  const isTiered = tier.markedStart !== undefined || tier.marker !== undefined;
+  const lostOffsets = [...tier.lostSegments.map(({ from }) => from), ...(isTiered ? orphans.values() : [])];
+  const recovery = new LogRecovery(state, recoveryPoint, lostOffsets);
   return { end: await recovery.run(), unsavedSnapshots: recovery.unsavedSnapshots };
 }
 
@@ -131,8 +140,12 @@ async function loadProducers(state: LogState, snapshots: ReadonlySet<number>): P
   state.replaceProducers(await readProducers(state, end));
 }
 
-/** Loads the segment list. Returns the offsets of the producer snapshots. */
-function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly string[]): Set<number> {
+/** Loads the segment list. `snapshots` has the offsets of the producer snapshots. */
+function loadSegments(
+  state: LogState,
+  facts: LogCheckpoints,
+  names: readonly string[],
+): { readonly snapshots: ReadonlySet<number>; readonly orphans: Orphans } {
   const { logStartOffset = 0, recoveryPoint = 0 } = facts;
   const { disk } = state.context.world;
   const bases: number[] = [];
@@ -152,7 +165,7 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
     segment.modifiedAt = stat.modifiedMs;
     segments.push(segment);
   }
-  removeOrphans(state, others, bases);
+  const orphans = removeOuterOrphans(state, others, bases);
   state.tier.loadMarkers(names);
   // If all segments are lost, start at the highest checkpointed offset, so that no offset is assigned twice.
   const [firstBase = Math.max(logStartOffset, recoveryPoint)] = bases;
@@ -171,7 +184,7 @@ function loadSegments(state: LogState, facts: LogCheckpoints, names: readonly st
   const highWatermark = Math.max(localStart, facts.highWatermark ?? 0);
   const end = Math.max(highWatermark, recoveryPoint);
   state.offsets.loaded({ start, localStart, highWatermark, end, recoveryPoint });
-  return snapshots;
+  return { snapshots, orphans };
 }
 
 /** Completes or rolls back interrupted deletions and compactions. Returns the remaining file names. */
@@ -230,14 +243,21 @@ function lastOffsetIn(bytes: Buffer, base: number): number {
   return last;
 }
 
-/** Removes index files that have no .log file. */
-function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): void {
+/**
+ * Removes the index files without a .log file that an interrupted deletion can leave at either end of the log, and
+ * returns the others. No crash leaves those, because directory changes persist in order.
+ */
+function removeOuterOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): Orphans {
   const known = new Set(bases);
+  const inner = new Map<string, number>();
   for (const name of names) {
     const parsed = parseFileName(name);
     if (parsed === undefined || !indexSuffixes.has(parsed.suffix) || known.has(parsed.offset)) continue;
-    removeIfExists(state, `${state.path}/${name}`);
+    const path = `${state.path}/${name}`;
+    if (parsed.offset > (bases[0] ?? Infinity) && parsed.offset < must(bases.at(-1))) inner.set(path, parsed.offset);
+    else removeIfExists(state, path);
   }
+  return inner;
 }
 
 /**

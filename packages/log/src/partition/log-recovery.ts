@@ -3,6 +3,7 @@
  * point (see segment-checkpoint.ts), and rebuilds the indexes, the producer state and the leader epochs. An invalid
  * batch above the recovery point is a torn write, and the log is truncated there. An invalid batch or a log end below
  * the recovery point means that durable data is corrupt: the log goes offline and its segments are not modified.
+ * A gap between two segments is a torn write too, unless it is below the recovery point or a file is known to be lost.
  *
  * Recovery needs no free disk space. Whatever it cannot write stays in memory, and LogSyncer saves it later.
  */
@@ -19,7 +20,7 @@ import { asWritten } from './index-rebuild.ts';
 import type { LogState } from './log-state.ts';
 import type { SegmentStart } from './log-writer.ts';
 import { readProducers, replayProducer, saveSnapshot, snapshotPath } from './producer-files.ts';
-import { removeFiles, removeSegments, removeSnapshots } from './segment-files.ts';
+import { removeFiles, removeSnapshots, setSegmentsAside } from './segment-files.ts';
 
 export class LogRecovery {
   readonly state: LogState;
@@ -32,12 +33,18 @@ export class LogRecovery {
   #end = 0;
   /** The highest epoch of the batches so far. It ignores the checkpoint, which must never cause a truncation. */
   #epoch = -1;
-  /** The producer state after the segment with the recovery point. A replay cannot rebuild it if that is lost. */
-  #afterLoss: Producers | undefined;
+  /** The segments whose predecessor's file is known to be lost. */
+  readonly #afterLostFile: ReadonlySet<Segment | undefined>;
+  /** The producer state at the start of each segment that may follow a loss, because a replay cannot rebuild it. */
+  readonly #afterLoss = new Map<number, Producers>();
 
-  constructor(state: LogState, recoveryPoint: number) {
+  /** `lostOffsets` has the base offsets of the segment files that are known to be lost. */
+  constructor(state: LogState, recoveryPoint: number, lostOffsets: readonly number[] = []) {
+    const { segments } = state;
     this.state = state;
     this.#recoveryPoint = recoveryPoint;
+    const inside = lostOffsets.filter((offset) => offset > segments.floor(offset).baseOffset);
+    this.#afterLostFile = new Set(inside.map((offset) => segments.all[segments.floorIndex(offset) + 1]));
   }
 
   /**
@@ -52,17 +59,15 @@ export class LogRecovery {
     this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
     state.replaceProducers(await readProducers(state, start));
-    const next = state.segments.all[first + 1];
-    this.#afterLoss = start < this.#recoveryPoint ? this.#readSnapshotOf(next) : undefined;
-    // That file stays, so that a recovery that is interrupted can be repeated.
-    const kept = this.#afterLoss && next?.baseOffset;
-    removeSnapshots(state, (offset) => offset > start && offset !== kept);
+    for (const [index, segment] of state.segments.all.slice(first + 1).entries()) {
+      if (this.#afterLostFile.has(segment) || (index === 0 && start < this.#recoveryPoint)) this.#readSnapshot(segment);
+    }
+    // Those files stay, so that a recovery that is interrupted can be repeated.
+    removeSnapshots(state, (offset) => offset > start && !this.#afterLoss.has(offset));
     this.#end = start;
     const durableEpochs = state.segments.all.slice(0, first + 1).flatMap(({ indexes }) => indexes.epochs);
     this.#epoch = durableEpochs.reduce((highest, { epoch }) => Math.max(highest, epoch), -1);
     await this.#readFrom(first);
-    if (kept !== undefined && !state.segments.all.includes(must(next)))
-      removeSnapshots(state, (offset) => offset === kept);
     state.epochFile.write();
     return this.#end;
   }
@@ -72,17 +77,17 @@ export class LogRecovery {
     for (let index = first; index < state.segments.all.length; index++) {
       const segment = must(state.segments.all[index]);
       const { baseOffset } = segment;
-      if (index > first && baseOffset > this.#end && this.#end >= this.#recoveryPoint) {
-        // Segments are contiguous, so a gap means that the power failure lost the end of the previous segment.
+      const followsLoss = baseOffset > this.#end;
+      if (index > first && followsLoss && this.#end >= this.#recoveryPoint && !this.#afterLostFile.has(segment)) {
+        // A power failure can lose the end of the previous segment.
         const problem = `offsets ${this.#end} to ${baseOffset} are missing`;
         return this.#truncateTornWrite(index - 1, { end: must(state.segments.all[index - 1]).writtenBytes, problem });
       }
-      const followsLoss = baseOffset > this.#end;
       this.#end = Math.max(this.#end, baseOffset);
       if (index > first) {
         // After a loss, a snapshot from the replay would list the transactions whose markers are lost as open.
         if (!followsLoss) await this.#saveProducers(baseOffset);
-        else if (this.#afterLoss !== undefined) state.replaceProducers(this.#afterLoss);
+        else state.replaceProducers(this.#afterLoss.get(baseOffset) ?? state.producers);
         segment.resetDerivedState();
       }
       const next = state.segments.all[index + 1];
@@ -103,20 +108,18 @@ export class LogRecovery {
     }
   }
 
-  /** Returns the producer state at the start of a segment, or undefined if it has no readable, valid snapshot. */
-  #readSnapshotOf(segment: Segment | undefined): Producers | undefined {
-    if (segment === undefined) return undefined;
+  /** Notes the producer state at the start of a segment, if it has a readable, valid snapshot. */
+  #readSnapshot({ baseOffset }: Segment): void {
     const { disk } = this.state.context.world;
     try {
-      const entries = decodeSnapshot(disk.readFile(snapshotPath(this.state, segment.baseOffset)));
-      if (entries === undefined) return undefined;
+      const entries = decodeSnapshot(disk.readFile(snapshotPath(this.state, baseOffset)));
+      if (entries === undefined) return;
       const producers = new Producers();
-      producers.load(entries, segment.baseOffset);
-      return producers;
+      producers.load(entries, baseOffset);
+      this.#afterLoss.set(baseOffset, producers);
     } catch (error) {
       // An intact log does not need this file, so a bad sector in it must not take the log directory offline.
       if (!(error instanceof DiskError) || error.isResourceExhausted) throw error;
-      return undefined;
     }
   }
 
@@ -168,7 +171,9 @@ export class LogRecovery {
     const lost = state.segments.removeAfter(segment);
     const fields = { log: state.name, path: segment.path, position, offset: this.#end, reason: problem };
     state.context.logger.warn({ ...fields, segments: lost.length }, 'truncating the log at an incomplete write');
-    removeSegments(state, lost, 0);
+    // The cause may be corruption or a lost file, and the later segments may then have committed records.
+    setSegmentsAside(state, lost.toReversed(), { mayDelete: true });
+    removeSnapshots(state, (offset) => offset > segment.baseOffset && this.#afterLoss.has(offset));
     segment.truncateFile(position);
     segment.spillIndexes();
   }

@@ -8,7 +8,7 @@ import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { LogState } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import { saveSnapshot } from './producer-files.ts';
-import { removeSegments, removeSnapshots } from './segment-files.ts';
+import { removeSegments, removeSnapshots, setSegmentsAside } from './segment-files.ts';
 
 /** Returns the number of deleted segments. Throws DiskError. */
 export async function applyRetention(
@@ -51,12 +51,12 @@ export async function applyRetention(
   const delayMs = rules.needsSpace ? 0 : config.fileDeleteDelayMs;
   tier.unmarkStart();
   // Delete the older segments before rolling, because a full disk may have no space for a new file until then.
-  removeSegments(state, state.segments.removeOldest(plan.count - 1), delayMs);
+  removeOldest(state, plan.count - 1, delayMs);
   // One file must remain to record the log end offset. A full disk may have left an empty segment without its file.
   const { active } = state.segments;
   if (plan.count === segments.length) rollAtEnd(state, syncer);
   else if (plan.count === segments.length - 1 && active.writtenBytes === 0) active.create();
-  removeSegments(state, state.segments.removeOldest(1), delayMs);
+  removeOldest(state, 1, delayMs);
   const first = state.segments.first.baseOffset;
   if (isTiered) tier.onLocalSegmentsDeleted(first);
   else state.offsets.startMoved(Math.max(first, state.offsets.start));
@@ -70,6 +70,15 @@ export async function applyRetention(
   else context.logger.info({ ...fields, logStartOffset: first }, 'deleted expired segments');
   await state.files.settled();
   return plan.count;
+}
+
+function removeOldest(state: LogState, count: number, delayMs: number): void {
+  for (const segment of state.segments.removeOldest(count)) {
+    const isInGap = state.tier.overlapsGap(segment.baseOffset, segment.indexes.nextOffset);
+    // On a full disk, a move that waits for space would block the deletions that free it.
+    if (isInGap) setSegmentsAside(state, [segment], { mayDelete: true });
+    else removeSegments(state, [segment], delayMs);
+  }
 }
 
 /** A pending write may extend, seal or roll back to the last written segment, so that segment must remain. */

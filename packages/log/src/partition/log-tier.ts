@@ -12,10 +12,11 @@ import { CorruptLogError } from '../shared/log-offline-error.ts';
 import { advanceStart, rollAtEnd } from './log-retention.ts';
 import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
-import type { LogTruncation, RemoteEnd, TruncateOptions } from './log-truncation.ts';
+import type { LogTruncation, RemoteEnd, RestartOptions } from './log-truncation.ts';
 import type { LogWriter } from './log-writer.ts';
 import { readSnapshotAt } from './producer-files.ts';
 import { SealedSegment } from './sealed-segment.ts';
+import { removeSegments } from './segment-files.ts';
 
 /** The parts of PartitionLog that LogTier uses. */
 export interface TierHost {
@@ -81,6 +82,37 @@ export class LogTier {
         if (firstOffset >= 0) open.push({ producerId, firstOffset, openAt });
     }
     return open;
+  }
+
+  /**
+   * Deletes the local segments before the last lost one, which ends the loss. Returns false and does nothing unless
+   * fetches can read all those offsets from remote storage.
+   */
+  deleteUpToLoss(): boolean {
+    const state = this.#state;
+    const { config, offsets, segments, tier } = state;
+    const to = Math.max(tier.lostRange?.to ?? Infinity, offsets.localStart);
+    if (config.keepsWholeLog || to > Math.min(tier.uploadedUpTo, offsets.highWatermark)) return false;
+    tier.unmarkStart();
+    removeSegments(state, segments.removeOldest(segments.floorIndex(to)), config.fileDeleteDelayMs);
+    tier.onLocalSegmentsDeleted(to);
+    tier.markStart();
+    tier.clearLostRange();
+    return true;
+  }
+
+  /**
+   * Declares the offsets that a leader has lost before their backup. This log may have their only copy, so retention
+   * and the next restart move their segments to a stray directory.
+   */
+  setGap(gap: LostRange | undefined): void {
+    this.#state.tier.setGap(gap);
+  }
+
+  /** Returns true if the log has offsets of the gap at or above `from`. */
+  hasGapFrom(from: number): boolean {
+    const { offsets, segments, tier } = this.#state;
+    return tier.overlapsGap(Math.max(from, segments.first.baseOffset), offsets.next);
   }
 
   /** Lets the cleaner pass the lost segments, because the replica leads without a rebuild. */
@@ -292,7 +324,7 @@ export class LogTier {
    * Deletes all local records and restarts the log at the end of the remote log, with the leader epochs and the
    * producer state from remote storage. Returns false if the restart was canceled or failed. Rejects with DiskError.
    */
-  restartAtRemoteEnd(end: RemoteEnd, options: TruncateOptions = {}): Promise<boolean> {
+  restartAtRemoteEnd(end: RemoteEnd, options: RestartOptions = {}): Promise<boolean> {
     return this.#host.truncation.restartAtRemoteEnd(end, options);
   }
 

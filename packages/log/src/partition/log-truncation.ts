@@ -22,7 +22,7 @@ import type { LogState } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogWriter } from './log-writer.ts';
 import { readProducers, saveSnapshot } from './producer-files.ts';
-import { removeSegments, removeSnapshots } from './segment-files.ts';
+import { removeSegments, removeSnapshots, setSegmentsAside } from './segment-files.ts';
 
 /** The retry interval while the disk is too full to write the checkpoints. */
 const retryMs = 1000;
@@ -30,6 +30,11 @@ const retryMs = 1000;
 export interface TruncateOptions {
   /** Called just before the truncation is applied, which may be delayed. Returning true cancels it. */
   readonly unless?: () => boolean;
+}
+
+export interface RestartOptions extends TruncateOptions {
+  /** Moves the segments to a stray directory instead of deleting them. */
+  readonly setsAside?: boolean;
 }
 
 /** The state of a log at the end of its remote log. */
@@ -103,17 +108,17 @@ export class LogTruncation {
   }
 
   /** Deletes all records and restarts the log at the offset. */
-  async restartAt(offset: number, { unless = never }: TruncateOptions): Promise<void> {
+  async restartAt(offset: number, { unless = never, setsAside }: RestartOptions): Promise<void> {
     const truncation = this.#planRestart(offset, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
-    if (this.#begin(truncation)) await this.#truncate(() => restartLog(this.#state, truncation));
+    if (this.#begin(truncation)) await this.#truncate(() => restartLog(this.#state, truncation, { setsAside }));
   }
 
   /**
    * Deletes all local records and restarts the log at the end of the remote log. Returns false if the restart was
    * canceled or failed. Rejects with DiskError if the producer snapshot cannot be saved.
    */
-  async restartAtRemoteEnd(end: RemoteEnd, { unless = never }: TruncateOptions): Promise<boolean> {
+  async restartAtRemoteEnd(end: RemoteEnd, { unless = never, setsAside }: RestartOptions): Promise<boolean> {
     const state = this.#state;
     const offset = end.remote.endOffset;
     const view = state.view();
@@ -123,7 +128,7 @@ export class LogTruncation {
     const truncation = this.#planRestart(offset, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
     if (!this.#begin(truncation)) return false;
-    await this.#truncate(() => restartLog(state, truncation, end));
+    await this.#truncate(() => restartLog(state, truncation, { remoteEnd: end, setsAside }));
     return state.status.offline === undefined;
   }
 
@@ -323,7 +328,11 @@ function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
  * Empties the log. Directory changes persist in order, so a crash leaves the new log or a contiguous part of the old
  * one. That part never starts above the offset, because a follower would not fetch the records in between.
  */
-function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: RemoteEnd): void {
+function restartLog(
+  state: LogState,
+  truncation: PlannedTruncation,
+  { remoteEnd, setsAside = false }: { readonly remoteEnd?: RemoteEnd; readonly setsAside?: boolean | undefined } = {},
+): void {
   const { offset } = truncation;
   const keptSnapshot = remoteEnd === undefined ? -1 : offset;
   if (remoteEnd !== undefined) state.tier.setMarker(remoteEnd.remote.incarnation);
@@ -336,7 +345,11 @@ function restartLog(state: LogState, truncation: PlannedTruncation, remoteEnd?: 
   removeSnapshots(state, (snapshot) => snapshot >= offset && snapshot !== keptSnapshot);
   state.tier.unmarkStart();
   if (isBeyond) fresh.create();
-  removeSegments(state, [...later.toReversed(), ...earlier], 0);
+  const removed = [...later.toReversed(), ...earlier];
+  if (setsAside || state.tier.overlapsGap(state.segments.first.baseOffset, state.offsets.end))
+    setSegmentsAside(state, removed);
+  else removeSegments(state, removed, 0);
+  state.tier.setGap(undefined);
   if (!isBeyond) fresh.create();
   state.segments.resetTo(fresh);
   state.status.onRestarted();

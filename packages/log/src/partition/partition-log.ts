@@ -39,7 +39,7 @@ import { advanceStart, applyRetention } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
 import { LogSyncer, type UnsavedFiles } from './log-syncer.ts';
 import { LogTier } from './log-tier.ts';
-import { LogTruncation, type TruncateOptions } from './log-truncation.ts';
+import { LogTruncation, type RestartOptions, type TruncateOptions } from './log-truncation.ts';
 import { LogWriter } from './log-writer.ts';
 import { beginSegmentCheckpoint, type FinishCheckpoint } from './segment-checkpoint.ts';
 
@@ -339,7 +339,7 @@ export class PartitionLog {
   }
 
   /** Deletes all records and restarts the log at the offset. */
-  truncateFullyAndStartAt(offset: number, options: TruncateOptions = {}): Promise<void> {
+  truncateFullyAndStartAt(offset: number, options: RestartOptions = {}): Promise<void> {
     return this.#truncation.restartAt(offset, options);
   }
 

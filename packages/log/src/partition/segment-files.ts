@@ -3,8 +3,8 @@
  * removed after `delayMs` (file.delete.delay.ms), so that reads in flight can finish. The functions that return nothing
  * commit their changes to the log's FileQueue.
  */
-import { DiskError } from '@tidelog/core';
-import { parseFileName, suffixes } from '../core/segment-names.ts';
+import { DiskError, randomUuid, type TopicPartition } from '@tidelog/core';
+import { parseFileName, strayDirectoryName, suffixes } from '../core/segment-names.ts';
 import type { FileQueue } from '../segment/file-queue.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
@@ -37,6 +37,36 @@ export function removeSegments(state: LogFiles, segments: readonly Segment[], de
       });
     }
   }
+}
+
+/**
+ * Like `removeSegments`, but moves the records to a new stray directory, because they may have no other copy. The move
+ * waits for free space, unless `mayDelete` is set.
+ */
+export function setSegmentsAside(
+  state: LogFiles & { readonly identity: TopicPartition },
+  segments: readonly Segment[],
+  { mayDelete = false }: { readonly mayDelete?: boolean } = {},
+): void {
+  const { world, logger } = state.context;
+  const files = segments.filter(({ sizeInBytes }) => sizeInBytes > 0).map(({ path }) => path);
+  if (files.length === 0) return removeSegments(state, segments, 0);
+  const directory = state.directory.path;
+  const path = `${directory}/${strayDirectoryName(state.identity, randomUuid(world.random))}`;
+  const move = async (): Promise<void> => {
+    await world.disk.makeDirectoryAsync(path);
+    await world.disk.syncDirectory(directory);
+    for (const file of files) await renameIfExists(state, file, path + file.slice(file.lastIndexOf('/')));
+    await world.disk.syncDirectory(path);
+    logger.warn(
+      { path, segments: files.length },
+      'moved segments to a stray directory, because they may have the only copy of some records ' +
+        '(docs/disaster-recovery.md#adopting-stray-directories)',
+    );
+  };
+  if (mayDelete) state.files.attempt(move);
+  else state.files.commit(move);
+  removeSegments(state, segments, 0);
 }
 
 /** Removes `.deleted` files asynchronously after a delay. */

@@ -37,6 +37,7 @@ export class TierState {
   #markedStart: number | undefined;
   /** One range for each marker file. */
   #lostRanges: LostRange[] = [];
+  #gap: LostRange | undefined;
   #hasLostEnd = false;
   #hasLed = false;
   #cleansBefore: Millis = Infinity;
@@ -137,6 +138,15 @@ export class TierState {
 
   clearLostRange(): void {
     for (const lost of this.#lostRanges.splice(0)) this.#removeFile(lostSegmentMarkerName(lost));
+  }
+
+  setGap(gap: LostRange | undefined): void {
+    this.#gap = gap;
+  }
+
+  /** Returns true if some of the offsets [from, to) are in the gap. See `LogTier.setGap`. */
+  overlapsGap(from: number, to: number): boolean {
+    return this.#gap !== undefined && Math.max(from, this.#gap.from) < Math.min(to, this.#gap.to);
   }
 
   /** See `LogTier.setLostEnd`. */
