@@ -2,7 +2,7 @@
 import { handler, type RequestContext } from '@tidelog/net';
 import { BrokerHeartbeat, BrokerRegistration, ControllerRegistration, errorName } from '@tidelog/protocol';
 import { decideBrokerHeartbeat } from '../core/decisions/broker-heartbeat.ts';
-import { decideRegisterBroker } from '../core/decisions/register-broker.ts';
+import { decideRegisterBroker, isRolledBack } from '../core/decisions/register-broker.ts';
 import { decideRegisterController } from '../core/decisions/register-controller.ts';
 import { withRemoteStorageEnabled } from '../core/remote-storage-feature.ts';
 import { pipelined, voterIdsOf, writeFor, type ControllerDeps, type DecisionMaker } from './controller-deps.ts';
@@ -22,6 +22,14 @@ export const brokerRegistration = handler(
         if (detail === undefined) {
           watchConnection(controller, brokerId, context);
           logger.info({ brokerId, incarnationId, brokerEpoch }, 'broker registered');
+          if (isRolledBack(state, request)) {
+            logger.error(
+              { brokerId, previousBrokerEpoch: request.previousBrokerEpoch },
+              'the log directories of this broker are older than its last registration, as after a rollback to a ' +
+                'volume snapshot. Its partitions without another in-sync replica may have lost records ' +
+                '(docs/disaster-recovery.md#restoring-volume-snapshots)',
+            );
+          }
         } else {
           const fields = { brokerId, incarnationId, error: errorName(errorCode), detail };
           log.write('warn', `registration ${fields.error}`, fields, 'broker registration rejected');

@@ -46,6 +46,17 @@ export function decideRegisterBroker(
   return { records, response: { errorCode: ErrorCode.NONE, brokerEpoch }, divisible: true };
 }
 
+/**
+ * Returns true if the broker's disks have the clean shutdown of an earlier registration than its last one, as a volume
+ * snapshot does. A snapshot of a running broker looks like a crash instead.
+ */
+export function isRolledBack({ image }: DecisionContext, request: BrokerRegistrationRequest): boolean {
+  const { brokerId, incarnationId, previousBrokerEpoch } = request;
+  const existing = image.cluster.broker(brokerId);
+  if (existing === undefined || existing.incarnationId === incarnationId) return false;
+  return previousBrokerEpoch >= 0 && previousBrokerEpoch < existing.epoch;
+}
+
 function check(
   context: DecisionContext,
   request: BrokerRegistrationRequest,
