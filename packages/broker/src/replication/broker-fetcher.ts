@@ -16,6 +16,7 @@ import {
   type SampleTime,
   type World,
 } from '@tidelog/core';
+import type { LostRange } from '@tidelog/log';
 import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, errorName, Fetch, OffsetForLeaderEpoch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import type { RemoteStorage } from '../tiering/tiering-deps.ts';
@@ -38,6 +39,8 @@ export interface BrokerFetcherDeps {
   readonly quotas: ReplicationQuotas;
   readonly topicMetrics: TopicMetrics;
   readonly remoteStorage: RemoteStorage | undefined;
+  /** Returns the offsets of the partition that were lost before their backup. */
+  readonly gapOf: (replica: Replica) => LostRange | undefined;
   /** Called when a follower has replicated everything below the leader's high watermark. */
   readonly onCaughtUp: (replica: Replica) => void;
   /** Called when a follower cannot append fetched records because its disk is nearly full. */
@@ -220,6 +223,7 @@ export class BrokerFetcher {
   #apply(followed: FollowedPartition<Replica>, data: FetchedPartitionData): void {
     const { world, quotas, topicMetrics } = this.#deps;
     const { replica } = followed;
+    replica.log?.tier.setGap(this.#deps.gapOf(replica));
     const result = applyFetched(followed, data, {
       sendToLeader: (up) => this.#connection.send(up.api, up.request),
       wallNow: world.clock.wall(),

@@ -70,7 +70,8 @@ export function applyFetched(
     followed.isFullCopy = false;
     const offset = planTruncation(data.divergingEpoch, log);
     const options = { unless: () => followed.removed };
-    if (truncationNeedsFullCopy(offset, log))
+    // Unlike a truncation, a restart sets the records of a gap aside.
+    if (truncationNeedsFullCopy(offset, log) || log.tier.hasGapFrom(offset))
       return { kind: 'refetching', done: log.truncateFullyAndStartAt(data.logStartOffset, options) };
     // If the truncation offset is the leader's log start offset, the logs may have diverged below it, so discard the
     // whole log. This applies even if the local high watermark is higher, because that high watermark dates from before
@@ -100,7 +101,7 @@ export function applyFetched(
   followed.isFullCopy ||= isFromStart && log.oldestOpenTransaction === undefined;
   // At the remote end, the open transactions come from the bucket, so copying again would not end them either.
   followed.isFullCopy ||= hasOnlyRemoteRecords(log) && log.nextOffset === pointer?.endOffset;
-  if (hasGap && !data.hasAllTombstones && !followed.isFullCopy) {
+  if (hasGap && ((!data.hasAllTombstones && !followed.isFullCopy) || endsInGap(log, records))) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
     return { kind: 'refetching', done };
   }
@@ -143,6 +144,11 @@ function mayHaveDiverged(log: PartitionLog, leaderEpoch: number, records: Chunks
   // A batch that starts below the log end offset also indicates divergence. Only an empty log can accept such a batch.
   const first = records && readBatchHeader(records, 0);
   return first !== undefined && first.baseOffset < log.nextOffset && log.sizeInBytes > 0;
+}
+
+/** Returns true if the log ends inside the empty batch with which the leader has replaced lost records. */
+function endsInGap({ tier, nextOffset }: PartitionLog, records: Chunks): boolean {
+  return tier.hasGapFrom(readBatchHeader(records)?.baseOffset ?? nextOffset);
 }
 
 interface WholeBatches {

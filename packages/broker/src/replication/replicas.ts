@@ -5,7 +5,7 @@
  */
 import type { CommittedAppend, LeadershipListener } from '@tidelog/coordinator';
 import { Deadlines, PeriodicTask, RateLimitedLog, type Deadline, type Millis } from '@tidelog/core';
-import type { AppendOutcome } from '@tidelog/log';
+import type { AppendOutcome, LostRange } from '@tidelog/log';
 import {
   emptyMetadataImage,
   hasDirectory,
@@ -99,6 +99,7 @@ export class Replicas {
       deadlines: this.deadlines,
       quotas: this.quotas,
       remoteStorage: storage,
+      gapOf: (replica) => this.#gapOf(replica),
       onCaughtUp: (replica) => this.degraded.onCaughtUp(replica),
       onDiskFull: (replica) => this.degraded.onDegraded(replica),
       onRefetch: ({ topic, partition, leaderId }, logEndOffset) => {
@@ -334,11 +335,17 @@ export class Replicas {
     if (replica === former) this.degraded.onAssigned(replica, image);
     else this.#table.add(replica);
     this.#logs.onAssigned(assignedPartition);
+    // Retention can run before the first fetch.
+    if (image.leader !== this.#deps.settings.nodeId) replica.log?.tier.setGap(this.#gapOf(replica));
     if (this.tiering === undefined) replica.log?.tier.setRemote(image.remote);
     const leader = this.tiering?.onAssigned(replica, image) === false ? -1 : image.leader;
     const { leaderEpoch, partitionEpoch, replicas, addingReplicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;
     replica.assign({ leader, leaderEpoch, partitionEpoch, replicas, addingReplicas, isr, recovering }, settings);
+  }
+
+  #gapOf({ topicId, partition }: Replica): LostRange | undefined {
+    return this.#image.remoteTopics.get(topicId)?.gaps.find((gap) => gap.partition === partition);
   }
 
   #open(assignedPartition: AssignedPartition): Replica {

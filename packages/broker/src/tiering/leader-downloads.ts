@@ -32,6 +32,7 @@ import {
   findUnsafeSetting,
   isBackedUp,
   loadAhead,
+  objectFault,
   parseKey,
   partitionId,
   readCheckpoint,
@@ -47,8 +48,14 @@ import {
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
-import { lostBeyondBackup, planDownload, startsAfterRemoteEnd, type DownloadPlan } from './core/download-plan.ts';
-import { splitAtHoles } from './core/tail-holes.ts';
+import {
+  lostBeyondBackup,
+  lostOffsetsOf,
+  planDownload,
+  startsAfterRemoteEnd,
+  type DownloadPlan,
+} from './core/download-plan.ts';
+import { splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
 import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { RestoredLog, type RecordStamp } from './restored-log.ts';
@@ -70,6 +77,8 @@ interface Download {
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
   plan: DownloadPlan;
+  /** True once the bucket is known to have all records of a log that has lost segment files. */
+  isBackedUp: boolean;
   /** The open transactions at the end of the backup. Those whose `isCommit` is undefined stay open. */
   outcomes: readonly (EntryTransaction & { readonly isCommit: boolean | undefined })[];
 }
@@ -131,6 +140,7 @@ export class LeaderDownloads {
         leaderEpoch,
         isResumed: log.tier.hasLostEnd,
         plan,
+        isBackedUp: false,
         outcomes: [],
       });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
@@ -321,23 +331,32 @@ export class LeaderDownloads {
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return;
     if (download.plan.kind === 'rebuild') {
-      await this.#checkIntact(log, entry);
+      // The log may be the last copy of some records, so read its backup once before it is discarded.
+      const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
+      const fault = segmentFault ?? (await this.#checkTails(entry).catch(objectFault));
+      if (isCanceled()) return;
+      if (fault !== undefined && segmentFault === undefined) {
+        log.updateHighWatermark(entry.pointer.endOffset);
+        // As the leader, the replica replaces the lost tail with its segments.
+        if (log.tier.deleteUpToLoss()) return this.#lead(download);
+      }
+      if (fault !== undefined && this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
+      download.isBackedUp = fault === undefined;
       // The gap can hide the latest state of any transactional ID, as a lost end does.
-      if (entry.gaps.length > 0 && log.topic === transactionTopic && !isCanceled()) {
+      if (entry.gaps.length > 0 && log.topic === transactionTopic) {
         download.plan = { ...download.plan, hasLostEnd: true };
         log.tier.setLostEnd({ isLost: true });
       }
     }
     download.plan = { ...download.plan, kind: 'restart' };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
-    if (await restartAtRemoteEnd(log, { ...this.#deps.storage, pointer, unless: isCanceled }))
+    const setsAside = !download.isBackedUp && lostOffsetsOf(log) !== undefined;
+    if (await restartAtRemoteEnd(log, { ...this.#deps.storage, pointer, unless: isCanceled, setsAside }))
       download.plan = { ...download.plan, kind: 'append' };
   }
 
-  /** Reads the backup of a log once before the log is discarded, which may be the last copy of some records. */
-  async #checkIntact(log: PartitionLog, entry: CheckpointEntry): Promise<void> {
-    const { bucket, manifests, skipsCorrupt } = this.#deps.storage;
-    if (skipsCorrupt?.() === true) return;
+  async #checkSegments(log: PartitionLog, entry: CheckpointEntry): Promise<undefined> {
+    const { bucket, manifests } = this.#deps.storage;
     const { keepsWholeLog } = log.config;
     const from = keepsWholeLog ? entry.startOffset : Math.max(entry.startOffset, log.localLogStartOffset);
     if (hasRemoteData(entry.pointer)) {
@@ -347,7 +366,10 @@ export class LeaderDownloads {
         else if (hasLocalCopy(log, segment)) await readProducerSnapshot(bucket, segment);
       }
     }
-    for await (const group of readTails(bucket, [entry])) {
+  }
+
+  async #checkTails(entry: CheckpointEntry): Promise<undefined> {
+    for await (const group of readTails(this.#deps.storage.bucket, [entry])) {
       for (const { content } of group.get(entry) ?? []) if (content instanceof BucketError) throw content;
     }
   }
@@ -357,8 +379,8 @@ export class LeaderDownloads {
     const { restored } = download;
     const { log } = restored;
     const batches: Chunks[] = [];
-    const [gap] = entry.gaps;
-    for (const { from, to, content } of pieces.flatMap((piece) => splitAtHoles(piece, gap?.ends))) {
+    for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
+      const { from, to, content } = piece;
       if (content instanceof Chunks) {
         batches.push(content);
         continue;
@@ -366,18 +388,46 @@ export class LeaderDownloads {
       await restored.merge(Chunks.join(batches.splice(0)));
       if (to <= log.nextOffset) continue;
       if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
+      const outcomes = await this.#outcomesAfter(download, entry, piece);
+      const aborted = [...outcomes].flatMap(([producerId, isCommit]) => (isCommit === false ? producerId : []));
       logger.error(
-        { topic: log.topic, partition: log.partition, from, to, reason: content?.message ?? 'they have no backup' },
-        'skipping lost records, and aborting the transactions whose markers may be among them',
+        {
+          topic: log.topic,
+          partition: log.partition,
+          from,
+          to,
+          reason: content?.message ?? 'they have no backup',
+          aborted,
+        },
+        'skipping lost records, and aborting the transactions whose abort markers may be among them',
       );
       await restored.skipTo(
         to,
         to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
-        gap?.continuing.filter(({ openAt }) => openAt === to),
+        (producerId) => outcomes.get(producerId),
       );
     }
     await restored.merge(Chunks.join(batches));
     if ((pieces.at(-1)?.to ?? entry.endOffset) === entry.endOffset) await this.#finish(download, entry);
+  }
+
+  /** Returns the outcome of each producer's transaction that is open at the lost offsets, or undefined if it continues. */
+  async #outcomesAfter(
+    { restored, plan, replica }: Download,
+    entry: CheckpointEntry,
+    lost: TailPiece | Hole,
+  ): Promise<Map<number, boolean | undefined>> {
+    const outcomes = new Map<number, boolean | undefined>();
+    const transactions: TransactionIdentity[] = [];
+    for (const { producerId, producerEpoch, currentTxnStartOffset: firstOffset } of restored.openTransactions) {
+      const state = transactionAfter(lost, entry, { producerId, firstOffset });
+      outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
+      if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
+    }
+    if (plan.isRestore || transactions.length === 0) return outcomes;
+    const { decisions } = await resolveTransactions(this.#deps, { lostPartitions: [replica], transactions });
+    for (const [{ producerId }, isCommit] of decisions) outcomes.set(producerId, isCommit);
+    return outcomes;
   }
 
   async #finish(download: Download, entry: CheckpointEntry): Promise<void> {

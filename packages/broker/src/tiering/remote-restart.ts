@@ -1,7 +1,15 @@
 /** Restarts a log at the end of its remote log, for a new replica, after an unclean election and in a restore. */
 import { BucketError } from '@tidelog/core';
-import { decodeProducerSnapshot, type PartitionLog, type RemoteLog } from '@tidelog/log';
-import { batchesFrom, objectFault, readProducerSnapshot, readSegment } from '@tidelog/remote';
+import { decodeProducerSnapshot, type LostRange, type PartitionLog, type RemoteLog } from '@tidelog/log';
+import {
+  batchesFrom,
+  objectFault,
+  readFooter,
+  readProducerSnapshot,
+  readSegment,
+  type AbortedRange,
+  type RemoteSegment,
+} from '@tidelog/remote';
 import { RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
 
@@ -10,6 +18,8 @@ export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests
   readonly pointer: RemoteLog;
   /** Called before each change to the log. Returning true cancels the restart. */
   readonly unless?: () => boolean;
+  /** Moves the local segments to a stray directory instead of deleting them. */
+  readonly setsAside?: boolean;
 }
 
 /**
@@ -20,9 +30,9 @@ export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests
  * restart can be repeated after any failure or crash.
  */
 export async function restartAtRemoteEnd(log: PartitionLog, restart: RemoteRestart): Promise<boolean> {
-  const { pointer, unless = () => false, skipsCorrupt = () => false } = restart;
+  const { pointer, unless = () => false, skipsCorrupt = () => false, setsAside = false } = restart;
   const downloads = log.config.keepsWholeLog || pointer.startOffset === pointer.endOffset;
-  const isDone = await (downloads ? download : resume)(log, { ...restart, unless, skipsCorrupt });
+  const isDone = await (downloads ? download : resume)(log, { ...restart, unless, skipsCorrupt, setsAside });
   if (!isDone) return false;
   log.updateHighWatermark(pointer.endOffset);
   log.tier.setRemote(log.tier.remote ?? pointer);
@@ -44,7 +54,7 @@ async function resume(log: PartitionLog, restart: Required<RemoteRestart>): Prom
       return decoded;
     }));
   const epochs = manifest?.epochs ?? [{ epoch: pointer.lastEpoch, startOffset: pointer.startOffset }];
-  return !unless() && log.tier.restartAtRemoteEnd({ remote: pointer, epochs, producers: producers ?? [] }, { unless });
+  return !unless() && log.tier.restartAtRemoteEnd({ remote: pointer, epochs, producers: producers ?? [] }, restart);
 }
 
 async function download(log: PartitionLog, restart: Required<RemoteRestart>): Promise<boolean> {
@@ -56,20 +66,37 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
   const segments =
     manifest && (await orSkip(restart, () => Array.fromAsync(manifests.segments(manifest, startOffset))));
   if (restored.isCanceled()) return false;
-  await log.truncateFullyAndStartAt(startOffset, { unless });
+  await log.truncateFullyAndStartAt(startOffset, restart);
+  let lastRead: RemoteSegment | undefined;
   for (const segment of segments ?? []) {
     const isRead = await orSkip(restart, async () => {
-      for await (const chunk of readSegment(bucket, segment, { from: startOffset }))
+      for await (const chunk of readSegment(bucket, segment, { from: startOffset })) {
         await restored.append(batchesFrom(chunk, startOffset));
+        lastRead = segment;
+      }
       return true;
     });
     if (restored.isCanceled()) return false;
     const epoch = manifest?.epochs.findLast((one) => one.startOffset < segment.nextOffset)?.epoch ?? 0;
-    if (isRead !== true) await restored.skipTo(segment.nextOffset, epoch);
+    if (isRead === true) continue;
+    // A segment is uploaded only when its transactions have ended, and its footer lists all that were aborted.
+    const aborted = lastRead === undefined ? [] : (await readFooter(bucket, lastRead)).aborted;
+    await restored.skipTo(segment.nextOffset, epoch, (id) =>
+      hasCommitted(id, aborted, { from: log.nextOffset, to: segment.nextOffset }),
+    );
   }
   await restored.padTo(endOffset, lastEpoch);
   if (startOffset < endOffset) await log.flush();
   return !restored.isCanceled();
+}
+
+/** Returns the outcome of the transaction that is open at the lost offsets, or undefined if it is aborted after them. */
+function hasCommitted(producerId: number, aborted: readonly AbortedRange[], lost: LostRange): boolean | undefined {
+  const abort = aborted.find(
+    (one) => one.producerId === producerId && one.firstOffset < lost.from && one.lastOffset >= lost.from,
+  );
+  if (abort === undefined) return true;
+  return abort.lastOffset < lost.to ? false : undefined;
 }
 
 /** Returns undefined if an object is missing or corrupt and remote.skip.corrupt is set. */

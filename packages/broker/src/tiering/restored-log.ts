@@ -1,7 +1,7 @@
 /** Rebuilds the log of one partition from a backup, while its replica neither leads nor follows. */
 import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator';
 import { Chunks, type Millis } from '@tidelog/core';
-import type { ContinuingTransaction, PartitionLog } from '@tidelog/log';
+import type { PartitionLog, ProducerState } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
 
 const readBytes = 1024 * 1024;
@@ -51,16 +51,21 @@ export class RestoredLog {
     }
   }
 
+  /** The producers that have an open transaction at the end of the log. */
+  get openTransactions(): ProducerState[] {
+    return this.log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
+  }
+
   /**
-   * Continues after lost records. The gap may hide abort markers, so its first offsets abort the open transactions. A
-   * later commit marker would otherwise make their records visible. `stillOpen` has the transactions that are known to
-   * continue after the gap.
+   * Continues after lost records. The gap may hide markers, so its first offsets end the open transactions. A
+   * transaction stays open if `hasCommitted` returns undefined.
    */
-  async skipTo(offset: number, partitionLeaderEpoch: number, stillOpen: ContinuingTransaction[] = []): Promise<void> {
-    // The log's transaction starts later than the listed one if its first records are deleted or lost.
-    const outcome = (producerId: number, firstOffset: number) =>
-      stillOpen.some((one) => one.producerId === producerId && one.firstOffset <= firstOffset) ? undefined : false;
-    await this.endTransactions(outcome, { partitionLeaderEpoch, timestamp: -1 }, offset);
+  async skipTo(
+    offset: number,
+    partitionLeaderEpoch: number,
+    hasCommitted: (producerId: number) => boolean | undefined,
+  ): Promise<void> {
+    await this.endTransactions(hasCommitted, { partitionLeaderEpoch, timestamp: -1 }, offset);
     await this.padTo(offset, partitionLeaderEpoch);
   }
 
@@ -81,13 +86,13 @@ export class RestoredLog {
     below: number = Infinity,
   ): Promise<void> {
     const { nextOffset } = this.log;
-    const open = this.log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
-    const markers = open
+    const markers = this.openTransactions
       .flatMap((producer) => {
         const committed = hasCommitted(producer.producerId, producer.currentTxnStartOffset);
         return committed === undefined ? [] : { ...producer, committed };
       })
-      .sort((a, b) => a.producerId - b.producerId)
+      // Abort markers come first, in case the offsets below `below` do not suffice.
+      .sort((a, b) => Number(a.committed) - Number(b.committed) || a.producerId - b.producerId)
       .slice(0, Math.max(0, below - nextOffset))
       .map((marker, index) => Chunks.of(buildEndTxnMarker({ ...marker, ...stamp, baseOffset: nextOffset + index })));
     await this.append(Chunks.join(markers));

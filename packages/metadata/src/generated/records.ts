@@ -294,6 +294,15 @@ export interface RemoteTopicRecord extends RecordExtras {
    * for other topics. It outlasts the origin.
    */
   readonly inheritedOffsets: readonly number[];
+  /** The offsets that were lost before their backup. A follower may have their only copy. */
+  readonly gaps: readonly RemoteGap[];
+}
+
+/** The offsets of a partition from `from` (inclusive) to `to` (exclusive). */
+export interface RemoteGap extends MessageExtras {
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
 }
 
 /** A listener of a broker or controller. */

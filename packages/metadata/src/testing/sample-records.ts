@@ -145,6 +145,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     originTopicId: sampleUuid,
     originEpoch: 1009,
     inheritedOffsets: [],
+    gaps: [],
   },
 };
 

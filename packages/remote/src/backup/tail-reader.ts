@@ -7,7 +7,7 @@ import type { CheckpointEntry, TailRun } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
 import { parseKey, partitionId, tailsPrefix } from '../format/keys.ts';
 import { compareStamps, type Stamp } from '../format/stamp.ts';
-import { readTail } from '../format/tail.ts';
+import { readTail, type CrossingTransaction } from '../format/tail.ts';
 import { stampOfTail, tailStartOf } from './core/entries.ts';
 
 /** The offsets [from, to) of a partition: their batches, or the reason why they are lost. */
@@ -15,6 +15,8 @@ export interface TailPiece {
   readonly from: number;
   readonly to: number;
   readonly content: Chunks | BucketError;
+  /** For lost offsets, the crossing transactions of their last tail. */
+  readonly crossing?: readonly CrossingTransaction[];
 }
 
 interface ListedTail extends ListedObject {
@@ -55,18 +57,18 @@ export async function* readTails(
         for (const one of runs) if (includes(one, tail.stamp)) one.cursor.onFault(parts);
         continue;
       }
-      for (const { range, batches } of parts) {
+      for (const { range, batches, previous } of parts) {
         for (const one of must(byPartition.get(partitionId(range)))) {
           if (!includes(one, tail.stamp)) continue;
           if (batches instanceof BucketError) one.cursor.onFault(batches);
-          else one.cursor.add(range, Chunks.of(batches));
+          else one.cursor.add(range, Chunks.of(batches), previous);
         }
       }
       if (scheduler?.mustYield) await scheduler.yield();
     }
     yield new Map(cursors.flatMap((cursor) => cursor.take()));
   }
-  for (const cursor of cursors) cursor.skipTo(cursor.entry.endOffset);
+  for (const cursor of cursors) cursor.skipTo(cursor.entry.endOffset, cursor.entry.crossing);
   yield new Map(cursors.flatMap((cursor) => cursor.take()));
 }
 
@@ -103,20 +105,25 @@ class Cursor {
     this.#fault = error;
   }
 
-  add({ baseOffset, nextOffset: to }: Pick<TailRun, 'baseOffset' | 'nextOffset'>, batches: Chunks): void {
-    this.skipTo(baseOffset);
+  add(
+    { baseOffset, nextOffset: to }: Pick<TailRun, 'baseOffset' | 'nextOffset'>,
+    batches: Chunks,
+    previous: readonly CrossingTransaction[],
+  ): void {
+    this.skipTo(baseOffset, previous);
     const from = this.#offset;
     if (to <= from) return;
     this.#pieces.push({ from, to, content: baseOffset === from ? batches : batchesFrom(batches, from) });
     this.#offset = to;
   }
 
-  skipTo(to: number): void {
+  skipTo(to: number, crossing: readonly CrossingTransaction[]): void {
     const from = this.#offset;
     if (to > from) {
       const run = this.entry.runs.find(({ nextOffset }) => nextOffset > from);
       const key = run?.baseOffset === from ? run.firstKey : run?.nextOffset === to ? run.lastKey : tailsPrefix();
-      this.#pieces.push({ from, to, content: this.#fault ?? new BucketError('notFound', key, 'a tail is missing') });
+      const content = this.#fault ?? new BucketError('notFound', key, 'a tail is missing');
+      this.#pieces.push({ from, to, content, crossing });
       this.#offset = to;
     }
     this.#fault = undefined;

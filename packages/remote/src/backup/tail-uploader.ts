@@ -27,6 +27,7 @@ import { deletionSettingsOf } from './core/deletion-settings.ts';
 import { entryAt, tailStartOf, withGaps, withTail } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type UnfinishedTransaction } from './core/round.ts';
+import { TailTransactions } from './core/tail-transactions.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
 
 interface TailLeader {
@@ -75,6 +76,8 @@ interface Upload extends TailLeader {
   entry: CheckpointEntry;
   mayExtendRun: boolean;
 }
+
+type ReadPart = TailPart & Pick<CheckpointEntry, 'crossing'>;
 
 /** A tail exceeds its size limit by at most one read. */
 const maxTailBytes = 16 * 1024 * 1024;
@@ -214,7 +217,8 @@ export class TailUploader {
     }
     const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
     const ends = [localStart, ...tier.lostSegments.map(({ to }) => to)];
-    const gaps = previous.gaps.concat(gap === undefined ? [] : { ...gap, ends, continuing: [] });
+    const cleaned = [{ from: entry.endOffset, to: log.cleanPoint ?? 0 }];
+    const gaps = previous.gaps.concat(gap === undefined ? [] : { ...gap, ends, continuing: [], cleaned });
     // Tails lack the abort markers in a gap, so even an accepted gap stays until segments have replaced them.
     entry = withGaps(entry, isLossAccepted ? gaps.filter(({ to }) => to > tailStartOf(entry)) : gaps);
     const unstable = tier.unstableTransactions;
@@ -265,13 +269,9 @@ export class TailUploader {
       }
       this.#uploadedBytes.add(body.byteLength);
       this.#tailBytes = Math.min(maxTailBytes, Math.max(this.#tailBytes, 2 * body.byteLength));
-      for (const [upload, { nextOffset }] of parts) {
-        upload.entry = withTail(upload.entry, {
-          ...upload,
-          key,
-          nextOffset,
-          lastEpoch: upload.log.epochAt(nextOffset - 1),
-        });
+      for (const [upload, { nextOffset, crossing }] of parts) {
+        const lastEpoch = upload.log.epochAt(nextOffset - 1);
+        upload.entry = { ...withTail(upload.entry, { ...upload, key, nextOffset, lastEpoch }), crossing };
         upload.mayExtendRun = true;
       }
     }
@@ -284,8 +284,8 @@ export class TailUploader {
   }
 
   /** Reads the next tail, and removes the partitions from `pending` that need no further one. */
-  async #readTail(pending: Set<Upload>, maxBytes: number): Promise<Map<Upload, TailPart>> {
-    const parts = new Map<Upload, TailPart>();
+  async #readTail(pending: Set<Upload>, maxBytes: number): Promise<Map<Upload, ReadPart>> {
+    const parts = new Map<Upload, ReadPart>();
     let leftBytes = maxBytes;
     for (const upload of pending) {
       if (leftBytes <= 0 || parts.size === maxTailParts) break;
@@ -299,8 +299,14 @@ export class TailUploader {
   }
 
   /** Returns undefined if the log cannot be read or has a new leader. The log reports its own errors. */
-  async #read({ log, entry, upTo, localStart }: Upload, maxBytes: number): Promise<TailPart | undefined> {
-    const { topicId, partition, endOffset: baseOffset } = entry;
+  async #read(
+    { log, entry, upTo, localStart, rebuild, transactions }: Upload,
+    maxBytes: number,
+  ): Promise<ReadPart | undefined> {
+    const { topicId, partition, endOffset: baseOffset, crossing: previous } = entry;
+    const open = [...previous.filter(({ commitOffset }) => commitOffset < 0), ...transactions];
+    // The batches of a log with a lost segment can lack markers.
+    const tracker = rebuild === undefined ? new TailTransactions(baseOffset, open) : undefined;
     const scheduler = Scheduler.of(this.#options.world);
     const pieces: Chunks[] = [];
     let nextOffset = baseOffset;
@@ -318,7 +324,8 @@ export class TailUploader {
       if (outcome.kind !== 'data') return undefined;
       let length = 0;
       nextOffset = upTo;
-      for (const { header } of batchesOf(outcome.records)) {
+      for (const { header, bytes } of batchesOf(outcome.records)) {
+        tracker?.add(header, bytes);
         length += header.sizeInBytes;
         nextOffset = header.nextOffset;
       }
@@ -328,7 +335,8 @@ export class TailUploader {
       size += length;
       if (scheduler.mustYield) await scheduler.yield();
     }
-    return this.#leaderOf(entry) && { topicId, partition, baseOffset, nextOffset, batches: Chunks.join(pieces), crc };
+    const part = { topicId, partition, baseOffset, nextOffset, batches: Chunks.join(pieces), crc, previous };
+    return this.#leaderOf(entry) && { ...part, crossing: tracker?.crossing ?? [] };
   }
 
   async #send(

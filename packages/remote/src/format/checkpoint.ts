@@ -7,6 +7,7 @@ import { array, boolean, bytes, data, int32, int64, string, struct, uuid } from 
 import { putWithCopy, readEitherCopy } from './copies.ts';
 import { parseCheckpointKey, partitionId, type CheckpointName, type RemotePartition } from './keys.ts';
 import { ObjectFormat } from './object-format.ts';
+import type { CrossingTransaction } from './tail.ts';
 
 /** The tails of one writer from `firstKey` to `lastKey`, which have the offsets [baseOffset, nextOffset). */
 export interface TailRun {
@@ -37,13 +38,17 @@ export interface CheckpointEntry extends RemotePartition {
   readonly isComplete: boolean;
   /** The transactions that are open at `endOffset`. A download aborts any that is not listed. */
   readonly transactions: readonly EntryTransaction[];
+  /** The crossing transactions of the last tail, which the next tail repeats. */
+  readonly crossing: readonly CrossingTransaction[];
 }
 
 export interface Gap extends LostRange {
   /** The offsets at which the lost segments end. Other holes in the range are the result of compaction. */
   readonly ends: readonly number[];
-  /** A download aborts every other transaction that is open at a lost segment, whose marker may have been in it. */
+  /** The transactions that are known to have no marker in a lost segment. */
   readonly continuing: readonly ContinuingTransaction[];
+  /** The offsets whose tails are from after a cleaning, and therefore have no aborted records. */
+  readonly cleaned: readonly LostRange[];
 }
 
 export interface EntryTransaction {
@@ -107,10 +112,12 @@ const slice = data('checkpoint entries', {
         to: int64(),
         ends: array(int64()),
         continuing: array({ producerId: int64(), firstOffset: int64(), openAt: int64() }),
+        cleaned: array({ from: int64(), to: int64() }),
       }),
       leaderEpoch: int32(),
       isComplete: boolean(),
       transactions: array({ producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() }),
+      crossing: array({ producerId: int64(), firstOffset: int64(), commitOffset: int64() }),
     }),
   },
 });

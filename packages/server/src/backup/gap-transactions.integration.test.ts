@@ -1,5 +1,5 @@
 import { BucketError, must } from '@tidelog/core';
-import { MemoryBucket } from '@tidelog/remote';
+import { MemoryBucket, readCheckpoint } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
 
@@ -111,4 +111,129 @@ test('the log cleaner passes a gap once the replica leads without a rebuild', as
   await admin.alterConfig({ topic: 'orders' }, { 'min.compaction.lag.ms': 0 });
   await admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
   await eventually(() => logOf(cluster).cleanPoint).toBe(12);
+});
+
+test('transactions keep their outcomes if the producer snapshot after the gap is lost too', async () => {
+  await using cluster = await start();
+  const [spanning, committed, aborted] = ['a', 'b', 'c'].map((id) => cluster.kafka.producer({ transactionalId: id }));
+  await must(spanning).transaction(async (outer) => {
+    await outer.send('orders', { value: 'spans' });
+    await must(committed).transaction(async (middle) => {
+      await middle.send('orders', { value: 'committed' });
+      const inner = must(aborted).transaction(async (transaction) => {
+        await transaction.send('orders', { value: 'aborted' });
+        await cluster.produce('orders', numbers(3, 5));
+        throw new Error('abort');
+      });
+      await expect(inner).rejects.toThrow('abort');
+    });
+    await eventually(() => logOf(cluster).highWatermark).toBe(7);
+    await cluster.produce('orders', numbers(7, 10));
+  });
+  await must(aborted).transaction((transaction) => transaction.send('orders', { value: 'later' }));
+  await eventually(() => logOf(cluster).lastStableOffset).toBe(13);
+  const [, lost, next] = logOf(cluster).segments();
+  await cluster.stop(2);
+  for (const path of [must(lost).path, must(next).path.replace('.log', '.snapshot')]) cluster.disk(2).remove(path);
+  cluster.bucket.intercept = undefined;
+  await cluster.start(2);
+  const kept = ['spans', 'committed', 'aborted', '3']
+    .slice(0, must(lost).baseOffset)
+    .filter((one) => one !== 'aborted');
+  expect(await cluster.consume('orders')).toEqual([...kept, ...numbers(must(next).baseOffset, 10), 'later']);
+});
+
+test('a cleaned transaction stays committed after a gap, even without its coordinator', async () => {
+  await using cluster = await start({ ...compacted, 'min.compaction.lag.ms': 1e9, 'remote.log.copy.disable': true });
+  await cluster.kafka.producer({ transactionalId: 'app' }).transaction(async (transaction) => {
+    await transaction.send('orders', { key: 't', value: 'spans' });
+    await cluster.produce('orders', numbers(1, 10));
+  });
+  await cluster.produce('orders', numbers(11, 18));
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'min.compaction.lag.ms': 0 });
+  await eventually(() => logOf(cluster).cleanPoint ?? 0).toBeGreaterThan(12);
+  await loseSegments(cluster, [5]);
+  cluster.bucket.intercept = ({ key }) => {
+    if (key.startsWith('topics/')) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': false });
+  expect(await cluster.consume('orders')).toContain('spans');
+  await cluster.backedUp();
+  cluster.kill();
+  cluster.bucket.intercept = undefined;
+  await using restored = await BackedUpCluster.restore(cluster.bucket, 1, { skipsCorrupt: true });
+  expect(await restored.consume('orders')).toContain('spans');
+});
+
+test.each([
+  { commits: false, isLast: false },
+  { commits: true, isLast: false },
+  { commits: true, isLast: true },
+])('a restore keeps all outcomes if a tail with only a marker is lost: %o', async ({ commits, isLast }) => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { kafka, bucket } = cluster;
+  await kafka.admin.createTopics({ orders: { partitions: 1 } });
+  const { topicId } = must(cluster.node().broker?.broker.replicas.get('orders', 0));
+  const lastTail = async (): Promise<string> => {
+    await cluster.backedUp();
+    const { partitions } = await readCheckpoint(bucket, must(cluster.keys('checkpoint').at(-1)));
+    return must([...partitions.values()].find((entry) => entry.topicId === topicId)?.runs.at(-1)).lastKey;
+  };
+  const producer = kafka.producer({ transactionalId: 'ended' });
+  let lost = '';
+  const endInOwnTail = async (markerOffset: number): Promise<void> => {
+    const ended = producer.transaction(async (transaction) => {
+      await transaction.send('orders', { value: 'ended' });
+      await cluster.backedUp();
+      if (!commits) throw new Error('abort');
+    });
+    await ended.catch(() => undefined);
+    await eventually(() => cluster.node().broker?.broker.replicas.get('orders', 0)?.log?.highWatermark).toBe(
+      markerOffset + 1,
+    );
+    lost = await lastTail();
+  };
+  if (isLast) await endInOwnTail(1);
+  else {
+    await kafka.producer({ transactionalId: 'spanning' }).transaction(async (transaction) => {
+      await transaction.send('orders', { value: 'spans' });
+      await endInOwnTail(2);
+    });
+    await producer.transaction((transaction) => transaction.send('orders', { value: 'later' }));
+    await cluster.backedUp();
+  }
+  cluster.kill();
+  bucket.objects.delete(lost);
+  await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
+  const ended = commits ? ['ended'] : [];
+  expect(await restored.consume('orders')).toEqual(isLast ? ended : ['spans', ...ended, 'later']);
+});
+
+test('a restore keeps all outcomes if a segment of a compacted topic is lost', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, {
+    'remote.compacted.upload.interval.ms': 1,
+  });
+  const { kafka, bucket } = cluster;
+  const config = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': 1e9, 'internal.segment.bytes': 100 };
+  await kafka.admin.createTopics({ orders: { partitions: 1, config } });
+  const log = must(cluster.node().broker?.broker.replicas.get('orders', 0)?.log);
+  const producer = kafka.producer({ transactionalId: 'app' });
+  await kafka.producer({ transactionalId: 'spanning' }).transaction(async (spanning) => {
+    await spanning.send('orders', { key: 'a', value: 'spans' });
+    const aborted = producer.transaction(async (transaction) => {
+      await transaction.send('orders', { key: 'b', value: 'aborted' });
+      throw new Error('abort');
+    });
+    await expect(aborted).rejects.toThrow('abort');
+    await eventually(() => log.highWatermark).toBe(3);
+  });
+  await producer.transaction((transaction) => transaction.send('orders', { key: 'c', value: 'later' }));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(5);
+  await cluster.backedUp();
+  cluster.kill();
+  const segments = cluster.keys('segment').filter((key) => key.includes(log.topicId));
+  expect(segments).toHaveLength(5);
+  bucket.objects.delete(must(segments[2]));
+  await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
+  expect(await restored.consume('orders')).toEqual(['spans', 'later']);
 });

@@ -1,7 +1,9 @@
-import { BucketError, must } from '@tidelog/core';
+import { dirname } from 'node:path';
+import { BucketError, must, type Disk } from '@tidelog/core';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
-import { expect, test } from 'vitest';
-import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
+import { expect, test, vi } from 'vitest';
+import { MetricsRegistry } from '../metrics/metrics-registry.ts';
+import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 /** Each segment has four records. */
 const keptOnDisk = { 'internal.segment.bytes': 300 };
@@ -169,3 +171,100 @@ test.each([false, true])(
     await expectRestorable(cluster, numbers(0, 22));
   },
 );
+
+test('a log that has lost an uploaded segment replaces a lost tail with its own records', async () => {
+  await using cluster = await startBackedUp();
+  await loseSegment(cluster, () => void cluster.bucket.objects.delete(must(cluster.keys('tail').at(-1))));
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+  await eventually(() => remoteEndOf(cluster)).toBe(14);
+  await expectRestorable(cluster, numbers(0, 14));
+});
+
+test('a rebuild that skips a lost tail sets the local records aside', async () => {
+  await using cluster = await startBackedUp({ ...keptOnDisk, 'cleanup.policy': 'compact' });
+  await loseSegment(cluster, () => void cluster.bucket.objects.delete(must(cluster.keys('tail').at(-1))));
+  await eventually(() => cluster.lines.some(({ message }) => message.includes('Put the object back'))).toBe(true);
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  expect(await cluster.consume('orders')).toEqual(expect.arrayContaining(numbers(0, 12)));
+  expect(cluster.strayRecords(1)).toBe(10);
+});
+
+test('a crash does not hide a lost segment above the recovery point', async () => {
+  await using cluster = await start();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await cluster.produce('orders', numbers(0, 14));
+  await logOf(cluster).flush();
+  const { path } = must(logOf(cluster).segments()[1]);
+  cluster.kill();
+  cluster.disk(1).remove(path);
+  cluster.bucket.intercept = undefined;
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual([...numbers(0, 4), ...numbers(8, 14)]);
+  await cluster.backedUp();
+  expect((await verifyBackup(cluster.bucket))?.damage).toHaveLength(1);
+  expect(cluster.strayRecords(1)).toBe(0);
+});
+
+test.each([
+  { name: 'the leader has the gap on disk', config: keptOnDisk, index: 1, copied: 6 },
+  { name: 'the gap is only in the bucket', config: smallSegments, index: 1, copied: 6, kept: 2 },
+  { name: 'retention deletes the records', config: smallSegments, index: 1, copied: 9, kept: 4 },
+  { name: 'the log starts after the gap', config: keptOnDisk, index: 0, copied: 2 },
+])(
+  'a returning follower sets the only copy of lost records aside: $name',
+  async ({ config, index, copied, kept = copied }) => {
+    await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+    cluster.voters = [1];
+    await cluster.start();
+    await cluster.kafka.admin.createTopics({ orders: { assignment: [[1, 2]], config } });
+    denyWrites(cluster, /^(tails|topics)\//);
+    await cluster.produce('orders', numbers(0, copied));
+    await cluster.stop(2);
+    await cluster.produce('orders', numbers(copied, 14));
+    const { path } = must(logOf(cluster).segments()[index]);
+    await cluster.stop(1);
+    cluster.disk(1).remove(path);
+    cluster.bucket.intercept = undefined;
+    await cluster.start(1);
+    await eventually(() => remoteEndOf(cluster)).toBe(14);
+    if (config === smallSegments) await eventually(() => logOf(cluster).localLogStartOffset).toBeGreaterThan(6);
+    await cluster.start(2);
+    await eventually(() => cluster.partition('orders')?.isr.length).toBe(2);
+    await eventually(() => cluster.strayRecords(2)).toBeGreaterThanOrEqual(kept);
+  },
+);
+
+test('the rollback of a sole replica to a snapshot that is newer than its backup is reported', async () => {
+  using counter = vi.spyOn(MetricsRegistry.prototype, 'counter');
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2);
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]] } });
+  denyWrites(cluster, /^tails\//);
+  await cluster.produce('orders', numbers(0, 2));
+  const directory = dirname(must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log).path);
+  await cluster.stop(2);
+  const snapshot = new Map(filesIn(cluster.disk(2), directory));
+  await cluster.start(2);
+  await cluster.produce('orders', numbers(2, 4));
+  await cluster.stop(2);
+  const isReported = () => cluster.lines.some(({ message }) => message.includes('rollback to a volume snapshot'));
+  expect(isReported()).toBe(false);
+  cluster.loseDisk(2);
+  for (const [path, content] of snapshot) {
+    cluster.disk(2).makeDirectory(dirname(path));
+    cluster.disk(2).replaceFile(path, content);
+  }
+  await cluster.start(2);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 2));
+  expect(isReported()).toBe(true);
+  const name = 'kafka_controller_controllerstats_uncleanleaderelections_total';
+  expect(counter.mock.contexts.map((registry) => (registry as MetricsRegistry).value(name))).toContain(1);
+});
+
+function* filesIn(disk: Disk, directory: string): Generator<[string, Buffer]> {
+  for (const path of disk.list(directory).map((name) => `${directory}/${name}`)) {
+    if (disk.stat(path)?.isDirectory === true) yield* filesIn(disk, path);
+    else yield [path, disk.readFile(path)];
+  }
+}

@@ -1,15 +1,32 @@
 /** A test fixture: combined nodes in this process, with in-memory disks and a bucket that other clusters can share. */
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
-import { createNodeWorld, MemoryDisk, must, NodeTimers, silentLogger, type Disk, type World } from '@tidelog/core';
+import {
+  Chunks,
+  createNodeWorld,
+  MemoryDisk,
+  must,
+  NodeTimers,
+  silentLogger,
+  type Disk,
+  type World,
+} from '@tidelog/core';
 import type { PartitionImage } from '@tidelog/metadata';
 import { Connection } from '@tidelog/net';
-import { PromoteCluster, RestoreTopic, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import {
+  batchesOf,
+  PromoteCluster,
+  RestoreTopic,
+  type Api,
+  type RequestInputOf,
+  type ResponseOf,
+} from '@tidelog/protocol';
 import { parseKey, type MemoryBucket, type ParsedKey } from '@tidelog/remote';
 import { freePorts, type LogLine } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
 import { expect } from 'vitest';
 import { nodeConfigOf } from '../config/node-config.ts';
+import { findStrays } from '../recovery/stray-adoption.ts';
 import { restoreCluster, type RestoreOptions, type RestoreReport } from '../restore/restore-cluster.ts';
 import type { TidelogNode } from '../tidelog-node.ts';
 
@@ -91,6 +108,17 @@ export class BackedUpCluster implements AsyncDisposable {
     const disk = this.#disks.get(id) ?? new MemoryDisk({ wall: Date.now, defer: (done) => timers.endOfTurn(done) });
     this.#disks.set(id, disk);
     return disk;
+  }
+
+  /** Returns the number of records in the stray directories of a node. */
+  strayRecords(id: number): number {
+    const disk = this.disk(id);
+    const world = { ...createNodeWorld(), disk };
+    const files = findStrays({ world, config: nodeConfigOf(toProperties(this.#settingsOf(id))) }).flatMap(({ path }) =>
+      disk.list(path).flatMap((name) => (name.endsWith('.log') ? `${path}/${name}` : [])),
+    );
+    const batches = files.flatMap((file) => [...batchesOf(Chunks.of(disk.readFile(file)))]);
+    return batches.reduce((sum, { header }) => sum + header.recordCount, 0);
   }
 
   loseDisk(id: number): void {

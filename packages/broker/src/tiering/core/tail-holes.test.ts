@@ -1,7 +1,7 @@
 import { Chunks } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { splitAtHoles } from './tail-holes.ts';
+import { splitAtHoles, transactionAfter } from './tail-holes.ts';
 
 test('a hole that compaction has left between two lost segments is not a loss', () => {
   const records = [{ key: null, value: null, timestamp: 1 }];
@@ -11,4 +11,23 @@ test('a hole that compaction has left between two lost segments is not a loss', 
     { from: 1, to: 4 },
     { from: 8, to: 12 },
   ]);
+});
+
+const transaction = { producerId: 7, firstOffset: 2 };
+const gap = { from: 4, to: 12, ends: [8, 12], continuing: [{ ...transaction, openAt: 8 }], cleaned: [] };
+
+test.for([
+  { to: 8, state: 'open' },
+  { to: 9, state: 'open' },
+  { to: 12, state: 'unknown' },
+])('the snapshot after the last lost segment of a hole decides: %o', ({ to, state }) => {
+  expect(transactionAfter({ from: 4, to }, { gaps: [gap] }, transaction)).toBe(state);
+});
+
+test.for([
+  { from: 2, to: 12, state: 'committed' },
+  { from: 3, to: 12, state: 'unknown' },
+  { from: 0, to: 4, state: 'unknown' },
+])('a transaction has committed if it survived a cleaning that passed the hole: %o', ({ state, ...cleaned }) => {
+  expect(transactionAfter({ from: 4, to: 12 }, { gaps: [{ ...gap, cleaned: [cleaned] }] }, transaction)).toBe(state);
 });

@@ -1,12 +1,13 @@
-/** Finds the offsets that a tail omits because their segment was lost before the upload. */
+/** Finds the lost offsets in a partition's tails, and decides what becomes of the transactions that are open there. */
 import { Chunks } from '@tidelog/core';
 import type { LostRange } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
-import type { TailPiece } from '@tidelog/remote';
+import type { CheckpointEntry, TailPiece } from '@tidelog/remote';
 
 /** The offsets [from, to), which have no batches. */
-interface Hole extends LostRange {
+export interface Hole extends LostRange {
   readonly content?: undefined;
+  readonly crossing?: undefined;
 }
 
 /** Splits a piece at the holes in which a lost segment ends. Other holes are the result of compaction. */
@@ -27,4 +28,24 @@ export function splitAtHoles(piece: TailPiece, lostEnds: readonly number[] | und
   pieces.push({ from, to: end, content: content.slice(start) });
   if (isLost(end, piece.to)) pieces.push({ from: end, to: piece.to });
   return pieces;
+}
+
+/**
+ * Returns what the backup knows about a transaction that is open at the start of the lost offsets. It is `open` if it
+ * continues after them, and `unknown` if they may have its abort marker.
+ */
+export function transactionAfter(
+  { from, to, content, crossing = [] }: TailPiece | Hole,
+  { gaps: [gap] }: Pick<CheckpointEntry, 'gaps'>,
+  { producerId, firstOffset }: { readonly producerId: number; readonly firstOffset: number },
+): 'open' | 'committed' | 'unknown' {
+  const isSame = (one: { readonly producerId: number; readonly firstOffset: number }): boolean =>
+    one.producerId === producerId && one.firstOffset < from;
+  const crossed = crossing.find((one) => isSame(one) && (one.commitOffset < 0 || one.commitOffset >= from));
+  if (crossed !== undefined) return crossed.commitOffset < 0 ? 'open' : 'committed';
+  if (gap === undefined) return 'unknown';
+  // A hole extends beyond its lost segment if compaction has removed the first batches of the next one.
+  const lostEnd = content === undefined ? Math.max(...gap.ends.filter((end) => end <= to)) : to;
+  if (gap.continuing.some((one) => isSame(one) && one.openAt === lostEnd)) return 'open';
+  return gap.cleaned.some((range) => range.from <= firstOffset && from < range.to) ? 'committed' : 'unknown';
 }

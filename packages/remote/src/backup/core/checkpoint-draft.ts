@@ -145,6 +145,6 @@ function hasLeaders({ partitions }: TopicImage): boolean {
 }
 
 function isSame(a: RemoteTopicImage, b: RemoteTopicImage): boolean {
-  const lists = ['startOffsets', 'endOffsets', 'lastEpochs'] as const;
-  return a.originKey === b.originKey && lists.every((list) => a[list].join() === b[list].join());
+  const lists = ['startOffsets', 'endOffsets', 'lastEpochs', 'gaps'] as const;
+  return a.originKey === b.originKey && lists.every((list) => JSON.stringify(a[list]) === JSON.stringify(b[list]));
 }

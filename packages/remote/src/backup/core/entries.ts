@@ -19,10 +19,10 @@ export function entryAt(
   const { endOffset, lastEpoch } = kept !== undefined && kept.endOffset > pointer.endOffset ? kept : pointer;
   const startOffset = Math.max(pointer.startOffset, kept?.startOffset ?? 0);
   const runs = kept?.runs.filter(({ nextOffset }) => nextOffset > pointer.endOffset) ?? [];
-  const transactions = kept?.endOffset === endOffset ? kept.transactions : [];
+  const { transactions, crossing } = kept?.endOffset === endOffset ? kept : { transactions: [], crossing: [] };
   const unreported = { leaderEpoch: -1, isComplete: false };
   const entry = { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, transactions, ...unreported };
-  return withGaps(entry, kept?.gaps ?? []);
+  return withGaps({ ...entry, crossing }, kept?.gaps ?? []);
 }
 
 /**
@@ -37,7 +37,11 @@ export function withGaps(entry: Omit<CheckpointEntry, 'gaps'>, gaps: readonly Ga
     kept.flatMap((gap) => gap.continuing).map((one) => [`${one.firstOffset} ${one.openAt}`, one]),
   );
   const ends = [...new Set(kept.flatMap((gap) => gap.ends))].filter((end) => end > range.from && end <= range.to);
-  return { ...entry, gaps: [{ ...range, ends, continuing: [...continuing.values()] }] };
+  // Each round repeats the end of a cleaned range with a later start.
+  const cleaned = kept
+    .flatMap((gap) => gap.cleaned)
+    .filter(({ from, to }, index, all) => from < to && all.findIndex((other) => other.to === to) === index);
+  return { ...entry, gaps: [{ ...range, ends, continuing: [...continuing.values()], cleaned }] };
 }
 
 export interface WrittenRange extends Pick<TailRun, 'nextOffset' | 'segmentOffset'> {
@@ -106,5 +110,6 @@ export function remoteTopicRecord(
     startOffsets: entries.map(({ startOffset }) => startOffset),
     endOffsets: entries.map(({ endOffset }) => endOffset),
     lastEpochs: entries.map(({ lastEpoch }) => lastEpoch),
+    gaps: entries.flatMap(({ partition, gaps }) => gaps.map(({ from, to }) => ({ partition, from, to }))),
   };
 }
