@@ -411,7 +411,7 @@ export class LeaderDownloads {
     if ((pieces.at(-1)?.to ?? entry.endOffset) === entry.endOffset) await this.#finish(download, entry);
   }
 
-  /** Returns the outcome of each producer's transaction that is open at the lost offsets, or undefined if it continues. */
+  /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
   async #outcomesAfter(
     { restored, plan, replica }: Download,
     entry: CheckpointEntry,

@@ -90,7 +90,7 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
   return !restored.isCanceled();
 }
 
-/** Returns the outcome of the transaction that is open at the lost offsets, or undefined if it is aborted after them. */
+/** Returns the outcome of a transaction that is open at the lost offsets, or undefined if it aborts after them. */
 function hasCommitted(producerId: number, aborted: readonly AbortedRange[], lost: LostRange): boolean | undefined {
   const abort = aborted.find(
     (one) => one.producerId === producerId && one.firstOffset < lost.from && one.lastOffset >= lost.from,
