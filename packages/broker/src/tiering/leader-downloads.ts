@@ -335,7 +335,7 @@ export class LeaderDownloads {
       const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
       const fault = segmentFault ?? (await this.#checkTails(entry).catch(objectFault));
       if (isCanceled()) return;
-      if (fault !== undefined && segmentFault === undefined) {
+      if (fault !== undefined && segmentFault === undefined && !download.plan.isRestore) {
         log.updateHighWatermark(entry.pointer.endOffset);
         // As the leader, the replica replaces the lost tail with its segments.
         if (log.tier.deleteUpToLoss()) return this.#lead(download);
