@@ -133,6 +133,8 @@ export type { Assignor, RawAssignor, MemberSubscription, RawSubscription } from 
 export { range } from './consumer/core/assignors/range.ts';
 export { roundRobin } from './consumer/core/assignors/round-robin.ts';
 export { cooperativeSticky, sticky } from './consumer/core/assignors/sticky.ts';
+export type { Table } from './table/table.ts';
+export type { TableCallOptions, TableChange, TableHealth, TableOptions, TablePosition } from './table/options.ts';
 export { ShareConsumer } from './share/share-consumer.ts';
 export type { ShareMessage } from './share/share-message.ts';
 export type {

@@ -15,6 +15,10 @@ export type ClientErrorCode =
   | 'PROTOCOL_ERROR'
   /** `enqueue` was called while the producer's buffer was full. */
   | 'BUFFER_FULL'
+  /** A table, or the state of a `transform` partition, has exceeded its `maxBytes`. */
+  | 'STATE_TOO_LARGE'
+  /** A table or the state of a `transform` cannot be rebuilt correctly from its topic. */
+  | 'STATE_LOST'
   /** An argument or option is invalid, or the call is not allowed in the current state. */
   | 'INVALID_ARGUMENT';
 

@@ -16,8 +16,11 @@ import { QueueClient } from './queue/queue-client.ts';
 import { listQueues } from './queue/queue-leader.ts';
 import { Queue } from './queue/queue.ts';
 import { mechanismOf, type SaslOptions } from './sasl.ts';
+import type { TypedTopic } from './serde/topic.ts';
 import type { ShareConsumerOptions, ShareMessageOf, ShareTopic } from './share/options.ts';
 import { ShareConsumer } from './share/share-consumer.ts';
+import type { TableOptions } from './table/options.ts';
+import { Table } from './table/table.ts';
 import { ClientMetrics, type Prometheus } from './telemetry/metrics.ts';
 import { tlsOf, type TlsOptions } from './tls.ts';
 
@@ -145,7 +148,7 @@ export class Kafka implements AsyncDisposable {
   /** The admin client, which manages topics, configuration, groups, ACLs and more. */
   readonly admin: Admin;
   readonly #metrics: ClientMetrics | undefined;
-  /** The producers and consumers that have not been closed yet. */
+  /** The producers, consumers and tables that have not been closed yet. */
   readonly #open = new Set<AsyncDisposable>();
   #queues: QueueClient | undefined;
   /** The shutdown that `stop` has started. */
@@ -243,6 +246,32 @@ export class Kafka implements AsyncDisposable {
   }
 
   /**
+   * Loads the latest value of each key of a topic into memory, and keeps it up to date. Resolves when the table
+   * includes every write that was acknowledged before the call, which requires the topic's open transactions to end.
+   *
+   * @throws {KafkaError} `UNKNOWN_TOPIC_OR_PARTITION`; `TOPIC_AUTHORIZATION_FAILED`; `INVALID_RECORD` for a record
+   *   without a key or with invalid bytes, unless `onInvalid` is set; `STATE_TOO_LARGE` above `maxBytes`; `STATE_LOST`
+   *   if loading takes longer than the topic's delete.retention.ms; `TIMED_OUT`; `INVALID_ARGUMENT`; or `CLOSED`.
+   * @example
+   * ```ts
+   * await using prices = await kafka.table(topic('prices', { key: string, value: double }), { create: true });
+   * await prices.set('pizza', 9.5);
+   * console.log(prices.get('pizza'));
+   * ```
+   */
+  async table<Key, Value, KeyInput = Key, ValueInput = Value>(
+    topic: TypedTopic<Key, Value, KeyInput, ValueInput>,
+    options: TableOptions<Key, Value> = {},
+  ): Promise<Table<Key, Value, KeyInput, ValueInput>> {
+    const table: Table<Key, Value, KeyInput, ValueInput> = new Table(this.cluster, topic, options, () => {
+      this.#open.delete(table);
+    });
+    this.#open.add(table);
+    await table.open();
+    return table;
+  }
+
+  /**
    * Returns a handle for a job queue. Sends no request; the first `add` or `work` creates the queue on the cluster.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if the name or an option is invalid.
@@ -279,8 +308,8 @@ export class Kafka implements AsyncDisposable {
   }
 
   /**
-   * Closes all consumers and queue workers, then flushes and closes all producers, then closes the connections. It
-   * waits for running handlers, so a handler or loop body must call {@link stop} instead.
+   * Closes all consumers and queue workers, then all producers and tables, and then the connections. It flushes
+   * the producers and waits for running handlers, so a handler or loop body must call {@link stop} instead.
    *
    * @throws {KafkaError} After closing everything, if a record passed to `enqueue` was not delivered.
    */

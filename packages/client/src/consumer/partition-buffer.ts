@@ -70,6 +70,8 @@ export interface AcceptOptions {
 export class PartitionBuffer {
   #position: number | undefined;
   #positionEpoch = -1;
+  #deliveredEpoch = -1;
+  #gaps = 0;
   #topicId: Uuid | undefined;
   #leaderEpoch = -1;
   #isPaused = false;
@@ -116,6 +118,16 @@ export class PartitionBuffer {
   /** The leader epoch of the last fetched record, used to detect log truncation (KIP-320). -1 if unknown. */
   get positionEpoch(): number {
     return this.#positionEpoch;
+  }
+
+  /** The leader epoch of the last record that `take` has delivered or skipped. */
+  get deliveredEpoch(): number {
+    return this.#deliveredEpoch;
+  }
+
+  /** How many fetched batches had missing offsets before or in them, as compaction leaves them. */
+  get gaps(): number {
+    return this.#gaps;
   }
 
   /** The ID of the topic that the epochs belong to. A recreated topic has a new ID and restarts its epochs. */
@@ -272,6 +284,7 @@ export class PartitionBuffer {
       if (!verifyCrc(bytes, 0, header)) throw corruptBatch(this.name, header);
       const isVisible = visible?.has(header, bytes) ?? !header.isControl;
       if (header.nextOffset <= this.#position) continue;
+      if (header.recordCount < header.nextOffset - Math.min(header.baseOffset, this.#position)) this.#gaps++;
       last = { header, bytes, isVisible, heldBytes: bytes.byteLength, fetchedAt: fetchedBytes };
       this.#batches.push(last);
       this.#bufferedBytes += bytes.byteLength;
@@ -298,6 +311,7 @@ export class PartitionBuffer {
     const first = this.#first(progress.next);
     if (first === undefined) {
       progress.skipTo(this.#readTo);
+      this.#deliveredEpoch = this.#positionEpoch;
       this.#bufferedRecords = 0;
       assert(this.#bufferedBytes === 0, 'an empty partition buffer must hold no bytes');
       return undefined;
@@ -352,6 +366,7 @@ export class PartitionBuffer {
         while (cursor.next()) {
           if (cursor.offset < from) continue;
           this.#cursor = cursor;
+          this.#deliveredEpoch = batch.header.partitionLeaderEpoch;
           return new BatchRecord(cursor);
         }
       }

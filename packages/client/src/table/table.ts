@@ -1,0 +1,346 @@
+/** The public table API. */
+import { isDeepStrictEqual } from 'node:util';
+import { errorMessage, RateLimitedLog, sleep, unpooledCopy } from '@tidelog/core';
+import type { BatchRecord } from '@tidelog/protocol';
+import { checkAtLeast, checkOptions } from '../check-options.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { untilAborted } from '../cluster/retry-deadline.ts';
+import type { Message } from '../consumer/message.ts';
+import { TimeSlice } from '../consumer/time-slice.ts';
+import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
+import { notify } from '../notify.ts';
+import { Producer } from '../producer/producer.ts';
+import { bytes, nullable, textParserOf, type Serde } from '../serde/serde.ts';
+import type { TypedTopic } from '../serde/topic.ts';
+import { checkTypedTopic, createIfMissing, keyId, recordId, tooLarge } from './compacted-topic.ts';
+import { EntryMap } from './core/entry-map.ts';
+import { Discontinuity, LogReader, type Write } from './log-reader.ts';
+import {
+  callOptionNames,
+  defaultMaxBytes,
+  tableOptionNames,
+  type TableCallOptions,
+  type TableChange,
+  type TableHealth,
+  type TableOptions,
+  type TablePosition,
+} from './options.ts';
+
+interface Entry<Key, Value> {
+  readonly key: Key;
+  readonly value: Value;
+  readonly partition: number;
+  readonly valueBytes: number;
+}
+
+/**
+ * The latest value of each key of a topic, held in memory like a GlobalKTable in Kafka Streams. Create one with
+ * `kafka.table()`. It reads all partitions with read_committed and without a group.
+ *
+ * Keys are compared by their serialized bytes, so the key serde must serialize synchronously. Reads return the table's
+ * own objects, which the caller must not modify. During an outage, they return the last known values. If the topic is
+ * truncated or recreated, or loses records that the table has not read, the table reloads in the background.
+ *
+ * After a fatal error, such as `INVALID_RECORD` or `STATE_TOO_LARGE`, every read and write throws that error.
+ *
+ * @example
+ * ```ts
+ * await using prices = await kafka.table(topic('prices', { key: string, value: double }));
+ * for (const [item, price] of prices) console.log(item, price);
+ * ```
+ */
+export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements Iterable<[Key, Value]>, AsyncDisposable {
+  readonly #cluster: Cluster;
+  readonly #topic: TypedTopic<Key, Value, KeyInput, ValueInput>;
+  readonly #options: TableOptions<Key, Value>;
+  readonly #onClosed: () => void;
+  readonly #slice: TimeSlice;
+  readonly #log: RateLimitedLog;
+  readonly #listeners = new Set<(change: TableChange<Key, Value>) => unknown>();
+  readonly #stopped = new AbortController();
+  #entries = newEntries<Key, Value>();
+  #reader: LogReader | undefined;
+  /** The reader whose records `#entries` holds. It differs from `#reader` during a reload. */
+  #loaded: LogReader | undefined;
+  /** Resolves when a load has finished or the table has stopped. */
+  #settled = Promise.withResolvers<void>();
+  #failure: { readonly error: unknown } | undefined;
+  #producer: Producer | undefined;
+
+  /** Applications call `kafka.table()` instead. */
+  constructor(
+    cluster: Cluster,
+    topic: TypedTopic<Key, Value, KeyInput, ValueInput>,
+    options: TableOptions<Key, Value>,
+    onClosed: () => void,
+  ) {
+    checkTypedTopic('topic for table()', topic);
+    checkOptions<TableOptions<Key, Value>>('table', options, tableOptionNames);
+    checkAtLeast('maxBytes', options.maxBytes, 1);
+    this.#cluster = cluster;
+    this.#topic = topic;
+    this.#options = options;
+    this.#onClosed = onClosed;
+    this.#slice = new TimeSlice(cluster.world);
+    this.#log = new RateLimitedLog(cluster.world, cluster.logger);
+    if (options.onChange !== undefined) this.#listeners.add(options.onChange);
+  }
+
+  /** @internal Starts reading, and waits for the initial load. Closes the table if that fails. */
+  async open(): Promise<void> {
+    const { create = false, timeoutMs, signal } = this.#options;
+    try {
+      await this.#within('Loading', { timeoutMs, signal }, async (limit) => {
+        if (create) await createIfMissing(this.#cluster, this.#topic.name, { signal: limit });
+        this.#run().catch((error: unknown) => this.#fail(error));
+        await this.#untilLoaded(limit);
+      });
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  /** The number of keys. */
+  get size(): number {
+    return this.#readable.size;
+  }
+
+  /**
+   * Returns the value of a key, or undefined if it has none. Sends no request.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the key is null or its serde returns a promise.
+   */
+  get(key: KeyInput): Value | undefined {
+    return this.#readable.get(keyId(this.#topic, key))?.value;
+  }
+
+  /** Returns true if the key has a value. Throws like {@link get}. */
+  has(key: KeyInput): boolean {
+    return this.#readable.get(keyId(this.#topic, key)) !== undefined;
+  }
+
+  /** Iterates over the `[key, value]` pairs, in no particular order. */
+  *[Symbol.iterator](): Generator<[Key, Value], void, undefined> {
+    for (const [, { key, value }] of this.#readable) yield [key, value];
+  }
+
+  /**
+   * Writes a value, and resolves when the table has read the write. A null value deletes the key. An existing key is
+   * written to the partition that it was read from, so that its records stay in order.
+   *
+   * @throws {KafkaError} An error of `Producer.send` or {@link sync}. After `TIMED_OUT`, the write may still succeed.
+   */
+  async set(key: KeyInput, value: ValueInput | null, options: TableCallOptions = {}): Promise<void> {
+    const id = keyId(this.#topic, key);
+    const record = { key: Buffer.from(id, 'latin1'), value, partition: this.#entries.get(id)?.partition };
+    const topic: TypedTopic<Buffer, unknown> = { ...this.#topic, key: bytes, value: nullable(this.#topic.value) };
+    await this.#within('Writing to', options, async (signal) => {
+      this.#producer ??= new Producer(this.#cluster, { allowAutoTopicCreation: false });
+      await this.#catchUp(signal, await this.#producer.send(topic, record, { signal }));
+    });
+  }
+
+  /** Writes a tombstone, and resolves when the table has read it. Throws like {@link set}. */
+  delete(key: KeyInput, options: TableCallOptions = {}): Promise<void> {
+    return this.set(key, null, options);
+  }
+
+  /**
+   * Resolves when the table includes every write that was acknowledged before this call, by any producer. That requires
+   * the topic's open transactions to end.
+   *
+   * @throws {KafkaError} `TIMED_OUT`, `UNKNOWN_TOPIC_OR_PARTITION`, `CLOSED`, or the error that has stopped the table.
+   */
+  sync(options: TableCallOptions = {}): Promise<void> {
+    return this.#within('Syncing', options, (signal) => this.#catchUp(signal));
+  }
+
+  /**
+   * Calls the listener after each later change. After a reload, it is called for each key whose value differs. The
+   * table does not await the listener, and only logs its errors. Returns a function that removes the listener.
+   *
+   * @example
+   * ```ts
+   * const stop = prices.onChange(({ key, value, previous }) => console.log(key, previous, '->', value));
+   * ```
+   */
+  onChange(listener: (change: TableChange<Key, Value>) => unknown): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /**
+   * Returns the position that the entries, and the changes reported so far, correspond to. Read both without an `await`
+   * between them, and not in a listener. Undefined for an unknown partition, during a reload, and once the table stops.
+   */
+  position(partition: number): TablePosition | undefined {
+    return this.#loaded?.isStopped === false ? this.#loaded.position(partition) : undefined;
+  }
+
+  /** Reports the lag, and the problems that keep the table from being up to date. Sends no request. */
+  health(): TableHealth {
+    const { name } = this.#topic;
+    const { aborted, reason } = this.#stopped.signal;
+    const problems = aborted
+      ? [`Table ${name} has stopped: ${errorMessage(reason)}`]
+      : [...(this.#reader?.problems ?? [])];
+    if (!aborted && this.#loaded?.isStopped !== false) problems.push(`Table ${name} is reloading`);
+    if (!aborted && !this.#cluster.metadata.image.topics.has(name)) problems.push(`Topic ${name} does not exist`);
+    return { isHealthy: problems.length === 0, problems, lag: this.#reader?.lag ?? 0 };
+  }
+
+  /** Stops reading. Pending and later writes and syncs reject with `CLOSED`, and reads return the last values. */
+  async close(): Promise<void> {
+    await Promise.all([this.#stop(new KafkaError('CLOSED', 'The table is closed')), this.#producer?.close()]);
+    this.#onClosed();
+  }
+
+  /** Calls {@link close} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  get #readable(): EntryMap<Entry<Key, Value>> {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    return this.#entries;
+  }
+
+  async #run(): Promise<void> {
+    const { world, backoff } = this.#cluster;
+    const { name, key, value } = this.#topic;
+    const topic = { name, key: copying(key), value: nullable(copying(value)) };
+    const common = { topic, slice: this.#slice, onInvalid: this.#options.onInvalid };
+    for (;;) {
+      this.#stopped.signal.throwIfAborted();
+      const entries = newEntries<Key, Value>();
+      const apply = (record: BatchRecord, message: unknown): void =>
+        this.#apply(entries, record, message as Message<Key, Value> | undefined);
+      const reader: LogReader = new LogReader(this.#cluster, { ...common, apply, previous: this.#reader });
+      this.#reader = reader;
+      try {
+        await reader.load();
+        await this.#replaceEntries(entries);
+        this.#loaded = reader;
+        this.#settled.resolve();
+        this.#settled = Promise.withResolvers();
+        await reader.follow();
+      } catch (error) {
+        // Only a table that has loaded before waits for a missing topic.
+        const isMissing = this.#loaded === undefined && hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
+        if (isMissing || !(error instanceof Discontinuity || isRetriableError(error))) throw error;
+        void reader.stop(error);
+        this.#log.write('warn', 'reload', { topic: name, reason: errorMessage(error) }, 'reloading the table');
+        await sleep(world, backoff.baseMs, this.#stopped.signal);
+      }
+    }
+  }
+
+  #apply(entries: EntryMap<Entry<Key, Value>>, record: BatchRecord, message: Message<Key, Value> | undefined): void {
+    const { maxBytes = defaultMaxBytes } = this.#options;
+    const { valueLength: valueBytes } = record;
+    // An invalid value deletes its key, because compaction will remove the older value too.
+    const entry =
+      message === undefined || valueBytes < 0
+        ? undefined
+        : { key: message.key, value: message.value, partition: message.partition, valueBytes };
+    const previous = entries.put(recordId(record), entry);
+    if (entries.bytes > maxBytes) throw tooLarge(`Table ${this.#topic.name}`, entries.bytes, maxBytes);
+    if (previous !== undefined && message !== undefined && previous.partition !== message.partition) {
+      const fields = { topic: message.topic, partitions: [previous.partition, message.partition] };
+      this.#log.write('warn', 'key', fields, 'a key is in two partitions, so its value depends on the read order');
+    }
+    if (entries === this.#entries) this.#emit(entry, previous);
+  }
+
+  async #replaceEntries(entries: EntryMap<Entry<Key, Value>>): Promise<void> {
+    const former = this.#entries;
+    this.#entries = entries;
+    if (this.#listeners.size === 0) return;
+    for (const [id, previous] of former) {
+      if (this.#slice.isOver) await this.#slice.next();
+      if (entries.get(id) === undefined) this.#emit(undefined, previous);
+    }
+    for (const [id, entry] of entries) {
+      if (this.#slice.isOver) await this.#slice.next();
+      const previous = former.get(id);
+      if (previous === undefined || !isDeepStrictEqual(previous.value, entry.value)) this.#emit(entry, previous);
+    }
+  }
+
+  #emit(entry: Entry<Key, Value> | undefined, previous: Entry<Key, Value> | undefined): void {
+    const either = entry ?? previous;
+    if (either === undefined || this.#stopped.signal.aborted) return;
+    const change = { key: either.key, value: entry?.value, previous: previous?.value };
+    for (const listener of this.#listeners) notify(this.#cluster.logger, 'onChange', () => listener(change));
+  }
+
+  async #untilLoaded(signal: AbortSignal): Promise<LogReader> {
+    while (this.#loaded?.isStopped !== false) {
+      this.#stopped.signal.throwIfAborted();
+      await untilAborted(this.#settled.promise, signal);
+    }
+    return this.#loaded;
+  }
+
+  async #catchUp(signal: AbortSignal, write?: Write): Promise<void> {
+    for (;;) {
+      const reader = await this.#untilLoaded(signal);
+      try {
+        return await reader.catchUp(signal, write);
+      } catch (error) {
+        if (!reader.isStopped) throw error;
+      }
+    }
+  }
+
+  /** Runs `work` with a signal that aborts at the time limit. */
+  async #within(
+    action: string,
+    options: TableCallOptions,
+    work: (signal: AbortSignal) => Promise<void>,
+  ): Promise<void> {
+    checkOptions('table', options, callOptionNames);
+    checkAtLeast('timeoutMs', options.timeoutMs, 0);
+    this.#stopped.signal.throwIfAborted();
+    const deadline = this.#cluster.retryDeadline(options);
+    const limit = new AbortController();
+    const onTimeout = (): void => {
+      const [problem = 'check for unavailable partitions and open transactions'] = this.#reader?.problems ?? [];
+      deadline.recordFailure(new Error(problem));
+      limit.abort(deadline.timedOut(`${action} table ${this.#topic.name}`));
+    };
+    const { remainingMs } = deadline;
+    const timer = remainingMs === Infinity ? undefined : this.#cluster.world.timers.after(remainingMs, onTimeout);
+    try {
+      await deadline.until(work(limit.signal));
+    } finally {
+      timer?.cancel();
+      limit.abort();
+    }
+  }
+
+  #fail(error: unknown): void {
+    if (this.#stopped.signal.aborted) return;
+    this.#failure = { error };
+    if (this.#loaded !== undefined)
+      this.#cluster.logger.error({ topic: this.#topic.name, err: error }, 'the table stopped because of a fatal error');
+    void this.#stop(error);
+  }
+
+  async #stop(reason: unknown): Promise<void> {
+    this.#stopped.abort(reason);
+    this.#settled.resolve();
+    await this.#reader?.stop(reason);
+  }
+}
+
+function newEntries<Key, Value>(): EntryMap<Entry<Key, Value>> {
+  return new EntryMap(({ valueBytes }) => valueBytes);
+}
+
+/** Gives a serde its own copy of the bytes. A result that refers to them would otherwise retain the fetch response. */
+function copying<T, Input>(serde: Serde<T, Input>): Serde<T, Input> {
+  if (textParserOf(serde) !== undefined) return serde;
+  return { ...serde, deserialize: (data, context) => serde.deserialize(data && unpooledCopy(data), context) };
+}
