@@ -128,6 +128,8 @@ export type { ConsumerOptions, MessageOf, StartPosition, TopicSelector } from '.
 export type { FailedMessage } from './consumer/dead-letters.ts';
 export type { MessageHandler, RunOptions } from './consumer/handler-run.ts';
 export type { Message, InvalidMessageHandler } from './consumer/message.ts';
+export type { State } from './consumer/state.ts';
+export type { StatefulHandler, StatefulOptions } from './consumer/transform.ts';
 export type { Assignment } from './consumer/core/assignment.ts';
 export type { Assignor, RawAssignor, MemberSubscription, RawSubscription } from './consumer/core/assignors/assignor.ts';
 export { range } from './consumer/core/assignors/range.ts';

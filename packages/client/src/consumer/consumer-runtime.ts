@@ -144,6 +144,12 @@ export class ConsumerRuntime {
     return this.#membership?.metadata;
   }
 
+  /** The subscribed topic. Undefined if there are several, or patterns. */
+  get onlyTopic(): string | undefined {
+    const { named, hasPatterns } = this.#subscription;
+    return hasPatterns || named.length > 1 ? undefined : named[0];
+  }
+
   /** The error that stopped the consumer, or undefined. */
   get failure(): unknown {
     return this.#failure;

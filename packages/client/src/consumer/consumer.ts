@@ -1,10 +1,12 @@
 /** The public consumer API. */
 import { sleep, type Millis } from '@tidelog/core';
-import { checkOptions } from '../check-options.ts';
+import { checkAtLeast, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
+import { checkTypedTopic } from '../table/compacted-topic.ts';
+import { defaultMaxBytes } from '../table/options.ts';
 import { BatchCollector, batchOptionNames, type BatchOptions } from './batch-collector.ts';
 import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
 import { awaitClosed } from './close-warning.ts';
@@ -27,8 +29,10 @@ import {
   type StartPosition,
 } from './options.ts';
 import type { RecordLease } from './partition-buffer.ts';
+import { StateStores } from './state-stores.ts';
+import type { State } from './state.ts';
 import { isFeedingStream } from './stream-feeding.ts';
-import { canRetryTransaction, transformBatch, type TransformHandler } from './transform.ts';
+import { canRetryTransaction, transformBatch, type StatefulHandler, type StatefulOptions, type Transform, type TransformHandler } from './transform.ts';
 
 /** How many records the message iterator takes from a partition's buffer at a time. */
 const recordsAtOnce = 100;
@@ -78,6 +82,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   readonly #runtime: ConsumerRuntime;
   readonly #onClosed: () => void;
   #isRead = false;
+  /** Set while `transform` runs with state. */
+  #stores: StateStores | undefined;
 
   /** Applications call `kafka.consumer()` instead. */
   constructor(cluster: Cluster, options: ConsumerOptions, onClosed: () => void) {
@@ -249,12 +255,54 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * });
    * ```
    */
-  async transform(producer: Producer, handler: TransformHandler<M>, options: BatchOptions = {}): Promise<void> {
-    checkOptions('transform', options, batchOptionNames);
+  transform(producer: Producer, handler: TransformHandler<M>, options?: BatchOptions): Promise<void>;
+  /**
+   * Runs an exactly-once loop with key-value state for each partition. The state's changes are written to a changelog
+   * topic in the batch's transaction. A newly assigned partition delivers messages once its state has been restored
+   * from that topic. {@link seek} and {@link subscribe} are rejected during the loop.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` unless the consumer has exactly one topic, and the changelog has the same
+   *   partition count and cleanup.policy=compact; `STATE_TOO_LARGE` above `maxBytes`; `STATE_LOST` if the changelog was
+   *   truncated or either topic was recreated; or an error of `transform` without state.
+   * @example
+   * ```ts
+   * const counts = topic('counts', { key: string, value: double });
+   * await consumer.transform(producer, (batch, transaction, state) => {
+   *   for (const { key } of batch) state.set(key, (state.get(key) ?? 0) + 1);
+   * }, { state: counts });
+   * ```
+   */
+  transform<Key, Value, KeyInput = Key, ValueInput = Value>(
+    producer: Producer,
+    handler: StatefulHandler<M, State<Key, Value, KeyInput, ValueInput>>,
+    options: StatefulOptions<Key, Value, KeyInput, ValueInput>,
+  ): Promise<void>;
+  async transform(
+    producer: Producer,
+    handler: StatefulHandler<M, never>,
+    options: Partial<StatefulOptions<unknown, unknown>> = {},
+  ): Promise<void> {
+    checkOptions('transform', options, { ...batchOptionNames, state: true, maxBytes: true });
+    const { state, maxBytes = defaultMaxBytes } = options;
+    checkAtLeast('maxBytes', maxBytes, 1);
+    if (state !== undefined) checkTypedTopic('state', state);
+    this.#checkNotRead();
     const { group: groupId } = this.#runtime.options;
     if (groupId === undefined)
       throw new KafkaError('INVALID_ARGUMENT', 'transform() requires a consumer with the group option');
-    const transform = { cluster: this.#cluster, runtime: this.#runtime, groupId, producer, handler };
+    const stores = state && new StateStores(this.#cluster, this.#runtime, state, maxBytes);
+    const common = { cluster: this.#cluster, runtime: this.#runtime, groupId, producer, stores };
+    this.#stores = stores;
+    try {
+      await this.#transform({ ...common, handler: handler as Transform<M>['handler'] }, options);
+    } finally {
+      stores?.close();
+      this.#stores = undefined;
+    }
+  }
+
+  async #transform(transform: Transform<M>, options: BatchOptions): Promise<void> {
+    const { producer, stores } = transform;
     let batch: Omit<FailedBatch, 'error'> | undefined;
     for (;;) {
       // When stopping, make one last attempt to end an open transaction instead of retrying indefinitely.
@@ -262,6 +310,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       try {
         // End any transaction left open by an earlier process or attempt, so that the group's offsets are stable.
         await producer.transaction(() => undefined);
+        if (!isLast) await stores?.open();
         for await (const delivery of this.#read(options, 'transaction')) {
           batch = { buffer: delivery.lease.buffer, offset: delivery.lease.buffer.committable };
           await transformBatch(transform, delivery);
@@ -339,6 +388,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   seek(topic: string, partition: number, position: number | StartPosition): void {
     const { buffers, positions } = this.#runtime;
     checkTopicPartition('seek', topic, partition);
+    this.#checkStateless('seek');
     const isOffset = typeof position === 'number';
     if (!isOffset) checkPosition('position', position);
     const buffer = buffers.getAssigned({ topic, partition, offset: isOffset ? position : 0 });
@@ -360,6 +410,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    */
   async subscribe(topics: readonly SelectorOf<M>[]): Promise<void> {
     checkTopics(topics, { mayBeEmpty: true });
+    this.#checkStateless('subscribe');
     await this.#runtime.subscribe(topics);
   }
 
@@ -405,7 +456,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
-    return this.#runtime.health;
+    const problems = [...this.#runtime.health.problems, ...(this.#stores?.problems ?? [])];
+    return { isHealthy: problems.length === 0, problems };
   }
 
   /**
@@ -456,18 +508,30 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       if (slice.isOver) await slice.next();
       if (this.#runtime.failure !== undefined) throw this.#runtime.failure;
       if (this.#runtime.isEnded || signal?.aborted === true) return undefined;
-      const lease = collector.take();
+      this.#stores?.update();
+      const lease = collector.take((buffer) => this.#stores?.isReady(buffer) ?? true);
       if (lease !== undefined || this.#runtime.isDone) return lease;
       await buffers.filled.wait();
     }
   }
 
-  #take(commits: CommitSource): void {
-    if (this.#isRead)
+  /** A `transform` with state also occupies the consumer between its attempts. */
+  #checkNotRead({ isOwnTransform = false } = {}): void {
+    if (this.#isRead || (this.#stores !== undefined && !isOwnTransform))
       throw new KafkaError(
         'INVALID_ARGUMENT',
         'The consumer is already being read: only one loop or run can be active at a time',
       );
+  }
+
+  #checkStateless(method: string): void {
+    if (this.#stores === undefined) return;
+    const text = `Cannot call ${method}() during transform() with state: the state would no longer match the offsets`;
+    throw new KafkaError('INVALID_ARGUMENT', text);
+  }
+
+  #take(commits: CommitSource): void {
+    this.#checkNotRead({ isOwnTransform: commits === 'transaction' });
     // Redeliver the messages that an earlier stream left unacknowledged.
     const { buffers, handlers } = this.#runtime;
     handlers.releaseDetached();

@@ -11,7 +11,8 @@ export interface ConsumerHealth {
   readonly isHealthy: boolean;
   /**
    * One message per problem: a fatal error, a stuck handler, a deserializer that fails or hangs, a batch that
-   * `transform` retries, a missing topic, or 10 seconds without a broker response.
+   * `transform` retries, a partition whose state is being restored, a missing topic, or 10 seconds without a broker
+   * response.
    */
   readonly problems: readonly string[];
 }

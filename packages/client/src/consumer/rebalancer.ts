@@ -95,6 +95,7 @@ export class Rebalancer {
     this.#transacting = active ?? this.#transacting;
     for (const buffer of buffers) buffer.clearPosition();
     handlers.interrupt(new KafkaError('REBALANCE_IN_PROGRESS', 'The partition was lost'), buffers);
+    all.filled.wake();
     this.#notify('onLost', partitions).catch(onFailure);
   }
 

@@ -3,40 +3,65 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { Transaction } from '../producer/transaction.ts';
+import type { TypedTopic } from '../serde/topic.ts';
 import { callHandler } from '../telemetry/tracing.ts';
+import type { BatchOptions } from './batch-collector.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
 import type { Message } from './message.ts';
+import type { StateStores } from './state-stores.ts';
+import type { State } from './state.ts';
 
 /** Processes one batch inside a transaction. Produce the output with `transaction.send`. */
 export type TransformHandler<M> = (batch: MessageBatch<M>, transaction: Transaction) => unknown;
+
+/** Processes one batch inside a transaction, with the state of the batch's partition. */
+export type StatefulHandler<M, S> = (batch: MessageBatch<M>, transaction: Transaction, state: S) => unknown;
+
+/** Options for `Consumer.transform` with state. */
+export interface StatefulOptions<Key, Value, KeyInput = Key, ValueInput = Value> extends BatchOptions {
+  /**
+   * The changelog topic that stores the state, with synchronous serdes. Only this consumer group may write to it. If it
+   * is missing, it is created with cleanup.policy=compact and the input topic's partition count.
+   */
+  readonly state: TypedTopic<Key, Value, KeyInput, ValueInput>;
+  /**
+   * The size limit for the state of each partition. An entry counts as its serialized key and value plus 128 bytes. A
+   * batch that would exceed the limit is aborted.
+   * @defaultValue 268435456 (256 MiB)
+   */
+  readonly maxBytes?: number | undefined;
+}
 
 export interface Transform<M> {
   readonly cluster: Cluster;
   readonly runtime: ConsumerRuntime;
   readonly groupId: string;
   readonly producer: Producer;
-  readonly handler: TransformHandler<M>;
+  /** Receives a state only if `stores` is set. */
+  readonly handler: StatefulHandler<M, State<unknown, unknown> | undefined>;
+  readonly stores: StateStores | undefined;
 }
 
 export async function transformBatch<M extends Message<unknown, unknown>>(
-  { cluster, runtime, groupId, producer, handler }: Transform<M>,
+  { cluster, runtime, groupId, producer, handler, stores }: Transform<M>,
   delivery: Delivery,
 ): Promise<void> {
   const { lease, call } = delivery;
   const { buffer, end } = lease;
+  const store = stores?.of(buffer);
   const messages = (await messagesOf(delivery, runtime.slice, reportTo(runtime.options.onInvalid, lease))) as M[];
   const batch = new ReceivedBatch(call, lease, messages);
   const { topic, partition } = batch;
   const { topicId } = buffer;
-  const commitAt = async (offset: number, transaction: Transaction): Promise<void> => {
+  const commitAt = async (offset: number, transaction: Transaction, metadata?: string): Promise<void> => {
     // Check here that the consumer still owns the partition. The coordinator's epoch check is not enough, because a
     // member that lost the partition may have rejoined with a valid epoch.
     if (!runtime.buffers.has(buffer) || buffer.topicId !== topicId) {
       const text = `Partition ${buffer.name} was reassigned or its topic was recreated during the transaction`;
       throw new KafkaError('STALE_MEMBER_EPOCH', text);
     }
-    const position = { topic, partition, offset, leaderEpoch: buffer.positionEpoch };
+    const position = { topic, partition, offset, leaderEpoch: buffer.positionEpoch, metadata };
     await transaction.commitOffsets(groupId, [position], runtime.groupMetadata);
   };
   if (buffer.commits.hasUncommittedSeek) {
@@ -48,14 +73,23 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
   }
   let mayHaveCommitted = false;
   try {
-    await producer.transaction(async (transaction) => {
-      if (messages.length > 0) await callHandler(call, (input) => handler(input, transaction), batch, groupId);
-      await commitAt(end, transaction);
+    const committed = await producer.transaction(async (transaction) => {
+      const state = store?.begin();
+      try {
+        if (messages.length > 0) await callHandler(call, (input) => handler(input, transaction, state), batch, groupId);
+      } finally {
+        state?.seal();
+      }
+      const prepared = state && (await store?.prepare(state.changes, transaction, producer));
+      stores?.checkTopics();
+      await commitAt(end, transaction, prepared?.metadata);
       mayHaveCommitted = true;
+      return prepared;
     });
+    committed?.onCommitted();
   } catch (error) {
     // If the commit may have succeeded, reload the position from the group's committed offset. The batch is then
-    // redelivered only if the commit failed.
+    // redelivered only if the commit failed. Reloading also discards the partition's state.
     if (mayHaveCommitted && !buffer.commits.hasUncommittedSeek) runtime.positions.reloadPosition(buffer);
     throw error;
   } finally {

@@ -15,7 +15,7 @@ export type AnyTypedTopic = TypedTopic<unknown, unknown>;
 export async function createIfMissing(
   cluster: Cluster,
   name: string,
-  { partitions, signal }: { readonly partitions?: number; readonly signal: AbortSignal | undefined },
+  { partitions, signal }: { readonly partitions?: number; readonly signal?: AbortSignal },
 ): Promise<void> {
   await cluster.connect({ topics: [name], signal });
   if (cluster.metadata.topic(name) !== undefined) return;
@@ -30,7 +30,7 @@ export async function topicConfig(
   cluster: Cluster,
   topic: string,
   key: string,
-  signal: AbortSignal | undefined,
+  signal?: AbortSignal,
 ): Promise<string | undefined> {
   const [config] = await describeConfigs(cluster, [{ topic }], { keys: [key], signal });
   return config?.entries[key]?.value ?? undefined;

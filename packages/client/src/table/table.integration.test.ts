@@ -1,46 +1,319 @@
-import { expect, test } from 'vitest';
-import { double, string, topic, type TableChange } from '../index.ts';
+import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createCluster } from '@tidelog/testing';
+import { describe, expect, test } from 'vitest';
+import { bytes, double, json, Kafka, string, topic, type KafkaOptions, type TableChange } from '../index.ts';
+import { holdRequests } from '../testing/held-requests.ts';
+import { eventually, isApacheKafka } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
-const shared = shareCluster({ brokers: 1 });
-const numbers = (name: string) => topic(name, { key: string, value: double });
+const shared = shareCluster({ brokers: 1, settings: { 'transaction.state.log.num.partitions': 1 } });
+const needsTidelog = 'requires the fault injection of the test kit';
+const compact = { 'cleanup.policy': 'compact' };
 
-test('a table reads its own writes, and a later table loads them', async () => {
-  const prices = numbers('prices');
-  await using table = await shared.kafka.table(prices, { create: true });
-  const changes: TableChange<string, number>[] = [];
-  table.onChange((change) => changes.push(change));
-  await table.set('pizza', 9);
-  await table.set('pizza', 10);
-  await table.set('salad', 5);
-  await table.delete('salad');
-  expect([table.get('pizza'), table.has('salad'), table.size]).toEqual([10, false, 1]);
-  expect(changes).toEqual([
-    { key: 'pizza', value: 9, previous: undefined },
-    { key: 'pizza', value: 10, previous: 9 },
-    { key: 'salad', value: 5, previous: undefined },
-    { key: 'salad', value: undefined, previous: 5 },
-  ]);
-  const initial: TableChange<string, number>[] = [];
-  await using later = await shared.kafka.table(prices, { create: true, onChange: (change) => initial.push(change) });
-  expect([...later]).toEqual([['pizza', 10]]);
-  expect(initial).toEqual([{ key: 'pizza', value: 10, previous: undefined }]);
-  expect(later.health()).toEqual({ isHealthy: true, problems: [], lag: 0 });
-  const { topicId } = await shared.kafka.cluster.topicMetadata('prices');
-  expect(later.position(0)).toEqual({ topicId, offset: 4, leaderEpoch: 0 });
+const numbers = (name: string) => topic(name, { key: string, value: double });
+const client = (options: Partial<KafkaOptions> = {}): Kafka =>
+  new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, ...options });
+
+async function create(name: string, values: Record<string, number> = {}, config: Record<string, string> = {}) {
+  await shared.kafka.admin.createTopics({ [name]: { config } });
+  await write(name, values);
+  return numbers(name);
+}
+
+async function write(name: string, values: Record<string, number | null>, partition = 0): Promise<void> {
+  await using producer = shared.kafka.producer();
+  for (const [key, value] of Object.entries(values)) {
+    await (value === null
+      ? producer.send(name, { key, value, partition })
+      : producer.send(numbers(name), { key, value, partition }));
+  }
+}
+
+/** Writes a record in a transaction that stays open until `abort` is called. */
+async function openTransaction(name: string): Promise<{ abort: () => Promise<unknown> }> {
+  const [written, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const done = shared.kafka.producer({ transactionalId: name }).transaction(async (transaction) => {
+    await transaction.send(numbers(name), { key: 'aborted', value: 0 });
+    written.resolve();
+    await ended.promise;
+    throw new Error('abort');
+  });
+  await Promise.race([written.promise, done]);
+  return { abort: () => (ended.resolve(), expect(done).rejects.toThrow('abort')) };
+}
+
+/** Compacts a topic twice, so that its tombstones are gone too. */
+async function removeTombstones(name: string): Promise<void> {
+  const { servers } = shared;
+  for (let round = 0; round < 3; round++) {
+    await servers.clock.advance({ days: 8 });
+    await servers.produce(name, [{ key: 'filler', value: Buffer.alloc(8) }]);
+  }
+  expect((await servers.records(name)).filter(({ value }) => value === null)).toEqual([]);
+}
+
+describe('reading and writing', () => {
+  test('a table reads its own writes, and a later table loads them', async () => {
+    const prices = numbers('prices');
+    await using table = await shared.kafka.table(prices, { create: true });
+    const changes: TableChange<string, number>[] = [];
+    table.onChange(() => Promise.reject(new Error('a failing listener does not stop the table')));
+    const stop = table.onChange((change) => changes.push(change));
+    await table.set('pizza', 9);
+    await table.set('pizza', 10);
+    await table.set('salad', 5);
+    await table.delete('salad');
+    expect([table.get('pizza'), table.has('salad'), table.size]).toEqual([10, false, 1]);
+    stop();
+    await table.set('pizza', 11);
+    expect(changes).toEqual([
+      { key: 'pizza', value: 9, previous: undefined },
+      { key: 'pizza', value: 10, previous: 9 },
+      { key: 'salad', value: 5, previous: undefined },
+      { key: 'salad', value: undefined, previous: 5 },
+    ]);
+    const initial: TableChange<string, number>[] = [];
+    await using later = await shared.kafka.table(prices, { create: true, onChange: (change) => initial.push(change) });
+    expect([...later]).toEqual([['pizza', 11]]);
+    expect(initial).toEqual([{ key: 'pizza', value: 11, previous: undefined }]);
+    expect(later.health()).toEqual({ isHealthy: true, problems: [], lag: 0 });
+    const { topicId } = await shared.kafka.cluster.topicMetadata('prices');
+    expect(later.position(0)).toEqual({ topicId, offset: 5, leaderEpoch: 0 });
+    expect((await shared.kafka.admin.describeConfig({ topic: 'prices' }))['cleanup.policy']?.value).toBe('compact');
+  });
+
+  test('sync includes added partitions, and set keeps a key in its partition', async () => {
+    await using kafka = client();
+    const table = await kafka.table(await create('grown', { a: 1, b: 1, c: 1 }));
+    await shared.kafka.admin.createPartitions({ grown: 8 });
+    await write('grown', { d: 1 }, 7);
+    await table.sync();
+    expect(table.get('d')).toBe(1);
+    await Promise.all(['a', 'b', 'c'].map((key) => table.set(key, 2)));
+    expect(table.position(0)?.offset).toBe(6);
+  });
+
+  test('during an outage, get returns the last values and sync times out', async () => {
+    await using kafka = client();
+    const table = await kafka.table(await create('outage', { a: 1 }));
+    using held = holdRequests(kafka, 'Fetch');
+    await held.first;
+    await write('outage', { a: 2 });
+    await expect(table.sync({ timeoutMs: 50 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+    await expect(table.sync({ signal: AbortSignal.timeout(1) })).rejects.toMatchObject({ name: 'TimeoutError' });
+    expect(table.get('a')).toBe(1);
+    held.release();
+    await table.sync();
+    expect(table.get('a')).toBe(2);
+  });
+
+  test('closing the client rejects a pending load and a pending sync', async () => {
+    const kafka = client();
+    const table = await kafka.table(await create('closed'));
+    const transaction = await openTransaction('closed');
+    const pending = [table.sync(), kafka.table(numbers('closed'))];
+    const rejected = pending.map((one) => expect(one).rejects.toMatchObject({ code: 'CLOSED' }));
+    await kafka.close();
+    await Promise.all([...rejected, transaction.abort()]);
+  });
 });
 
-test('a table reloads a recreated topic and reports the differences', async () => {
-  const { kafka } = shared;
-  const recreated = numbers('recreated');
-  await using table = await kafka.table(recreated, { create: true });
-  await Promise.all([table.set('same', 1), table.set('changed', 1), table.set('gone', 1)]);
-  const changes: TableChange<string, number>[] = [];
-  table.onChange((change) => changes.push(change));
-  await kafka.admin.deleteTopics(['recreated']);
-  await kafka.admin.createTopics({ recreated: {} });
-  await kafka.producer().send(recreated, { key: 'changed', value: 2 });
-  await table.sync();
-  expect([...table]).toEqual([['changed', 2]]);
-  expect(changes).toContainEqual({ key: 'gone', value: undefined, previous: 1 });
+describe('loading', () => {
+  test("a load waits for a record that follows another producer's open transaction", async () => {
+    const blocked = await create('blocked');
+    const transaction = await openTransaction('blocked');
+    await write('blocked', { acknowledged: 1 });
+    await expect(shared.kafka.table(blocked, { timeoutMs: 300 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+    const loading = shared.kafka.table(blocked);
+    await transaction.abort();
+    await using table = await loading;
+    expect([...table]).toEqual([['acknowledged', 1]]);
+  });
+
+  test('a load finishes if the log is empty, or ends with a marker, aborted records or deleted records', async () => {
+    const { kafka } = shared;
+    const ends = await create('ends');
+    const load = async (): Promise<unknown> => {
+      await using table = await kafka.table(ends);
+      return [...table];
+    };
+    expect(await load()).toEqual([]);
+    await kafka.producer({ transactionalId: 'marker' }).transaction((one) => one.send(ends, { key: 'a', value: 1 }));
+    expect(await load()).toEqual([['a', 1]]);
+    await (await openTransaction('ends')).abort();
+    expect(await load()).toEqual([['a', 1]]);
+    await kafka.admin.deleteRecords({ ends: { 0: Infinity } });
+    expect(await load()).toEqual([]);
+  });
+
+  test('a failed offset lookup is retried or reported, and never gives an empty table', async (context) => {
+    if (isApacheKafka(shared)) context.skip(needsTidelog);
+    const lookup = await create('lookup', { a: 1 });
+    shared.servers.intercept({ api: 'ListOffsets', topic: 'lookup', times: 2, error: 'OFFSET_NOT_AVAILABLE' });
+    await using table = await shared.kafka.table(lookup);
+    expect(table.size).toBe(1);
+    using _ = shared.servers.intercept({ api: 'ListOffsets', topic: 'lookup', error: 'TOPIC_AUTHORIZATION_FAILED' });
+    await expect(shared.kafka.table(lookup)).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
+    await expect(table.sync()).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
+  });
+
+  test('a missing topic is an error', async () => {
+    await using kafka = client({ timeoutMs: 200 });
+    const loading = kafka.table(numbers('missing'), { timeoutMs: Infinity });
+    await expect(loading).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
+  });
+});
+
+describe('reloading', () => {
+  test('a table reloads if the log start passes its position', async () => {
+    await using kafka = client();
+    const table = await kafka.table(await create('passed', { gone: 1 }));
+    using held = holdRequests(kafka, 'Fetch');
+    await held.first;
+    await write('passed', { gone: null, kept: 1 });
+    await shared.kafka.admin.deleteRecords({ passed: { 0: 2 } });
+    held.release();
+    await table.sync();
+    expect([...table]).toEqual([['kept', 1]]);
+  });
+
+  test('a table reloads a recreated topic, and reports only the differences', async () => {
+    await using kafka = client();
+    const table = await kafka.table(await create('recreated', { same: 1, changed: 1, gone: 1, also: 1 }));
+    const changes: TableChange<string, number>[] = [];
+    table.onChange((change) => changes.push(change));
+    using held = holdRequests(kafka, 'Fetch');
+    await held.first;
+    await shared.kafka.admin.deleteTopics(['recreated']);
+    await create('recreated', { same: 1, changed: 2, added: 1 });
+    const synced = table.sync();
+    await eventually(() => expect(table.health().problems).toContain('Table recreated is reloading'));
+    expect([table.get('gone'), table.position(0)]).toEqual([1, undefined]);
+    held.release();
+    await synced;
+    expect(Object.fromEntries(table)).toEqual({ same: 1, changed: 2, added: 1 });
+    expect(changes).toEqual([
+      { key: 'gone', value: undefined, previous: 1 },
+      { key: 'also', value: undefined, previous: 1 },
+      { key: 'changed', value: 2, previous: 1 },
+      { key: 'added', value: 1, previous: undefined },
+    ]);
+  });
+
+  test('a table drops the values that an unclean election has lost', async (context) => {
+    if (isApacheKafka(shared)) context.skip(needsTidelog);
+    await using servers = await createCluster({ brokers: 3 });
+    await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+    const [leader = 0, follower = 0] = [1, 2, 3].filter((id) => id !== servers.controllerId);
+    const config = { 'min.insync.replicas': 1, 'unclean.leader.election.enable': true };
+    await kafka.admin.createTopics({ lost: { assignment: [[leader, follower]], config } });
+    const table = await kafka.table(numbers('lost'));
+    await table.set('kept', 1);
+    await servers.stop(follower);
+    await table.set('lost', 1);
+    await servers.stop(leader);
+    await servers.restart(follower);
+    await table.set('new', 1);
+    expect(Object.fromEntries(table)).toEqual({ kept: 1, new: 1 });
+    expect(table.position(0)).toMatchObject({ offset: 2, leaderEpoch: expect.toSatisfy((epoch) => epoch > 0) });
+  });
+
+  test('a table reloads if compaction has removed a tombstone that it has not read', async (context) => {
+    if (isApacheKafka(shared)) context.skip(needsTidelog);
+    await using kafka = client();
+    const table = await kafka.table(await create('lagging', { gone: 1, kept: 1 }, compact));
+    using held = holdRequests(kafka, 'Fetch');
+    await held.first;
+    await write('lagging', { gone: null });
+    await removeTombstones('lagging');
+    held.release();
+    await table.sync();
+    expect(Object.fromEntries(table)).toEqual({ kept: 1, filler: 0 });
+  });
+
+  test('a load that exceeds delete.retention.ms is repeated once, and then fails', async (context) => {
+    if (isApacheKafka(shared)) context.skip(needsTidelog);
+    await create('slow', { gone: 1, kept: 1 }, compact);
+    await write('slow', { gone: null });
+    await removeTombstones('slow');
+    const world = createNodeWorld();
+    let [suspendedMs, loads, slowLoads] = [0, 0, 1];
+    const clock = { monotonic: () => world.clock.monotonic(), wall: () => world.clock.wall() + suspendedMs };
+    await using kafka = client({ world: { ...world, clock } });
+    const deserialize = (data: Buffer | null): string => {
+      if (String(data) === 'kept' && ++loads <= slowLoads) suspendedMs += 2 * 86_400_000;
+      return String(data);
+    };
+    const slow = topic('slow', { key: { ...string, deserialize }, value: double });
+    await kafka.table(slow);
+    expect(loads).toBe(2);
+    slowLoads = Infinity;
+    await expect(kafka.table(slow)).rejects.toThrow(/delete.retention.ms is 86400000/);
+    expect(loads).toBe(4);
+  });
+});
+
+describe('bad input', () => {
+  test('keys are compared by their bytes, and retained bytes are copied', async () => {
+    await using table = await shared.kafka.table(topic('raw', { key: bytes, value: bytes }), { create: true });
+    // Both keys are invalid UTF-8, and would decode to the same string.
+    await table.set(Buffer.of(0xfe), Buffer.from('one'));
+    await table.set(Buffer.of(0xff), Buffer.from('two'));
+    expect(String(table.get(Buffer.of(0xfe)))).toBe('one');
+    expect([...table].flat().map(({ buffer }) => buffer.byteLength)).toEqual([1, 3, 1, 3]);
+  });
+
+  test('a null value is a deletion and never reaches the serde', async () => {
+    await using table = await shared.kafka.table(topic('nulls', { key: string, value: json() }), { create: true });
+    await table.set('a', 1);
+    await table.set('a', null);
+    expect([table.size, table.health().isHealthy]).toEqual([0, true]);
+  });
+
+  test.for([
+    ['keyless', { value: '12345678' }],
+    ['undecodable', { key: 'a', value: 'short' }],
+  ] as const)('a record that is %s fails the table, unless onInvalid is set', async ([name, record]) => {
+    await using kafka = client();
+    const invalid = await create(name, { a: 1 });
+    const table = await kafka.table(invalid);
+    await kafka.producer().send(name, record);
+    await expect(table.sync()).rejects.toMatchObject({ code: 'INVALID_RECORD' });
+    expect(() => table.get('a')).toThrow(`offset 1 of ${name}-0`);
+    expect(table.health().isHealthy).toBe(false);
+    await expect(kafka.table(invalid)).rejects.toMatchObject({ code: 'INVALID_RECORD' });
+    const offsets: number[] = [];
+    const tolerant = await kafka.table(invalid, { onInvalid: (_, { offset }) => void offsets.push(offset) });
+    expect([offsets, tolerant.get('a')]).toEqual([[1], name === 'keyless' ? 1 : undefined]);
+  });
+
+  test('a temporary failure of a deserializer is retried, and is not passed to onInvalid', async () => {
+    await using kafka = client({ retryBackoffMs: 1 });
+    await create('flaky', { a: 1 });
+    let failures = 2;
+    const deserialize = async (data: Buffer | null): Promise<number> => {
+      if (failures-- > 0) throw new Error('the registry is down');
+      return data?.readDoubleBE() ?? NaN;
+    };
+    const flaky = topic('flaky', { key: string, value: { ...double, deserialize } });
+    expect([...(await kafka.table(flaky, { onInvalid: () => undefined }))]).toEqual([['a', 1]]);
+  });
+
+  test('maxBytes counts keys, values and overhead, and frees the bytes of replaced entries', async () => {
+    await using kafka = client();
+    const table = await kafka.table(await create('limited', { a: 1, b: 1 }), { maxBytes: 2 * (1 + 8 + 128) });
+    await table.set('a', 2);
+    const tooLarge = { code: 'STATE_TOO_LARGE', message: expect.stringContaining('411 bytes, but maxBytes is 274') };
+    await expect(table.set('c', 1)).rejects.toMatchObject(tooLarge);
+  });
+
+  test('a null key, an asynchronous key serde and an untyped topic are rejected', async () => {
+    await using kafka = client();
+    await create('arguments');
+    const key = { ...string, serialize: async (text: string) => Buffer.from(text) };
+    const table = await kafka.table(topic('arguments', { key }));
+    expect(() => table.get('a')).toThrow('synchronous serde');
+    await expect(table.delete(null as never)).rejects.toThrow('expected a key that is not null');
+    await expect(kafka.table('arguments' as never)).rejects.toThrow('expected a typed topic');
+  });
 });

@@ -1,0 +1,121 @@
+/**
+ * Keeps a state store for each assigned partition of a `transform`.
+ *
+ * A store belongs to one lookup of the group's committed offset, and its restore starts after that lookup. The lookup
+ * waits for pending transactional commits (KIP-447), so the changelog then has every record that the offset depends on.
+ * Whenever the position is looked up again, as after a reassignment or a commit with an unknown outcome, the store is
+ * discarded and restored again.
+ */
+import { must, type Uuid } from '@tidelog/core';
+import type { Cluster } from '../cluster/cluster.ts';
+import { KafkaError } from '../kafka-error.ts';
+import { createIfMissing, topicConfig, type AnyTypedTopic } from '../table/compacted-topic.ts';
+import type { ConsumerRuntime } from './consumer-runtime.ts';
+import type { PartitionBuffer } from './partition-buffer.ts';
+import { stateLost, StateStore } from './state-store.ts';
+
+/** Each restore has its own connection and fetch buffer. */
+const maxConcurrentRestores = 8;
+
+export class StateStores {
+  readonly #cluster: Cluster;
+  readonly #runtime: ConsumerRuntime;
+  readonly #input: string;
+  readonly #changelog: AnyTypedTopic;
+  readonly #maxBytes: number;
+  readonly #stores = new Map<PartitionBuffer, StateStore>();
+  /** The IDs of the input and the changelog. Empty until `open` has succeeded. */
+  readonly #topicIds = new Map<string, Uuid>();
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(cluster: Cluster, runtime: ConsumerRuntime, changelog: AnyTypedTopic, maxBytes: number) {
+    const input = runtime.onlyTopic;
+    if (input === undefined || input === changelog.name) {
+      const text = 'transform() with state requires exactly one input topic, which is not a pattern or the changelog';
+      throw new KafkaError('INVALID_ARGUMENT', `${text}. The assignors do not co-partition several topics`);
+    }
+    this.#cluster = cluster;
+    this.#runtime = runtime;
+    this.#input = input;
+    this.#changelog = changelog;
+    this.#maxBytes = maxBytes;
+  }
+
+  get problems(): string[] {
+    if (this.#topicIds.size === 0) return [`Looking up ${this.#input} and its changelog ${this.#changelog.name}`];
+    const waiting = this.#runtime.buffers.all.filter((buffer) => !this.isReady(buffer));
+    return waiting.map(({ name }) => `Restoring the state of ${name} from ${this.#changelog.name}`);
+  }
+
+  /** Creates and validates the changelog topic. Does nothing once it has succeeded. */
+  async open(): Promise<void> {
+    if (this.#topicIds.size > 0) return;
+    const cluster = this.#cluster;
+    const { name } = this.#changelog;
+    await cluster.connect({ topics: [this.#input] });
+    const input = await cluster.topicMetadata(this.#input);
+    await createIfMissing(cluster, name, { partitions: input.partitions.length });
+    const changelog = await cluster.topicMetadata(name);
+    const policy = await topicConfig(cluster, name, 'cleanup.policy');
+    if (policy !== 'compact') {
+      const text = `Changelog ${name} has cleanup.policy=${policy}, expected compact`;
+      throw new KafkaError('INVALID_ARGUMENT', `${text}: retention would delete state. Change that setting`);
+    }
+    this.#topicIds.set(input.name, input.topicId).set(name, changelog.topicId);
+    this.checkTopics();
+    // An earlier loop of this consumer has moved past the offsets and the metadata that it looked up.
+    for (const buffer of this.#runtime.buffers.all) this.#runtime.positions.reloadPosition(buffer);
+  }
+
+  /** Throws if the cached metadata shows that a topic was recreated, or that the partition counts differ. */
+  checkTopics(): void {
+    const [input, changelog] = Array.from(this.#topicIds, ([name, topicId]) => {
+      const found = this.#cluster.metadata.topic(name);
+      if (found !== undefined && found.topicId !== topicId) throw stateLost(`${name} was deleted and recreated`);
+      return found;
+    });
+    if (input === undefined || changelog === undefined || input.partitions.length === changelog.partitions.length) return;
+    const text = `Changelog ${changelog.name} has ${changelog.partitions.length} partitions`;
+    const expected = `expected ${input.partitions.length} like ${input.name}`;
+    throw new KafkaError('INVALID_ARGUMENT', `${text}, ${expected}: use a new changelog and reset the group's offsets`);
+  }
+
+  /** Discards the outdated stores and starts restores. Call it only between transactions. Throws if a restore failed. */
+  update(): void {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    this.checkTopics();
+    const { buffers, slice } = this.#runtime;
+    let restores = 0;
+    for (const [buffer, store] of this.#stores) {
+      if (store.source !== buffer.source || buffer.isRevoked) {
+        store.discard();
+        this.#stores.delete(buffer);
+      } else if (!store.isRestored) restores++;
+    }
+    for (const buffer of buffers.all) {
+      if (this.#stores.has(buffer) || buffer.position === undefined || buffer.isRevoked) continue;
+      if (++restores > maxConcurrentRestores) return;
+      const changelogId = must(this.#topicIds.get(this.#changelog.name));
+      const options = { cluster: this.#cluster, slice, changelog: this.#changelog, changelogId };
+      const store = new StateStore(buffer, { ...options, maxBytes: this.#maxBytes });
+      this.#stores.set(buffer, store);
+      const onFailure = (error: unknown): void => void (this.#failure ??= { error });
+      void store.restore().catch(onFailure).finally(() => buffers.filled.wake());
+    }
+  }
+
+  /** True if the partition's records may be delivered. */
+  isReady(buffer: PartitionBuffer): boolean {
+    const store = this.#stores.get(buffer);
+    return store?.isRestored === true && store.source === buffer.source;
+  }
+
+  /** Returns the store of a partition whose records were just delivered. */
+  of(buffer: PartitionBuffer): StateStore {
+    return must(this.#stores.get(buffer));
+  }
+
+  close(): void {
+    for (const store of this.#stores.values()) store.discard();
+  }
+}

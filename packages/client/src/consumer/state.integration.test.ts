@@ -1,0 +1,311 @@
+import { silentLogger } from '@tidelog/core';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import {
+  double,
+  json,
+  Kafka,
+  KafkaError,
+  string,
+  topic,
+  type ConsumerOptions,
+  type State,
+  type StatefulOptions,
+} from '../index.ts';
+import { holdRequests } from '../testing/held-requests.ts';
+import { eventually, isApacheKafka } from '../testing/share-groups.ts';
+import { shareCluster } from '../testing/shared-cluster.ts';
+
+const settings = {
+  'group.consumer.min.heartbeat.interval.ms': 50,
+  'group.consumer.heartbeat.interval.ms': 50,
+  'offsets.topic.num.partitions': 1,
+  'transaction.state.log.num.partitions': 1,
+};
+const shared = shareCluster({ brokers: 1, settings });
+const needsTidelog = 'requires the fault injection of the test kit';
+const compact = { 'cleanup.policy': 'compact' };
+
+/** Creates an input topic. Its workers count the records of each key, in a group with the topic's name. */
+async function counting(name: string, partitions = 1) {
+  const input = topic(name, { key: string, value: string });
+  const changelog = topic(`${name}-counts`, { key: string, value: double });
+  await shared.kafka.admin.createTopics({ [name]: { partitions } });
+  const send = async (keys: string, partition = 0): Promise<void> => {
+    await using producer = shared.kafka.producer();
+    await producer.send(input, Array.from(keys, (key) => ({ key, value: '', partition })));
+  };
+  const counts = async (): Promise<Record<string, number>> => {
+    await using table = await shared.kafka.table(changelog);
+    return Object.fromEntries(table);
+  };
+  const worker = (id = 'worker', options: Partial<Omit<ConsumerOptions, 'topics'>> = {}) => {
+    const kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, retryBackoffMs: 10 });
+    onTestFinished(() => kafka.close());
+    const consumer = kafka.consumer({ group: name, topics: [input], maxFetchWaitMs: 50, ...options });
+    const producer = kafka.producer({ transactionalId: `${name}-${id}` });
+    const run = (after?: (state: State<string, number>) => unknown, more?: Partial<StatefulOptions<string, number>>) =>
+      consumer.transform(
+        producer,
+        (batch, _, state) => {
+          for (const { key } of batch) state.set(key, (state.get(key) ?? 0) + 1);
+          return after?.(state);
+        },
+        { state: changelog, ...more },
+      );
+    return { kafka, consumer, producer, run };
+  };
+  /** Runs a new worker until it has processed the input. */
+  const drain = async (...args: Parameters<ReturnType<typeof worker>['run']>): Promise<void> => {
+    const { kafka, run } = worker('worker', { stopAtEnd: true });
+    await run(...args).finally(() => kafka.close());
+  };
+  const reaches = (expected: Record<string, number>) => eventually(async () => expect(await counts()).toEqual(expected));
+  return { input, changelog, send, counts, worker, drain, reaches };
+}
+
+/** Makes the client's next commit fail with COMMIT_UNKNOWN, either before or after it has reached the broker. */
+function loseCommit({ cluster }: Kafka, when: 'before' | 'after'): void {
+  const request = cluster.request.bind(cluster);
+  const spy = vi.spyOn(cluster, 'request').mockImplementation(async (target, api, body, options) => {
+    if (api.name !== 'EndTxn') return await request(target, api, body, options);
+    spy.mockRestore();
+    if (when === 'after') await request(target, api, body, options);
+    throw new KafkaError('TIMED_OUT', 'EndTxn timed out');
+  });
+}
+
+describe('exactly once', () => {
+  test('the state survives a restart, with one changelog record per changed key and batch', async () => {
+    const { changelog, send, counts, drain } = await counting('restart', 2);
+    await send('aaba', 0);
+    await send('c', 1);
+    await drain();
+    const written: string[] = [];
+    await using reader = shared.kafka.consumer({ topics: [changelog], stopAtEnd: true });
+    expect(await counts()).toEqual({ a: 3, b: 1, c: 1 });
+    for await (const { partition, key } of reader) written.push(`${partition}${key}`);
+    expect(written.sort()).toEqual(['0a', '0b', '1c']);
+    await send('ad', 0);
+    let seen: unknown;
+    await drain((state) => {
+      state.delete('b');
+      seen = Object.fromEntries(state);
+    });
+    expect(seen).toEqual({ a: 4, d: 1 });
+    await send('b', 0);
+    await drain();
+    expect(await counts()).toEqual({ a: 4, b: 1, c: 1, d: 1 });
+  });
+
+  test('the changes of an aborted batch are discarded', async () => {
+    const { send, counts, drain } = await counting('aborted');
+    await send('aa');
+    let calls = 0;
+    const abortSecond = (): void => {
+      if (++calls === 2) throw new KafkaError('TRANSACTION_ABORTABLE', 'abort');
+    };
+    await drain(abortSecond, { maxMessages: 1 });
+    expect([calls, await counts()]).toEqual([3, { a: 2 }]);
+  });
+
+  test.for(['before', 'after'] as const)('a commit that times out %s it arrives is counted once', async (when) => {
+    const { send, counts, worker } = await counting(`unknown-${when}`);
+    await send('aaa');
+    const { kafka, run } = worker('worker', { stopAtEnd: true });
+    let calls = 0;
+    await run(() => ++calls === 2 && loseCommit(kafka, when), { maxMessages: 1 });
+    expect([calls, await counts()]).toEqual([when === 'before' ? 4 : 3, { a: 3 }]);
+  });
+
+  test('a worker that is paused in a batch restores its partition after another worker has owned it', async () => {
+    const { send, worker, reaches } = await counting('zombie');
+    const [entered, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    await send('a');
+    const paused = worker('paused');
+    const running = paused.run(() => (entered.resolve(), resumed.promise));
+    await entered.promise;
+    using heartbeats = holdRequests(paused.kafka, 'ConsumerGroupHeartbeat');
+    await heartbeats.first;
+    await shared.kafka.admin.removeMembersFromConsumerGroup('zombie');
+    await send('a');
+    const other = worker('other', { stopAtEnd: true });
+    await other.run();
+    await other.kafka.close();
+    resumed.resolve();
+    heartbeats.release();
+    await send('a');
+    await reaches({ a: 3 });
+    await paused.consumer.close();
+    await running;
+  });
+
+  test("a restore waits for the previous owner's pending commit", async () => {
+    const { send, counts, worker } = await counting('pending');
+    await send('aa');
+    const former = worker('former', { partitions: [0] });
+    using commit = holdRequests(former.kafka, 'EndTxn');
+    const stop = new AbortController();
+    const committing = former.run(() => stop.abort(), { maxMessages: 1, signal: stop.signal });
+    await commit.first;
+    const next = worker('next', { partitions: [0], stopAtEnd: true });
+    const running = next.run();
+    await eventually(() => expect(next.consumer.health().problems.join()).toContain('Restoring the state of pending-0'));
+    commit.release();
+    await Promise.all([committing, running]);
+    expect(await counts()).toEqual({ a: 2 });
+  });
+});
+
+describe('restoring', () => {
+  test('a rebalance cancels only the restores of revoked partitions', async () => {
+    const { changelog, send, worker, drain, reaches } = await counting('moving', 2);
+    await Promise.all([send('a', 0), send('b', 1)]);
+    await drain();
+    await Promise.all([send('a', 0), send('b', 1)]);
+    const first = worker('first');
+    const closed = vi.spyOn(first.kafka.cluster, 'closeConnections');
+    using fetches = holdRequests(first.kafka, 'Fetch', changelog.name);
+    const running = [first.run()];
+    await fetches.first;
+    await eventually(() => expect(first.consumer.health().problems).toHaveLength(2));
+    // The application's `resume` must not deliver records before the state is there.
+    first.consumer.resume('moving');
+    const second = worker('second');
+    running.push(second.run());
+    await eventually(() => expect(second.consumer.assignment.get('moving')).toHaveLength(1));
+    const isFirstKept = first.consumer.assignment.get('moving')?.[0] === 0;
+    await reaches(isFirstKept ? { a: 1, b: 2 } : { a: 2, b: 1 });
+    expect(closed).toHaveBeenCalledTimes(1);
+    fetches.release();
+    await reaches({ a: 2, b: 2 });
+    expect(first.consumer.health().problems).toEqual([]);
+    await Promise.all([first.consumer.close(), second.consumer.close(), ...running]);
+  });
+
+  test('a restore that waits for an open transaction does not pause other partitions', async () => {
+    const { changelog, send, counts, worker } = await counting('waiting', 2);
+    await shared.kafka.admin.createTopics({ [changelog.name]: { partitions: 2, config: compact } });
+    await Promise.all([send('a', 0), send('b', 1)]);
+    const { run } = worker('worker', { stopAtEnd: true });
+    const processed = Promise.withResolvers<unknown>();
+    let running: Promise<void> | undefined;
+    await shared.kafka.producer({ transactionalId: 'waiting-seed' }).transaction(async (transaction) => {
+      await transaction.send(changelog, { partition: 0, key: 'a', value: 10 });
+      running = run((state) => processed.resolve([...state]));
+      expect(await processed.promise).toEqual([['b', 1]]);
+    });
+    await running;
+    expect(await counts()).toEqual({ a: 11, b: 1 });
+  });
+
+  test('a failed offset lookup is an error, not empty state', async (context) => {
+    if (isApacheKafka(shared)) context.skip(needsTidelog);
+    const { changelog, send, drain } = await counting('lookup');
+    await send('a');
+    const error = 'TOPIC_AUTHORIZATION_FAILED';
+    using _ = shared.servers.intercept({ api: 'ListOffsets', topic: changelog.name, error });
+    await expect(drain()).rejects.toMatchObject({ code: error });
+  });
+
+  test('a deleted changelog is rejected until the offsets are reset', async () => {
+    const { changelog, send, counts, drain } = await counting('deleted');
+    await send('aa');
+    await drain();
+    await shared.kafka.admin.deleteTopics([changelog.name]);
+    await send('a');
+    await expect(drain()).rejects.toMatchObject({ code: 'STATE_LOST' });
+    await shared.kafka.admin.alterConsumerGroupOffsets('deleted', { deleted: { 0: 0 } });
+    await drain();
+    expect(await counts()).toEqual({ a: 3 });
+  });
+
+  test('a changelog that lacks the last committed record is rejected', async () => {
+    const { changelog, send, drain } = await counting('shortened');
+    const { admin } = shared.kafka;
+    await send('a');
+    await drain();
+    const setPolicy = async (policy: string): Promise<void> => {
+      await admin.alterConfig({ topic: changelog.name }, { 'cleanup.policy': policy });
+      const described = () => admin.describeConfig({ topic: changelog.name });
+      await eventually(async () => expect((await described())['cleanup.policy']?.value).toBe(policy));
+    };
+    await setPolicy('delete');
+    await eventually(() => admin.deleteRecords({ [changelog.name]: { 0: 1 } }));
+    await setPolicy('compact');
+    await send('a');
+    await expect(drain()).rejects.toThrow('end at offset 0, expected at least 1');
+  });
+
+  test.for(['input', 'changelog'] as const)('a running worker fails if its %s is recreated', async (which) => {
+    const job = await counting(`recreated-${which}`);
+    await job.send('a');
+    const failed = job.worker().run().catch((error: unknown) => error);
+    await job.reaches({ a: 1 });
+    const { name } = job[which];
+    await shared.kafka.admin.deleteTopics([name]);
+    await shared.kafka.admin.createTopics({ [name]: { config: compact } });
+    await job.send('a');
+    expect(await failed).toMatchObject({ code: 'STATE_LOST' });
+  });
+});
+
+describe('bad input', () => {
+  test('mutating a value does not change the state, and the state is closed after the handler', async () => {
+    const { send, worker } = await counting('mutated');
+    await send('aa');
+    const { consumer, producer } = worker('worker', { stopAtEnd: true });
+    const seen: unknown[] = [];
+    let retained: State<string, number[]> | undefined;
+    await consumer.transform(
+      producer,
+      (_, __, state) => {
+        const list = [1];
+        if (retained === undefined) state.set('list', list);
+        list.push(2);
+        state.get('list')?.push(3);
+        seen.push(state.get('list'));
+        retained = state;
+      },
+      { state: topic('mutated-lists', { key: string, value: json<number[]>() }), maxMessages: 1 },
+    );
+    expect(seen).toEqual([[1], [1]]);
+    expect(() => retained?.set('list', [])).toThrow('state is closed');
+  });
+
+  test('a batch that exceeds maxBytes is aborted, and committed state is restorable within the limit', async () => {
+    const { send, counts, drain } = await counting('limited');
+    const limit = { maxBytes: 1 + 8 + 128 };
+    await send('a');
+    await drain(undefined, limit);
+    await send('b');
+    await expect(drain(undefined, limit)).rejects.toThrow('274 bytes, but maxBytes is 137');
+    await drain((state) => state.delete('a'), limit);
+    await send('b');
+    await expect(drain(undefined, { maxBytes: 1 })).rejects.toMatchObject({ code: 'STATE_TOO_LARGE' });
+    await drain(undefined, limit);
+    expect(await counts()).toEqual({ b: 2 });
+  });
+
+  test('a changelog with another partition count or cleanup policy is rejected', async () => {
+    const { drain } = await counting('mismatched');
+    const config = { 'cleanup.policy': 'compact,delete' };
+    await shared.kafka.admin.createTopics({ wide: { partitions: 2, config: compact }, expiring: { config } });
+    const using = (name: string) => drain(undefined, { state: topic(name, { key: string, value: double }) });
+    await expect(using('wide')).rejects.toThrow('has 2 partitions, expected 1');
+    await expect(using('expiring')).rejects.toThrow('cleanup.policy=compact,delete, expected compact');
+  });
+
+  test('several inputs, an asynchronous serde, seek and subscribe are rejected', async () => {
+    const { changelog, send, worker } = await counting('rejected');
+    await send('a');
+    const { kafka, consumer, producer, run } = worker();
+    for (const topics of [['rejected', 'other'], [/rejected/], [changelog.name]]) {
+      const several = kafka.consumer({ group: 'several', topics });
+      await expect(several.transform(producer, () => undefined, { state: changelog })).rejects.toThrow('exactly one');
+    }
+    const value = { ...double, serialize: async () => Buffer.alloc(8) };
+    await expect(run(undefined, { state: { ...changelog, value } })).rejects.toThrow('synchronous serde');
+    await expect(run(() => consumer.seek('rejected', 0, 0))).rejects.toThrow('Cannot call seek()');
+    await expect(run(() => consumer.subscribe([]))).rejects.toThrow('Cannot call subscribe()');
+  });
+});
