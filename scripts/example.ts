@@ -16,6 +16,7 @@ const main = ['node', 'main.ts'];
 const examples: Readonly<Record<string, Example>> = {
   'producer-consumer': { command: main },
   'exactly-once': { command: main },
+  'stateful-processing': { command: main },
   'job-queue': { command: main },
   nestjs: { command: ['node', '--import', 'tsx', 'main.ts'] },
   // Debian's pg_virtualenv runs a command with a temporary PostgreSQL server.

@@ -10,6 +10,7 @@ import { queues } from './benchmarks/queues.ts';
 import { replication } from './benchmarks/replication.ts';
 import { soak } from './benchmarks/soak.ts';
 import { startup } from './benchmarks/startup.ts';
+import { table } from './benchmarks/table.ts';
 import { fetchThroughput, produceThroughput } from './benchmarks/throughput.ts';
 import { tieredStorage } from './benchmarks/tiered-storage.ts';
 import { tls } from './benchmarks/tls.ts';
@@ -39,6 +40,7 @@ const benchmarks: readonly Benchmark[] = [
   attackResilience,
   clusterScale,
   clients,
+  table,
   soak,
 ];
 

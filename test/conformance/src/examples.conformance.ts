@@ -20,6 +20,15 @@ test('exactly-once', async () => {
   ]);
 });
 
+test('stateful-processing', async () => {
+  expect((await runExample('stateful-processing')).split('\n')).toEqual([
+    'pizza 2026-01-01T12:00: orders 2, cents 2700',
+    'pizza 2026-01-01T12:01: orders 1, cents 900',
+    'salad 2026-01-01T12:00: orders 1, cents 650',
+    '',
+  ]);
+});
+
 test('job-queue', async () => {
   expect((await runExample('job-queue')).trim().split('\n').sort()).toEqual([
     'canceled the reminder',

@@ -32,7 +32,14 @@ import type { RecordLease } from './partition-buffer.ts';
 import { StateStores } from './state-stores.ts';
 import type { State } from './state.ts';
 import { isFeedingStream } from './stream-feeding.ts';
-import { canRetryTransaction, transformBatch, type StatefulHandler, type StatefulOptions, type Transform, type TransformHandler } from './transform.ts';
+import {
+  canRetryTransaction,
+  transformBatch,
+  type StatefulHandler,
+  type StatefulOptions,
+  type Transform,
+  type TransformHandler,
+} from './transform.ts';
 
 /** How many records the message iterator takes from a partition's buffer at a time. */
 const recordsAtOnce = 100;
@@ -236,26 +243,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     }
   }
 
-  /**
-   * Runs an exactly-once consume-transform-produce loop. For each batch, one transaction commits the handler's output
-   * together with the consumed offsets. After an abortable or retriable `KafkaError`, the batch is redelivered unless
-   * its transaction committed, and {@link health} reports the error until it does. Resolves under the same conditions
-   * as {@link run}.
-   *
-   * @throws The handler's own error, after aborting the transaction.
-   * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no `group` or the producer has no `transactionalId`;
-   *   `PRODUCER_FENCED` if another producer took over the transactional ID; `MESSAGE_TOO_LARGE`,
-   *   `RECORD_LIST_TOO_LARGE` or an authorization error if the broker rejects the output; or the codes listed for
-   *   {@link run}.
-   * @example
-   * ```ts
-   * const producer = kafka.producer({ transactionalId: 'invoicer-1' });
-   * await consumer.transform(producer, (batch, transaction) => {
-   *   for (const { key, value } of batch) transaction.send('invoices', { key, value });
-   * });
-   * ```
-   */
-  transform(producer: Producer, handler: TransformHandler<M>, options?: BatchOptions): Promise<void>;
+  // This overload must come first. TypeScript would otherwise infer no types for a handler with three parameters.
   /**
    * Runs an exactly-once loop with key-value state for each partition. The state's changes are written to a changelog
    * topic in the batch's transaction. A newly assigned partition delivers messages once its state has been restored
@@ -277,6 +265,26 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     handler: StatefulHandler<M, State<Key, Value, KeyInput, ValueInput>>,
     options: StatefulOptions<Key, Value, KeyInput, ValueInput>,
   ): Promise<void>;
+  /**
+   * Runs an exactly-once consume-transform-produce loop. For each batch, one transaction commits the handler's output
+   * together with the consumed offsets. After an abortable or retriable `KafkaError`, the batch is redelivered unless
+   * its transaction committed, and {@link health} reports the error until it does. Resolves under the same conditions
+   * as {@link run}.
+   *
+   * @throws The handler's own error, after aborting the transaction.
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no `group` or the producer has no `transactionalId`;
+   *   `PRODUCER_FENCED` if another producer took over the transactional ID; `MESSAGE_TOO_LARGE`,
+   *   `RECORD_LIST_TOO_LARGE` or an authorization error if the broker rejects the output; or the codes listed for
+   *   {@link run}.
+   * @example
+   * ```ts
+   * const producer = kafka.producer({ transactionalId: 'invoicer-1' });
+   * await consumer.transform(producer, (batch, transaction) => {
+   *   for (const { key, value } of batch) transaction.send('invoices', { key, value });
+   * });
+   * ```
+   */
+  transform(producer: Producer, handler: TransformHandler<M>, options?: BatchOptions): Promise<void>;
   async transform(
     producer: Producer,
     handler: StatefulHandler<M, never>,

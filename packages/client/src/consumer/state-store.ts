@@ -75,7 +75,13 @@ export class StateStore {
       this.#checkSize(this.#entries.bytes);
     };
     while (!this.#isRestored && !signal.aborted) {
-      const reader = new LogReader(cluster, { topic: topic(changelog.name), partition, slice, apply, previous: this.#reader });
+      const reader = new LogReader(cluster, {
+        topic: topic(changelog.name),
+        partition,
+        slice,
+        apply,
+        previous: this.#reader,
+      });
       this.#reader = reader;
       this.#entries = newEntries();
       this.#nextOffset = 0;
@@ -141,7 +147,8 @@ export class StateStore {
   }
 
   #checkLength(end: number, expected: number): void {
-    if (end < expected) throw stateLost(`the records of ${this.#name} end at offset ${end}, expected at least ${expected}`);
+    if (end < expected)
+      throw stateLost(`the records of ${this.#name} end at offset ${end}, expected at least ${expected}`);
   }
 
   #checkSize(bytes: number): void {

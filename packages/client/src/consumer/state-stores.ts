@@ -74,7 +74,8 @@ export class StateStores {
       if (found !== undefined && found.topicId !== topicId) throw stateLost(`${name} was deleted and recreated`);
       return found;
     });
-    if (input === undefined || changelog === undefined || input.partitions.length === changelog.partitions.length) return;
+    if (input === undefined || changelog === undefined || input.partitions.length === changelog.partitions.length)
+      return;
     const text = `Changelog ${changelog.name} has ${changelog.partitions.length} partitions`;
     const expected = `expected ${input.partitions.length} like ${input.name}`;
     throw new KafkaError('INVALID_ARGUMENT', `${text}, ${expected}: use a new changelog and reset the group's offsets`);
@@ -100,7 +101,10 @@ export class StateStores {
       const store = new StateStore(buffer, { ...options, maxBytes: this.#maxBytes });
       this.#stores.set(buffer, store);
       const onFailure = (error: unknown): void => void (this.#failure ??= { error });
-      void store.restore().catch(onFailure).finally(() => buffers.filled.wake());
+      void store
+        .restore()
+        .catch(onFailure)
+        .finally(() => buffers.filled.wake());
     }
   }
 

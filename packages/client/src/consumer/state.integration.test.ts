@@ -22,7 +22,7 @@ const settings = {
   'transaction.state.log.num.partitions': 1,
 };
 const shared = shareCluster({ brokers: 1, settings });
-const needsTidelog = 'requires the fault injection of the test kit';
+
 const compact = { 'cleanup.policy': 'compact' };
 
 /** Creates an input topic. Its workers count the records of each key, in a group with the topic's name. */
@@ -32,7 +32,10 @@ async function counting(name: string, partitions = 1) {
   await shared.kafka.admin.createTopics({ [name]: { partitions } });
   const send = async (keys: string, partition = 0): Promise<void> => {
     await using producer = shared.kafka.producer();
-    await producer.send(input, Array.from(keys, (key) => ({ key, value: '', partition })));
+    await producer.send(
+      input,
+      Array.from(keys, (key) => ({ key, value: '', partition })),
+    );
   };
   const counts = async (): Promise<Record<string, number>> => {
     await using table = await shared.kafka.table(changelog);
@@ -59,7 +62,8 @@ async function counting(name: string, partitions = 1) {
     const { kafka, run } = worker('worker', { stopAtEnd: true });
     await run(...args).finally(() => kafka.close());
   };
-  const reaches = (expected: Record<string, number>) => eventually(async () => expect(await counts()).toEqual(expected));
+  const reaches = (expected: Record<string, number>) =>
+    eventually(async () => expect(await counts()).toEqual(expected));
   return { input, changelog, send, counts, worker, drain, reaches };
 }
 
@@ -149,7 +153,9 @@ describe('exactly once', () => {
     await commit.first;
     const next = worker('next', { partitions: [0], stopAtEnd: true });
     const running = next.run();
-    await eventually(() => expect(next.consumer.health().problems.join()).toContain('Restoring the state of pending-0'));
+    await eventually(() =>
+      expect(next.consumer.health().problems.join()).toContain('Restoring the state of pending-0'),
+    );
     commit.release();
     await Promise.all([committing, running]);
     expect(await counts()).toEqual({ a: 2 });
@@ -198,8 +204,8 @@ describe('restoring', () => {
     expect(await counts()).toEqual({ a: 11, b: 1 });
   });
 
-  test('a failed offset lookup is an error, not empty state', async (context) => {
-    if (isApacheKafka(shared)) context.skip(needsTidelog);
+  test('a failed offset lookup is an error, not empty state', async ({ skip }) => {
+    skip(isApacheKafka(shared));
     const { changelog, send, drain } = await counting('lookup');
     await send('a');
     const error = 'TOPIC_AUTHORIZATION_FAILED';
@@ -239,7 +245,10 @@ describe('restoring', () => {
   test.for(['input', 'changelog'] as const)('a running worker fails if its %s is recreated', async (which) => {
     const job = await counting(`recreated-${which}`);
     await job.send('a');
-    const failed = job.worker().run().catch((error: unknown) => error);
+    const failed = job
+      .worker()
+      .run()
+      .catch((error: unknown) => error);
     await job.reaches({ a: 1 });
     const { name } = job[which];
     await shared.kafka.admin.deleteTopics([name]);
@@ -300,7 +309,7 @@ describe('bad input', () => {
     await send('a');
     const { kafka, consumer, producer, run } = worker();
     for (const topics of [['rejected', 'other'], [/rejected/], [changelog.name]]) {
-      const several = kafka.consumer({ group: 'several', topics });
+      const several = kafka.consumer<string | RegExp>({ group: 'several', topics });
       await expect(several.transform(producer, () => undefined, { state: changelog })).rejects.toThrow('exactly one');
     }
     const value = { ...double, serialize: async () => Buffer.alloc(8) };

@@ -7,8 +7,8 @@ import { eventually, isApacheKafka } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster({ brokers: 1, settings: { 'transaction.state.log.num.partitions': 1 } });
-const needsTidelog = 'requires the fault injection of the test kit';
-const compact = { 'cleanup.policy': 'compact' };
+
+const compact = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' };
 
 const numbers = (name: string) => topic(name, { key: string, value: double });
 const client = (options: Partial<KafkaOptions> = {}): Kafka =>
@@ -55,7 +55,8 @@ async function removeTombstones(name: string): Promise<void> {
 describe('reading and writing', () => {
   test('a table reads its own writes, and a later table loads them', async () => {
     const prices = numbers('prices');
-    await using table = await shared.kafka.table(prices, { create: true });
+    await using kafka = client();
+    const table = await kafka.table(prices, { create: true });
     const changes: TableChange<string, number>[] = [];
     table.onChange(() => Promise.reject(new Error('a failing listener does not stop the table')));
     const stop = table.onChange((change) => changes.push(change));
@@ -146,8 +147,8 @@ describe('loading', () => {
     expect(await load()).toEqual([]);
   });
 
-  test('a failed offset lookup is retried or reported, and never gives an empty table', async (context) => {
-    if (isApacheKafka(shared)) context.skip(needsTidelog);
+  test('a failed offset lookup is retried or reported, and never gives an empty table', async ({ skip }) => {
+    skip(isApacheKafka(shared));
     const lookup = await create('lookup', { a: 1 });
     shared.servers.intercept({ api: 'ListOffsets', topic: 'lookup', times: 2, error: 'OFFSET_NOT_AVAILABLE' });
     await using table = await shared.kafka.table(lookup);
@@ -200,8 +201,8 @@ describe('reloading', () => {
     ]);
   });
 
-  test('a table drops the values that an unclean election has lost', async (context) => {
-    if (isApacheKafka(shared)) context.skip(needsTidelog);
+  test('a table drops the values that an unclean election has lost', async ({ skip }) => {
+    skip(isApacheKafka(shared));
     await using servers = await createCluster({ brokers: 3 });
     await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
     const [leader = 0, follower = 0] = [1, 2, 3].filter((id) => id !== servers.controllerId);
@@ -218,8 +219,8 @@ describe('reloading', () => {
     expect(table.position(0)).toMatchObject({ offset: 2, leaderEpoch: expect.toSatisfy((epoch) => epoch > 0) });
   });
 
-  test('a table reloads if compaction has removed a tombstone that it has not read', async (context) => {
-    if (isApacheKafka(shared)) context.skip(needsTidelog);
+  test('a table reloads if compaction has removed a tombstone that it has not read', async ({ skip }) => {
+    skip(isApacheKafka(shared));
     await using kafka = client();
     const table = await kafka.table(await create('lagging', { gone: 1, kept: 1 }, compact));
     using held = holdRequests(kafka, 'Fetch');
@@ -231,8 +232,8 @@ describe('reloading', () => {
     expect(Object.fromEntries(table)).toEqual({ kept: 1, filler: 0 });
   });
 
-  test('a load that exceeds delete.retention.ms is repeated once, and then fails', async (context) => {
-    if (isApacheKafka(shared)) context.skip(needsTidelog);
+  test('a load that exceeds delete.retention.ms is repeated once, and then fails', async ({ skip }) => {
+    skip(isApacheKafka(shared));
     await create('slow', { gone: 1, kept: 1 }, compact);
     await write('slow', { gone: null });
     await removeTombstones('slow');

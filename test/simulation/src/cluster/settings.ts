@@ -9,6 +9,7 @@ import { groupProperties, pickGroups, type GroupKind } from '../groups/group-set
 import { tieringProperties } from '../tiering/tiering-settings.ts';
 import { queueName, shareProperties } from '../share/share-settings.ts';
 import {
+  countsTopic,
   pickTransactions,
   tableTopic,
   transactionProperties,
@@ -98,6 +99,8 @@ export interface ClusterSettings {
   readonly emptyVoters: boolean;
   /** Gives the auditors handlers that compute, hang or lag, and streams that fail. Requires transactions. */
   readonly difficultHandlers: boolean;
+  /** Makes the copiers count their records in the state of `transform`. Requires transactions. */
+  readonly statefulCopiers: boolean;
   /** Enables moves of replicas between log directories. Requires two data volumes. */
   readonly logDirMoves: boolean;
   /** Gives the cluster a bucket, which enables tiered storage and continuous backup. */
@@ -125,7 +128,7 @@ export interface Retention {
 }
 
 export function isCompactedTopic(topic: string): boolean {
-  return topic.startsWith('__') || topic === tableTopic || topic === queueName;
+  return topic.startsWith('__') || topic === tableTopic || topic === countsTopic || topic === queueName;
 }
 
 export function retentionOf(topic: string, { retentionBytes, machineFaults }: ClusterSettings): Retention {
@@ -158,6 +161,7 @@ export const withoutOptionalFeatures = {
   dedicatedControllers: false,
   emptyVoters: false,
   difficultHandlers: false,
+  statefulCopiers: false,
   logDirMoves: false,
   tiering: false,
   restore: false,
@@ -195,6 +199,7 @@ export const withAllFeatures = {
   syncsPerDirectory: true,
   emptyVoters: true,
   difficultHandlers: true,
+  statefulCopiers: true,
   logDirMoves: true,
   tiering: true,
   restore: true,
@@ -264,6 +269,7 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     dedicatedControllers: random.next() < 0.3,
     emptyVoters: random.next() < 0.5,
     difficultHandlers: random.next() < 0.5,
+    statefulCopiers: true,
     logDirMoves: random.next() < 0.6,
     tiering: random.next() < 0.4,
     localRetentionBytes: oneOf(1, 5000, 30_000),

@@ -11,6 +11,8 @@ export type TransactionKind = 'none' | 'old' | 'new' | 'mixed';
 export const ledgerTopic = 'ledger';
 /** The topic to which the copiers copy the ledger, exactly once. */
 export const copiesTopic = 'copies';
+/** The changelog of the copiers' state. */
+export const countsTopic = 'counts';
 /** A compacted topic with one partition, to which the writers send values and tombstones. */
 export const tableTopic = 'table';
 /** The delete.retention.ms of the table topic. */

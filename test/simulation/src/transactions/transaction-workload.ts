@@ -24,6 +24,7 @@ import { audit, everythingOf, inspect, read } from './reader.ts';
 import { createStateTopic } from './state-topic.ts';
 import {
   copiesTopic,
+  countsTopic,
   ledgerPartitions,
   ledgerTopic,
   tableTopic,
@@ -71,6 +72,7 @@ export class TransactionWorkload {
           application,
           history,
           protocol,
+          isStateful: cluster.settings.statefulCopiers,
           incarnation: history.onStart(`copier${i}`, incarnation, application),
         });
       });
@@ -93,7 +95,7 @@ export class TransactionWorkload {
   createTopics(): () => boolean {
     if (!this.isPresent) return () => true;
     const { scheduler, network, settings } = this.#cluster;
-    const topics = [ledgerTopic, copiesTopic];
+    const topics = [ledgerTopic, copiesTopic, ...(settings.statefulCopiers ? [countsTopic] : [])];
     const random = this.#random.fork();
     const id = firstApplication - 1;
     const cleaned = settings.cleanedTopics ? [tableTopic, windowTopic] : [];

@@ -14,7 +14,7 @@ test(
     const { violation, state } = await runSeed({
       seed: 3,
       faultMs: 10_000,
-      settings: { ...withoutOptionalFeatures, transactions: 'mixed', connectionFaults: true },
+      settings: { ...withoutOptionalFeatures, transactions: 'mixed', connectionFaults: true, statefulCopiers: true },
     });
     expect(violation, state).toBeUndefined();
   },

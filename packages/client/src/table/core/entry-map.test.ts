@@ -15,5 +15,7 @@ test('a sharded map has the same entries as a Map, and counts their bytes', () =
   const pairs = [...entries];
   expect([pairs.length, entries.size]).toEqual([model.size, model.size]);
   expect(pairs.filter(([id, value]) => model.get(id) !== value || entries.get(id) !== value)).toEqual([]);
-  expect(entries.bytes).toBe(pairs.reduce((sum, [id, value]) => sum + entryOverheadBytes + id.length + value.length, 0));
+  expect(entries.bytes).toBe(
+    pairs.reduce((sum, [id, value]) => sum + entryOverheadBytes + id.length + value.length, 0),
+  );
 });

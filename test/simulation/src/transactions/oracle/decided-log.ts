@@ -36,6 +36,7 @@ export async function checkTransactions(cluster: SimCluster, history: Transactio
   }
   checkAtomicity(history, committed);
   checkCopies(history);
+  checkCounts(history);
   return new Set(committed.keys());
 }
 
@@ -106,6 +107,18 @@ function checkCopies(history: TransactionHistory): void {
       if (copies[i] === source) continue;
       const detail = `record ${i} is ${source ?? 'missing'}, but its copy is ${copies[i] ?? 'missing'}`;
       throw new Violation('copy differs from source', `${ledgerTopic}-${partition}: ${detail}`);
+    }
+  }
+}
+
+/** Checks that the state of each committed batch equals that of a sequential count. */
+function checkCounts(history: TransactionHistory): void {
+  for (let partition = 0; partition < ledgerPartitions; partition++) {
+    const copies = history.consumedFrom(copiesTopic, partition).filter(({ value }) => sourceOf(value) !== undefined);
+    for (const [index, { value }] of copies.entries()) {
+      const count = history.transactions.get(transactionOf(value))?.counts.get(must(sourceOf(value))) ?? index;
+      if (count !== index)
+        throw new Violation('wrong state', `${value} is record ${index}, but was counted as ${count}`);
     }
   }
 }

@@ -25,6 +25,8 @@ export class Transaction {
   readonly number: number;
   /** The partition of each record in the transaction, by record value. */
   readonly records = new Map<string, string>();
+  /** For each source record that a stateful copier has copied, how many records its state had counted before. */
+  readonly counts = new Map<string, number>();
   outcome: Outcome = 'open';
   /** True if a record was written after another process had certainly taken over the transactional ID. */
   isFenced = false;
