@@ -81,7 +81,7 @@ export class StateStores {
     throw new KafkaError('INVALID_ARGUMENT', `${text}, ${expected}: use a new changelog and reset the group's offsets`);
   }
 
-  /** Discards the outdated stores and starts restores. Call it only between transactions. Throws if a restore failed. */
+  /** Discards the outdated stores and starts restores. Call it between transactions. Throws if a restore failed. */
   update(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
     this.checkTopics();

@@ -60,7 +60,8 @@ async function counting(name: string, partitions = 1) {
   /** Runs a new worker until it has processed the input. */
   const drain = async (...args: Parameters<ReturnType<typeof worker>['run']>): Promise<void> => {
     const { kafka, run } = worker('worker', { stopAtEnd: true });
-    await run(...args).finally(() => kafka.close());
+    await using _ = kafka;
+    await run(...args);
   };
   const reaches = (expected: Record<string, number>) =>
     eventually(async () => expect(await counts()).toEqual(expected));

@@ -239,12 +239,15 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   #apply(entries: EntryMap<Entry<Key, Value>>, record: BatchRecord, message: Message<Key, Value> | undefined): void {
     const { maxBytes = defaultMaxBytes } = this.#options;
     const { valueLength: valueBytes } = record;
+    const id = recordId(record);
+    // Keep one string if the key equals its ID, as an ASCII key does.
+    const key = (message?.key === id ? id : message?.key) as Key;
     // An invalid value deletes its key, because compaction will remove the older value too.
     const entry =
       message === undefined || valueBytes < 0
         ? undefined
-        : { key: message.key, value: message.value, partition: message.partition, valueBytes };
-    const previous = entries.put(recordId(record), entry);
+        : { key, value: message.value, partition: message.partition, valueBytes };
+    const previous = entries.put(id, entry);
     if (entries.bytes > maxBytes) throw tooLarge(`Table ${this.#topic.name}`, entries.bytes, maxBytes);
     if (previous !== undefined && message !== undefined && previous.partition !== message.partition) {
       const fields = { topic: message.topic, partitions: [previous.partition, message.partition] };

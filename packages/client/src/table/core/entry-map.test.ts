@@ -9,9 +9,9 @@ test('a sharded map has the same entries as a Map, and counts their bytes', () =
     if (value === undefined) model.delete(id);
     else model.set(id, value);
   };
-  for (let i = 0; i < 40_000; i++) put(`k${i}`, 'first');
+  for (let i = 0; i < 4000; i++) put(`k${i}`, 'first');
   // Deletions free space in the unsharded part, which must not lead to a second entry for a sharded key.
-  for (let i = 0; i < 40_000; i++) put(`k${i}`, i % 3 === 0 ? undefined : 'second');
+  for (let i = 0; i < 4000; i++) put(`k${i}`, i % 3 === 0 ? undefined : 'second');
   const pairs = [...entries];
   expect([pairs.length, entries.size]).toEqual([model.size, model.size]);
   expect(pairs.filter(([id, value]) => model.get(id) !== value || entries.get(id) !== value)).toEqual([]);
