@@ -128,11 +128,15 @@ export type { ConsumerOptions, MessageOf, StartPosition, TopicSelector } from '.
 export type { FailedMessage } from './consumer/dead-letters.ts';
 export type { MessageHandler, RunOptions } from './consumer/handler-run.ts';
 export type { Message, InvalidMessageHandler } from './consumer/message.ts';
+export type { State } from './consumer/state.ts';
+export type { StatefulHandler, StatefulOptions } from './consumer/transform.ts';
 export type { Assignment } from './consumer/core/assignment.ts';
 export type { Assignor, RawAssignor, MemberSubscription, RawSubscription } from './consumer/core/assignors/assignor.ts';
 export { range } from './consumer/core/assignors/range.ts';
 export { roundRobin } from './consumer/core/assignors/round-robin.ts';
 export { cooperativeSticky, sticky } from './consumer/core/assignors/sticky.ts';
+export type { Table } from './table/table.ts';
+export type { TableCallOptions, TableChange, TableHealth, TableOptions, TablePosition } from './table/options.ts';
 export { ShareConsumer } from './share/share-consumer.ts';
 export type { ShareMessage } from './share/share-message.ts';
 export type {
