@@ -33,14 +33,20 @@ function imports(name: string): string {
 }
 
 const googleTypes = {
-  calendar_period: enumeration('CalendarPeriod', 'CALENDAR_PERIOD_UNSPECIFIED DAY WEEK FORTNIGHT MONTH QUARTER HALF YEAR'),
+  calendar_period: enumeration(
+    'CalendarPeriod',
+    'CALENDAR_PERIOD_UNSPECIFIED DAY WEEK FORTNIGHT MONTH QUARTER HALF YEAR',
+  ),
   color: imports('wrappers') + message('Color', 'float red, green, blue, google.protobuf.FloatValue alpha'),
   date: message('Date', 'int32 year, month, day'),
   datetime: `${imports('duration')} message DateTime {
     ${fields('int32 year, month, day, hours, minutes, seconds, nanos')}
     oneof time_offset { google.protobuf.Duration utc_offset = 8; TimeZone time_zone = 9; } }
     ${message('TimeZone', 'string id, version')}`,
-  dayofweek: enumeration('DayOfWeek', 'DAY_OF_WEEK_UNSPECIFIED MONDAY TUESDAY WEDNESDAY THURSDAY FRIDAY SATURDAY SUNDAY'),
+  dayofweek: enumeration(
+    'DayOfWeek',
+    'DAY_OF_WEEK_UNSPECIFIED MONDAY TUESDAY WEDNESDAY THURSDAY FRIDAY SATURDAY SUNDAY',
+  ),
   decimal: message('Decimal', 'string value'),
   expr: message('Expr', 'string expression, title, description, location'),
   fraction: message('Fraction', 'int64 numerator, denominator'),
@@ -48,7 +54,10 @@ const googleTypes = {
   latlng: message('LatLng', 'double latitude, longitude'),
   localized_text: message('LocalizedText', 'string text, language_code'),
   money: message('Money', 'string currency_code, int64 units, int32 nanos'),
-  month: enumeration('Month', 'MONTH_UNSPECIFIED JANUARY FEBRUARY MARCH APRIL MAY JUNE JULY AUGUST SEPTEMBER OCTOBER NOVEMBER DECEMBER'),
+  month: enumeration(
+    'Month',
+    'MONTH_UNSPECIFIED JANUARY FEBRUARY MARCH APRIL MAY JUNE JULY AUGUST SEPTEMBER OCTOBER NOVEMBER DECEMBER',
+  ),
   phone_number: `message PhoneNumber { ${message('ShortCode', 'string region_code, number')}
     oneof kind { ${fields('string e164_number, ShortCode short_code')} } string extension = 3; }`,
   postal_address: message(
@@ -60,19 +69,28 @@ const googleTypes = {
   timeofday: message('TimeOfDay', 'int32 hours, minutes, seconds, nanos'),
 };
 
-const metaOptions = Object.entries({ File: 'file', Message: 'message', Field: 'field', Enum: 'enum', EnumValue: 'enum_value' }).map(
-  ([target, name]) => `extend google.protobuf.${target}Options { Meta ${name}_meta = 1088; }`,
-);
+const metaOptions = Object.entries({
+  File: 'file',
+  Message: 'message',
+  Field: 'field',
+  Enum: 'enum',
+  EnumValue: 'enum_value',
+}).map(([target, name]) => `extend google.protobuf.${target}Options { Meta ${name}_meta = 1088; }`);
 
 const sources = new Map([
-  ...Object.entries(googleTypes).map(([name, body]) => [`google/type/${name}.proto`, `package google.type; ${body}`] as const),
+  ...Object.entries(googleTypes).map(
+    ([name, body]) => [`google/type/${name}.proto`, `package google.type; ${body}`] as const,
+  ),
   [
     'confluent/meta.proto',
     `package confluent; ${imports('descriptor')} ${metaOptions.join('')}
     ${message('Meta', 'string doc, map<string,string> params, repeated string tags, repeated Rule rules')}
     ${message('Rule', 'string name, doc, expr, sql')}`,
   ],
-  ['confluent/type/decimal.proto', `package confluent.type; ${message('Decimal', 'bytes value, uint32 precision, int32 scale')}`],
+  [
+    'confluent/type/decimal.proto',
+    `package confluent.type; ${message('Decimal', 'bytes value, uint32 precision, int32 scale')}`,
+  ],
   ['confluent/type/variant.proto', `package confluent.type; ${message('Variant', 'bytes metadata, value')}`],
   // Some clients use these paths for the same types.
   ['confluent/types/decimal.proto', 'import public "confluent/type/decimal.proto";'],

@@ -141,7 +141,12 @@ class Linker {
   #declareTypes(scope: string, parent: wkt.FileDescriptorProto | wkt.DescriptorProto, depth: number): void {
     for (const proto of 'messageType' in parent ? parent.messageType : parent.nestedType) {
       if (depth > maxSchemaDepth) fail(this.#file, proto, `the nesting depth exceeds the limit of ${maxSchemaDepth}`);
-      const type: MessageType = { kind: 'message', ...this.#named(scope, proto), fields: [], byNameOrNumber: new Map() };
+      const type: MessageType = {
+        kind: 'message',
+        ...this.#named(scope, proto),
+        fields: [],
+        byNameOrNumber: new Map(),
+      };
       this.#declare(type);
       for (const oneof of proto.oneofDecl) this.#declare({ kind: 'other', ...this.#named(type.name, oneof) });
       for (const member of proto.field) {

@@ -43,7 +43,10 @@ function sortDeclarations(parent: wkt.FileDescriptorProto | wkt.DescriptorProto)
 }
 
 /** `gap` is the distance from the end of a range to the start of an adjacent one. */
-function mergeReserved(owner: { reservedName: string[]; reservedRange: { start: number; end: number }[] }, gap: number) {
+function mergeReserved(
+  owner: { reservedName: string[]; reservedRange: { start: number; end: number }[] },
+  gap: number,
+) {
   owner.reservedName.sort();
   const ranges = sortBy(owner.reservedRange, (range) => range.start);
   owner.reservedRange = [];

@@ -8,7 +8,7 @@ import * as wkt from '@bufbuild/protobuf/wkt';
 import { FieldDescriptorProto_Label as Label } from '@bufbuild/protobuf/wkt';
 import { InvalidSchemaError, maxSchemaDepth, type StepBudget } from '../format.ts';
 import { extensionKey, type Field, isDelimited, join, type LinkedFile, type MessageType } from './linker.ts';
-import { type Definition, scopesOf } from './linker.ts';
+import { type Definition, parentOf, scopesOf } from './linker.ts';
 import { escapeBytes, formatScalar, parseScalar, readScalar, type Scalar, scalarNames } from './scalars.ts';
 import { type ScalarValue, unescape, wireTypeOf } from './scalars.ts';
 import { defaultJsonName, type Element, fail, type Option, type OptionValue, sortBy } from './source-file.ts';
@@ -40,8 +40,8 @@ export class OptionCodec {
   readonly #find: (name: string) => Definition | undefined;
   readonly #standard: (name: string) => Definition | undefined;
   readonly #budget: StepBudget;
-  /** The name of the current element, from which the names of extensions are resolved. */
-  #scope = '';
+  /** The full name of the current element, or an empty string for the file. */
+  #name = '';
   /** The element or option that an error refers to. */
   #part: object = {};
   #omitsSourceOptions = false;
@@ -70,7 +70,8 @@ export class OptionCodec {
       const assigned = new Set<string>();
       for (const option of options) {
         this.#part = option;
-        if (field && /^(default|json_name)$/.test(option.name.join('.'))) this.#setPseudoOption(field, option, assigned);
+        if (field && /^(default|json_name)$/.test(option.name.join('.')))
+          this.#setPseudoOption(field, option, assigned);
         else this.#write(writer, this.#standard(schema.typeName) as MessageType, option, assigned, '');
       }
       const bytes = writer.finish();
@@ -93,8 +94,8 @@ export class OptionCodec {
   }
 
   #forEachElement(visit: (element: Element, field?: Field) => void): void {
-    const enter = (scope: string, element: Element, field?: Field): void => {
-      this.#scope = scope;
+    const enter = (name: string, element: Element, field?: Field): void => {
+      this.#name = name;
       this.#part = element;
       try {
         visit(element, field);
@@ -104,7 +105,7 @@ export class OptionCodec {
         this.#fail(`the options are malformed: ${(error as Error).message}`);
       }
     };
-    enter(this.#file.proto.package, this.#file.proto);
+    enter('', this.#file.proto);
     for (const definition of this.#file.definitions) {
       const { kind, name, proto } = definition;
       if (kind !== 'package') enter(name, proto, kind === 'field' ? definition : undefined);
@@ -113,7 +114,7 @@ export class OptionCodec {
   }
 
   #fail(problem: string): never {
-    fail(this.#file, this.#part, `in the options of ${this.#scope || 'the file'}, ${problem}`);
+    fail(this.#file, this.#part, `in the options of ${this.#name || 'the file'}, ${problem}`);
   }
 
   /** `default` and `json_name` are written as options, but are properties of the field. */
@@ -168,7 +169,8 @@ export class OptionCodec {
     return this.#fail(`${field.name} expects a value of type ${type?.name ?? scalarOf(field)}, but found ${actual}`);
   }
 
-  #extension(scope: string, name: string): Field | undefined {
+  #extension(name: string): Field | undefined {
+    const scope = this.#name ? parentOf(this.#name) : this.#file.proto.package;
     for (const outer of scopesOf(scope, name, this.#budget)) {
       const found = this.#find(join(outer, name.replace(/^\./, '')));
       if (found?.kind === 'field' && found.extendee) return found;
@@ -179,7 +181,7 @@ export class OptionCodec {
   #field(type: MessageType, name: string): Field {
     if (/^[([]/.test(name)) {
       const path = name.slice(1, -1);
-      const field = (name.startsWith('[') && this.#extension('', path)) || this.#extension(this.#scope, path);
+      const field = (name.startsWith('[') && this.#extension(`.${path}`)) || this.#extension(path);
       if (field?.extendee?.name === type.name) return field;
       this.#fail(`${name} is not an extension of ${type.name}. Import the file that defines it`);
     }
@@ -233,7 +235,7 @@ export class OptionCodec {
     if (depth > maxSchemaDepth) this.#fail(`the nesting depth exceeds the limit of ${maxSchemaDepth}`);
     const values = new Map<Field, (ScalarValue | Uint8Array)[]>();
     for (const bytes of messages) {
-      for (const reader = new BinaryReader(bytes); reader.pos < reader.len; ) {
+      for (const reader = new BinaryReader(bytes); reader.pos < reader.len;) {
         const [number, wireType] = reader.tag();
         if (wireType === WireType.EndGroup) break;
         const field = type.byNameOrNumber.get(number) ?? this.#find(extensionKey(type, number));
@@ -247,7 +249,8 @@ export class OptionCodec {
     }
     return sortBy([...values], ([field]) => field.proto.number).flatMap(([field, list]) => {
       const { options } = field.proto;
-      if (this.#omitsSourceOptions && options?.retention === wkt.FieldOptions_OptionRetention.RETENTION_SOURCE) return [];
+      if (this.#omitsSourceOptions && options?.retention === wkt.FieldOptions_OptionRetention.RETENTION_SOURCE)
+        return [];
       const name = [this.#nameOf(field, depth)];
       return this.#format(field, list, depth).map((value) => ({ name, value }));
     });
@@ -261,7 +264,7 @@ export class OptionCodec {
     else if (isMessage && wireType === WireType.LengthDelimited) list.push(reader.bytes());
     else if (!isMessage && wireType === wireTypeOf(scalar)) list.push(readScalar(scalar, reader));
     else if (isPackable(field) && wireType === WireType.LengthDelimited) {
-      for (const packed = new BinaryReader(reader.bytes()); packed.pos < packed.len; ) {
+      for (const packed = new BinaryReader(reader.bytes()); packed.pos < packed.len;) {
         this.#readValues(packed, field, wireTypeOf(scalar), list);
       }
     } else this.#fail(`${field.name} has wire type ${wireType}, which does not match its type`);
@@ -270,7 +273,7 @@ export class OptionCodec {
   #nameOf(field: Field, depth: number): string {
     if (!field.extendee) return field.proto.name;
     if (depth > 0) return `[${field.name}]`;
-    return this.#extension(this.#scope, field.name) === field ? `(${field.name})` : `(.${field.name})`;
+    return this.#extension(field.name) === field ? `(${field.name})` : `(.${field.name})`;
   }
 
   #format(field: Field, list: (ScalarValue | Uint8Array)[], depth: number): OptionValue[] {

@@ -1,8 +1,8 @@
 /**
  * Parses Protobuf source text: proto2, proto3 and editions.
  *
- * protobufjs cannot do this job, as `protobufjs-limits.test.ts` shows. Its tree rounds 64-bit values and does not
- * distinguish public imports, or a string from an enum value in an option. Its tokenizer corrupts `\u` escapes.
+ * protobufjs cannot do this job, as `parser.test.ts` shows. Its tree rounds 64-bit values and does not mark public
+ * imports. Its tokenizer corrupts Unicode escapes, and confuses escaped bytes with characters.
  */
 import { create } from '@bufbuild/protobuf';
 import * as wkt from '@bufbuild/protobuf/wkt';

@@ -119,7 +119,9 @@ class Loader {
       if (this.#loading.has(name)) reject(`is part of a cycle: ${[...this.#loading, name].join(' -> ')}`);
       if (this.#loading.size > 2 * maxSchemaDepth) reject('is at the end of too long a chain of imports');
       const text = () => this.#references.get(name) ?? builtInFile(name);
-      return this.#files.get(name) ?? this.#load(name, text() ?? reject('is not found. Add a reference with that name'));
+      return (
+        this.#files.get(name) ?? this.#load(name, text() ?? reject('is not found. Add a reference with that name'))
+      );
     });
     return files.slice(0, dependency.length);
   }

@@ -78,8 +78,9 @@ export function formatScalar(scalar: Scalar, value: ScalarValue): string | Buffe
 
 const namedEscapes = 'abfnrtv\\\'"?';
 const namedEscapeValues = '\x07\b\f\n\r\t\v\\\'"?';
+/** Octal, hexadecimal, Unicode (with the second half of a surrogate pair) and named escape sequences. */
 const escapePattern =
-  /\\(?:([0-7]{1,3})|[xX]([\da-fA-F]{1,2})|(u[\da-fA-F]{4}(?:\\u[dD][c-fC-F][\da-fA-F]{2})?|U[\da-fA-F]{8})|(.?))/g;
+  /\\(?:([0-7]{1,3})|[xX](\p{AHex}{1,2})|(u\p{AHex}{4}(?:\\u[dD][c-fC-F]\p{AHex}{2})?|U\p{AHex}{8})|(.?))/gu;
 
 /** Returns the bytes of a string literal without its quotes, or undefined if it has an invalid escape sequence. */
 export function unescape(text: string): Buffer | undefined {

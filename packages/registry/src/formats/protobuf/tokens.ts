@@ -4,7 +4,9 @@ import { parseInteger, unescape } from './scalars.ts';
 import { invalid, isIdentifier, type Option, type OptionValue, type SourceFile } from './source-file.ts';
 
 const skipped = /\s+|\/\/[^\n]*|\/\*[^]*?\*\//;
-const token = /[A-Za-z_]\w*|\.?\d(?:[eE][+-]|[\w.])*|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\/(?!\*)|[-=;:,.(){}<>[\]]/;
+const word = /[A-Za-z_]\w*|\.?\d(?:[eE][+-]|[\w.])*/;
+const stringLiteral = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'/;
+const punctuation = /\/(?!\*)|[-=;:,.(){}<>[\]]/;
 
 export class Tokens {
   readonly #file: SourceFile;
@@ -14,7 +16,7 @@ export class Tokens {
 
   constructor(text: string, file: SourceFile, budget: StepBudget) {
     this.#file = file;
-    const pattern = new RegExp(`${skipped.source}|(${token.source})`, 'y');
+    const pattern = new RegExp(`${skipped.source}|(${word.source}|${stringLiteral.source}|${punctuation.source})`, 'y');
     let line = 1;
     while (pattern.lastIndex < text.length) {
       const start = pattern.lastIndex;
