@@ -1,8 +1,7 @@
 /** Removes the differences between files that have no meaning. The indexes of the declared messages never change. */
 import type * as wkt from '@bufbuild/protobuf/wkt';
 import type { LinkedFile, MessageType } from './linker.ts';
-import { isGroup } from './printer.ts';
-import { sortBy } from './source-file.ts';
+import { isGroup, sortBy } from './source-file.ts';
 
 /** Changes the file in place. Its options must be in their decoded form. */
 export function normalize(file: LinkedFile): void {

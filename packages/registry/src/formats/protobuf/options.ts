@@ -29,7 +29,8 @@ function isAggregate(value: OptionValue): value is readonly Option[] {
   return Array.isArray(value);
 }
 
-function hasImplicitPresence({ proto, file, extendee }: Field): boolean {
+function hasImplicitPresence({ proto, file, parent, extendee }: Field): boolean {
+  if (parent?.proto.options?.mapEntry) return true;
   if (extendee || proto.label === Label.REPEATED || Object.hasOwn(proto, 'oneofIndex')) return false;
   const presence = proto.options?.features?.fieldPresence || file.proto.options?.features?.fieldPresence;
   return file.proto.syntax === 'proto3' || presence === wkt.FeatureSet_FieldPresence.IMPLICIT;
@@ -169,9 +170,12 @@ export class OptionCodec {
     return this.#fail(`${field.name} expects a value of type ${type?.name ?? scalarOf(field)}, but found ${actual}`);
   }
 
+  #scopes(name: string): Generator<string> {
+    return scopesOf(this.#name ? parentOf(this.#name) : this.#file.proto.package, name, this.#budget);
+  }
+
   #extension(name: string): Field | undefined {
-    const scope = this.#name ? parentOf(this.#name) : this.#file.proto.package;
-    for (const outer of scopesOf(scope, name, this.#budget)) {
+    for (const outer of this.#scopes(name)) {
       const found = this.#find(join(outer, name.replace(/^\./, '')));
       if (found?.kind === 'field' && found.extendee) return found;
     }
@@ -273,7 +277,9 @@ export class OptionCodec {
   #nameOf(field: Field, depth: number): string {
     if (!field.extendee) return field.proto.name;
     if (depth > 0) return `[${field.name}]`;
-    return this.#extension(field.name) === field ? `(${field.name})` : `(.${field.name})`;
+    const first = field.name.replace(/\..*/, '');
+    const isShadowed = this.#scopes(first).some((outer) => outer && this.#find(join(outer, first)));
+    return isShadowed ? `(.${field.name})` : `(${field.name})`;
   }
 
   #format(field: Field, list: (ScalarValue | Uint8Array)[], depth: number): OptionValue[] {

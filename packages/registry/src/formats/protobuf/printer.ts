@@ -1,9 +1,9 @@
 /** Prints a file as source text, in the layout of Confluent's registry. The order of the messages is preserved. */
 import * as wkt from '@bufbuild/protobuf/wkt';
-import { FieldDescriptorProto_Label as Label, FieldDescriptorProto_Type as Type } from '@bufbuild/protobuf/wkt';
+import { FieldDescriptorProto_Label as Label } from '@bufbuild/protobuf/wkt';
 import type { StepBudget } from '../format.ts';
 import { quote, scalarNames } from './scalars.ts';
-import { type Element, isInOneof, maxEnumNumber, maxFieldNumber, type Option } from './source-file.ts';
+import { type Element, isGroup, isInOneof, maxEnumNumber, maxFieldNumber, type Option } from './source-file.ts';
 import { type OptionValue, sortBy, type SourceFile } from './source-file.ts';
 
 type FieldProto = wkt.FieldDescriptorProto;
@@ -16,10 +16,6 @@ type Siblings = Map<string, { readonly message: wkt.DescriptorProto; readonly in
 
 export function print(file: SourceFile, budget: StepBudget): string {
   return new Printer(file, budget).print();
-}
-
-export function isGroup(field: FieldProto): boolean {
-  return field.type === Type.GROUP;
 }
 
 function groupOf(field: FieldProto, siblings: Siblings) {

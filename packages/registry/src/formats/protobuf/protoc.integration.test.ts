@@ -32,6 +32,7 @@ function base64(file: FileDescriptorProto): string {
 }
 
 const extras = {
+  'entry-last.proto': 'syntax = "proto3"; package last; message A { message C {} map<string, C> by_name = 1; }',
   'entry-first.proto': 'syntax = "proto3"; package first; message A { map<string, int64> by_name = 1; message C {} }',
   'retention.proto': 'package retention; message A { extensions 5 [verification = UNVERIFIED]; }',
 };
@@ -69,6 +70,10 @@ test("a descriptor without default JSON names, as in Python's generated code, ha
   Reflect.deleteProperty(file.messageType[0]!.field[0]!, 'jsonName');
   expect(base64(file)).not.toBe(descriptors['base.proto']);
   expect(parse(base64(file)).normalized).toBe(parse(corpus['base.proto']!).normalized);
+});
+
+test('a text equals its descriptor if protoc puts the map entries after the declared messages', () => {
+  expect(parse(descriptors['entry-last.proto']!).normalized).toBe(parse(extras['entry-last.proto']).normalized);
 });
 
 test('a text differs from its descriptor if protoc puts a map entry before a declared message', () => {

@@ -1,5 +1,5 @@
 /** A Protobuf file before linking. As in protoc, the syntax tree is a file descriptor whose names are unresolved. */
-import type * as wkt from '@bufbuild/protobuf/wkt';
+import * as wkt from '@bufbuild/protobuf/wkt';
 import { InvalidSchemaError } from '../format.ts';
 
 /** An identifier or a number as written, the bytes of a string literal, or the fields of an aggregate. */
@@ -62,6 +62,10 @@ export function defaultJsonName(fieldName: string): string {
 
 export function mapEntryName(fieldName: string): string {
   return `${defaultJsonName(`_${fieldName}`)}Entry`;
+}
+
+export function isGroup(field: wkt.FieldDescriptorProto): boolean {
+  return field.type === wkt.FieldDescriptorProto_Type.GROUP;
 }
 
 /** False for the synthetic oneof of a proto3 `optional` field. */

@@ -19,7 +19,6 @@ export const corpus: Record<string, string> = {
     message Order {
       option (confluent.message_meta).doc = "An order";
       option (confluent.message_meta).tags = "core";
-      message Line { Order parent = 1; orders.Order.State state = 2; }
       enum State { option allow_alias = true; NEW = 0; PAID = 2; SETTLED = 2 [deprecated = true]; LOST = -1; }
       reserved 20 to 29, 30, 1000 to max; reserved "old", "older";
       base.Id id = 0x1 [json_name = "ID"];
@@ -35,9 +34,10 @@ export const corpus: Record<string, string> = {
       repeated fixed32 codes = 7 [packed = false];
       google.protobuf.Timestamp at = 2 [json_name = "at"];
     }
+    message Line { Order parent = 1; orders.Order.State state = 2; message Part {} }
     service Orders {
       option deprecated = true;
-      rpc Watch (stream Order) returns (stream Order.Line) { option idempotency_level = NO_SIDE_EFFECTS; }
+      rpc Watch (stream Order) returns (stream Line.Part) { option idempotency_level = NO_SIDE_EFFECTS; }
       rpc Get (base.Id) returns (Order);
     }`,
   'legacy.proto': String.raw`
