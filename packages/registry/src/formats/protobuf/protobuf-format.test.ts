@@ -1,5 +1,5 @@
 import { create, createFileRegistry, fromBinary, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
-import { type FileDescriptorProto, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
+import { FieldDescriptorProto_Type, type FileDescriptorProto, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
 import { describe, expect, test } from 'vitest';
 import { InvalidSchemaError, StepBudget } from '../format.ts';
 import { builtInFile } from './built-in-files.ts';
@@ -190,7 +190,7 @@ describe('invalid schemas', () => {
     ['/* a', 'unterminated string or comment'],
   ])('%s', (body, problem) => expect(rejection(proto3(body))).toContain(problem));
 
-  const field = { name: 'a', number: 1, type: 5 };
+  const field = { name: 'a', number: 1, type: FieldDescriptorProto_Type.INT32 };
   const withField = (extra: object): string =>
     descriptor({ messageType: [{ name: 'A', field: [{ ...field, ...extra }] }] });
 
@@ -202,7 +202,7 @@ describe('invalid schemas', () => {
     ['source text in a default', withField({ defaultValue: '1]; //' }), 'expects a value of type int32'],
     ['a missing oneof', withField({ oneofIndex: 3 }), 'is in oneof 3, which does not exist'],
     ['a scalar with a type name', withField({ typeName: '.A' }), 'contradicts its type name'],
-    ['a group of its own message', withField({ type: 10, typeName: '.A' }), 'is a group'],
+    ['a group of its own message', withField({ type: FieldDescriptorProto_Type.GROUP, typeName: '.A' }), 'is a group'],
     ['a missing public import', descriptor({ publicDependency: [1] }), 'public import 1'],
     ['an unknown syntax', descriptor({ syntax: 'proto4' }), 'unsupported syntax "proto4"'],
   ])('%s', (_, text, problem) => expect(rejection(text)).toContain(problem));

@@ -68,7 +68,8 @@ export function formatScalar(scalar: Scalar, value: ScalarValue): string | Buffe
   const number = scalar === 'float' ? Math.fround(value) : value;
   if (!Number.isFinite(number)) return String(number).toLowerCase().replace('infinity', 'inf');
   if (Object.is(number, -0)) return '-0.0';
-  for (let digits = 1; scalar === 'float' && digits <= 9; digits++) {
+  const maxDigits = scalar === 'float' ? 9 : 0;
+  for (let digits = 1; digits <= maxDigits; digits++) {
     const short = Number(number.toPrecision(digits));
     if (Math.fround(short) === number) return formatScalar('double', short);
   }

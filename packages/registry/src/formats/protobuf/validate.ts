@@ -6,6 +6,14 @@ import { type EnumType, type Field, type LinkedFile, type MessageType, parentOf 
 import { scalarNames } from './scalars.ts';
 import { fail, isIdentifier, isInOneof, mapEntryName, maxFieldNumber, sortBy } from './source-file.ts';
 
+interface NumberRange {
+  readonly first: number;
+  readonly last: number;
+  /** Describes the range in an error about `part`. */
+  readonly text: string;
+  readonly part: object;
+}
+
 export function validate(file: LinkedFile, budget: StepBudget): void {
   for (const definition of file.definitions) {
     if (definition.kind === 'message') validateMessage(definition);
@@ -22,14 +30,14 @@ export function isPackable({ proto, type }: Field): boolean {
 function validateNumbers({ file, name, proto }: MessageType | EnumType): void {
   const isEnum = 'value' in proto;
   const members = isEnum ? proto.value : proto.field;
-  const ranges = [...proto.reservedRange, ...(isEnum ? [] : proto.extensionRange)].map((range) => {
+  const ranges = [...proto.reservedRange, ...(isEnum ? [] : proto.extensionRange)].map((range): NumberRange => {
     const last = isEnum ? range.end : range.end - 1;
     const kind = range.$typeName.endsWith('ReservedRange') ? 'reserved' : 'extension';
     const text = `the ${kind} range ${range.start} to ${last}`;
     if (last < range.start || (!isEnum && (range.start < 1 || last > maxFieldNumber))) {
       fail(file, proto, `${text} of ${name} is empty or out of bounds`);
     }
-    return { first: range.start, last, text, part: proto as object };
+    return { first: range.start, last, text, part: proto };
   });
   const reservedNames = new Set(proto.reservedName);
   if (reservedNames.size < proto.reservedName.length) fail(file, proto, `${name} reserves a name twice`);
