@@ -20,6 +20,7 @@ export const nativeLibraries = ['@node-rs/crc32', 'lz4-napi', 'snappy'];
 /** The modules that run in worker threads. Each is a file of its own, which `workerFile` finds by this name. */
 export const workerEntryPoints = {
   'console-worker': 'packages/console/src/worker/console-worker.ts',
+  'registry-worker': 'packages/registry/src/formats/registry-worker.ts',
   'schema-worker': 'packages/console/src/decoders/schema-worker.ts',
 };
 

@@ -20,4 +20,6 @@ export interface RegistryStore {
    * committed, and with false if the log ends elsewhere. After a rejection, the outcome is unknown.
    */
   append(records: readonly RegistryRecord[], expectedOffset: number): Promise<boolean>;
+  /** Returns the lowest ID that the registry may allocate. It rises when IDs may have been issued and then lost. */
+  minNextId(): number;
 }

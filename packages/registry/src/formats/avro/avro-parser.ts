@@ -1,0 +1,245 @@
+/** Validates an Avro schema, and rewrites it with the spelling and attribute order of Apache Avro's Java library. */
+import { excerpt, isObject, measureJson, rawJson, type JsonObject } from '../../core/json.ts';
+import { InvalidSchemaError, maxSchemaDepth, type StepBudget } from '../format.ts';
+import { primitives, typeName, type AvroType, type Name, type NamedType, type RecordType } from './avro-types.ts';
+
+/** A record in a union takes four levels of JSON. The rest is for default values. */
+const maxJsonDepth = 5 * maxSchemaDepth;
+/** A full name is repeated in every use of its type, so a long one would multiply the size of the schema. */
+const maxNameLength = 1000;
+
+/** A type and its canonical JSON value. */
+export interface Parsed {
+  readonly type: AvroType;
+  readonly json: unknown;
+}
+
+interface Scope {
+  readonly namespace: string;
+  /** The enclosing field or type, for messages. */
+  readonly path: string;
+  readonly depth: number;
+}
+
+/** Parses a sequence of schemas. Each can use the named types of those before it. */
+export class AvroParser {
+  readonly #budget: StepBudget;
+  readonly #types = new Map<string, NamedType>();
+  /** The names that the current schema defines. Two references may both define a type that they share. */
+  readonly #defined = new Set<string>();
+  /** Default values are checked last, because their types may still be incomplete. */
+  readonly #defaults: { type: AvroType; value: unknown; scope: Scope }[] = [];
+
+  constructor(budget: StepBudget) {
+    this.#budget = budget;
+  }
+
+  parse(text: string): Parsed {
+    this.#defined.clear();
+    const parsed = this.#type(parseJson(text), { namespace: '', path: 'the top level', depth: 0 });
+    for (const { type, value, scope } of this.#defaults.splice(0)) {
+      if (!this.#accepts(type, value)) reject(scope, `the default ${excerpt(value)} is not a valid ${typeName(type)}`);
+    }
+    return parsed;
+  }
+
+  #type(json: unknown, outer: Scope): Parsed {
+    this.#budget.spend();
+    const scope = { ...outer, depth: outer.depth + 1 };
+    if (typeof json === 'string') return this.#lookUp(json, scope);
+    if (scope.depth > maxSchemaDepth) reject(scope, `types are nested more than ${maxSchemaDepth} levels deep`);
+    if (Array.isArray(json)) return this.#union(json, scope);
+    if (!isObject(json)) reject(scope, `expected a type name, an object or a union, got ${excerpt(json)}`);
+    const { type, ...attributes } = json;
+    if (typeof type !== 'string') reject(scope, `"type" must be a type name, got ${excerpt(type)}`);
+    if (type === 'record' || type === 'error' || type === 'enum' || type === 'fixed') return this.#named(json, scope);
+    if (type === 'array' || type === 'map') {
+      const key = type === 'array' ? 'items' : 'values';
+      if (json[key] === undefined) reject(scope, `the ${type} has no "${key}"`);
+      const element = this.#type(json[key], scope);
+      return { type: { kind: type, element: element.type }, json: ordered({ type, [key]: element.json }, attributes) };
+    }
+    const found = this.#lookUp(type, scope);
+    const isBare = 'fullName' in found.type || Object.keys(attributes).length === 0;
+    return isBare ? found : { type: found.type, json: { type, ...attributes } };
+  }
+
+  #lookUp(name: string, scope: Scope): Parsed {
+    const kind = primitives.find((primitive) => primitive === name);
+    if (kind !== undefined) return { type: { kind }, json: name };
+    const type = this.#types.get(qualify(name, scope.namespace)) ?? this.#types.get(name);
+    if (type === undefined) reject(scope, `unknown type ${excerpt(name)}; define it first or add a reference to it`);
+    return { type, json: type.fullName.includes('.') ? abbreviate(type.fullName, scope.namespace) : name };
+  }
+
+  #union(json: readonly unknown[], scope: Scope): Parsed {
+    const branches = new Map<string, AvroType>();
+    const canonical = json.map((item) => {
+      const branch = this.#type(item, scope);
+      const name = typeName(branch.type);
+      if (branch.type.kind === 'union') reject(scope, 'a union cannot directly contain another union');
+      if (branches.has(name)) reject(scope, `the union contains ${name} twice`);
+      branches.set(name, branch.type);
+      return branch.json;
+    });
+    return { type: { kind: 'union', branches }, json: canonical };
+  }
+
+  #named(json: JsonObject, outer: Scope): Parsed {
+    const { type: kind, name: written, namespace: declared, doc, aliases: _, ...attributes } = json;
+    const writtenNamespace = declared ?? outer.namespace;
+    if (typeof written !== 'string' || typeof writtenNamespace !== 'string') {
+      reject(outer, `the ${String(kind)} needs a name and an optional namespace as strings, got ${excerpt(written)}`);
+    }
+    const fullName = qualify(written, writtenNamespace);
+    if (fullName.length > maxNameLength) reject(outer, `${excerpt(fullName)} exceeds ${maxNameLength} characters`);
+    for (const part of fullName.split('.')) checkName(part, outer, `name ${excerpt(fullName)}`);
+    if (primitives.some((primitive) => primitive === fullName)) reject(outer, `${fullName} is a primitive type`);
+    if (this.#defined.has(fullName)) reject(outer, `the type ${fullName} is defined twice`);
+    this.#defined.add(fullName);
+    const dot = fullName.lastIndexOf('.');
+    const [namespace, name] = [fullName.slice(0, Math.max(dot, 0)), fullName.slice(dot + 1)];
+    const scope = { namespace, path: name, depth: outer.depth };
+    const aliases = aliasesOf(json, scope).map((alias) => qualify(alias, namespace));
+    const names = { name, fullName, aliases };
+    const { type, json: body } =
+      kind === 'enum' || kind === 'fixed'
+        ? (kind === 'enum' ? parseEnum : parseFixed)(json, names, scope)
+        : this.#record(json, names, scope);
+    this.#types.set(fullName, type);
+    const head = { type: kind, name, namespace: namespace === outer.namespace ? undefined : namespace };
+    const tail = { aliases: aliases.length > 0 ? aliases.map((alias) => abbreviate(alias, namespace)) : undefined };
+    return { type, json: { ...ordered({ ...head, doc: doc ?? undefined, ...body }, attributes), ...tail } };
+  }
+
+  #record({ fields }: JsonObject, names: Name, outer: Scope): { type: NamedType; json: JsonObject } {
+    if (!Array.isArray(fields)) reject(outer, `"fields" must be an array, got ${excerpt(fields)}`);
+    const record: RecordType = { kind: 'record', ...names, fields: new Map() };
+    this.#types.set(names.fullName, record);
+    const canonical = fields.map((field: unknown) => {
+      if (!isObject(field)) reject(outer, `a field must be an object, got ${excerpt(field)}`);
+      const { name, type: written, doc, default: value, order = 'ascending' } = field;
+      checkName(name, outer, `field name ${excerpt(name)}`);
+      const scope = { ...outer, path: `${names.name}.${name}` };
+      if (record.fields.has(name)) reject(scope, 'the field is defined twice');
+      if (typeof order !== 'string' || !/^(ascending|descending|ignore)$/i.test(order)) {
+        reject(scope, `"order" must be ascending, descending or ignore, got ${excerpt(order)}`);
+      }
+      const { type, json } = this.#type(written, scope);
+      const aliases = aliasesOf(field, scope);
+      record.fields.set(name, { name, aliases, type, hasDefault: value !== undefined });
+      if (value !== undefined) this.#defaults.push({ type, value, scope });
+      const sorting = order.toLowerCase() === 'ascending' ? undefined : order.toLowerCase();
+      const known = { name, type: json, doc: doc ?? undefined, default: value, order: sorting };
+      return ordered({ ...known, aliases: aliases.length > 0 ? aliases : undefined }, field);
+    });
+    return { type: record, json: { fields: canonical } };
+  }
+
+  #accepts(type: AvroType, value: unknown): boolean {
+    this.#budget.spend();
+    switch (type.kind) {
+      case 'null':
+        return value === null;
+      case 'boolean':
+        return typeof value === 'boolean';
+      case 'int':
+      case 'long':
+        return integerOf(value, type.kind === 'int' ? 32 : 64) !== undefined;
+      case 'float':
+      case 'double':
+        return rawJson.isRawJSON(value) || value === 'NaN' || value === 'Infinity' || value === '-Infinity';
+      case 'bytes':
+      case 'string':
+      case 'fixed':
+        return typeof value === 'string';
+      case 'enum':
+        return typeof value === 'string' && type.symbols.has(value);
+      case 'array':
+        return Array.isArray(value) && value.every((item) => this.#accepts(type.element, item));
+      case 'map':
+        return isObject(value) && Object.values(value).every((item) => this.#accepts(type.element, item));
+      case 'union':
+        return type.branches.values().some((branch) => this.#accepts(branch, value));
+      default:
+        this.#budget.spend(type.fields.size);
+        return (
+          isObject(value) &&
+          type.fields.values().every(({ name, type: fieldType, hasDefault }) => {
+            return Object.hasOwn(value, name) ? this.#accepts(fieldType, value[name]) : hasDefault;
+          })
+        );
+    }
+  }
+}
+
+function parseEnum(json: JsonObject, names: Name, scope: Scope): { type: NamedType; json: JsonObject } {
+  const [written, fallback] = [json['symbols'], json['default'] ?? undefined];
+  if (!Array.isArray(written)) reject(scope, `"symbols" must be an array, got ${excerpt(written)}`);
+  const symbols = new Set<string>();
+  for (const symbol of written as unknown[]) {
+    checkName(symbol, scope, `symbol ${excerpt(symbol)}`);
+    if (symbols.has(symbol)) reject(scope, `the symbol ${symbol} is defined twice`);
+    symbols.add(symbol);
+  }
+  const hasDefault = fallback !== undefined;
+  if (hasDefault && !symbols.has(fallback as string)) reject(scope, `the default ${excerpt(fallback)} is not a symbol`);
+  return { type: { kind: 'enum', ...names, symbols, hasDefault }, json: { symbols: written, default: fallback } };
+}
+
+function parseFixed(json: JsonObject, names: Name, scope: Scope): { type: NamedType; json: JsonObject } {
+  const size = Number(integerOf(json['size'], 32) ?? -1);
+  if (size < 0) reject(scope, `"size" must be a non-negative integer, got ${excerpt(json['size'])}`);
+  return { type: { kind: 'fixed', ...names, size }, json: { size } };
+}
+
+/** Numbers keep their source text, so that 64-bit defaults survive. */
+function parseJson(text: string): unknown {
+  if (measureJson(text).depth > maxJsonDepth) {
+    throw new InvalidSchemaError(`the JSON is nested more than ${maxJsonDepth} levels deep`);
+  }
+  try {
+    return JSON.parse(text, (_key, value: unknown, context?: { source: string }) => {
+      return typeof value === 'number' && context !== undefined ? rawJson.rawJSON(context.source) : value;
+    });
+  } catch (error) {
+    throw new InvalidSchemaError(`the schema is not valid JSON: ${(error as SyntaxError).message}`);
+  }
+}
+
+function integerOf(value: unknown, bits: number): bigint | undefined {
+  if (!rawJson.isRawJSON(value) || !/^-?\d{1,19}$/.test(value.rawJSON)) return undefined;
+  const integer = BigInt(value.rawJSON);
+  return BigInt.asIntN(bits, integer) === integer ? integer : undefined;
+}
+
+/** Returns the known attributes in their order, followed by the custom ones. */
+function ordered(known: JsonObject, all: JsonObject): JsonObject {
+  return { ...known, ...all, ...known };
+}
+
+function aliasesOf(json: JsonObject, scope: Scope): string[] {
+  const aliases = json['aliases'] ?? [];
+  if (Array.isArray(aliases) && aliases.every((alias) => typeof alias === 'string')) return [...new Set(aliases)];
+  return reject(scope, `"aliases" must be an array of strings, got ${excerpt(aliases)}`);
+}
+
+function qualify(name: string, namespace: string): string {
+  return name.includes('.') || namespace === '' ? name.replace(/^\./, '') : `${namespace}.${name}`;
+}
+
+/** Returns the shortest spelling that {@link qualify} turns back into the full name. */
+function abbreviate(fullName: string, namespace: string): string {
+  const name = fullName.slice(fullName.lastIndexOf('.') + 1);
+  if (qualify(name, namespace) === fullName && !primitives.some((primitive) => primitive === name)) return name;
+  return name === fullName && namespace !== '' ? `.${name}` : fullName;
+}
+
+function checkName(name: unknown, scope: Scope, description: string): asserts name is string {
+  if (typeof name === 'string' && /^[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name)) return;
+  reject(scope, `invalid ${description}: use letters, digits and underscores, and do not start with a digit`);
+}
+
+function reject({ path }: Scope, problem: string): never {
+  throw new InvalidSchemaError(`at ${path}: ${problem}`);
+}

@@ -1,0 +1,102 @@
+/** The jobs of the registry's worker. Their results are bounded, because the broker's main thread receives them. */
+import { createHash } from 'node:crypto';
+import { formatGuid } from '../core/decisions.ts';
+import { sortProperties } from '../core/json.ts';
+import { checkSchemaSize, contractOf } from '../core/queries.ts';
+import type { LiveSchema, SchemaContent } from '../core/records.ts';
+import { RegistryError } from '../core/registry-error.ts';
+import { InvalidSchemaError, StepBudget, type SchemaFormat, type SchemaSource, type SchemaType } from './format.ts';
+
+const maxMessages = 20;
+const maxMessageLength = 1000;
+
+const loaders: Record<SchemaType, () => Promise<SchemaFormat>> = {
+  AVRO: async () => (await import('./avro/avro-format.ts')).avroFormat,
+  JSON: () => Promise.reject(new Error('not merged')),
+  PROTOBUF: () => Promise.reject(new Error('not merged')),
+};
+
+export interface Comparison {
+  readonly candidate: SchemaSource;
+  readonly previous: SchemaSource;
+  /** The name of `previous` in messages, such as `version 3`. */
+  readonly previousName: string;
+  readonly isBackward: boolean;
+  readonly isForward: boolean;
+  readonly isLenient: boolean;
+}
+
+/** A job's result, or the reason why the schema is invalid. An error would lose its class between threads. */
+export type JobResult<Value> = { readonly value: Value } | { readonly problem: string };
+
+export const schemaJobs = {
+  /** Loads a format. This is a job of its own, so that a failure is not blamed on a schema. */
+  load: async (type: SchemaType): Promise<void> => void (await loaders[type]()),
+
+  /** Returns the schema in the form that the registry stores. */
+  identify: (content: SchemaContent, source: SchemaSource, normalizes: boolean): Promise<JobResult<LiveSchema>> =>
+    run(content.type, (format, budget) => {
+      const { canonical, normalized } = format.parse(source, budget);
+      const text = normalizes ? normalized : canonical;
+      checkSchemaSize({ ...source, text });
+      const contract = content.contract && JSON.stringify(contractOf(content), sortProperties);
+      const references = content.references.map(({ name, subject, version, id }) => [name, subject, version, id]);
+      const hash = (...parts: unknown[]): string =>
+        createHash('sha256')
+          .update(JSON.stringify([content.type, contract, ...parts]))
+          .digest('hex');
+      return {
+        fingerprint: hash(text, references),
+        normalizedFingerprint: hash(normalized, references.map((parts) => JSON.stringify(parts)).sort()),
+        guid: guidOf({ ...content, text, contract }),
+        content: { ...content, text },
+      };
+    }),
+
+  serialize: (type: SchemaType, source: SchemaSource): Promise<JobResult<string>> =>
+    run(type, (format, budget) => format.parse(source, budget).serialized ?? source.text),
+
+  /** Returns a message for each incompatibility. */
+  compare: (type: SchemaType, comparison: Comparison): Promise<JobResult<string[]>> =>
+    run(type, (format, budget) => {
+      const { previousName, isBackward, isForward, isLenient } = comparison;
+      const candidate = { name: 'the new schema', schema: format.parse(comparison.candidate, new StepBudget()) };
+      const previous = { name: previousName, schema: format.parse(comparison.previous, new StepBudget()) };
+      const check = (reader: typeof candidate, writer: typeof candidate): string[] =>
+        format.compare(reader.schema, writer.schema, { budget, isLenient }).map(({ type, path, description }) => {
+          return `${type} at ${path} (reader: ${reader.name}, writer: ${writer.name}): ${description}`;
+        });
+      const messages = [isBackward ? check(candidate, previous) : [], isForward ? check(previous, candidate) : []];
+      return messages.flat().slice(0, maxMessages).map(shorten);
+    }),
+};
+
+export type SchemaJobs = typeof schemaJobs;
+
+async function run<Value>(
+  type: SchemaType,
+  job: (format: SchemaFormat, budget: StepBudget) => Value,
+): Promise<JobResult<Value>> {
+  const format = await loaders[type]();
+  try {
+    return { value: job(format, new StepBudget()) };
+  } catch (error) {
+    // A RangeError is a stack overflow or an oversized string.
+    if (error instanceof RangeError) return { problem: `the schema is too complex: ${error.message}` };
+    if (error instanceof InvalidSchemaError || error instanceof RegistryError) return { problem: shorten(error.message) };
+    throw error;
+  }
+}
+
+function shorten(message: string): string {
+  return message.length > maxMessageLength ? `${message.slice(0, maxMessageLength)}…` : message;
+}
+
+/** Returns the GUID that Confluent's registry gives the same text and references. */
+function guidOf({ text, references, contract = '' }: SchemaContent): string {
+  const hash = createHash('md5').update(text);
+  for (const { name, subject, version } of references) {
+    hash.update(name).update(subject).update(version.toString(16).padStart(8, '0'), 'hex');
+  }
+  return formatGuid(hash.update(contract).digest('hex'));
+}

@@ -1,0 +1,101 @@
+import type { Scheduler } from '@tidelog/core';
+import type { ApiRequest } from './core/api-request.ts';
+import { maxComparedBytes } from './core/limits.ts';
+import { checkSchemaSize, metadataProperty, resolveReference, schemaOf } from './core/queries.ts';
+import { sourceBytes, sourceOf } from './core/queries.ts';
+import type { LiveSchema, SchemaContent, Version } from './core/records.ts';
+import { fail } from './core/registry-error.ts';
+import type { RegistryState } from './core/registry-state.ts';
+import type { Ticket } from './fair-queue.ts';
+import type { SchemaSource, SchemaType } from './formats/format.ts';
+import type { JobResult } from './formats/schema-jobs.ts';
+import type { SchemaThread, SchemaWorker } from './formats/schema-thread.ts';
+
+interface Dependencies {
+  readonly request: ApiRequest;
+  readonly ticket: Ticket;
+  readonly state: RegistryState;
+  readonly thread: SchemaThread;
+  readonly scheduler: Scheduler;
+}
+
+/** The schema work of one request. It keeps the worker's results, so that a retry after a conflict is cheap. */
+export class RequestSchemas {
+  readonly #deps: Dependencies;
+  readonly #results = new Map<string, unknown>();
+
+  constructor(dependencies: Dependencies) {
+    this.#deps = dependencies;
+  }
+
+  /** Parses the schema in the request's body. */
+  submitted(normalizes: boolean): Promise<LiveSchema> {
+    const { request, state } = this.#deps;
+    const { submission } = request;
+    // Authorize first, so that the response does not reveal whether a subject exists.
+    for (const { subject } of submission.references) request.authorize('DESCRIBE', subject);
+    const references = submission.references.map((reference) => resolveReference(state, reference));
+    const content = { ...submission, references };
+    const source = this.#sourceOf(content);
+    checkSchemaSize(source);
+    return this.#run([normalizes, references], content.type, (worker) => {
+      return worker.call('identify', content, source, normalizes);
+    });
+  }
+
+  /** Returns a schema's text in the format that the request names. */
+  async text({ content, fingerprint }: LiveSchema): Promise<string> {
+    if (content.type !== 'PROTOBUF' || this.#deps.request.query.get('format') !== 'serialized') return content.text;
+    const source = this.#sourceOf(content);
+    return await this.#run([fingerprint], content.type, (worker) => worker.call('serialize', content.type, source));
+  }
+
+  /**
+   * Compares a schema with a subject's versions as the subject's configuration demands, newest first. Returns the
+   * messages for the first version that is incompatible.
+   */
+  async incompatibilities({ content, fingerprint }: LiveSchema, versions: readonly Version[]): Promise<string[]> {
+    const { request, state, scheduler } = this.#deps;
+    const { compatibilityLevel: level, compatibilityPolicy, compatibilityGroup: group } = state.config(request.subject);
+    if (level === 'NONE') return [];
+    const [isBackward, isForward] = [!level.startsWith('FORWARD'), !level.startsWith('BACKWARD')];
+    const options = { isBackward, isForward, isLenient: compatibilityPolicy === 'LENIENT' };
+    const candidate = this.#sourceOf(content);
+    const ownGroup = group && metadataProperty(content, group);
+    let bytes = 0;
+    for (const version of versions.toReversed()) {
+      if (scheduler.mustYield) await scheduler.yield();
+      const old = schemaOf(state, version);
+      if (group && metadataProperty(old.content, group) !== ownGroup) continue;
+      const previousName = `version ${version.version}`;
+      if (old.content.type !== content.type) {
+        return [`SCHEMA_TYPE_CHANGED: the new schema is ${content.type}, but ${previousName} is ${old.content.type}`];
+      }
+      const previous = this.#sourceOf(old.content);
+      bytes += sourceBytes(candidate) + sourceBytes(previous);
+      if (bytes > maxComparedBytes) {
+        const fix = 'delete old versions or use a level that is not transitive';
+        fail('INVALID_SCHEMA', `the compatibility check would parse more than ${maxComparedBytes} bytes; ${fix}`);
+      }
+      const messages = await this.#run([fingerprint, old.fingerprint, options], content.type, (worker) => {
+        return worker.call('compare', content.type, { candidate, previous, previousName, ...options });
+      });
+      if (messages.length > 0 || !level.endsWith('TRANSITIVE')) return messages;
+    }
+    return [];
+  }
+
+  #sourceOf(content: SchemaContent): SchemaSource {
+    return sourceOf(this.#deps.state, content, (subject) => this.#deps.request.authorize('DESCRIBE', subject));
+  }
+
+  async #run<Value>(
+    inputs: unknown[],
+    type: SchemaType,
+    job: (worker: SchemaWorker) => Promise<JobResult<Value>>,
+  ): Promise<Value> {
+    const key = JSON.stringify(inputs);
+    if (!this.#results.has(key)) this.#results.set(key, await this.#deps.thread.run(this.#deps.ticket, type, job));
+    return this.#results.get(key) as Value;
+  }
+}
