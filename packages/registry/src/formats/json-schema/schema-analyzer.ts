@@ -169,12 +169,14 @@ export class SchemaAnalyzer {
 
   #branchesOf(schema: Schema): Branch[] {
     return cached(this.#branches, schema, () => {
+      if (subschema(schema, 'not') === anything) return [];
       const own = { kinds: kinds.filter((kind) => allowsKind(schema, kind)), schemas: [schema] };
       let branches = this.#product(
         [{ ...own, values: schema.get('enum')?.members }],
         [{ ...own, values: schema.get('const')?.members }],
       );
-      for (const part of subschemas(schema, '$ref', 'allOf')) branches = this.#product(branches, this.#branchesOf(part));
+      for (const part of subschemas(schema, '$ref', 'allOf'))
+        branches = this.#product(branches, this.#branchesOf(part));
       for (const union of ['anyOf', 'oneOf'].filter((keyword) => schema.has(keyword))) {
         const options = subschemas(schema, union);
         branches = options.flatMap((option) => this.#product(branches, this.#branchesOf(option)));
@@ -228,7 +230,7 @@ export class SchemaAnalyzer {
   /** The names in a keyword of all the schemas. */
   names(schemas: readonly Schema[], keyword: string): Set<string> {
     const names = schemas.flatMap((schema) => namesIn(schema, keyword));
-    this.#budget.spend(schemas.length + names.length);
+    this.#budget.spend(names.reduce((steps, name) => steps + 1 + (name.length >> 6), schemas.length));
     return new Set(names);
   }
 }

@@ -74,6 +74,7 @@ export class SchemaComparison {
     for (const [claim, prefix] of paths) {
       for (const finding of claim.findings) {
         const path = prefix + finding.path;
+        this.#options.budget.spend('cause' in finding ? 1 : (path.length + finding.description.length) >> 4);
         if ('cause' in finding) cached(paths, finding.cause, () => path);
         else found.set(path + finding.description, { ...finding, path });
         if (found.size === maxIncompatibilities) return [...found.values()];
@@ -86,6 +87,7 @@ export class SchemaComparison {
     this.#options.budget.spend(2 + schemas.length);
     const writers = [...new Set(schemas)];
     const claim = cached(this.#claims, this.#analyzer.keyOf([reader, ...writers]), () => {
+      this.#options.budget.spend(10);
       const created: Claim = { reader, writers, dependents: new Set(), findings: [] };
       if (reader !== anything) this.#pending.add(created);
       return created;
@@ -111,7 +113,8 @@ export class SchemaComparison {
       problem(type, `The writer may write ${describe(variant)}, which the reader's "${keyword}" does not allow.`);
     if (!allowsKind(reader, kind)) return [rejection('TYPE_NARROWED', 'type')];
     for (const keyword of ['enum', 'const']) {
-      if (reader.get(keyword)?.members?.has(constant?.[0] ?? '') === false) return [rejection('ENUM_NARROWED', keyword)];
+      if (reader.get(keyword)?.members?.has(constant?.[0] ?? '') === false)
+        return [rejection('ENUM_NARROWED', keyword)];
     }
     const findings = [
       ...this.#checkBounds(reader, variant),
@@ -158,7 +161,10 @@ export class SchemaComparison {
     // The meaning of these depends on all other keywords. The caller has found that the schema changed.
     const unevaluated = kind === 'object' ? 'unevaluatedProperties' : kind === 'array' ? 'unevaluatedItems' : '';
     if ((subschema(reader, unevaluated) ?? anything) === anything) return;
-    yield problem('KEYWORD_CHANGED', `The reader combines "${unevaluated}" with subschemas, and differs from the writer.`);
+    yield problem(
+      'KEYWORD_CHANGED',
+      `The reader combines "${unevaluated}" with subschemas, and differs from the writer.`,
+    );
   }
 
   *#checkObject(reader: Schema, variant: Variant): Generator<Finding> {
@@ -243,7 +249,9 @@ export class SchemaComparison {
   #excludes(variant: Variant, schema: Schema): boolean {
     if (this.#analyzer.isDisjoint(variant, schema)) return true;
     const { schemas } = variant;
-    const ruledOut = schemas.flatMap((writer) => subschemas(writer, 'not', 'oneOf')).filter((x) => !schemas.includes(x));
+    const ruledOut = schemas
+      .flatMap((writer) => subschemas(writer, 'not', 'oneOf'))
+      .filter((x) => !schemas.includes(x));
     this.#options.budget.spend(ruledOut.length);
     if (ruledOut.some((other) => this.#analyzer.isEqual(other, schema))) return true;
     // An instance of the variant can satisfy `other` only if they overlap, so the rest would not help.

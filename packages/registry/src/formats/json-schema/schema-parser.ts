@@ -110,7 +110,8 @@ export class SchemaParser {
     const { json, scope } = this.#document({ name: '', text });
     const links = [];
     // Resolving a pointer can parse a further subschema, which appends its own refs.
-    for (const ref of this.#refs) links.push({ ...ref, target: this.#resolve(ref.ref, inside(ref.scope, ref.keyword)) });
+    for (const ref of this.#refs)
+      links.push({ ...ref, target: this.#resolve(ref.ref, inside(ref.scope, ref.keyword)) });
     const normalized = normalizedText(json, this.#unordered);
     const identity = JSON.stringify([normalized, references]);
     for (const { schema, keyword, ref, target } of links) {
@@ -178,7 +179,12 @@ export class SchemaParser {
       if (!definition || (draft !== undefined && (draft < definition.first || draft > definition.last))) continue;
       if (name.startsWith('exclusive') && typeof value === 'boolean' && (draft ?? 4) === 4) continue;
       const isTuple = name === 'items' && Array.isArray(value) && draft !== 2020 && json.prefixItems === undefined;
-      const keyword = this.#keyword(name, value, isTuple ? 'an array of schemas' : definition.form, inside(scope, name));
+      const keyword = this.#keyword(
+        name,
+        value,
+        isTuple ? 'an array of schemas' : definition.form,
+        inside(scope, name),
+      );
       if (refKeywords.includes(name)) {
         this.#refs.push({ schema, keyword: name, ref: value as string, scope });
         hasRef = true;

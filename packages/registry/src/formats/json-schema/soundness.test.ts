@@ -52,11 +52,11 @@ function* edits(json: unknown, replacement: object, isSchema = true): Generator 
   if (typeof json !== 'object' || json === null) return;
   if (isSchema) yield { ...json, ...replacement };
   const entries = Object.entries(json);
-  const rebuild = (list: [string, unknown][]) => (Array.isArray(json) ? list.map(([, x]) => x) : Object.fromEntries(list));
+  const rebuild = (list: [string, unknown][]) =>
+    Array.isArray(json) ? list.map(([, x]) => x) : Object.fromEntries(list);
   for (const [index, [key, child]] of entries.entries()) {
     if (isSchema || entries.length > 1) yield rebuild(entries.toSpliced(index, 1));
-    if (isSchema && key === 'const') continue;
-    if (isSchema && key === 'enum') continue;
+    if (isSchema && ['const', 'enum', 'type', 'required'].includes(key)) continue;
     const isContainer = isSchema && (Array.isArray(child) || key === 'properties' || key === 'patternProperties');
     for (const edited of edits(child, replacement, !isContainer)) yield rebuild(entries.with(index, [key, edited]));
   }
