@@ -107,8 +107,8 @@ export class RegistryLog {
         const winner = this.#doubt?.winner;
         if (unresolved.has(winner)) return unresolved.get(winner) as Result;
         if (winner !== undefined) unresolved.clear();
-        // The rest of the batch is still to come, or compaction has removed its token. Deciding again is not safe.
-        else if (offset !== this.#doubt?.offset) continue;
+        // Compaction has removed the token, or the log was truncated. Deciding again could apply the write twice.
+        else if (offset !== this.#doubt?.offset) break;
       }
       const applied = this.#appliedRecords;
       const [proposal] = await Promise.allSettled([propose()]);

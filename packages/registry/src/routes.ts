@@ -273,7 +273,8 @@ async function registerSchema(context: Context): Promise<Reply> {
   if (!isImport && changes.length > 0) {
     const messages = await schemas.incompatibilities(submitted, state.versions(subject, false));
     const rule = `subject '${subject}' with compatibility level ${state.config(subject).compatibilityLevel}`;
-    if (messages.length > 0) fail('INCOMPATIBLE_SCHEMA', `the schema is incompatible with ${rule}: ${messages.join('; ')}`);
+    if (messages.length > 0)
+      fail('INCOMPATIBLE_SCHEMA', `the schema is incompatible with ${rule}: ${messages.join('; ')}`);
   }
   const { id, version } = result.version;
   return json({ id, version, ...describe(result.schema, await schemas.text(result.schema)) }, changes);

@@ -94,7 +94,11 @@ export class SchemaRegistryApi {
     const shared = { request, state: this.#log.state, scheduler: Scheduler.of(world) };
     const schemas = new RequestSchemas({ ...shared, ticket, thread: this.#thread });
     const context = { ...shared, schemas, minNextId: () => store.minNextId() };
-    const writer = { principal, hasQuota: method !== 'GET' && !permissions.altersCluster(), isDeleting: method === 'DELETE' };
+    const writer = {
+      principal,
+      hasQuota: method !== 'GET' && !permissions.altersCluster(),
+      isDeleting: method === 'DELETE',
+    };
     if (route.isImmutable) {
       try {
         return (await route.handle(context)).body;
@@ -127,6 +131,8 @@ export class SchemaRegistryApi {
       return { result, records };
     });
     if (route.operation === 'WRITE' && reply.changes?.length) this.#registrations++;
+    // Lookups by ID do not sync, and the client expects them to show its write. The write has succeeded in any case.
+    await this.#log.sync().catch(() => undefined);
     return reply.body;
   }
 

@@ -74,7 +74,12 @@ export class ApiRequest {
   get submission(): Submission {
     const { schema, schemaType, references, metadata, ruleSet } = this.#body;
     if (typeof schema !== 'string') invalid('INVALID_SCHEMA', 'schema', schema, 'the schema as a string');
-    const type = oneOf(schemaType === '' ? 'AVRO' : (schemaType ?? 'AVRO'), schemaTypes, 'schemaType', 'INVALID_SCHEMA');
+    const type = oneOf(
+      schemaType === '' ? 'AVRO' : (schemaType ?? 'AVRO'),
+      schemaTypes,
+      'schemaType',
+      'INVALID_SCHEMA',
+    );
     for (const [name, value] of Object.entries({ metadata, ruleSet })) {
       if (!isObject(value ?? {})) invalid('INVALID_SCHEMA', name, value, 'an object');
     }

@@ -12,7 +12,7 @@ const maxMessageLength = 1000;
 
 const loaders: Record<SchemaType, () => Promise<SchemaFormat>> = {
   AVRO: async () => (await import('./avro/avro-format.ts')).avroFormat,
-  JSON: () => Promise.reject(new Error('not merged')),
+  JSON: async () => (await import('./json-schema/json-schema-format.ts')).jsonSchemaFormat,
   PROTOBUF: () => Promise.reject(new Error('not merged')),
 };
 
@@ -83,7 +83,8 @@ async function run<Value>(
   } catch (error) {
     // A RangeError is a stack overflow or an oversized string.
     if (error instanceof RangeError) return { problem: `the schema is too complex: ${error.message}` };
-    if (error instanceof InvalidSchemaError || error instanceof RegistryError) return { problem: shorten(error.message) };
+    if (error instanceof InvalidSchemaError || error instanceof RegistryError)
+      return { problem: shorten(error.message) };
     throw error;
   }
 }

@@ -1,0 +1,93 @@
+/** Registries on a shared in-memory topic and in virtual time. */
+import { NodeTimers, SeededRandom, silentLogger, type Timers } from '@tidelog/core';
+import { onTestFinished } from 'vitest';
+import { schemaJobs } from '../formats/schema-jobs.ts';
+import type { SchemaWorker } from '../formats/schema-thread.ts';
+import type { Permissions } from '../messages.ts';
+import type { RegistryWorld } from '../registry-log.ts';
+import { SchemaRegistryApi } from '../schema-registry-api.ts';
+import { MemoryStore, MemoryTopic, type Faults } from './memory-store.ts';
+
+/** A world whose clock jumps to the next timer whenever no promise can make progress. */
+export class TestWorld implements RegistryWorld {
+  readonly random = new SeededRandom(1);
+  readonly clock = { monotonic: () => this.#now, wall: () => this.#now };
+  readonly timers: Timers = {
+    after: (delayMs, callback) => {
+      const timer = { at: this.#now + delayMs, callback };
+      this.#pending.add(timer);
+      this.#real.endOfTurn(() => this.#tick());
+      return { cancel: () => void this.#pending.delete(timer) };
+    },
+    endOfTurn: (callback) => this.#real.endOfTurn(callback),
+  };
+  readonly #real = new NodeTimers();
+  readonly #pending = new Set<{ at: number; callback: () => void }>();
+  #now = 0;
+
+  advance(ms: number): void {
+    this.#now += ms;
+    this.#tick();
+  }
+
+  /** Only `advance` reaches a timer that is more than ten seconds away. */
+  #tick(): void {
+    const [next] = [...this.#pending].sort((a, b) => a.at - b.at);
+    if (next === undefined || next.at > this.#now + 10_000) return;
+    this.#pending.delete(next);
+    this.#now = Math.max(this.#now, next.at);
+    next.callback();
+  }
+}
+
+/** Runs the worker's jobs in this thread, so that the order of events depends only on the seed. */
+export const inlineWorker: SchemaWorker = {
+  call: (name, ...args) => Reflect.apply(schemaJobs[name], undefined, args) as Promise<never>,
+  stop: () => Promise.resolve(),
+  close: () => Promise.resolve(),
+};
+
+export interface Caller {
+  readonly principal: string;
+  readonly permissions: Permissions;
+}
+
+const admin: Caller = { principal: 'User:admin', permissions: { onTopic: () => true, altersCluster: () => true } };
+
+/** Returns a principal without ALTER on the cluster. A grant is `OPERATION topic`, or a topic for all operations. */
+export function tenant(name: string, ...grants: string[]): Caller {
+  const onTopic = (operation: string, topic: string): boolean =>
+    ['*', topic, `${operation} ${topic}`].some((grant) => grants.includes(grant));
+  return { principal: `User:${name}`, permissions: { onTopic, altersCluster: () => false } };
+}
+
+export interface TestRegistry {
+  readonly api: SchemaRegistryApi;
+  readonly topic: MemoryTopic;
+  readonly world: TestWorld;
+  readonly faults: Faults;
+  /** Sends a request such as `GET /subjects`, and returns the parsed body. A string body is sent unchanged. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- the tests assert the shape of each response
+  readonly call: (line: string, body?: unknown, caller?: Caller) => Promise<any>;
+}
+
+export function startRegistry(
+  options: { topic?: MemoryTopic; world?: TestWorld; worker?: SchemaWorker } = {},
+): TestRegistry {
+  const { topic = new MemoryTopic(), world = new TestWorld(), worker = inlineWorker } = options;
+  const store = new MemoryStore(topic);
+  const api = new SchemaRegistryApi({ store, world, worker, logger: silentLogger });
+  onTestFinished(() => api.close());
+  const call = async (line: string, body: unknown = '', caller = admin): Promise<unknown> => {
+    const [method = '', url = ''] = line.split(' ');
+    const text = typeof body === 'string' ? body : JSON.stringify(body);
+    return JSON.parse((await api.handle({ method, url, body: text, ...caller })).body);
+  };
+  return { api, topic, world, faults: store.faults, call };
+}
+
+/** Returns the body of a request for an Avro record. A field is a name, for an int, or a complete definition. */
+export function record(name: string, ...fields: (string | object)[]): { schema: string } {
+  const definitions = fields.map((field) => (typeof field === 'string' ? { name: field, type: 'int' } : field));
+  return { schema: JSON.stringify({ type: 'record', name, fields: definitions }) };
+}
