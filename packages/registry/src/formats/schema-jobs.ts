@@ -13,7 +13,7 @@ const maxMessageLength = 1000;
 const loaders: Record<SchemaType, () => Promise<SchemaFormat>> = {
   AVRO: async () => (await import('./avro/avro-format.ts')).avroFormat,
   JSON: async () => (await import('./json-schema/json-schema-format.ts')).jsonSchemaFormat,
-  PROTOBUF: () => Promise.reject(new Error('not merged')),
+  PROTOBUF: async () => (await import('./protobuf/protobuf-format.ts')).protobufFormat,
 };
 
 export interface Comparison {
