@@ -232,6 +232,12 @@ describe('bad input', () => {
     expect(compare(doubling(number), doubling(integer))).toEqual([]);
   });
 
+  test('does not multiply a recursive union with itself', () => {
+    const link = { properties: { a: { $ref: '#' } } };
+    const writer = { ...link, required: ['a'], anyOf: times(4, () => ({ allOf: [link, link] })) };
+    expect(compare({ anyOf: [open({ a: {} }), { not: open({}) }] }, writer)).toEqual([]);
+  });
+
   test('stops an exponential comparison when the budget is spent', () => {
     const writer = parse({ allOf: times(40, (index) => ({ anyOf: [{ minimum: index }, { maximum: index }] })) });
     const options = { budget: new StepBudget(50_000), isLenient: false };

@@ -185,7 +185,13 @@ export class SchemaAnalyzer {
     });
   }
 
-  #intersect([first = anything, ...rest]: readonly Schema[]): Branch[] {
+  #intersect(schemas: readonly Schema[]): Branch[] {
+    // Several refs often lead to one union, whose branches must not be multiplied with each other.
+    const targets = schemas.map((schema) => {
+      const refs = schema.size === 1 ? subschemas(schema, '$ref') : [];
+      return refs.length === 1 ? refs[0]! : schema;
+    });
+    const [first = anything, ...rest] = new Set(targets);
     return rest.reduce((all, schema) => this.#product(all, this.#branchesOf(schema)), this.#branchesOf(first));
   }
 

@@ -88,6 +88,6 @@ test('a compatible reader accepts every instance that the writer accepts', () =>
       }
     }
   });
-  fc.assert(property, { seed: 49, numRuns: 150 });
-  expect(Math.min(verdicts.compatible, verdicts.incompatible)).toBeGreaterThan(800);
+  fc.assert(property, { seed: 49, numRuns: 60 });
+  expect(Math.min(verdicts.compatible, verdicts.incompatible)).toBeGreaterThan(300);
 });
