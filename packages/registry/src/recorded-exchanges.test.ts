@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { fromBinary } from '@bufbuild/protobuf';
+import { FileDescriptorProtoSchema, type DescriptorProto } from '@bufbuild/protobuf/wkt';
 import { silentLogger } from '@tidelog/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { SchemaRegistryApi } from './schema-registry-api.ts';
@@ -18,10 +20,25 @@ const exchanges = readFileSync(new URL('testdata/registry-exchanges.jsonl', impo
   .split('\n')
   .map((line) => JSON.parse(line) as Exchange);
 
+/** Returns the messages of a descriptor in their order, with the fields and the unqualified names of their types. */
+function outlineOf(base64: string): string {
+  const outline = ({ name, field, nestedType, options }: DescriptorProto): unknown => {
+    const fields = field.map((f) => [f.name, f.number, f.label, f.typeName.split('.').at(-1) || f.type]);
+    return [name, options?.mapEntry, fields, nestedType.map(outline)];
+  };
+  const file = fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, 'base64'));
+  return JSON.stringify([file.name, file.package, file.syntax, file.messageType.map(outline)]);
+}
+
 /** The differences that docs/compatibility.md lists. */
 function expectedOf({ method, path, status, response }: Exchange): object {
   if (method === 'POST' && /^\/subjects\/map(\?|$)/.test(path)) {
     return { status: 200, response: expect.objectContaining({ subject: 'map', version: 1, id: 11 }) };
+  }
+  if (path.endsWith('format=serialized')) {
+    const outline = outlineOf((response as { schema: string }).schema);
+    const schema = expect.toSatisfy((actual: string) => outlineOf(actual) === outline);
+    return { status, response: { ...response, schema } };
   }
   return { status, response: status === 200 ? response : { ...response, message: expect.any(String) } };
 }

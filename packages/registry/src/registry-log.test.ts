@@ -127,6 +127,18 @@ test("IDs start at the store's minimum", async () => {
   expect(await call('POST /subjects/u/versions', record('U'))).toMatchObject({ id: 10_001 });
 });
 
+test('a write is decided again if the minimum ID rises before the append', async () => {
+  const { call, faults } = startRegistry();
+  let syncs = 0;
+  // The second sync belongs to the attempt that appends. Its decision reads the minimum just before it rises.
+  faults.beforeSync = () => {
+    if (++syncs !== 2) return;
+    const values = [1, 1];
+    Object.defineProperty(faults, 'minNextId', { get: () => values.shift() ?? 10_000 });
+  };
+  expect(await call('POST /subjects/s/versions', record('R'))).toMatchObject({ id: 10_000 });
+});
+
 test('a lost schema fails only its subject, keeps its ID and can be imported again', async () => {
   const { topic } = await withTwoVersions();
   topic.records[topic.records.findIndex((entry) => entry?.key === '["schema",2]')] = { key: 'corrupt', value: '' };

@@ -110,10 +110,10 @@ export class RegistryLog {
         // Compaction has removed the token, or the log was truncated. Deciding again could apply the write twice.
         else if (offset !== this.#doubt?.offset) break;
       }
-      const applied = this.#appliedRecords;
+      const [applied, minNextId] = [this.#appliedRecords, this.#store.minNextId()];
       const [proposal] = await Promise.allSettled([propose()]);
       // The records that arrived meanwhile may have invalidated the decision, or be an earlier attempt of this write.
-      if (applied !== this.#appliedRecords) continue;
+      if (applied !== this.#appliedRecords || minNextId !== this.#store.minNextId()) continue;
       if (proposal.status === 'rejected') throw proposal.reason;
       const { result, records } = proposal.value;
       if (records === undefined) return result;

@@ -122,6 +122,20 @@ describe('identity', () => {
   });
 });
 
+describe('Protobuf', () => {
+  test('a descriptor finds the text that it was made from, in either format (Confluent #3477)', async () => {
+    const { call } = startRegistry();
+    const protobuf = (schema: string): object => ({ schemaType: 'PROTOBUF', schema: `syntax = "proto3"; ${schema}` });
+    await call('POST /subjects/b/versions', protobuf('package p; message B {}'));
+    const references = [{ name: 'b.proto', subject: 'b', version: 1 }];
+    const text = { ...protobuf('package p; import "b.proto"; message A { B b = 1; }'), references };
+    await call('POST /subjects/a/versions', text);
+    const { schema } = await call('GET /subjects/a/versions/1?format=serialized');
+    expect(Buffer.from(schema, 'base64').toString()).toContain('.p.B');
+    expect(await call('POST /subjects/a?format=serialized', { ...text, schema })).toMatchObject({ id: 2, schema });
+  });
+});
+
 describe('references', () => {
   test('a referenced version is protected until its referrers are deleted in the same way', async () => {
     const { call } = startRegistry();
@@ -397,10 +411,13 @@ describe('bad input and limits', () => {
     expect(await add(0, eve)).toEqual(error(429, 'bytes per second'));
     world.advance(10_000);
     expect(await add(0, eve)).toHaveProperty('id');
-    for (let index = 16; index < 64; index++) expect(await add(index)).toHaveProperty('id');
+    expect(await add(16)).toHaveProperty('id');
+    // A record of an unknown kind counts too. This one leaves half a MiB.
+    const data = 'x'.repeat(api.stats().maxBytes - api.stats().bytes - 2 ** 19);
+    registry.topic.records.push({ key: '["future"]', value: `{"owner":"","data":"${data}"}` });
     expect(await add(64)).toEqual(error(42205, 'the registry would use'));
     expect(await call('GET /schemas')).toEqual(error(422, 'offset and limit'));
-    expect(await call('GET /schemas?offset=62&limit=5')).toHaveLength(2);
+    expect(await call('GET /schemas?offset=15&limit=5')).toHaveLength(2);
     const { bytes } = api.stats();
     expect(await purge(registry, 's1')).toEqual([1]);
     expect(api.stats().bytes).toBeLessThan(bytes - 1_040_000);

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { formatGuid } from '../core/decisions.ts';
 import { sortProperties } from '../core/json.ts';
+import { maxResponseBytes } from '../core/limits.ts';
 import { checkSchemaSize, contractOf } from '../core/queries.ts';
 import type { LiveSchema, SchemaContent } from '../core/records.ts';
 import { RegistryError } from '../core/registry-error.ts';
@@ -54,7 +55,11 @@ export const schemaJobs = {
     }),
 
   serialize: (type: SchemaType, source: SchemaSource): Promise<JobResult<string>> =>
-    run(type, (format, budget) => format.parse(source, budget).serialized ?? source.text),
+    run(type, (format, budget) => {
+      const { serialized = source.text } = format.parse(source, budget);
+      if (serialized.length <= maxResponseBytes) return serialized;
+      throw new InvalidSchemaError(`its descriptor has ${serialized.length} bytes; the limit is ${maxResponseBytes}`);
+    }),
 
   /** Returns a message for each incompatibility. */
   compare: (type: SchemaType, comparison: Comparison): Promise<JobResult<string[]>> =>
