@@ -235,7 +235,7 @@ describe('bad input', () => {
   test('does not multiply a recursive union with itself', () => {
     const link = { properties: { a: { $ref: '#' } } };
     const writer = { ...link, required: ['a'], anyOf: times(4, () => ({ allOf: [link, link] })) };
-    expect(compare({ anyOf: [open({ a: {} }), { not: open({}) }] }, writer)).toEqual([]);
+    expect(compare(link, writer)).toEqual([]);
   });
 
   test('stops an exponential comparison when the budget is spent', () => {
