@@ -397,7 +397,7 @@ describe('bad input and limits', () => {
     expect(await call(register, { ...large('R', 600_000), references })).toEqual(error(42201, 'limit is 1048576'));
   });
 
-  test('principals have a share and a write rate, the registry has a size, and deletion is always possible', async () => {
+  test('shares, write rates and the total size limit registration, but not deletion', async () => {
     const registry = startRegistry();
     const { call, api, world } = registry;
     const eve = tenant('eve', '*');

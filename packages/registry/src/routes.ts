@@ -187,15 +187,13 @@ function listIdsOfGuid(context: Context): Promise<Reply> {
 }
 
 function listUses(context: Context, hasVersions: boolean): Promise<Reply> {
-  const { request, state } = context;
   const { id } = preferredUse(context, idsInPath(context));
-  const includesDeleted = request.flag('deleted');
-  const uses = state.usesOf(id).filter(({ deleted }) => includesDeleted || !deleted);
-  return list(context, uses.sort(compareVersions).entries(), ([index, { subject, version }]) => {
-    if (!request.mayRead(subject)) return undefined;
-    if (hasVersions) return { subject, version };
-    return uses[index - 1]?.subject === subject ? undefined : subject;
-  });
+  const uses = visibleIn(context, (versions) => versions.filter((use) => use.id === id).slice(hasVersions ? 0 : -1));
+  return list(
+    context,
+    uses,
+    (use) => use && (hasVersions ? { subject: use.subject, version: use.version } : use.subject),
+  );
 }
 
 /** Returns the versions of a subject that a list of all subjects or schemas shows. */
@@ -212,12 +210,14 @@ function listSubjects(context: Context): Promise<Reply> {
   });
 }
 
+/** Selects from each subject's visible versions. An undefined item follows each subject, so that `list` can yield. */
+function visibleIn(context: Context, select: (versions: Version[]) => Version[]): Iterable<Version | undefined> {
+  return [...context.state.subjects].values().flatMap((name) => [...select(visibleVersions(context, name)), undefined]);
+}
+
 function listSchemas(context: Context): Promise<Reply> {
   const { request, state } = context;
-  // An undefined item after each subject lets `list` yield even if no version is visible.
-  const versions = [...state.subjects].values().flatMap((subject) => {
-    return [...visibleVersions(context, subject).slice(request.flag('latestOnly') ? -1 : 0), undefined];
-  });
+  const versions = visibleIn(context, (all) => all.slice(request.flag('latestOnly') ? -1 : 0));
   return list(context, versions, (version) => {
     const schema = version && state.schema(version.id);
     return schema?.content && { ...version, ...describe(schema as LiveSchema) };

@@ -39,7 +39,7 @@ export interface RegistryStats {
   readonly conflicts: number;
 }
 
-/** Confluent's Schema Registry REST API as one function from request to response. See docs/design/schema-registry.md. */
+/** Confluent's Schema Registry REST API as a function from request to response. See docs/design/schema-registry.md. */
 export class SchemaRegistryApi {
   readonly #options: SchemaRegistryApiOptions;
   readonly #log: RegistryLog;

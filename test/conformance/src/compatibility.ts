@@ -136,29 +136,32 @@ const differences = `## Deliberate differences
 
 const schemaRegistry = `## Schema registry
 
-The [schema registry](design/schema-registry.md) serves Confluent's REST API. A test replays 84 recorded exchanges with
-Confluent Schema Registry 8.3.1. The statuses, error codes, IDs, GUIDs and bodies match, with these exceptions:
+The [schema registry](design/schema-registry.md) serves Confluent's REST API. A test replays 84 recorded exchanges
+with Confluent Schema Registry 8.3.1. The statuses, error codes, IDs, GUIDs and bodies match, with these
+exceptions:
 
-- **A lookup with a Protobuf descriptor finds the text that the descriptor was made from.** Confluent returns 40403 in two
-  of the exchanges, even with \`normalize=true\`. Clients that send descriptors could then not use a schema that a Java
-  client has registered.
-- **\`format=serialized\` returns a complete descriptor**, with qualified type names, labels and JSON names as \`protoc\`
-  writes them. Confluent's descriptor has the same messages in the same order, but leaves those to the client to infer.
+- **A lookup with a Protobuf descriptor finds the text that the descriptor was made from.** Confluent returns
+  40403 in two of the exchanges, even with \`normalize=true\`. Clients that send descriptors could then not use a
+  schema that a Java client has registered.
+- **\`format=serialized\` returns a complete descriptor**, with qualified type names, labels and JSON names as
+  \`protoc\` writes them. Confluent's descriptor has the same messages in the same order, but leaves those to the
+  client to infer.
 - **Error messages have other wording.** An incompatibility names the field and the version.
 
-Avro compatibility matches 500 recorded verdicts of Apache Avro. For a problem inside a union, Tidelog reports the
-problem and its field, where Apache Avro reports the union.
+Avro compatibility matches 500 recorded verdicts of Apache Avro. Some reasons are more specific: Tidelog reports a
+problem inside a union rather than the union, and a missing enum field as missing rather than as a type mismatch.
 
 These differences are outside the recorded exchanges:
 
-- **Contexts, exporters, aliases, and default or override metadata and rule sets** are not supported, and requests for
-  them fail. \`/contexts\` lists only the default context, and a resource has no associations.
-- **\`metadata\` and \`ruleSet\` are stored and returned unchanged.** A version does not inherit them from its predecessor, and
-  the registry runs no rules. The GUID of such a schema can differ from Confluent's, so an import accepts a \`guid\`.
-- **An import validates its schema, and cannot give a hard-deleted ID to another schema.** Old records may still carry
-  that ID.
-- **A schema cannot be deleted permanently while a soft-deleted schema refers to it**, because the soft-deleted schema can
-  still be read by its ID.
+- **Contexts, exporters, aliases, and default or override metadata and rule sets** are not supported, and requests
+  for them fail. \`/contexts\` lists only the default context, and a resource has no associations.
+- **\`metadata\` and \`ruleSet\` are stored and returned unchanged.** A version does not inherit them from its
+  predecessor, and the registry runs no rules. The GUID of such a schema can differ from Confluent's, so an import
+  accepts a \`guid\`.
+- **An import validates its schema, and cannot give a hard-deleted ID to another schema.** Old records may still
+  carry that ID.
+- **A schema cannot be deleted permanently while a soft-deleted schema refers to it**, because the soft-deleted
+  schema can still be read by its ID.
 - **Subjects use the ACLs of topics**, and sizes have [limits](design/schema-registry.md#limits).`;
 
 const composeHead = `## Docker Compose files

@@ -9,7 +9,7 @@ function intercept(before: (name: string, args: string) => unknown, worker = inl
   return {
     call: async (name, ...args) => {
       await before(name, JSON.stringify(args));
-      return await worker.call(name, ...args);
+      return worker.call(name, ...args) as never;
     },
     stop: () => worker.stop(),
     close: () => worker.close(),
