@@ -1,4 +1,11 @@
 /** TLS, SASL authentication, authorization and quotas. */
+export {
+  Authenticator,
+  type AuthenticationFailure,
+  type AuthenticationOptions,
+  type Caller,
+} from './authentication/authenticator.ts';
+export { checkOrigin } from './authentication/core/origin-guard.ts';
 export { createTokenValidator } from './authentication/bearer-tokens.ts';
 export type { FirstImage } from './authentication/first-image.ts';
 export {

@@ -1,10 +1,14 @@
 /** Checks the origin and the credentials of every admin API request, and logs rejected requests. */
 import { must, PerClientLog, type Logger, type World } from '@tidelog/core';
-import { canonicalHost } from '@tidelog/security';
+import {
+  canonicalHost,
+  checkOrigin,
+  type AuthenticationFailure,
+  type Authenticator,
+  type Caller,
+} from '@tidelog/security';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Problem, SignInMethod } from '../api/problem.ts';
-import type { Authenticator, Caller, Failure } from './authenticator.ts';
-import { rejectionOf } from './core/guard.ts';
 import { sendProblem } from './replies.ts';
 
 export interface AccessOptions {
@@ -28,7 +32,7 @@ export function protect(api: FastifyInstance, options: AccessOptions): CallerOf 
   api.addHook('onRequest', async (request, reply) => {
     const { method, url, headers, socket } = request;
     const host = canonicalHost(socket.remoteAddress ?? '');
-    const reject = ({ reason, user }: Pick<Failure, 'reason' | 'user'>, problem: Problem): unknown => {
+    const reject = ({ reason, user }: Pick<AuthenticationFailure, 'reason' | 'user'>, problem: Problem): unknown => {
       const fields = { host, method, url, reason, ...(user !== undefined && { user }) };
       const key = `${problem.title} ${user}`;
       rejections.write({ level: 'warn', client: host, key, fields, message: 'admin API request rejected' });
@@ -36,7 +40,7 @@ export function protect(api: FastifyInstance, options: AccessOptions): CallerOf 
     };
     reply.header('cache-control', 'no-store');
     const site = headers['sec-fetch-site']?.toString();
-    const rejection = rejectionOf({ host: headers.host, origin: headers.origin, site }, allowedHosts);
+    const rejection = checkOrigin({ host: headers.host, origin: headers.origin, site }, allowedHosts);
     if (rejection !== undefined) return reject({ reason: rejection.detail }, rejection);
     const caller = await authenticator.authenticate(headers.authorization);
     if ('principal' in caller) return void accepted.set(request, caller);
@@ -53,7 +57,7 @@ const instructions: Readonly<Record<SignInMethod, string>> = {
   token: 'a token in the header "Authorization: Bearer"',
 };
 
-function problemOfFailure({ kind }: Failure, methods: readonly SignInMethod[]): Problem {
+function problemOfFailure({ kind }: AuthenticationFailure, methods: readonly SignInMethod[]): Problem {
   if (kind === 'overloaded') {
     const detail = 'Too many password checks are in progress. Retry later, or use a session token';
     return { title: 'TOO_MANY_REQUESTS', status: 429, detail };

@@ -7,10 +7,17 @@
  * API run in a worker thread (../worker).
  */
 import { addressText, isLoopback } from '@tidelog/core';
-import { httpsOptions, listen, listenFailure, type HttpListener, type UnreadResponses } from '@tidelog/security';
+import {
+  Authenticator,
+  httpsOptions,
+  listen,
+  listenFailure,
+  type AuthenticationOptions,
+  type HttpListener,
+  type UnreadResponses,
+} from '@tidelog/security';
 import type { FastifyError, FastifyInstance } from 'fastify';
 import type { BackendOptions } from '../worker/backend-proxy.ts';
-import { Authenticator, type AuthenticationOptions } from './authenticator.ts';
 import { addNotFoundHandler, maxBodyBytes, problemOfHttpError, sendProblem } from './replies.ts';
 
 export interface AdminOptions extends BackendOptions {

@@ -9,9 +9,14 @@ import { BoundedWorker, WorkerError, workerFile } from '@tidelog/core/worker';
 import type { AclImage } from '@tidelog/metadata';
 import type { ConnectionSecurity } from '@tidelog/net';
 import type { RemoteLog } from '@tidelog/operations';
-import { canonicalHost, type AuthorizerSettings, type ClientQuotas } from '@tidelog/security';
+import {
+  type Authenticator,
+  type Caller,
+  canonicalHost,
+  type AuthorizerSettings,
+  type ClientQuotas,
+} from '@tidelog/security';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { Authenticator, Caller } from '../admin/authenticator.ts';
 import { sendProblem } from '../admin/replies.ts';
 import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import type { EventHistory } from '../events/event-history.ts';

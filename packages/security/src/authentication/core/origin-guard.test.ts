@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { rejectionOf, type AdminRequest } from './guard.ts';
+import { checkOrigin, type RequestOrigin } from './origin-guard.ts';
 
-function judged(request: Partial<AdminRequest>, allowedHosts: readonly string[] = []): string {
+function judged(request: Partial<RequestOrigin>, allowedHosts: readonly string[] = []): string {
   const whole = { host: 'localhost:8090', origin: undefined, site: undefined, ...request };
-  return rejectionOf(whole, allowedHosts)?.title ?? 'allowed';
+  return checkOrigin(whole, allowedHosts)?.title ?? 'allowed';
 }
 
 test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost', '10.0.0.7:8090'])(

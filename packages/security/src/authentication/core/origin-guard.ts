@@ -1,18 +1,18 @@
 /**
- * Protects the admin API from other websites. Any page in the user's browser can send requests to localhost (CSRF), or
- * resolve its own name to the broker's address (DNS rebinding). Therefore a request must have a known Host header, and
- * it must not come from another origin. The body of a write request must also be JSON, which another site cannot send
- * without a CORS preflight.
+ * Protects the admin API and the schema registry from other websites. Any page in the user's browser can send requests
+ * to localhost (CSRF), or resolve its own name to the broker's address (DNS rebinding). Therefore a request must have a
+ * known Host header, and it must not come from another origin. The body of a write request must also be JSON, which
+ * another site cannot send without a CORS preflight.
  */
 
-export interface AdminRequest {
+export interface RequestOrigin {
   readonly host: string | undefined;
   readonly origin: string | undefined;
   /** The Sec-Fetch-Site header, in which the browser states where the request comes from. */
   readonly site: string | undefined;
 }
 
-export interface Rejection {
+interface Rejection {
   readonly status: 403;
   readonly title: string;
   readonly detail: string;
@@ -25,8 +25,8 @@ const ipAddress = /^(\d{1,3}(\.\d{1,3}){3}|\[[\da-f:.]+\])$/;
  * Returns the reason for rejecting a request, or undefined if it is allowed. `allowedHosts` lists the host names that
  * are allowed besides `localhost`. `*` allows all.
  */
-export function rejectionOf(
-  { host = '', origin, site }: AdminRequest,
+export function checkOrigin(
+  { host = '', origin, site }: RequestOrigin,
   allowedHosts: readonly string[],
 ): Rejection | undefined {
   const name = nameOf(host);
@@ -38,13 +38,13 @@ export function rejectionOf(
 
 function crossOrigin(source: string): Rejection {
   const detail =
-    `Cross-origin request from ${source} rejected. If the console is behind a proxy, configure it to forward the ` +
+    `Cross-origin request from ${source} rejected. If the broker is behind a proxy, configure it to forward the ` +
     'Host header';
   return { status: 403, title: 'OTHER_ORIGIN', detail };
 }
 
 function unknownName(name: string): Rejection {
-  const detail = `Host "${name}" is not allowed. If it is a name of this console, add it to admin.allowed.hosts`;
+  const detail = `Host "${name}" is not allowed. If it is a name of this broker, add it to admin.allowed.hosts`;
   return { status: 403, title: 'UNKNOWN_HOST', detail };
 }
 

@@ -1,14 +1,15 @@
 /**
- * Authenticates admin API requests from their Authorization header:
+ * Authenticates the requests of the admin API and the schema registry from their Authorization header:
  *
  *    Basic     the name and password of a PLAIN or SCRAM user
  *    Bearer    admin.token, a session token, or an OAuth token
  *
  * The web console exchanges the password for a session token, so that the browser does not store the password.
  */
+import { hash } from 'node:crypto';
 import { sleep, type Millis, type World } from '@tidelog/core';
-import { isSameSecret, type AuthenticatedUser, type UserAuthenticator, type UserVerdict } from '@tidelog/security';
-import type { SignInMethod } from '../api/problem.ts';
+import { isSameSecret } from '../secret-comparison.ts';
+import type { AuthenticatedUser, UserAuthenticator, UserVerdict } from './user-authenticator.ts';
 
 export interface AuthenticationOptions {
   /** The admin token and its principal (`admin.principal`), or undefined if no token is configured. */
@@ -23,7 +24,7 @@ export interface Caller extends AuthenticatedUser {
   readonly credential: 'none' | 'password' | 'session' | 'token';
 }
 
-export interface Failure {
+export interface AuthenticationFailure {
   readonly kind: 'missing' | 'invalid' | 'overloaded';
   /** Why authentication failed. The reason is logged but not sent to the client. */
   readonly reason: string;
@@ -46,6 +47,8 @@ export class Authenticator {
   readonly #options: AuthenticationOptions;
   /** The active sessions by token, oldest first. */
   readonly #sessions = new Map<string, Session>();
+  /** The latest valid credentials of each user. They bypass the queue, which anonymous clients can fill. */
+  readonly #verified = new Map<string, { readonly digest: string; readonly caller: Caller }>();
   #lastPasswordCheck: Promise<unknown> = Promise.resolve();
   #queuedPasswordChecks = 0;
 
@@ -59,7 +62,7 @@ export class Authenticator {
   }
 
   /** The kinds of credentials that can succeed. Empty if the cluster uses only client certificates and no token. */
-  get methods(): SignInMethod[] {
+  get methods(): ('password' | 'token')[] {
     const { token, users } = this.#options;
     return [
       ...(users?.acceptsPasswords === true ? (['password'] as const) : []),
@@ -67,7 +70,7 @@ export class Authenticator {
     ];
   }
 
-  async authenticate(authorization: string | undefined): Promise<Caller | Failure> {
+  async authenticate(authorization: string | undefined): Promise<Caller | AuthenticationFailure> {
     if (!this.isRequired) return anonymous;
     if (authorization === undefined) return { kind: 'missing', reason: 'no credentials' };
     const [, scheme = '', value = ''] = /^(\w+) +(\S.*)$/.exec(authorization) ?? [];
@@ -95,7 +98,7 @@ export class Authenticator {
     this.#sessions.delete(authorization?.split(' ').at(-1) ?? '');
   }
 
-  async #byToken(value: string): Promise<Caller | Failure> {
+  async #byToken(value: string): Promise<Caller | AuthenticationFailure> {
     const { token, users } = this.#options;
     if (token !== undefined && isSameSecret(value, token.value)) {
       return { principal: token.principal, credential: 'token', isValid: () => true };
@@ -106,17 +109,24 @@ export class Authenticator {
     return 'rejected' in verdict ? { kind: 'invalid', reason: verdict.rejected } : { ...verdict, credential: 'token' };
   }
 
-  async #byPassword(pair: string): Promise<Caller | Failure> {
+  async #byPassword(pair: string): Promise<Caller | AuthenticationFailure> {
     const { users, failedDelayMs } = this.#options;
     const colon = pair.indexOf(':');
     if (colon < 1) return { kind: 'invalid', reason: 'malformed Basic credentials' };
     const user = pair.slice(0, colon);
     if (users === undefined) return { kind: 'invalid', reason: 'no listener uses SASL', user };
+    const digest = hash('sha256', pair);
+    const known = this.#verified.get(user);
+    if (known !== undefined && isSameSecret(digest, known.digest) && known.caller.isValid()) return known.caller;
     if (this.#queuedPasswordChecks >= maxQueuedPasswordChecks) {
       return { kind: 'overloaded', reason: `${maxQueuedPasswordChecks} password checks are already queued`, user };
     }
     const verdict = await this.#enqueue(() => users.checkPassword(user, pair.slice(colon + 1)));
-    if (!('rejected' in verdict)) return { ...verdict, credential: 'password' };
+    if (!('rejected' in verdict)) {
+      const caller: Caller = { ...verdict, credential: 'password' };
+      this.#verified.set(user, { digest, caller });
+      return caller;
+    }
     await sleep(this.#world, failedDelayMs);
     return { kind: 'invalid', reason: verdict.rejected, user };
   }

@@ -1,7 +1,7 @@
 import { createNodeWorld } from '@tidelog/core';
-import { UserAuthenticator } from '@tidelog/security';
 import { expect, test } from 'vitest';
 import { Authenticator } from './authenticator.ts';
+import { UserAuthenticator } from './user-authenticator.ts';
 
 function start() {
   const time = { now: 0 };
@@ -58,4 +58,15 @@ test('the queue of password checks is bounded, and sessions do not wait for it',
   expect(await isAccepted(signIn('User:bob'))).toBe(true);
   expect((await Promise.all(checks)).slice(-2)).toMatchObject([{ principal: 'User:alice' }, { kind: 'overloaded' }]);
   expect(await isAccepted(password)).toBe(true);
+});
+
+const basic = (pair: string): string => `Basic ${Buffer.from(pair).toString('base64')}`;
+
+test('a user whose password was verified before is accepted while other clients fill the queue', async () => {
+  const { authenticator, isAccepted } = start();
+  expect(await isAccepted(basic('alice:pw'))).toBe(true);
+  const flood = Array.from({ length: 100 }, () => authenticator.authenticate(basic('mallory:guess')));
+  const [right, wrong] = [basic('alice:pw'), basic('alice:other')].map((one) => authenticator.authenticate(one));
+  expect([await right, await wrong]).toMatchObject([{ principal: 'User:alice' }, { kind: 'overloaded' }]);
+  await Promise.all(flood);
 });
