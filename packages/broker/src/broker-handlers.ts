@@ -38,7 +38,12 @@ import type { QueueManager } from './queue/queue-manager.ts';
 import type { ShareStateService } from './share-state-service.ts';
 import { shareHandlers } from './share/share-handlers.ts';
 import type { SharePartitionManager } from './share/share-partition-manager.ts';
-import { offsetsTopicSpec, shareStateTopicSpec, transactionTopicSpec } from './topics/coordinator-topics.ts';
+import {
+  offsetsTopicSpec,
+  schemaRegistryTopicSpec,
+  shareStateTopicSpec,
+  transactionTopicSpec,
+} from './topics/coordinator-topics.ts';
 import type { TopicCreation, TopicSpec } from './topics/topic-creation.ts';
 
 export interface BrokerParts {
@@ -107,6 +112,7 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
   const { world, logger, clientImage: image, authorizer, clusterId, settings, topicCreation } = parts;
   const pick = (count: number): number => world.random.below(count);
   const coordinators = coordinatorKinds(parts);
+  const internalTopics = [...coordinators.map(({ topic }) => topic), schemaRegistryTopicSpec(settings.current)];
   const isImageStale = (): boolean =>
     parts.replicas.withdrawal !== 'none' || parts.replicas.isolation.hasSessionExpired;
   return [
@@ -121,7 +127,7 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
       autoCreated: (name) => {
         // Internal topics are always created with their required configs, even if a Metadata request triggers their
         // creation.
-        const internal = coordinators.find(({ topic }) => topic.name === name)?.topic;
+        const internal = internalTopics.find((topic) => topic.name === name);
         return internal ?? (settings.current['auto.create.topics.enable'] ? plainTopic(name) : undefined);
       },
     }),

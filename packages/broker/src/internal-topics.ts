@@ -1,9 +1,18 @@
-/** Kafka's internal topics. Clients can read them but cannot produce to them. */
-const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state']);
+import { schemaRegistryTopic } from '@tidelog/metadata';
+
+/** The topics that only the brokers write. */
+const internalTopics = new Set([
+  '__consumer_offsets',
+  '__transaction_state',
+  '__share_group_state',
+  schemaRegistryTopic,
+]);
 
 export function isInternalTopic(topic: string): boolean {
   return internalTopics.has(topic);
 }
 
-/** The client ID with which Kafka's admin tools may produce to internal topics. */
-export const adminClientId = '__admin_client';
+/** Kafka's admin tools may produce to Kafka's internal topics with the client ID `__admin_client`. */
+export function acceptsProduce(topic: string, clientId: string | null): boolean {
+  return !isInternalTopic(topic) || (clientId === '__admin_client' && topic !== schemaRegistryTopic);
+}

@@ -56,6 +56,7 @@ import { isOwnBrokerUnhealed } from './core/decisions/heal-brokers.ts';
 import { MetadataBudget } from './core/metadata-limits.ts';
 import { decidePeriodic } from './core/periodic-decisions.ts';
 import { partPauseMs, PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
+import { withSchemaIdFloor } from './core/schema-registry-rules.ts';
 
 export interface ControllerOptions {
   readonly world: World;
@@ -299,9 +300,10 @@ export class Controller {
     return true;
   }
 
-  #appendBatch(records: readonly MetadataRecord[]): boolean {
+  #appendBatch(decided: readonly MetadataRecord[]): boolean {
     const epoch = this.#activeEpoch;
     if (epoch === undefined) return false;
+    const records = withSchemaIdFloor(this.#state.image, decided, this.#options.world.clock.wall());
     const prepared = this.#state.prepare(records);
     try {
       const { lastOffset } = this.#options.raft.append(records.map(encodeRecord), { epoch });

@@ -6,3 +6,4 @@ export { planRestore, type RestorePlan } from './core/restore-plan.ts';
 export { baseFeatures, managedFeatures } from './core/supported-features.ts';
 export { decideRestoreTopic } from './core/decisions/restore-topic.ts';
 export { authorizationFailure } from './api/controller-deps.ts';
+export { raiseSchemaIdFloor } from './core/schema-registry-rules.ts';

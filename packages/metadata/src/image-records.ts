@@ -22,6 +22,7 @@ export function* imageToRecords(image: MetadataImage): Generator<MetadataRecord>
   if (image.nextProducerId > 0) {
     yield { type: 'producerIds', brokerId: -1, brokerEpoch: -1, nextProducerId: image.nextProducerId };
   }
+  if (image.schemaIdFloor > 0) yield { type: 'schemaIdFloor', floor: image.schemaIdFloor };
   for (const credential of image.scram.credentials.values()) yield { type: 'userScramCredential', ...credential };
   for (const acl of image.acls.values()) yield { type: 'accessControlEntry', ...acl };
   for (const token of image.delegationTokens.values()) yield { type: 'delegationToken', ...token };

@@ -36,3 +36,4 @@ export {
   type MetadataLoaderOptions,
   type SnapshotSource,
 } from './metadata-loader.ts';
+export { schemaRegistryTopic, schemaRegistryTopicConfigs } from './schema-registry-topic.ts';

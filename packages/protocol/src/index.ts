@@ -31,6 +31,7 @@ export * from './messages.ts';
 export { AlterRemotePointers } from './apis/alter-remote-pointers.ts';
 export { BackupRound, PromoteCluster, ResolveTransactions, RestoreTopic } from './apis/backup.ts';
 export { DescribeNode } from './apis/describe-node.ts';
+export { ConditionalAppend } from './apis/conditional-append.ts';
 export { DescribeRecordAges, maxRecordAgesPerRequest } from './apis/describe-record-ages.ts';
 export * from './apis/job-queues.ts';
 export * from './records/job-header.ts';

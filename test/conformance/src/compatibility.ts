@@ -100,6 +100,7 @@ for applications.
 | 1005 | PromoteCluster | Brokers | Makes a restored cluster the owner of its bucket. | \`Alter\` |
 | 1006 | RestoreTopic | Brokers | Restores a topic from the backup. | \`Alter\` |
 | 1007 | ResolveTransactions | Brokers | Ends transactions that have lost records. | \`ClusterAction\` |
+| 1008 | ConditionalAppend | Brokers | Writes to the schema registry's topic. | \`ClusterAction\` |
 | 1010 | AddJobs | Brokers | Adds jobs to a [queue](design/queues.md#requests). | \`Write\` on the topic |
 | 1011 | AwaitJobs | Brokers | Waits until one of several queues has a job. | \`Read\` on the topic |
 | 1012 | ListJobs | Brokers | Returns jobs by state or ID. | \`Read\` on the topic |

@@ -14,6 +14,7 @@ import {
   buildBatch,
   compress,
   CreatePartitions,
+  ConditionalAppend,
   CreateTopics,
   ErrorCode,
   errorName,
@@ -184,7 +185,7 @@ test('survives paths, escape sequences and invalid names in every string field o
   // Skip the APIs that would legitimately remove the broker from the cluster.
   const left = new Set(['UnregisterBroker', 'RemoveRaftVoter', 'UpdateFeatures']);
   let sent = 0;
-  for (const api of [...apis, ...jobQueueApis].filter((candidate) => !left.has(candidate.name))) {
+  for (const api of [...apis, ...jobQueueApis, ConditionalAppend].filter((candidate) => !left.has(candidate.name))) {
     for (let version = scaled(api.versions.max, api.versions.min); version <= api.versions.max; version++) {
       for (const [i, name] of names.entries()) {
         const value = named(sampleValue(api.request, version, i), name);

@@ -12,6 +12,7 @@ import { offsetForLeaderEpoch } from '../fetch/offset-for-leader-epoch.ts';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import { SessionCache } from '../fetch/session-cache.ts';
 import { describeRecordAges, type RecordAges } from '../lag/describe-record-ages.ts';
+import { conditionalAppend } from '../produce/conditional-append.ts';
 import { produce } from '../produce/produce.ts';
 import type { QueueManager } from '../queue/queue-manager.ts';
 import { DiskProbe, probeBroker } from '../replication/recovery-probes.ts';
@@ -53,6 +54,7 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
   const followers = new FollowerConnections();
   return [
     bind(produce, { ...deps, decompressedUsage, largeBatches: new Semaphore(1), metrics: topicMetrics }),
+    bind(conditionalAppend, deps),
     bind(fetch, { ...deps, sessions, followers, rackAwareReads, metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(describeRecordAges, deps),

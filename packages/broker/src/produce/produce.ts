@@ -24,7 +24,7 @@ import {
   type RequestOf,
 } from '@tidelog/protocol';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
-import { adminClientId, isInternalTopic } from '../internal-topics.ts';
+import { acceptsProduce } from '../internal-topics.ts';
 import { isLeaderChange, LeaderHints } from '../leader-hints.ts';
 import type { QueueManager } from '../queue/queue-manager.ts';
 import type { Acks } from '../replication/replica.ts';
@@ -257,8 +257,7 @@ function checkTopic({ authorizer }: ProduceDeps, topic: string, context: Request
   if (!authorizer.allowsAll && !authorizer.authorize(context, 'WRITE', { type: 'TOPIC', name: topic })) {
     return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   }
-  const isRejected = isInternalTopic(topic) && context.clientId !== adminClientId;
-  return isRejected ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE;
+  return acceptsProduce(topic, context.clientId) ? ErrorCode.NONE : ErrorCode.INVALID_TOPIC_EXCEPTION;
 }
 
 interface PartitionAppend {

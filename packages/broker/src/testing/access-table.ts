@@ -27,6 +27,7 @@ import {
   DescribeShareGroupOffsets,
   DescribeQueue,
   DescribeRecordAges,
+  ConditionalAppend,
   DescribeTopicPartitions,
   DescribeTransactions,
   DescribeUserScramCredentials,
@@ -141,6 +142,14 @@ export const accessTable: readonly Access[] = [
     worker: { lockMs: 0, nextToken: 0, acceptsSuspect: false, held: [], failures: [] },
   })),
   access(ProbeBroker, ['CLUSTER_ACTION CLUSTER'], () => ({ padding: Buffer.alloc(1) })),
+  access(ConditionalAppend, ['CLUSTER_ACTION CLUSTER'], ({ topicId }) => ({
+    topicId,
+    expectedOffset: 0,
+    lastEpoch: -1,
+    schemaIdFloor: 0,
+    timeoutMs: 0,
+    records: Chunks.empty,
+  })),
   access(DescribeRecordAges, ['DESCRIBE TOPIC'], ({ name: topic }) => ({
     records: [{ topic, partition: 0, offset: 0 }],
   })),

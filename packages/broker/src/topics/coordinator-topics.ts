@@ -4,6 +4,7 @@
  */
 import type { BrokerSettings } from '@tidelog/config';
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/coordinator';
+import { schemaRegistryTopic, schemaRegistryTopicConfigs } from '@tidelog/metadata';
 import type { TopicSpec } from './topic-creation.ts';
 
 /**
@@ -61,4 +62,24 @@ export function shareStateTopicSpec(settings: BrokerSettings): TopicSpec {
       { name: 'unclean.leader.election.enable', value: 'false' },
     ],
   };
+}
+
+/** Returns the spec of `__schema_registry`. Its segments are small, so that a broker loads few obsolete records. */
+export function schemaRegistryTopicSpec(settings: BrokerSettings): TopicSpec {
+  const configs = {
+    ...schemaRegistryTopicConfigs,
+    'compression.type': 'producer',
+    'min.insync.replicas': String(schemaRegistryMinIsr(settings)),
+    'segment.bytes': String(16 * 1024 * 1024),
+  };
+  return {
+    name: schemaRegistryTopic,
+    numPartitions: 1,
+    replicationFactor: settings['offsets.topic.replication.factor'],
+    configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
+  };
+}
+
+export function schemaRegistryMinIsr(settings: BrokerSettings): number {
+  return Math.min(settings['transaction.state.log.min.isr'], settings['offsets.topic.replication.factor']);
 }

@@ -20,6 +20,7 @@ import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
 import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
 import { checkQueueConfig } from './job-queue-rules.ts';
+import { checkRegistryTopic } from './schema-registry-rules.ts';
 import { checkTiering, isTieredByDefault, planTieringDisabled, tieringKey } from './tiering-rules.ts';
 import { checkConfigPolicy } from './topic-policy.ts';
 import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
@@ -81,6 +82,7 @@ export function planConfigChanges(
   const rejected =
     checkElr(context, resource, current, next) ??
     context.budget.validate(() => catchConfigError(() => validate(context, resource, next))) ??
+    (topic && checkRegistryTopic(resourceName, next)) ??
     (topic && checkQueueConfig(topic)) ??
     (topic && checkTiering(context, topic)) ??
     checkConfigPolicy(context, { resourceType, resourceName, texts: next, isNew: false }) ??

@@ -37,9 +37,13 @@ function imageWith(partition: Partial<PartitionRecord>, elrLevel = 1): MetadataI
 const lostMajority = { nodeId: 1, lostBrokers: [2, 3], isRestored: false };
 const listed = [{ topic: 't', partition: 0 }];
 
-test('lost brokers leave the ISR, and epochs and producer IDs that they may have used are skipped', () => {
-  expect(planRecovery(imageWith({}), lostMajority)).toMatchObject({
-    records: [{ nextProducerId: 1_000_000 }, { isr: [1], leaderEpoch: 1007, partitionEpoch: 1009 }],
+test('lost brokers leave the ISR, and epochs, producer IDs and schema IDs that they may have used are skipped', () => {
+  expect(planRecovery(imageWith({}), lostMajority, 0)).toMatchObject({
+    records: [
+      { nextProducerId: 1_000_000 },
+      { isr: [1], leaderEpoch: 1007, partitionEpoch: 1009 },
+      { floor: 2_000_000 },
+    ],
     outOfSync: [],
     lost: [],
   });
@@ -51,13 +55,13 @@ test('a partition keeps its records in remote storage', () => {
   tiered.replay({ type: 'remotePointer', topicId, partitionId: 0, ...remote });
   const image = tiered.apply({ offset: 3, epoch: 1 });
   const recovered = new MetadataDelta(image);
-  for (const record of planRecovery(image, lostMajority).records) recovered.replay(record);
+  for (const record of planRecovery(image, lostMajority, 0).records) recovered.replay(record);
   expect(recovered.apply({ offset: 5, epoch: 2 }).topics.partition(topicId, 0)?.remote).toEqual(remote);
 });
 
 test('a surviving eligible leader replica counts as complete', () => {
-  expect(planRecovery(imageWith({ isr: [2], eligibleLeaderReplicas: [3, 1] }), lostMajority)).toMatchObject({
-    records: [{}, { isr: [], eligibleLeaderReplicas: [1], leader: -1 }],
+  expect(planRecovery(imageWith({ isr: [2], eligibleLeaderReplicas: [3, 1] }), lostMajority, 0)).toMatchObject({
+    records: [{}, { isr: [], eligibleLeaderReplicas: [1], leader: -1 }, {}],
     outOfSync: [],
   });
 });
@@ -68,26 +72,26 @@ test.each([
 ])(
   'an out-of-sync survivor is reported and preferred to empty replicas (ELR level $elrLevel)',
   ({ elrLevel, expected }) => {
-    const plan = planRecovery(imageWith({ isr: [2, 3] }, elrLevel), lostMajority);
-    expect(plan).toMatchObject({ records: [{}, expected], outOfSync: listed });
+    const plan = planRecovery(imageWith({ isr: [2, 3] }, elrLevel), lostMajority, 0);
+    expect(plan).toMatchObject({ records: [{}, expected, {}], outOfSync: listed });
   },
 );
 
 test('a partition without a surviving replica is reported', () => {
-  expect(planRecovery(imageWith({ replicas: [2, 3], isr: [2, 3] }), lostMajority).lost).toEqual(listed);
+  expect(planRecovery(imageWith({ replicas: [2, 3], isr: [2, 3] }), lostMajority, 0).lost).toEqual(listed);
 });
 
 test('after a restore, the recovered node takes over only the partitions for which it was in sync', () => {
   const restored = { nodeId: 1, lostBrokers: [], isRestored: true };
-  expect(planRecovery(imageWith({}), restored).records[1]).toMatchObject({ isr: [1] });
-  expect(planRecovery(imageWith({ isr: [2, 3] }), restored).records[1]).toMatchObject({ isr: [2, 3] });
+  expect(planRecovery(imageWith({}), restored, 0).records[1]).toMatchObject({ isr: [1] });
+  expect(planRecovery(imageWith({ isr: [2, 3] }), restored, 0).records[1]).toMatchObject({ isr: [2, 3] });
 });
 
 test('a cluster that is restored from volume snapshots stops writing to its bucket', () => {
   const image = { ...imageWith({}), remoteOwner: { generation: 1, ownerId: topicId, state: RemoteOwnerState.OWNER } };
   const readOnly = expect.objectContaining({ type: 'remoteOwner', state: RemoteOwnerState.READ_ONLY });
-  expect(planRecovery(image, { nodeId: 1, lostBrokers: [], isRestored: true }).records).toContainEqual(readOnly);
-  expect(planRecovery(image, lostMajority).records).toContainEqual(
+  expect(planRecovery(image, { nodeId: 1, lostBrokers: [], isRestored: true }, 0).records).toContainEqual(readOnly);
+  expect(planRecovery(image, lostMajority, 0).records).toContainEqual(
     expect.objectContaining({ generation: 2, state: RemoteOwnerState.CLAIMING }),
   );
 });

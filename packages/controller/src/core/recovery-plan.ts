@@ -3,13 +3,14 @@
  * ISRs as it registers again. The last broker to register would then lead, even if its disk is empty or outdated.
  *
  * The recovered metadata may lack the last changes that the lost voters committed. The plan therefore also skips past
- * any leader epochs and producer IDs that those changes may have allocated, because surviving replicas may already
- * contain them.
+ * any leader epochs, producer IDs and schema IDs that may have been allocated since, because surviving replicas or
+ * clients may already have them.
  */
 import type { TopicPartition } from '@tidelog/core';
 import { RemoteOwnerState, type MetadataImage, type MetadataRecord, type PartitionImage } from '@tidelog/metadata';
 import { without } from './lists.ts';
 import { noLeader } from './partition-change.ts';
+import { raiseSchemaIdFloor } from './schema-registry-rules.ts';
 import { isElrEnabled } from './topic-settings.ts';
 
 const skippedEpochs = 1000;
@@ -34,7 +35,7 @@ export interface RecoveryPlan {
 
 type ReplicaSets = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>;
 
-export function planRecovery(image: MetadataImage, recovery: Recovery): RecoveryPlan {
+export function planRecovery(image: MetadataImage, recovery: Recovery, wallNow: number): RecoveryPlan {
   const nextProducerId = image.nextProducerId + skippedProducerIds;
   const records: MetadataRecord[] = [{ type: 'producerIds', brokerId: -1, brokerEpoch: -1, nextProducerId }];
   const { remoteOwner: owner } = image;
@@ -70,6 +71,7 @@ export function planRecovery(image: MetadataImage, recovery: Recovery): Recovery
       });
     }
   }
+  records.push(raiseSchemaIdFloor(image, wallNow, { generation: (owner?.generation ?? 0) + 1 }));
   return { records, outOfSync, lost };
 }
 

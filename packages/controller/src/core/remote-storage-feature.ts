@@ -6,12 +6,13 @@ import { ConfigResourceType } from '@tidelog/config';
 import {
   isRemoteStorageEnabled,
   remoteStorageFeature,
+  schemaRegistryTopic,
   type MetadataRecord,
   type SupportedFeature,
 } from '@tidelog/metadata';
 import type { Decision, DecisionContext } from './decision.ts';
 import { managedFeatures } from './supported-features.ts';
-import { tieringKey } from './tiering-rules.ts';
+import { isTopicTiered, planTieringDisabled, tieringKey } from './tiering-rules.ts';
 import { coordinatorTopics } from './topic-policy.ts';
 
 /** Adds the feature level to the decision for a registration, if every broker and controller now supports it. */
@@ -40,6 +41,16 @@ export function planInternalTiering({ image }: DecisionContext): MetadataRecord[
   const setting = { type: 'config', resourceType: ConfigResourceType.TOPIC, name: tieringKey, value: 'true' } as const;
   const existing = [...coordinatorTopics].filter((topic) => image.topics.get(topic) !== undefined);
   return existing.map((resourceName) => ({ ...setting, resourceName }));
+}
+
+/** Returns the records that remove the schema registry's topic from the backup, which no config change can do. */
+export function planRegistryUntiered(context: DecisionContext): MetadataRecord[] {
+  const topic = schemaRegistryTopic;
+  if (!isTopicTiered(context.image, topic)) return [];
+  return [
+    { type: 'config', resourceType: ConfigResourceType.TOPIC, resourceName: topic, name: tieringKey, value: null },
+    ...planTieringDisabled(context, { topic, current: context.image.configs.topic(topic), next: new Map() }),
+  ];
 }
 
 function supports(features: readonly SupportedFeature[]): boolean {

@@ -96,6 +96,7 @@ const replacedTypes: ReadonlySet<MetadataRecord['type']> = new Set([
   'partition',
   'remotePointer',
   'producerIds',
+  'schemaIdFloor',
   'remoteOwner',
   'remoteCheckpoint',
   'remoteTopic',

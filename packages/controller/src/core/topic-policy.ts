@@ -11,7 +11,7 @@ import {
   type Settings,
   type TopicConfigRule,
 } from '@tidelog/config';
-import { ConfigsImage, resourceKey } from '@tidelog/metadata';
+import { ConfigsImage, resourceKey, schemaRegistryTopic } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
 import { topicDefaults } from './topic-defaults.ts';
@@ -20,6 +20,7 @@ export const coordinatorTopics: ReadonlySet<string> = new Set([
   '__consumer_offsets',
   '__transaction_state',
   '__share_group_state',
+  schemaRegistryTopic,
 ]);
 
 interface PolicyContext {

@@ -67,6 +67,7 @@ export class MetadataDelta {
   readonly #remoteTopics: MapDelta<string, RemoteTopicImage>;
   readonly #tokens: MapDelta<string, DelegationTokenImage>;
   #nextProducerId: number;
+  #schemaIdFloor: number;
   #remoteOwner: MetadataImage['remoteOwner'];
   #remoteCheckpoint: MetadataImage['remoteCheckpoint'];
 
@@ -85,6 +86,7 @@ export class MetadataDelta {
     this.#remoteTopics = new MapDelta(image.remoteTopics, mode);
     this.#tokens = new MapDelta(image.delegationTokens, mode);
     this.#nextProducerId = mode.isSnapshot ? 0 : image.nextProducerId;
+    this.#schemaIdFloor = mode.isSnapshot ? 0 : image.schemaIdFloor;
     this.#remoteOwner = mode.isSnapshot ? undefined : image.remoteOwner;
     this.#remoteCheckpoint = mode.isSnapshot ? undefined : image.remoteCheckpoint;
     this.changes = {
@@ -144,6 +146,9 @@ export class MetadataDelta {
       case 'producerIds':
         this.#nextProducerId = record.nextProducerId;
         return;
+      case 'schemaIdFloor':
+        this.#schemaIdFloor = record.floor;
+        return;
       case 'remoteOwner':
         this.#remoteOwner = withoutExtras(record);
         return;
@@ -188,6 +193,7 @@ export class MetadataDelta {
         ClientQuotasImage,
       ),
       nextProducerId: this.#nextProducerId,
+      schemaIdFloor: this.#schemaIdFloor,
       scram: replaced(scram, scram.credentials, this.#scram.applyTo(scram.credentials), ScramImage),
       acls: this.#acls.applyTo(this.image.acls),
       delegationTokens: this.#tokens.applyTo(this.image.delegationTokens),

@@ -76,6 +76,7 @@ export const converters: wire.RecordConverters = {
     fromWire: fromWireRemoteCheckpointRecord,
   },
   remoteTopic: { fieldNumber: 1004, toWire: toWireRemoteTopicRecord, fromWire: fromWireRemoteTopicRecord },
+  schemaIdFloor: { fieldNumber: 1005, toWire: toWireSchemaIdFloorRecord, fromWire: fromWireSchemaIdFloorRecord },
 };
 
 const checkLeaderRecoveryState = wire.enumCheck('LeaderRecoveryState', [0, 1]);
@@ -678,6 +679,22 @@ function fromWireRemoteOwnerRecord(message) {
   return record;
 }
 
+function toWireSchemaIdFloorRecord(record) {
+  return {
+    floor: wire.checkInt64(record.floor),
+    $unknowns: record.unknownFields && [record.unknownFields],
+  };
+}
+
+function fromWireSchemaIdFloorRecord(message) {
+  const record = {
+    type: 'schemaIdFloor',
+    floor: message.floor === undefined ? 0 : wire.checkInt64(message.floor),
+  };
+  if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
+  return record;
+}
+
 function toWireRemoteCheckpointRecord(record) {
   return {
     sequence: wire.checkInt64(record.sequence),
@@ -847,6 +864,8 @@ function encodeMetadataRecord(m, w, q) {
     encodeRemoteCheckpointRecord(m.remoteCheckpoint, w.uint32(8026).fork(), q + 1).ldelim();
   if (m.remoteTopic != null && Object.hasOwnProperty.call(m, 'remoteTopic'))
     encodeRemoteTopicRecord(m.remoteTopic, w.uint32(8034).fork(), q + 1).ldelim();
+  if (m.schemaIdFloor != null && Object.hasOwnProperty.call(m, 'schemaIdFloor'))
+    encodeSchemaIdFloorRecord(m.schemaIdFloor, w.uint32(8042).fork(), q + 1).ldelim();
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -1076,6 +1095,12 @@ function decodeMetadataRecord(r, l, z, q, g) {
         if (u !== 2) break;
         m.remoteTopic = decodeRemoteTopicRecord(r, r.size(), undefined, q + 1, m.remoteTopic);
         m.record = 'remoteTopic';
+        continue;
+      }
+      case 1005: {
+        if (u !== 2) break;
+        m.schemaIdFloor = decodeSchemaIdFloorRecord(r, r.size(), undefined, q + 1, m.schemaIdFloor);
+        m.record = 'schemaIdFloor';
         continue;
       }
     }
@@ -3180,6 +3205,64 @@ function decodeRemoteOwnerRecord(r, l, z, q, g) {
         if (u !== 0) break;
         if ((v = r.int32())) m.state = v;
         else delete m.state;
+        continue;
+      }
+    }
+    r.skipType(u, q, t);
+    if (!r.discardUnknown) {
+      util.makeProp(m, '$unknowns', false);
+      (m.$unknowns || (m.$unknowns = [])).push(r.raw(s, r.pos));
+    }
+  }
+  if (l !== undefined) {
+    if (r.pos !== c) throw RangeError('index out of range');
+    r.len = l;
+  }
+  if (z !== undefined) throw Error('missing end group');
+  return m;
+}
+
+function encodeSchemaIdFloorRecord(m, w, q) {
+  if (!w) w = Writer.create();
+  if (q === undefined) q = 0;
+  if (q > util.recursionLimit) throw Error('max depth exceeded');
+  if (
+    m.floor != null &&
+    Object.hasOwnProperty.call(m, 'floor') &&
+    (typeof m.floor === 'object' ? m.floor.low || m.floor.high : m.floor !== 0)
+  )
+    w.uint32(8).sint64(m.floor);
+  if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
+    for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
+  return w;
+}
+
+function decodeSchemaIdFloorRecord(r, l, z, q, g) {
+  if (!(r instanceof Reader)) r = Reader.create(r);
+  if (q === undefined) q = 0;
+  if (q > Reader.recursionLimit) throw Error('max depth exceeded');
+  var c, m, v;
+  if (l === undefined) c = r.len;
+  else {
+    c = r.pos + l;
+    if (c > r.len) throw RangeError('index out of range');
+    l = r.len;
+    r.len = c;
+  }
+  m = g || {};
+  while (r.pos < c) {
+    var s = r.pos;
+    var t = r.tag();
+    if (t === z) {
+      z = undefined;
+      break;
+    }
+    var u = t & 7;
+    switch ((t >>>= 3)) {
+      case 1: {
+        if (u !== 0) break;
+        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.floor = v;
+        else delete m.floor;
         continue;
       }
     }

@@ -264,6 +264,13 @@ export interface RemoteOwnerRecord extends RecordExtras {
   readonly state: RemoteOwnerState;
 }
 
+/** Makes the schema registry skip the IDs that it may have issued in records that are lost. */
+export interface SchemaIdFloorRecord extends RecordExtras {
+  readonly type: 'schemaIdFloor';
+  /** New schema IDs are greater than this value. */
+  readonly floor: number;
+}
+
 /** The progress of the backup. See docs/design/backup.md. */
 export interface RemoteCheckpointRecord extends RecordExtras {
   readonly type: 'remoteCheckpoint';
@@ -368,4 +375,5 @@ export type MetadataRecord =
   | RemotePointerRecord
   | RemoteOwnerRecord
   | RemoteCheckpointRecord
-  | RemoteTopicRecord;
+  | RemoteTopicRecord
+  | SchemaIdFloorRecord;

@@ -32,6 +32,8 @@ export interface MetadataImage extends MetadataProvenance {
   readonly clientQuotas: ClientQuotasImage;
   /** The first producer ID that has not been allocated. */
   readonly nextProducerId: number;
+  /** New schema IDs are greater than this value. It is 0 until the registry's topic may have lost records. */
+  readonly schemaIdFloor: number;
   readonly scram: ScramImage;
   readonly acls: PersistentMap<Uuid, AclImage>;
   /** Keyed by token ID. */
@@ -53,6 +55,7 @@ export const emptyMetadataImage: MetadataImage = {
   configs: ConfigsImage.empty,
   clientQuotas: ClientQuotasImage.empty,
   nextProducerId: 0,
+  schemaIdFloor: 0,
   scram: ScramImage.empty,
   acls: PersistentMap.empty(),
   delegationTokens: PersistentMap.empty(),

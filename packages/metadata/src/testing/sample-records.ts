@@ -134,6 +134,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     incarnation: 1,
   },
   remoteOwner: { type: 'remoteOwner', generation: 2, ownerId: sampleUuid, state: 1 },
+  schemaIdFloor: { type: 'schemaIdFloor', floor: 31_000_000 },
   remoteCheckpoint: { type: 'remoteCheckpoint', sequence: 8, key: 'c', recoveryPoint: 2 ** 40 },
   remoteTopic: {
     type: 'remoteTopic',

@@ -5,6 +5,7 @@ import type { Api } from '../schema/api.ts';
 import type { Message } from '../schema/message.ts';
 import { AlterRemotePointers } from './alter-remote-pointers.ts';
 import { BackupRound, PromoteCluster, ResolveTransactions, RestoreTopic } from './backup.ts';
+import { ConditionalAppend } from './conditional-append.ts';
 import { DescribeNode } from './describe-node.ts';
 import { DescribeRecordAges } from './describe-record-ages.ts';
 import { jobQueueApis } from './job-queues.ts';
@@ -25,6 +26,7 @@ const privateApis: readonly Api[] = [
   PromoteCluster,
   RestoreTopic,
   ResolveTransactions,
+  ConditionalAppend,
 ];
 
 const byKey = new Map<number, Api>();

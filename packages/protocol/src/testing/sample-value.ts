@@ -4,15 +4,16 @@
  */
 import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/core';
 import { apis } from '../apis/all.ts';
+import { ConditionalAppend } from '../apis/conditional-append.ts';
 import { jobQueueApis } from '../apis/job-queues.ts';
 import * as messages from '../messages.ts';
 import { defaultOf } from '../schema/codec.ts';
 import { Message } from '../schema/message.ts';
 import { planMessage, type FieldPlan, type StructPlan, type ValuePlan } from '../schema/plan.ts';
 
-/** Returns Kafka's messages, then the requests and responses of job queues. */
+/** Returns Kafka's messages, then the requests and responses of job queues and the schema registry. */
 export function allMessages(): Message[] {
-  return [...kafkaMessages(), ...jobQueueApis.flatMap((api) => [api.request, api.response])];
+  return [...kafkaMessages(), ...[...jobQueueApis, ConditionalAppend].flatMap((api) => [api.request, api.response])];
 }
 
 /** Returns Kafka's messages: requests and responses in API key order, then the data messages. */

@@ -5,9 +5,23 @@
  */
 import { ConfigError } from '@tidelog/config';
 import { PerClientLog, type Logger, type Uuid, type World } from '@tidelog/core';
-import type { AclImage, MetadataDelta, MetadataImage, MetadataPublisher } from '@tidelog/metadata';
+import {
+  schemaRegistryTopic,
+  type AclImage,
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataPublisher,
+} from '@tidelog/metadata';
 import { aclCodeName, AclOperationCode, AclPatternType, AclPermissionType } from '@tidelog/protocol';
-import type { AuthorizationContext, Authorizer, Operation, Purpose, Resource, ResourceType } from './authorizer.ts';
+import {
+  clusterResource,
+  type AuthorizationContext,
+  type Authorizer,
+  type Operation,
+  type Purpose,
+  type Resource,
+  type ResourceType,
+} from './authorizer.ts';
 import { AclRules } from './core/acl-rules.ts';
 import { canonicalHost } from './core/hosts.ts';
 
@@ -50,6 +64,11 @@ export class StandardAuthorizer implements Authorizer, MetadataPublisher {
     resource: Resource,
     purpose: Purpose = 'access',
   ): boolean {
+    // The registry's topic has every tenant's schemas, so it belongs to the nodes. Topic ACLs can only make it visible.
+    if (resource.name === schemaRegistryTopic && resource.type === 'TOPIC') {
+      if (!operation.startsWith('DESCRIBE')) return this.authorize(context, 'CLUSTER_ACTION', clusterResource, purpose);
+      if (this.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter')) return true;
+    }
     const { principal, remoteAddress } = context;
     const isSuperUser = this.#superUsers.has(principal);
     const decision =

@@ -1,7 +1,14 @@
 /** Derives the parts of a health report that come from the cluster metadata. */
+import { schemaRegistryMinIsr } from '@tidelog/broker';
 import { overrideOf, type BrokerSettings } from '@tidelog/config';
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/coordinator';
-import { addressFindings, type AdvertisedAddress, type ClusterImage, type MetadataImage } from '@tidelog/metadata';
+import {
+  schemaRegistryTopic,
+  addressFindings,
+  type AdvertisedAddress,
+  type ClusterImage,
+  type MetadataImage,
+} from '@tidelog/metadata';
 import { checkedSettings, drainedBrokers, summarizePartitions, type MetadataSummary } from '@tidelog/operations';
 
 export interface SummaryOptions {
@@ -70,6 +77,7 @@ function lowMinIsrs(
   return [
     { topic: transactionTopic, expected: settings['transaction.state.log.min.isr'] },
     { topic: shareStateTopic, expected: settings['share.coordinator.state.topic.min.isr'] },
+    { topic: schemaRegistryTopic, expected: schemaRegistryMinIsr(settings) },
   ]
     .map((one) => ({ ...one, actual: minIsrOf(one.topic) }))
     .filter(({ topic, actual, expected }) => topics.get(topic) !== undefined && actual < expected);

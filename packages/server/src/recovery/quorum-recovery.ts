@@ -67,7 +67,11 @@ export function planQuorumRecovery(options: QuorumRecoveryOptions): QuorumRecove
     if (former.includes(id) && isKept(id)) throw new StorageError(`node ${id} cannot be both a kept voter and lost`);
   }
   return {
-    ...planRecovery(image, { nodeId, lostBrokers: [...lostVoters, ...lostBrokers], isRestored }),
+    ...planRecovery(
+      image,
+      { nodeId, lostBrokers: [...lostVoters, ...lostBrokers], isRestored },
+      options.world.clock.wall(),
+    ),
     log,
     lostVoters,
     topicCount: image.topics.size,

@@ -134,6 +134,8 @@ async function restoreFrom(
     backup,
     owner,
     nextGeneration: next,
+    newestTime: all.at(-1)?.time ?? checkpoint.time,
+    wallNow: world.clock.wall(),
     brokers,
     features: featuresOf(config),
     settings,

@@ -1,6 +1,6 @@
 /** Converts a checkpoint into the first metadata records of the restored cluster. */
 import { ConfigResourceType } from '@tidelog/config';
-import { planRestore, type RestorePlan } from '@tidelog/controller';
+import { planRestore, raiseSchemaIdFloor, type RestorePlan } from '@tidelog/controller';
 import { transactionTopic } from '@tidelog/coordinator';
 import type { Random } from '@tidelog/core';
 import type { MetadataRecord, RemoteOwnerImage, SupportedFeature, TopicImage } from '@tidelog/metadata';
@@ -19,6 +19,9 @@ export interface RestoredMetadataOptions {
   readonly owner: RemoteOwnerImage;
   /** The generation that the restored cluster has claimed, or would claim now. */
   readonly nextGeneration: number;
+  /** The time of the newest checkpoint in the bucket, and the current time. */
+  readonly newestTime: number;
+  readonly wallNow: number;
   readonly brokers: readonly number[];
   readonly features: readonly SupportedFeature[];
   /** The dynamic defaults to set for all brokers. */
@@ -34,7 +37,7 @@ const skippedEpochs = 10_000;
 const skippedProducerIds = 1_000_000_000;
 
 export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan {
-  const { backup, owner, nextGeneration, settings } = options;
+  const { backup, owner, nextGeneration, newestTime, wallNow, settings } = options;
   const { image, checkpoint, recoveryPoint } = backup;
   const { key, sequence } = checkpoint;
   const generations = nextGeneration - checkpoint.generation;
@@ -42,6 +45,7 @@ export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan 
   // The transaction coordinators start without state, which fences every former transactional producer.
   const topics = [...image.topics].filter(({ name }) => name !== transactionTopic);
   const extraRecords: MetadataRecord[] = [
+    raiseSchemaIdFloor(image, wallNow, { generation: nextGeneration, backupAgeMs: wallNow - newestTime }),
     { type: 'remoteOwner', ...owner },
     { type: 'remoteCheckpoint', sequence, key, recoveryPoint: recoveryPoint ?? 0 },
     ...topics.map((topic) =>

@@ -11,6 +11,7 @@ import {
   jobQueueApis,
   ApiVersions,
   buildBatch,
+  ConditionalAppend,
   CreateTopics,
   Fetch,
   Metadata,
@@ -50,7 +51,7 @@ export class SocketWalks {
     this.#port = options.port;
     this.#seed = options.seed;
     this.#topicId = options.topicId;
-    this.#apis = [...apis, ...jobQueueApis].filter(({ name }) => !excludedApis.has(name));
+    this.#apis = [...apis, ...jobQueueApis, ConditionalAppend].filter(({ name }) => !excludedApis.has(name));
   }
 
   static async over(port: number, seed: number): Promise<SocketWalks> {

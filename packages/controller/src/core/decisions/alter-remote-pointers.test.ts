@@ -1,7 +1,14 @@
 import { ConfigResourceType } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
 import { must } from '@tidelog/core';
-import { deltaFromEmpty, imageToRecords, isRemoteStorageEnabled, remoteStorageFeature } from '@tidelog/metadata';
+import {
+  deltaFromEmpty,
+  imageToRecords,
+  isRemoteStorageEnabled,
+  remoteStorageFeature,
+  schemaRegistryTopic,
+  schemaRegistryTopicConfigs,
+} from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
@@ -151,8 +158,10 @@ describe('remote.storage.version', () => {
     expect(harness.register(2, { features: olderFeatures }).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
   });
 
-  test('can be downgraded only when no topic is tiered', () => {
+  test('can be downgraded only when no topic is tiered, and then untiers the schema registry', () => {
     const harness = tieredCluster();
+    harness.createTopic(schemaRegistryTopic, { configs: schemaRegistryTopicConfigs });
+    expect(tieringOf(harness, schemaRegistryTopic)).toBe('true');
     const featureUpdates = [
       { feature: remoteStorageFeature, maxVersionLevel: 0, upgradeType: 2, allowDowngrade: true },
     ];
@@ -161,5 +170,6 @@ describe('remote.storage.version', () => {
     expect(downgrade()).toBe(ErrorCode.INVALID_UPDATE_VERSION);
     replaceConfigs(harness, disabled);
     expect(downgrade()).toBe(ErrorCode.NONE);
+    expect(tieringOf(harness, schemaRegistryTopic)).toBeUndefined();
   });
 });

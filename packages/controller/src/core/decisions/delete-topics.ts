@@ -1,6 +1,6 @@
 /** Applies DeleteTopics, by name or by ID. Deleting a topic also deletes its partitions and configs. */
 import { zeroUuid, type Uuid } from '@tidelog/core';
-import type { MetadataRecord, TopicImage } from '@tidelog/metadata';
+import { schemaRegistryTopic, type MetadataRecord, type TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type DeleteTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
@@ -31,6 +31,10 @@ export function decideDeleteTopics(
       ? findTopic(context, topic)
       : deletionDisabled(apiVersion);
     if ('errorCode' in found) return failedDeletion(topic, found);
+    if (found.name === schemaRegistryTopic) {
+      const detail = `${found.name} stores the schema registry and cannot be deleted. Delete subjects instead.`;
+      return failedDeletion(topic, rejection(ErrorCode.INVALID_TOPIC_EXCEPTION, detail));
+    }
     const repeated = duplicateNames.has(found.name) || duplicateIds.has(found.id) || deleted.has(found.id);
     if (repeated) {
       return failedDeletion(

@@ -6,6 +6,7 @@
  */
 import {
   remoteStorageFeature,
+  schemaRegistryTopic,
   type FeaturesImage,
   type MetadataRecord,
   type SupportedFeature,
@@ -15,7 +16,7 @@ import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { topicsOf } from '../partition-changes.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
-import { planInternalTiering } from '../remote-storage-feature.ts';
+import { planInternalTiering, planRegistryUntiered } from '../remote-storage-feature.ts';
 import { managedFeatures, MetadataLevel, metadataLevelOf } from '../supported-features.ts';
 import { isTopicTiered } from '../tiering-rules.ts';
 import { elrFeature, isElrEnabled } from '../topic-settings.ts';
@@ -125,7 +126,7 @@ function checkRemoteStorageLevel({ image, voterIds = [] }: UpdateFeaturesContext
       ? undefined
       : invalid(`Controller ${unregistered} has not registered. Upgrade and start it.`);
   }
-  const tiered = [...image.topics].find(({ name }) => isTopicTiered(image, name));
+  const tiered = [...image.topics].find(({ name }) => name !== schemaRegistryTopic && isTopicTiered(image, name));
   return tiered && invalid(`Topic ${tiered.name} is tiered. First set remote.storage.enable=false on every topic.`);
 }
 
@@ -166,7 +167,9 @@ function invalid(detail: string): Rejection {
 function recordsOf(context: DecisionContext, { feature, maxVersionLevel }: FeatureUpdate): MetadataRecord[] {
   if (levelOf(context.image.features, feature) === maxVersionLevel) return [];
   const records: MetadataRecord[] = [{ type: 'featureLevel', name: feature, featureLevel: maxVersionLevel }];
-  if (feature === remoteStorageFeature && maxVersionLevel > 0) records.push(...planInternalTiering(context));
+  if (feature === remoteStorageFeature) {
+    records.push(...(maxVersionLevel > 0 ? planInternalTiering(context) : planRegistryUntiered(context)));
+  }
   if (feature === elrFeature) {
     if (maxVersionLevel > 0) records.push(...planElrSafety(context));
     else records.push({ type: 'clearElr', topicName: '' });

@@ -1,0 +1,68 @@
+/** Protects the schema registry's topic, and keeps schema IDs unique when that topic may have lost records. */
+import { overrideOf, type ConfigTexts } from '@tidelog/config';
+import {
+  LeaderRecoveryState,
+  schemaRegistryTopic,
+  schemaRegistryTopicConfigs,
+  type MetadataImage,
+  type MetadataRecord,
+} from '@tidelog/metadata';
+import { ErrorCode } from '@tidelog/protocol';
+import { rejection, type MaybeRejection } from './rejection.ts';
+
+/** Checks the overrides and the partition count that a topic would have. Other topics always pass. */
+export function checkRegistryTopic(topic: string, texts: ConfigTexts, partitions = 1): MaybeRejection {
+  if (topic !== schemaRegistryTopic) return undefined;
+  const invalid = (rule: string): MaybeRejection =>
+    rejection(ErrorCode.INVALID_CONFIG, `The brokers manage ${topic}, which stores the schema registry. It ${rule}.`);
+  const wrong = Object.entries(schemaRegistryTopicConfigs).find(([key, value]) => texts.get(key) !== value);
+  if (wrong !== undefined) return invalid(`must have ${wrong.join('=')}`);
+  if (partitions !== 1) return invalid(`must have 1 partition, not ${partitions}`);
+  if (overrideOf('topic', texts, 'job.queue.enable') === true) return invalid('cannot be a job queue');
+  const leavesBackup =
+    overrideOf('topic', texts, 'remote.storage.enable') === false ||
+    overrideOf('topic', texts, 'remote.log.copy.disable') === true ||
+    overrideOf('topic', texts, 'remote.log.delete.on.disable') === true;
+  return leavesBackup ? invalid('cannot be excluded from the backup') : undefined;
+}
+
+const clockStartMs = Date.UTC(2026, 0, 1);
+const minSkippedIds = 10_000;
+const idsPerGeneration = 2_000_000;
+
+/** Describes a recovery that starts from old metadata, which may lack the latest floor. */
+interface Rollback {
+  /** The generation of the backup that the cluster would claim next. */
+  readonly generation: number;
+  /** The age of the newest checkpoint in the bucket. */
+  readonly backupAgeMs?: number;
+}
+
+/**
+ * Returns the record that skips the schema IDs that lost records may contain. Each term increases with time, so a
+ * recovery also skips the IDs of earlier recoveries that it knows nothing about:
+ *
+ * - The seconds since 2026 need no state at all, and fit a 32-bit ID for decades.
+ * - The generation separates promoted clusters, however quickly they follow each other.
+ * - The age of the backup, in milliseconds, separates restores that are repeated within seconds without a promotion.
+ */
+export function raiseSchemaIdFloor(image: MetadataImage, wallNow: number, rollback?: Rollback): MetadataRecord {
+  const { generation = 0, backupAgeMs = 0 } = rollback ?? {};
+  const age = Math.min(Math.max(backupAgeMs, 0), idsPerGeneration / 2);
+  const byTime = Math.max(0, wallNow - clockStartMs) / 1000 + generation * idsPerGeneration + age;
+  return { type: 'schemaIdFloor', floor: Math.max(image.schemaIdFloor + minSkippedIds, Math.floor(byTime)) };
+}
+
+/** Returns the batch, extended by a higher floor if it contains an unclean election for the registry's topic. */
+export function withSchemaIdFloor(
+  image: MetadataImage,
+  records: readonly MetadataRecord[],
+  wallNow: number,
+): readonly MetadataRecord[] {
+  const topicId = image.topics.get(schemaRegistryTopic)?.id;
+  const isUnclean = (record: MetadataRecord): boolean =>
+    record.type === 'partitionChange' &&
+    record.topicId === topicId &&
+    record.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+  return records.some(isUnclean) ? [...records, raiseSchemaIdFloor(image, wallNow)] : records;
+}
