@@ -5,6 +5,7 @@
 #
 # Clients on the host connect to localhost:9092, 9094 or 9096. Other containers connect to broker-1:9092 and so on.
 # The listeners have no authentication, so all ports are published only on the loopback address.
+# Schema registry: http://localhost:8081 on the host, and http://broker-1:8081 in other containers.
 # Console: http://localhost:8090. Unless you set ADMIN_TOKEN, broker-1 generates a token at its first start:
 #
 #   docker compose logs broker-1 | grep token=                           the sign-in link
@@ -31,6 +32,7 @@ x-settings: &settings
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
+  KAFKA_SCHEMA_REGISTRY_LISTENERS: http://0.0.0.0:8081
   # Also export the metric names that the dashboards of common Kafka exporters use.
   KAFKA_PROMETHEUS_NAMES: kafka,kafka-exporter,kminion,kafka-lag-exporter
 
@@ -43,7 +45,7 @@ services:
       dockerfile: deploy/Dockerfile
     hostname: broker-1
     # Only this broker publishes the console port, because any broker's console shows the whole cluster.
-    ports: ['127.0.0.1:9092:29092', '127.0.0.1:8080:8080', '127.0.0.1:8090:8090']
+    ports: ['127.0.0.1:9092:29092', '127.0.0.1:8080:8080', '127.0.0.1:8081:8081', '127.0.0.1:8090:8090']
     volumes: ['broker-1:/var/lib/kafka/data']
     environment:
       <<: *settings
@@ -58,7 +60,7 @@ services:
     <<: *broker
     pull_policy: never
     hostname: broker-2
-    ports: ['127.0.0.1:9094:29092', '127.0.0.1:8081:8080']
+    ports: ['127.0.0.1:9094:29092', '127.0.0.1:8082:8080', '127.0.0.1:8181:8081']
     volumes: ['broker-2:/var/lib/kafka/data']
     environment:
       <<: *settings
@@ -69,7 +71,7 @@ services:
     <<: *broker
     pull_policy: never
     hostname: broker-3
-    ports: ['127.0.0.1:9096:29092', '127.0.0.1:8082:8080']
+    ports: ['127.0.0.1:9096:29092', '127.0.0.1:8084:8080', '127.0.0.1:8281:8081']
     volumes: ['broker-3:/var/lib/kafka/data']
     environment:
       <<: *settings

@@ -52,7 +52,7 @@ RUN set -e; \
 USER 1000:1000
 WORKDIR /home/appuser
 ENV NODE_ENV=production
-EXPOSE 9092 9093 8080
+EXPOSE 9092 9093 8080 8081
 VOLUME /var/lib/kafka/data
 STOPSIGNAL SIGTERM
 # The start period allows for log recovery or a restore, because `docker compose up --wait` fails at "unhealthy".

@@ -556,6 +556,14 @@ groups:
           summary: Partitions had an unclean leader election and may have lost records
           description: Identify the producers of these partitions and resend their recent records if possible.
           runbook_url: docs/troubleshooting.md#unclean-leader-election
+      - alert: TidelogSchemaRegistryUnavailable
+        expr: sum by (kafka_cluster, instance) (rate(tidelog_schema_registry_requests_total{job="tidelog",status="503"}[2m])) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The schema registry on {{ $labels.instance }} has been returning status 503 for 5 minutes'
+          description: Clients cannot use new schemas. Check the replicas of __schema_registry with "tidelog doctor".
+          runbook_url: docs/troubleshooting.md#schema-registry-unavailable
       - alert: TidelogBrokerBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="tidelog"} < 0.1
         for: 10m

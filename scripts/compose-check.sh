@@ -131,6 +131,8 @@ code=$(curl -s -o /dev/null -w '%{http_code}' -H "authorization: Bearer $token" 
 [ "$code" = 200 ] || fail "the console returned status $code"
 code=$(curl -s -o /dev/null -w '%{http_code}' localhost:8090/api/cluster)
 [ "$code" = 401 ] || fail "the console returned status $code without a token"
+code=$(curl -s -o /dev/null -w '%{http_code}' localhost:8081/subjects)
+[ "$code" = 200 ] || fail "the schema registry returned status $code"
 for service in broker-1 broker-2 broker-3 prometheus; do
   public=$(docker port "$(container $service)" | grep -vF -- '-> 127.0.0.1:' || true)
   [ -z "$public" ] || fail "$service publishes a port beyond the loopback address: $public"

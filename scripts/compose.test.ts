@@ -25,6 +25,13 @@ test('all ports are published only on the loopback address', () => {
   expect(published.filter((port) => !port.startsWith('127.0.0.1:'))).toEqual([]);
 });
 
+test('every broker serves the schema registry, and the first one on its well-known port', () => {
+  const brokers = base.filter(({ name }) => name.startsWith('broker-'));
+  const listeners = brokers.map(({ environment }) => environment?.['KAFKA_SCHEMA_REGISTRY_LISTENERS']);
+  expect(listeners).toEqual(Array(3).fill('http://0.0.0.0:8081'));
+  expect(brokers[0]?.ports).toContain('127.0.0.1:8081:8081');
+});
+
 test('the object store, which has default credentials, publishes no port', () => {
   expect(tiered.flatMap(({ ports = [] }) => ports)).toEqual([]);
 });

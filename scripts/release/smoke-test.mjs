@@ -8,6 +8,17 @@ import { Kafka } from '@tidelog/client';
 import kafkajs from '@tidelog/kafkajs';
 import { createCluster } from '@tidelog/testing';
 
+await test('the test kit serves a schema registry', async (context) => {
+  const cluster = await createCluster({ schemaRegistry: true });
+  context.after(() => cluster.close());
+  const response = await fetch(`${cluster.schemaRegistryUrl}/subjects/orders-value/versions`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ schema: '"string"' }),
+  });
+  assert.equal((await response.json()).id, 1);
+});
+
 for (const storage of ['memory', 'disk']) {
   await test(`every package works with a cluster whose storage is ${storage}`, async (context) => {
     const cluster = await createCluster({ brokers: 3, storage, topics: { orders: {} } });

@@ -113,6 +113,10 @@ authorization:
   # Principals such as User:admin. The nodes' user is always a super user.
   superUsers: []
 
+schemaRegistry:
+  # Serves the schema registry on port 8081 of the bootstrap Service, with the same TLS, users and ACLs as Kafka clients.
+  enabled: true
+
 # The bootstrap Service.
 service:
   annotations: {}
@@ -137,7 +141,8 @@ external:
 networkPolicy:
   # Only the cluster's own pods can reach the inter-broker and controller ports.
   enabled: true
-  # The peers that can reach the client port and the metrics port. By default, all pods in all namespaces.
+  # The peers that can reach the client and schema registry ports, and the metrics port. By default,
+  # all pods in all namespaces.
   clients:
     - namespaceSelector: {}
   metrics:

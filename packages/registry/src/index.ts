@@ -2,3 +2,4 @@ export type { Permissions, RegistryOperation, RegistryRequest, RegistryResponse 
 export type { RegistryRecord, RegistryStore } from './registry-store.ts';
 export { maxRequestBytes } from './core/limits.ts';
 export { SchemaRegistryApi, type RegistryStats, type SchemaRegistryApiOptions } from './schema-registry-api.ts';
+export { TopicStore } from './topic-store.ts';

@@ -59,6 +59,16 @@ export class RegistryLog {
     return this.#conflicts;
   }
 
+  /**
+   * Returns the lowest ID that may be allocated. When the store's minimum rises, the counter rises by as much, so that
+   * lost IDs are also skipped if an import has moved the counter above that minimum.
+   */
+  minNextId(): number {
+    const min = this.#store.minNextId();
+    const skipped = Math.max(0, min - (this.state.lastCommit?.minNextId ?? min));
+    return Math.max(min, this.state.highestId + 1 + skipped);
+  }
+
   /** Resolves with the end offset when the state includes every acknowledged write. */
   async sync(): Promise<number> {
     if (this.#isClosed) fail('UNAVAILABLE', 'the schema registry is shutting down');
@@ -118,7 +128,10 @@ export class RegistryLog {
       const { result, records } = proposal.value;
       if (records === undefined) return result;
       const token = random.bytes(12).toString('base64url');
-      const commit = encodeRecord(change(['commit'], { offset, token, highestId: this.state.highestId }), '');
+      const commit = encodeRecord(
+        change(['commit'], { offset, token, highestId: this.minNextId() - 1, minNextId }),
+        '',
+      );
       if (unresolved.size === 0) this.#doubt = { offset };
       try {
         if (await this.#store.append([...records, commit], offset)) return result;

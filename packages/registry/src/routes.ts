@@ -151,6 +151,12 @@ function idsInPath({ request, state }: Context): number[] {
 function preferredUse({ request, state }: Context, ids: readonly number[]): Version {
   const uses = ids.flatMap((id) => state.usesOf(id));
   const name = request.parameter('id') || request.parameter('guid');
+  // A schema outlives its subjects if their records are lost, and after the test kit's reset.
+  const orphan = uses.length === 0 ? ids.find((id) => state.schema(id)?.content !== undefined) : undefined;
+  if (orphan !== undefined) {
+    request.authorizeCluster('reading a schema that no subject uses');
+    return { subject: '', version: 0, id: orphan, deleted: false };
+  }
   if (uses.length === 0) fail('SCHEMA_NOT_FOUND', `Schema ${name.slice(0, 40)} not found`);
   const hint = request.query.get('subject');
   const rank = ({ subject, deleted }: Version): number => (subject === hint ? 0 : 2) + Number(deleted);
@@ -173,7 +179,11 @@ function isReadable({ request, state }: Context, id: number, includesDeleted: bo
 async function getById(context: Context): Promise<Reply> {
   const use = preferredUse(context, idsInPath(context));
   const maxId = context.request.flag('fetchMaxId') ? context.state.highestId : undefined;
-  return json({ subject: use.subject, version: use.version, ...(await describeFormatted(context, use)), maxId });
+  return json({
+    ...(use.version > 0 && { subject: use.subject, version: use.version }),
+    ...(await describeFormatted(context, use)),
+    maxId,
+  });
 }
 
 async function getByGuid(context: Context): Promise<Reply> {

@@ -90,10 +90,10 @@ export class SchemaRegistryApi {
     const { route, parameters } = findRoute(method, path);
     const request = new ApiRequest(raw, parameters, url.slice(path.length));
     request.authorize(route.operation, request.subject);
-    const { store, world } = this.#options;
+    const { world } = this.#options;
     const shared = { request, state: this.#log.state, scheduler: Scheduler.of(world) };
     const schemas = new RequestSchemas({ ...shared, ticket, thread: this.#thread });
-    const context = { ...shared, schemas, minNextId: () => store.minNextId() };
+    const context = { ...shared, schemas, minNextId: () => this.#log.minNextId() };
     const writer = {
       principal,
       hasQuota: method !== 'GET' && !permissions.altersCluster(),

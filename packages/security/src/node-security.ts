@@ -76,7 +76,7 @@ export class NodeSecurity {
     return listenerNames.some(authenticates) ? this.#sasl.usersOf(listenerNames) : undefined;
   }
 
-  http({ host, port }: HttpEndpoint, name: 'http' | 'admin'): HttpListener {
+  http({ host, port }: HttpEndpoint, name: 'http' | 'admin' | 'registry'): HttpListener {
     return { host, port, tls: this.#tls.inbound(name) };
   }
 

@@ -16,6 +16,7 @@ export interface SecurityConfig {
   readonly sasl: SaslSettings;
   readonly httpListener: HttpEndpoint | undefined;
   readonly adminListener: HttpEndpoint | undefined;
+  readonly registryListener: HttpEndpoint | undefined;
 }
 
 export interface HttpEndpoint {

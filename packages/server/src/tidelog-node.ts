@@ -45,10 +45,11 @@ import { startRemoteStorage } from './remote-storage.ts';
 import { checkNoInterruptedRestore } from './restore/restore-marker.ts';
 import { startBackup } from './roles/backup.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
-import { startConsole } from './roles/console.ts';
+import { startConsole, type ConsoleOptions } from './roles/console.ts';
 import { startController } from './roles/controller-role.ts';
 import { createRequestLimits } from './roles/dynamic-limits.ts';
 import { createQuorumMember, syncMetadataLog } from './roles/quorum-member.ts';
+import type { SchemaRegistryRole } from './roles/schema-registry.ts';
 import { ShutdownHooks } from './shutdown-hooks.ts';
 import { formatStorage, isUnformatted, openStorage, StorageError, type OpenedStorage } from './storage.ts';
 
@@ -56,16 +57,23 @@ export class TidelogNode {
   readonly config: NodeConfig;
   readonly clusterId: string;
   readonly broker: RunningBroker | undefined;
+  /** Undefined unless this node is a broker with schema.registry.listeners. */
+  readonly registry: SchemaRegistryRole | undefined;
   readonly raft: RaftNode;
   readonly store: LogStore;
   /** Undefined unless remote.storage.url is set. */
   readonly backup: NodeParts['backup'];
   readonly #shutdownHooks: ShutdownHooks;
 
-  private constructor(parts: NodeParts, broker: RunningBroker | undefined, hooks: ShutdownHooks) {
+  private constructor(
+    parts: NodeParts,
+    { broker, registry }: Pick<TidelogNode, 'broker' | 'registry'>,
+    hooks: ShutdownHooks,
+  ) {
     this.config = parts.config;
     this.clusterId = parts.realClusterId;
     this.broker = broker;
+    this.registry = registry;
     this.raft = parts.raft;
     this.store = parts.store;
     this.backup = parts.backup;
@@ -125,6 +133,7 @@ export class TidelogNode {
       reserve.onReady();
       const isLowOnSpace = parts.store.directories().some(({ freeSpace }) => freeSpace !== 'normal');
       if (reserve.hasFoundDiskFull || isLowOnSpace) broker?.broker.checkRetentionNow();
+      const registry = await startRegistry(parts, broker, { adminToken, unreadResponses });
       logger.info({ nodeId: config.nodeId, clusterId: parts.realClusterId }, 'ready');
       const openHttp = (): void => {
         http.open();
@@ -135,7 +144,7 @@ export class TidelogNode {
         const timer = options.world.timers.after(options.httpDelayMs, openHttp);
         hooks.add(() => timer.cancel());
       }
-      return new TidelogNode(parts, broker, hooks);
+      return new TidelogNode(parts, { broker, registry }, hooks);
     } catch (error) {
       await hooks
         .run()
@@ -148,6 +157,17 @@ export class TidelogNode {
   stop(): Promise<void> {
     return this.#shutdownHooks.run();
   }
+}
+
+async function startRegistry(
+  parts: NodeParts,
+  broker: RunningBroker | undefined,
+  options: ConsoleOptions,
+): Promise<SchemaRegistryRole | undefined> {
+  const { registryListener: endpoint } = parts.config;
+  if (broker === undefined || endpoint === undefined) return undefined;
+  const { startSchemaRegistry } = await import('./registry-endpoint.ts');
+  return await startSchemaRegistry(parts, broker, { ...options, endpoint });
 }
 
 function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): void {

@@ -54,6 +54,12 @@ export interface ClusterOptions {
    */
   readonly tieredStorage?: boolean;
   /**
+   * Serves Confluent's Schema Registry REST API on every broker. Its address is `cluster.schemaRegistryUrl`.
+   *
+   * @defaultValue false
+   */
+  readonly schemaRegistry?: boolean | undefined;
+  /**
    * The default `timeoutMs` of the cluster's waits, in milliseconds.
    *
    * @defaultValue 30000

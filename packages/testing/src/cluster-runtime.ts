@@ -6,7 +6,7 @@ import { combinedNodeSettings, replicationSettings, toProperties, type NodeSetti
 import { must, NodeRandom, randomUuid, silentLogger, type Timers } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { BoundHandler, RequestContext } from '@tidelog/net';
-import type { Produce, RequestOf } from '@tidelog/protocol';
+import type { ConditionalAppend, Produce, RequestOf } from '@tidelog/protocol';
 import { Activity } from './activity.ts';
 import { withAdvertisedListener } from './advertised-listener.ts';
 import type { BrokerAddress, ClusterOptions } from './cluster-options.ts';
@@ -16,6 +16,7 @@ import type { Struct } from './error-response.ts';
 import type { PortReservation } from './free-ports.ts';
 import { Interceptors } from './interceptors.ts';
 import { Links } from './links.ts';
+import { SchemaIds } from './schema-ids.ts';
 import { TestNode } from './test-node.ts';
 
 const host = '127.0.0.1';
@@ -55,6 +56,7 @@ function tieredSettings({ directory }: ClusterStorage): NodeSettings {
 export class ClusterRuntime {
   readonly addresses: readonly BrokerAddress[];
   readonly advertisedAddresses: readonly BrokerAddress[];
+  readonly registryPorts: readonly number[];
   readonly clusterId = randomUuid(new NodeRandom());
   readonly nodes: readonly TestNode[];
   readonly links: Links;
@@ -62,6 +64,7 @@ export class ClusterRuntime {
   readonly storage: ClusterStorage;
   readonly interceptors = new Interceptors();
   readonly activity = new Activity();
+  readonly schemaIds = new SchemaIds();
   readonly options: ClusterOptions;
   readonly #reservation: PortReservation;
   #client: { readonly kafka: Kafka; readonly producer: Producer } | undefined;
@@ -69,13 +72,15 @@ export class ClusterRuntime {
   #generation = 0;
   #closing: Promise<void> | undefined;
 
-  /** `reservation` has the ports of the advertised listeners, if any, then those of the brokers and controllers. */
+  /** `reservation` has the ports of any advertised listeners, the brokers, the controllers and any registries. */
   constructor(options: ClusterOptions, reservation: PortReservation) {
     this.options = options;
     this.#reservation = reservation;
     this.storage = options.storage === 'disk' ? diskStorage() : memoryStorage(this.time);
-    const { ports } = reservation;
     const { brokers: count = 1, advertisedHost } = options;
+    const ports = [...reservation.ports];
+    this.registryPorts = options.schemaRegistry === true ? ports.splice(-count) : [];
+    const registryHost = advertisedHost === undefined ? host : '0.0.0.0';
     const voters = ports
       .slice(-2 * count, -count)
       .map((port, i) => ({ nodeId: i + 1, host, port, controllerPort: must(ports.at(i - count)) }));
@@ -94,6 +99,9 @@ export class ClusterRuntime {
         'transaction.state.log.num.partitions': count,
         'share.coordinator.state.topic.num.partitions': count,
         ...(options.tieredStorage === true && tieredSettings(this.storage)),
+        ...(options.schemaRegistry === true && {
+          'schema.registry.listeners': `http://${registryHost}:${this.registryPorts[i]}`,
+        }),
         ...options.settings,
       };
       const texts = toProperties(
@@ -111,6 +119,7 @@ export class ClusterRuntime {
         // A producer that outlives a reset keeps its ID. If the ID were assigned again, the brokers could discard
         // records as duplicates.
         firstProducerId: () => this.#generation * 1_000_000,
+        schemaIdFloor: () => this.schemaIds.highest,
         wrapHandler: (handler, timers) => this.#wrap(handler, nodeId, timers),
         onInterrupt: () => this.#interruptListeners.forEach((listener) => listener(undefined)),
         onLog: (line) => {
@@ -229,6 +238,9 @@ export class ClusterRuntime {
     const handle = (body: Struct, context: RequestContext): unknown => {
       const original = (request: Struct): unknown => handler.handle(request as never, context);
       const clientId = context.clientId ?? '';
+      const broker = this.nodes[nodeId - 1]?.running?.broker?.broker;
+      if (api.name === 'ConditionalAppend')
+        return this.schemaIds.observe(broker, body as RequestOf<typeof ConditionalAppend>, () => original(body));
       if (clientId === ownClientId || nodeClientId.test(clientId)) return original(body);
       if (api.name === 'Produce') this.#onProduce(body as RequestOf<typeof Produce>);
       const request = {
@@ -236,7 +248,7 @@ export class ClusterRuntime {
         body,
         context,
         nodeId,
-        image: this.nodes[nodeId - 1]?.running?.broker?.broker.replicas.image,
+        image: broker?.replicas.image,
       };
       this.activity.onRequest(request);
       const reply = this.interceptors.handle(request, original, timers);

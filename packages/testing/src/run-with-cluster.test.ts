@@ -27,3 +27,9 @@ test('passes the bootstrap servers to the command and returns its exit code', as
   const command = [process.execPath, '-e', program];
   expect(await runWithCluster({ brokers: 1, variables, settings: {}, command })).toBe(7);
 });
+
+test('--schema-registry passes the address of the registry to the command', async () => {
+  const program = 'fetch(`${process.env.SCHEMA_REGISTRY_URL}/subjects`).then(({ status }) => process.exit(status))';
+  const options = readArguments(['--schema-registry', process.execPath, '-e', program]);
+  expect(options !== 'help' && (await runWithCluster(options))).toBe(200);
+});

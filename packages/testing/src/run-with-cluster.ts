@@ -22,6 +22,7 @@ Options:
   --port <n>             Port of broker 1; each further broker uses the next port (default: free ports)
   --advertised-host <h>  Also listen on all interfaces for containers, which reach this machine as <h>. The command
                          receives those addresses in KAFKA_ADVERTISED_BOOTSTRAP_SERVERS
+  --schema-registry      Also serve a schema registry. The command receives its address in SCHEMA_REGISTRY_URL
   --env <name>           Also pass the bootstrap servers in this variable, besides KAFKA_BOOTSTRAP_SERVERS (repeatable)
   --setting <key=value>  Broker configuration for every node (repeatable)
 
@@ -34,6 +35,7 @@ export interface RunOptions {
   readonly brokers: number;
   readonly port?: number | undefined;
   readonly advertisedHost?: string | undefined;
+  readonly schemaRegistry?: boolean | undefined;
   /** Names of the environment variables that receive the bootstrap servers. */
   readonly variables: readonly string[];
   readonly settings: Readonly<Record<string, string>>;
@@ -46,6 +48,7 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
     brokers: { type: 'string', default: '1' },
     port: { type: 'string' },
     'advertised-host': { type: 'string' },
+    'schema-registry': { type: 'boolean' },
     env: { type: 'string', multiple: true },
     setting: { type: 'string', multiple: true },
     help: { type: 'boolean', short: 'h', default: false },
@@ -73,6 +76,7 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
     brokers,
     port,
     advertisedHost: values['advertised-host'],
+    schemaRegistry: values['schema-registry'],
     variables,
     settings: Object.fromEntries(settings) as Record<string, string>,
     command,
@@ -88,6 +92,7 @@ export async function runWithCluster({ variables, command, ...options }: RunOpti
   const environment = {
     ...process.env,
     KAFKA_ADVERTISED_BOOTSTRAP_SERVERS: cluster.advertisedBootstrap,
+    ...(options.schemaRegistry === true && { SCHEMA_REGISTRY_URL: cluster.schemaRegistryUrl }),
     ...Object.fromEntries(variables.map((name) => [name, cluster.bootstrap])),
   };
   const [program = '', ...args] = command;

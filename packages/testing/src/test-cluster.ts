@@ -1,4 +1,5 @@
 /** The main class of the test kit: a real cluster that runs inside the test process. */
+import { must } from '@tidelog/core';
 import { fixedPorts } from './advertised-listener.ts';
 import type { BrokerAddress, ClusterOptions } from './cluster-options.ts';
 import { ClusterRuntime } from './cluster-runtime.ts';
@@ -42,6 +43,7 @@ const optionNames = [
   'settings',
   'storage',
   'tieredStorage',
+  'schemaRegistry',
   'waitTimeoutMs',
   'sasl',
   'onLog',
@@ -65,7 +67,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<TestC
   checkChoice('storage', options.storage, ['memory', 'disk']);
   if (!Number.isInteger(count) || count < 1)
     throw new Error(`invalid brokers option ${count}: expected a positive integer`);
-  const listeners = options.advertisedHost === undefined ? 2 : 3;
+  const listeners = 2 + Number(options.advertisedHost !== undefined) + Number(options.schemaRegistry === true);
   const runtime = new ClusterRuntime(options, await reservePorts(count * listeners, fixedPorts(options)));
   try {
     await start(runtime);
@@ -78,6 +80,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<TestC
 
 async function start(runtime: ClusterRuntime): Promise<void> {
   await Promise.all(runtime.nodes.map((node) => node.start()));
+  await runtime.schemaIds.restore(() => must(runtime.nodes[0]?.running?.registry).store());
   await createTopics(runtime, runtime.options.topics ?? {});
 }
 
@@ -137,6 +140,23 @@ export class TestCluster implements AsyncDisposable {
   /** Broker addresses as an array of `host:port` strings, the form that kafkajs and other Node.js clients accept. */
   get bootstrapBrokers(): string[] {
     return this.brokers.map((broker) => `${broker.host}:${broker.port}`);
+  }
+
+  /**
+   * The address of the schema registry on broker 1, for example `http://127.0.0.1:17235`. It stays the same across
+   * restarts and resets.
+   *
+   * @throws {Error} Unless the cluster was created with `schemaRegistry: true`.
+   */
+  get schemaRegistryUrl(): string {
+    const [url] = this.schemaRegistryUrls;
+    if (url !== undefined) return url;
+    throw new Error('the cluster has no schema registry: use createCluster({ schemaRegistry: true })');
+  }
+
+  /** The addresses of the schema registry on all brokers, in node ID order. Empty without `schemaRegistry: true`. */
+  get schemaRegistryUrls(): string[] {
+    return this.#runtime.registryPorts.map((port) => `http://127.0.0.1:${port}`);
   }
 
   /**
@@ -350,7 +370,8 @@ export class TestCluster implements AsyncDisposable {
   /**
    * Returns the cluster to the state that `createCluster` left it in, on the same ports. All data, groups,
    * configuration changes, interceptions and faults are discarded, the clock returns to the real time, and the initial
-   * topics are created again. Open connections are closed, and pending waits reject. Overlapping resets run in order.
+   * topics are created again. Only the schema registry's IDs keep their schemas, because serializers cache them.
+   * Open connections are closed, and pending waits reject. Overlapping resets run in order.
    *
    * @throws {Error} If the cluster is closed.
    */

@@ -29,6 +29,8 @@ export interface TestNodeOptions {
   readonly diskOf?: (path: string) => Disk;
   /** Returns the first producer ID of a new cluster. Defaults to 0. */
   readonly firstProducerId?: () => number;
+  /** Returns the highest schema ID that a new cluster must not allocate. Defaults to 0. */
+  readonly schemaIdFloor?: () => number;
   /** Replaces a request handler of the broker. `timers` are paused and canceled together with the node. */
   readonly wrapHandler?: (handler: BoundHandler, timers: Timers) => BoundHandler;
   /** Replaces parts of the node's world, to inject faults. */
@@ -92,11 +94,16 @@ export class TestNode {
     process.onKill(() => killController.abort());
     const world = wrapWorld(createProcessWorld({ nodeId, process, links, clock, diskOf }));
     const nextProducerId = this.#options.firstProducerId?.() ?? 0;
+    const floor = this.#options.schemaIdFloor?.() ?? 0;
     const started = TidelogNode.start({
       world,
       wrapHandler: wrapHandler && ((handler) => wrapHandler(handler, world.timers)),
-      bootstrapRecords:
-        nextProducerId === 0 ? [] : [{ type: 'producerIds', brokerId: -1, brokerEpoch: -1, nextProducerId }],
+      bootstrapRecords: [
+        ...(nextProducerId === 0
+          ? []
+          : [{ type: 'producerIds', brokerId: -1, brokerEpoch: -1, nextProducerId } as const]),
+        ...(floor === 0 ? [] : [{ type: 'schemaIdFloor', floor } as const]),
+      ],
       texts,
       clusterId,
       logger: this.#loggerFor(process),

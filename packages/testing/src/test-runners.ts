@@ -28,8 +28,8 @@ const globals = globalThis as { [sharedCluster]?: TestCluster };
 
 /**
  * Returns a global setup function for vitest or jest. It starts one cluster for the whole test run and sets
- * `process.env.KAFKA_BOOTSTRAP_SERVERS` for all test files. vitest closes the cluster by itself. For jest, also set
- * `globalTeardown: '@tidelog/testing/global-teardown'`.
+ * `process.env.KAFKA_BOOTSTRAP_SERVERS` for all test files, and `SCHEMA_REGISTRY_URL` with `schemaRegistry: true`.
+ * vitest closes the cluster by itself. For jest, also set `globalTeardown: '@tidelog/testing/global-teardown'`.
  *
  * @example
  * ```ts
@@ -43,6 +43,7 @@ export function createGlobalSetup(options: ClusterOptions = {}): () => Promise<(
     globals[sharedCluster] = cluster;
     process.env['KAFKA_BOOTSTRAP_SERVERS'] = cluster.bootstrap;
     process.env['KAFKA_ADVERTISED_BOOTSTRAP_SERVERS'] = cluster.advertisedBootstrap;
+    if (options.schemaRegistry === true) process.env['SCHEMA_REGISTRY_URL'] = cluster.schemaRegistryUrl;
     return globalTeardown;
   };
 }

@@ -164,6 +164,15 @@ export const alertScenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'the schema registry returns 503, briefly on one broker and for a long time on another',
+    series: {
+      'tidelog_schema_registry_requests_total{instance="a",status="503"}': '0x4 1+1x19 20x35',
+      'tidelog_schema_registry_requests_total{instance="b",status="503"}': '0x4 5x55',
+      'tidelog_schema_registry_requests_total{instance="b",status="404"}': '0+1x60',
+    },
+    alerts: [{ alert: 'TidelogSchemaRegistryUnavailable', labels: { instance: 'a' }, from: 10, until: 26 }],
+  },
+  {
     name: 'a broker is overloaded',
     series: {
       'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{instance="a"}': '0.5x4 0.05x24 0.5x30',

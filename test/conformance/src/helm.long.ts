@@ -1,5 +1,6 @@
 /** Lints and renders the Helm chart, validates it against the schemas, and runs nodes with the rendered settings. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@tidelog/core';
@@ -289,6 +290,22 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
   expect(await runCli(internal, as('admin'), ...consume)).toContain('from outside');
   expect(await runCli(internal, as('admin'), 'configs', 'describe', '--broker', '3')).toContain('604800001');
   await expect(runCli(external, as('alice'), 'topics', 'create', 'other')).rejects.toThrow(/authoriz/i);
+});
+
+test('the schema registry accepts the names of the Service, and can be disabled', requireHelm, async () => {
+  const manifests = await render({ replicas: 1, config: { 'admin.allowed.hosts': 'proxy' } });
+  await using pods = await StatefulSetPods.create(manifests);
+  await startAll(pods, [0]);
+  const statusFor = (host: string): Promise<number | undefined> =>
+    new Promise((resolve, reject) => {
+      const target = { host: podAddress(0), port: pods.port('registry'), path: '/subjects', headers: { host } };
+      get(target, (response) => resolve(response.resume().statusCode)).on('error', reject);
+    });
+  const hosts = ['tidelog:8081', `tidelog.${domain}:8081`, 'proxy', 'other'];
+  expect(await Promise.all(hosts.map(statusFor))).toEqual([200, 200, 200, 403]);
+  const exposing = manifests.filter((one) => JSON.stringify(one).includes('"port":8081'));
+  expect(exposing.map(({ kind }) => kind).sort()).toEqual(['NetworkPolicy', 'Service']);
+  expect(JSON.stringify(await render({ schemaRegistry: { enabled: false } }))).not.toMatch(/:8081\b/);
 });
 
 test('a single node with mutual TLS becomes ready', requireHelm, async () => {

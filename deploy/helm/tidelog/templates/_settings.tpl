@@ -52,6 +52,13 @@ cluster forms only if all voters are empty (see "First start" in docs/deployment
 {{- $_ := set $managed "super.users" (join ";" $superUsers) }}
 {{- end }}
 
+{{- if .Values.schemaRegistry.enabled }}
+{{- $_ := set $managed "schema.registry.listeners" (printf "%s://0.0.0.0:8081" (include "tidelog.registryScheme" .)) }}
+{{- if and $tls.secretName (not $sasl.secretName) }}
+{{- $_ := set $managed "listener.name.registry.ssl.client.auth" "required" }}
+{{- end }}
+{{- end }}
+
 {{- if .Values.rackAwareness.enabled }}
 {{- $_ := set $managed "broker.rack" "${directory:/etc/tidelog/rack:name}" }}
 {{- end }}
@@ -82,9 +89,19 @@ cluster forms only if all voters are empty (see "First start" in docs/deployment
 {{- end }}
 {{- $_ := set $settings $key (ternary (int64 $value) $value $isWhole) }}
 {{- end }}
+{{- if .Values.schemaRegistry.enabled }}
+{{- $name := include "tidelog.name" . }}
+{{- $short := printf "%s.%s" $name .Release.Namespace }}
+{{- $hosts := list $name $short (print $short ".svc") (printf "%s.%s" $name (include "tidelog.domain" .)) }}
+{{- $_ := set $settings "admin.allowed.hosts" (join "," (compact (append $hosts (get $settings "admin.allowed.hosts")))) }}
+{{- end }}
 {{- range $key, $value := merge $settings $managed }}
 {{ $key }}={{ toString $value | replace "\\" "\\\\" | replace "\n" "\\n" }}
 {{- end }}
+{{- end }}
+
+{{- define "tidelog.registryScheme" -}}
+{{ if .Values.tls.secretName }}https{{ else }}http{{ end }}
 {{- end }}
 
 {{/* The address that broker .id advertises outside Kubernetes. Brackets are valid around IPv4 addresses too. */}}

@@ -16,6 +16,10 @@ spec:
       from: {{- toYaml .Values.networkPolicy.clients | nindent 8 }}
         - podSelector:
             matchLabels: {{- include "tidelog.checkSelector" . | nindent 14 }}
+    {{- if and .Values.schemaRegistry.enabled .Values.networkPolicy.clients }}
+    - ports: [{ port: 8081 }]
+      from: {{- toYaml .Values.networkPolicy.clients | nindent 8 }}
+    {{- end }}
     - ports: [{ port: 8080 }]
       from: {{- toYaml .Values.networkPolicy.metrics | nindent 8 }}
     {{- if .Values.external.enabled }}

@@ -7,6 +7,9 @@ spec:
   selector: {{- include "tidelog.selector" . | nindent 4 }}
   ports:
     - { name: client, port: 9092 }
+    {{- if .Values.schemaRegistry.enabled }}
+    - { name: registry, port: 8081 }
+    {{- end }}
 ---
 # The governing Service of the StatefulSet, through which Prometheus discovers the pods.
 apiVersion: v1

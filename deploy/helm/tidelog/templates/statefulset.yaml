@@ -99,6 +99,9 @@ spec:
             - { name: external, containerPort: 9094 }
             {{- end }}
             - { name: http, containerPort: 8080 }
+            {{- if .Values.schemaRegistry.enabled }}
+            - { name: registry, containerPort: 8081 }
+            {{- end }}
           {{- range $probe, $path := dict "startupProbe" "/healthz" "livenessProbe" "/healthz" "readinessProbe" "/readyz" }}
           {{- $given := get $.Values $probe | default dict }}
           {{- if dig "enabled" true $given }}

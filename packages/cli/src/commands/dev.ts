@@ -121,6 +121,7 @@ function welcome({ brokers }: PortPlan, data: string): string {
   return `
 ${counted(brokers.length, 'broker')} ready. Bootstrap: ${ports.map((port) => `localhost:${port}`).join(',')}
 Console: http://localhost:${brokers[0]?.admin}
+Schema registry: http://localhost:${brokers[0]?.registry}
 Data and logs: ${data}     Metrics: http://localhost:${brokers[0]?.http}/metrics
 
 Try it in another terminal:

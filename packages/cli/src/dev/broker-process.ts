@@ -102,6 +102,7 @@ function settingsOf({ nodeId, ports }: BrokerStart, directory: string): string {
     'advertised.listeners': `PLAINTEXT://localhost:${own.kafka}`,
     'http.listeners': `http://localhost:${own.http}`,
     'admin.listeners': `http://localhost:${own.admin}`,
+    'schema.registry.listeners': `http://localhost:${own.registry}`,
     ...replicationSettings(ports.length),
     // Developers often stop a consumer with Ctrl-C. Its replacement then waits for the old session to time out.
     'group.consumer.session.timeout.ms': 6000,

@@ -36,7 +36,7 @@ export const tidelogConfigs = {
     doc: 'File with the token to use if admin.token is unset. If it does not exist, a token is generated.',
   }),
   'admin.allowed.hosts': list([], {
-    doc: 'Additional host names of the console and admin API, such as that of a proxy; * allows all.',
+    doc: 'Additional host names of the console and the schema registry, such as that of a proxy; * allows all.',
   }),
   'admin.principal': string('User:admin', {
     doc: 'Principal of requests authenticated with admin.token.',
@@ -59,6 +59,9 @@ export const tidelogConfigs = {
   }),
   'admin.schema.registry.bearer.auth.token': password(null, {
     doc: 'Bearer token for the schema registry, used if no user and password are set.',
+  }),
+  'schema.registry.listeners': list([], {
+    doc: 'Address (http:// or https://) for the schema registry. If empty, this broker does not serve it.',
   }),
   'log.flush.before.ack': boolean(false, {
     importance: 'high',

@@ -71,6 +71,8 @@ export interface Commit {
   readonly token: string;
   /** Preserves the highest ID even if the record of that schema is lost. */
   readonly highestId: number;
+  /** The store's lowest ID at the time. `highestId` includes the IDs that were skipped because of it. */
+  readonly minNextId: number;
 }
 
 /** The subject under which the global configuration and mode are stored. No real subject is empty. */

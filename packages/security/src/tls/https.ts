@@ -1,12 +1,13 @@
 /**
- * Starts the HTTP listeners of `http.listeners` and `admin.listeners`, with TLS for `https://` URLs. They use the
- * `ssl.*` settings, which the prefixes `listener.name.http.` and `listener.name.admin.` override.
+ * Starts the HTTP listeners of `http.listeners`, `admin.listeners` and `schema.registry.listeners`, with TLS for
+ * `https://` URLs. They use the `ssl.*` settings, which the prefixes `listener.name.http.`, `listener.name.admin.` and
+ * `listener.name.registry.` override.
  */
+import type { Server as HttpServer } from 'node:http';
 import type { Server, ServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import { errorMessage, must } from '@tidelog/core';
 import type { ListenerTls } from '@tidelog/net';
-import type { FastifyInstance } from 'fastify';
 
 export interface HttpListener {
   readonly host: string;
@@ -15,6 +16,12 @@ export interface HttpListener {
   readonly tls?: ListenerTls | undefined;
   /** Aborting this signal closes the listener and its connections immediately. */
   readonly killSignal?: AbortSignal | undefined;
+}
+
+/** A Fastify instance, or a plain server with the same two members. */
+interface HttpApp {
+  readonly server: HttpServer;
+  listen(address: { host: string; port: number }): Promise<unknown>;
 }
 
 /**
@@ -31,7 +38,7 @@ export function httpsOptions({ tls }: HttpListener): { readonly https?: ServerOp
 }
 
 /** Starts listening and returns the bound port. Reloaded certificates apply to new connections. */
-export async function listen(app: FastifyInstance, { host, port, tls, killSignal }: HttpListener): Promise<number> {
+export async function listen(app: HttpApp, { host, port, tls, killSignal }: HttpListener): Promise<number> {
   killSignal?.throwIfAborted();
   if (tls !== undefined) renewCertificates(app.server as unknown as Server, tls);
   const destroyConnections = limitConnections(app.server);
@@ -76,7 +83,7 @@ function renewCertificates(server: Server, { options }: ListenerTls): void {
  *
  * Returns a function that destroys all open connections, including those that have not finished their TLS handshake.
  */
-function limitConnections(server: FastifyInstance['server']): () => void {
+function limitConnections(server: HttpServer): () => void {
   // The open connections, longest idle first. They are keyed by address because, with TLS, a request and its connection
   // have different socket objects.
   const open = new Map<string, { readonly socket: Socket; requests: number }>();

@@ -33,6 +33,7 @@ export class NodeTls {
     for (const name of used) if (usesTls(securityProtocols.get(name))) await tls.#read(name, own.includes(name));
     if (config.httpListener?.isSecure === true) await tls.#read('http', true);
     if (config.adminListener?.isSecure === true) await tls.#read('admin', true);
+    if (config.registryListener?.isSecure === true) await tls.#read('registry', true);
     tls.#watch = watchCertificates(tls.#certificates, options);
     return tls;
   }

@@ -16,6 +16,13 @@ export interface UnreadResponsesOptions {
   readonly maxBytes: number;
 }
 
+interface ResponseBudget {
+  /** Call it when a request arrives. Returns false if the request must be dropped without running its handler. */
+  readonly admit: (response: ServerResponse) => boolean;
+  /** Call it before sending the body. */
+  readonly onSend: (response: ServerResponse, bytes: number) => void;
+}
+
 const maxPipelinedRequests = 4;
 
 /** The unsent responses of all HTTP listeners of a node. Each listener has its own budget. */
@@ -38,6 +45,17 @@ export class UnreadResponses {
    * its Content-Length.
    */
   limit(app: FastifyInstance, listener: 'http' | 'admin'): void {
+    const { admit, onSend } = this.budgetOf(listener);
+    app.addHook('onRequest', (_request, reply, done) => void (admit(reply.raw) ? done() : reply.hijack()));
+    app.addHook('onSend', (_request, reply, payload, done) => {
+      const isBuffered = typeof payload === 'string' || Buffer.isBuffer(payload);
+      onSend(reply.raw, isBuffered ? Buffer.byteLength(payload) : Number(reply.getHeader('content-length') ?? 0));
+      done();
+    });
+  }
+
+  /** Creates the budget of one listener. */
+  budgetOf(listener: string): ResponseBudget {
     // The sizes of the responses in flight on each connection. Connections are ordered by their oldest response.
     const inFlight = new Map<Socket, Map<ServerResponse, number>>();
     const tracked = new WeakSet<Socket>();
@@ -56,44 +74,40 @@ export class UnreadResponses {
       release(socket);
       socket.destroy();
     };
-    add(0);
-    app.addHook('onRequest', ({ raw: { socket } }, reply, done) => {
+    const admit = (response: ServerResponse): boolean => {
+      const { socket } = response.req;
       const responses = inFlight.get(socket) ?? new Map<ServerResponse, number>();
       if (responses.size >= maxPipelinedRequests) {
         close(socket, 'pipelining', `the client pipelined more than ${maxPipelinedRequests} requests`);
       }
-      // After the connection closes, the HTTP parser still delivers the requests that it has buffered. Drop them
-      // without running their handlers.
-      if (socket.destroyed) {
-        reply.hijack();
-        return;
-      }
-      inFlight.set(socket, responses.set(reply.raw, 0));
+      // After the connection closes, the HTTP parser still delivers the requests that it has buffered.
+      if (socket.destroyed) return false;
+      inFlight.set(socket, responses.set(response, 0));
       // Release on the socket's close event, because a pipelined response that has not started emits no event of its
       // own when the connection closes.
       if (!tracked.has(socket)) tracked.add(socket.once('close', () => release(socket)));
-      reply.raw.once('close', () => {
+      response.once('close', () => {
         if (inFlight.get(socket) !== responses) return;
-        add(-(responses.get(reply.raw) ?? 0));
-        responses.delete(reply.raw);
+        add(-(responses.get(response) ?? 0));
+        responses.delete(response);
         if (responses.size === 0) inFlight.delete(socket);
       });
-      done();
-    });
-    app.addHook('onSend', ({ raw: { socket } }, reply, payload, done) => {
+      return true;
+    };
+    const onSend = (response: ServerResponse, bytes: number): void => {
+      const { socket } = response.req;
       const responses = inFlight.get(socket);
-      const counted = responses?.get(reply.raw);
-      if (responses === undefined || counted === undefined) return done();
-      const isBuffered = typeof payload === 'string' || Buffer.isBuffer(payload);
-      const bytes = isBuffered ? Buffer.byteLength(payload) : Number(reply.getHeader('content-length') ?? 0);
-      responses.set(reply.raw, bytes);
+      const counted = responses?.get(response);
+      if (responses === undefined || counted === undefined) return;
+      responses.set(response, bytes);
       add(bytes - counted);
       for (const [other, sizes] of inFlight) {
         if ((this.#bytes.get(listener) ?? 0) <= this.#maxBytes) break;
         if (other === socket || ![...sizes.values()].some((size) => size > 0)) continue;
         close(other, 'unread', `unread responses exceed http.max.unread.response.bytes (${this.#maxBytes})`);
       }
-      done();
-    });
+    };
+    add(0);
+    return { admit, onSend };
   }
 }

@@ -165,6 +165,7 @@ test.each([
   ['log.dir', { 'log.dir': '' }],
   ['http.listeners', { 'http.listeners': 'http://localhost:8080,https://:8443' }],
   ['admin.listeners', { 'admin.listeners': 'http://localhost:80900' }],
+  ['schema.registry.listeners', { 'schema.registry.listeners': 'localhost:8081' }],
   ['admin.schema.registry.url', { 'admin.schema.registry.url': 'registry:8081' }],
   ['admin.schema.registry.url', { 'admin.schema.registry.url': 'https://user:secret@registry' }],
   ['controller.quorum.voters', { 'controller.quorum.voters': '1@one:9093,2@two:9093,2@three:9093' }],

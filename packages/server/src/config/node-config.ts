@@ -86,6 +86,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const logDirs = checks.run(() => logDirsOf(reader));
   const httpListener = checks.run(() => httpListenerOf(reader, 'http.listeners'));
   const adminListener = checks.run(() => httpListenerOf(reader, 'admin.listeners'));
+  const registryListener = checks.run(() => httpListenerOf(reader, 'schema.registry.listeners'));
   const schemaRegistry = checks.run(() => schemaRegistryOf(reader));
   const authorizer = checks.run(() => authorizerSettingsOf(reader));
   checks.run(() => limitsByAddress(reader.get('max.connections.per.ip.overrides')));
@@ -98,7 +99,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     return securityProtocols().get(name) === 'PLAINTEXT';
   });
   const used = [...all().map(({ listenerName }) => listenerName), ...controllerListenerNames()];
-  const http = { http: httpListener(), admin: adminListener() };
+  const http = { http: httpListener(), admin: adminListener(), registry: registryListener() };
   const layout = { protocols: protocolsInUse(used, securityProtocols(), http), logDirs: logDirs(), ...roles() };
   return {
     reader,
@@ -119,6 +120,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     quorum: quorum(),
     httpListener: httpListener(),
     adminListener: adminListener(),
+    registryListener: registryListener(),
     schemaRegistry: schemaRegistry(),
     authorizer: authorizer(),
     warnings: [
@@ -307,7 +309,10 @@ function logDirsOf(reader: ConfigReader): readonly string[] {
   return logDirs;
 }
 
-function httpListenerOf(reader: ConfigReader, key: 'http.listeners' | 'admin.listeners'): HttpEndpoint | undefined {
+function httpListenerOf(
+  reader: ConfigReader,
+  key: `${'http' | 'admin' | 'schema.registry'}.listeners`,
+): HttpEndpoint | undefined {
   const [first, second] = reader.get(key);
   if (first === undefined) return undefined;
   if (second !== undefined) throw new ConfigError(key, `${key} supports only one address: remove ${second}`);

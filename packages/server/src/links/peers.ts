@@ -1,5 +1,6 @@
 /** Connects this broker to the other brokers and to itself, on the inter-broker listener. */
 import { Peers } from '@tidelog/broker';
+import type { Network } from '@tidelog/core';
 import { Connection, type ConnectionSecurity, type Endpoint } from '@tidelog/net';
 import type { NodeParts } from '../node-parts.ts';
 
@@ -44,4 +45,17 @@ export function startPeers(parts: NodeParts, bound: ReadonlyMap<string, Endpoint
 function ownListener({ host, port }: Endpoint, { tls, sasl }: ConnectionSecurity) {
   const security = { sasl, tls: tls && (() => ({ ...tls(), checkServerIdentity: () => undefined })) };
   return { host: loopbackOfWildcard.get(host) ?? host, port, security };
+}
+
+/** Returns a network on which a client reaches this broker's advertised address in the same way. */
+export function viaOwnListener(network: Network, advertised: Endpoint, bound: Endpoint): Network {
+  return {
+    listen: (options, onConnection) => network.listen(options, onConnection),
+    connect: (options) => {
+      if (options.host !== advertised.host || options.port !== advertised.port) return network.connect(options);
+      const { tls } = options;
+      const { host, port, security } = ownListener(bound, { tls: tls && (() => tls) });
+      return network.connect({ ...options, host, port, tls: security.tls?.() });
+    },
+  };
 }

@@ -1,7 +1,7 @@
 import { openAdmin } from '@tidelog/console';
 import { hasRemoteData } from '@tidelog/metadata';
 import { drainedBrokers, type RemoteLog } from '@tidelog/operations';
-import type { UnreadResponses } from '@tidelog/security';
+import type { AuthenticationOptions, UnreadResponses } from '@tidelog/security';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
 import type { RunningBroker } from './broker-role.ts';
@@ -25,18 +25,6 @@ export function startConsole(
   const named = security.tls && config.advertised.find(({ listenerName }) => listenerName === name)?.host;
   const host = named ?? bound;
   const isWildcard = ['', '0.0.0.0', '::'].includes(host);
-  const authentication = {
-    token: adminToken === undefined ? undefined : { value: adminToken, principal: settings.current['admin.principal'] },
-    // The console requires authentication if any broker listener does, because the unauthenticated listeners may be
-    // reachable only from a trusted network.
-    users: parts.security.usersOf(config.brokerListeners.map(({ listenerName }) => listenerName)),
-    failedDelayMs: settings.current['connection.failed.authentication.delay.ms'],
-  };
-  const allowedHosts = [
-    ...settings.current['admin.allowed.hosts'],
-    ...config.advertised.map((endpoint) => endpoint.host || localHostName()),
-    config.adminListener?.host ?? '',
-  ];
   const listener = config.adminListener && { ...parts.security.http(config.adminListener, 'admin'), killSignal };
   const drained = (): ReadonlySet<number> => drainedBrokers(parts.loader.image);
   const remoteLogsOf = (topicId: string): ReadonlyMap<number, RemoteLog> => {
@@ -51,11 +39,10 @@ export function startConsole(
     world,
     logger,
     listener,
-    authentication,
+    ...accessOptionsOf(parts, config.adminListener, adminToken),
     authorizer: config.authorizer,
     acls: () => parts.loader.image.acls,
     quotas: parts.quotas,
-    allowedHosts,
     unreadResponses,
     history,
     drained,
@@ -68,4 +55,26 @@ export function startConsole(
   const address = isWildcard ? '127.0.0.1' : host.includes(':') ? `[${host}]` : host;
   const opened = openAdmin(options, `${address}:${port}`);
   parts.onStop(async () => await (await opened)?.close());
+}
+
+/** Returns the credentials and the host names that the console or the schema registry accepts. */
+export function accessOptionsOf(
+  { config, security }: NodeParts,
+  listener: { readonly host: string } | undefined,
+  adminToken: string | undefined,
+): { authentication: AuthenticationOptions; allowedHosts: string[] } {
+  const { settings } = config;
+  const authentication = {
+    token: adminToken === undefined ? undefined : { value: adminToken, principal: settings.current['admin.principal'] },
+    // Authentication is required if any broker listener requires it, because the unauthenticated listeners may be
+    // reachable only from a trusted network.
+    users: security.usersOf(config.brokerListeners.map(({ listenerName }) => listenerName)),
+    failedDelayMs: settings.current['connection.failed.authentication.delay.ms'],
+  };
+  const allowedHosts = [
+    ...settings.current['admin.allowed.hosts'],
+    ...config.advertised.map((endpoint) => endpoint.host || localHostName()),
+    listener?.host ?? '',
+  ];
+  return { authentication, allowedHosts };
 }

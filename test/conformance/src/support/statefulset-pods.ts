@@ -54,7 +54,7 @@ export class StatefulSetPods implements AsyncDisposable {
   }
 
   static async create(manifests: readonly Manifest[], secrets: Readonly<Record<string, Files>> = {}) {
-    return new StatefulSetPods(manifests, secrets, await freePorts(5));
+    return new StatefulSetPods(manifests, secrets, await freePorts(6));
   }
 
   /** Returns the local port that stands for a named container port. */

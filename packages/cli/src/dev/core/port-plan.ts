@@ -1,7 +1,8 @@
 /**
  * Assigns ports to the brokers of `tidelog dev`. The assignment is deterministic as long as the same ports are free.
- * Each broker gets four ports. The Kafka and controller ports count up from the configured first port, the HTTP ports
- * from 8080, and the console ports from 8090. Ports that are in use are skipped.
+ * Each broker gets five ports. The Kafka and controller ports count up from the configured first port, and the console
+ * ports from 8090. The HTTP ports are 8080, 8082 and so on, and those of the schema registry 8081, 8181 and so on,
+ * which leaves 8083 to Kafka Connect. Ports that are in use are skipped.
  */
 
 export interface BrokerPorts {
@@ -9,6 +10,7 @@ export interface BrokerPorts {
   readonly controller: number;
   readonly http: number;
   readonly admin: number;
+  readonly registry: number;
 }
 
 export interface PortPlan {
@@ -22,6 +24,7 @@ export interface PortPlan {
 
 export const defaultPort = 9092;
 const firstHttpPort = 8080;
+const firstRegistryPort = 8081;
 const firstAdminPort = 8090;
 const highestPort = 65_535;
 
@@ -48,7 +51,9 @@ export function planPorts({ count, first, taken }: PortRequest): PortPlan {
   const nextKafkaPort = (): number => next(first, (port) => skipped.add(port));
   const brokers = Array.from({ length: count }, () => ({ kafka: nextKafkaPort(), controller: nextKafkaPort() }));
   return {
-    brokers: brokers.map((ports) => ({ ...ports, http: next(firstHttpPort), admin: next(firstAdminPort) })),
+    brokers: brokers
+      .map((ports, i) => ({ ...ports, registry: next(firstRegistryPort + 100 * i) }))
+      .map((ports, i) => ({ ...ports, http: next(firstHttpPort + 2 * i), admin: next(firstAdminPort) })),
     skipped: [...skipped],
   };
 }

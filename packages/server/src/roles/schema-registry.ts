@@ -1,0 +1,116 @@
+/**
+ * Hosts the schema registry on a broker. The registry's code is loaded with the first request, or as soon as its topic
+ * exists, so that the broker knows the schema IDs before an outage.
+ */
+import { addressText, must } from '@tidelog/core';
+import { schemaRegistryTopic } from '@tidelog/metadata';
+import type { RegistryRequest, RegistryResponse, SchemaRegistryApi, TopicStore } from '@tidelog/registry';
+import { clusterResource, type AuthorizationContext } from '@tidelog/security';
+import { viaOwnListener } from '../links/peers.ts';
+import type { NodeParts } from '../node-parts.ts';
+import type { RunningBroker } from './broker-role.ts';
+
+interface Loaded {
+  readonly api: SchemaRegistryApi;
+  readonly store: TopicStore;
+  readonly maxRequestBytes: number;
+}
+
+export class SchemaRegistryRole {
+  readonly #parts: NodeParts;
+  readonly #listeners: RunningBroker['listeners'];
+  #loading: Promise<Loaded> | undefined;
+  #isClosed = false;
+
+  constructor(parts: NodeParts, { listeners }: RunningBroker) {
+    this.#parts = parts;
+    this.#listeners = listeners;
+    const { loader, logger, killSignal } = parts;
+    const onError = (err: unknown): void => {
+      if (!this.#isClosed) logger.error({ err }, 'cannot load the schema registry');
+    };
+    loader.addPublisher({
+      name: 'schema-registry',
+      onMetadata: ({ topics }) => {
+        if (this.#loading === undefined && !this.#isClosed && topics.get(schemaRegistryTopic) !== undefined)
+          this.#load()
+            .then(({ store }) => store.open())
+            .catch(onError);
+      },
+    });
+    parts.onStop(() => this.#close());
+    killSignal?.addEventListener('abort', () => void this.#close().catch(onError), { once: true });
+  }
+
+  /** The largest request body that the registry accepts, in bytes. */
+  async maxRequestBytes(): Promise<number> {
+    return (await this.#load()).maxRequestBytes;
+  }
+
+  /** For the test kit, which writes records directly. */
+  async store(): Promise<TopicStore> {
+    return (await this.#load()).store;
+  }
+
+  /** Serves a request of the REST API with the ACLs of an authenticated principal. */
+  async handle(
+    request: Pick<RegistryRequest, 'method' | 'url' | 'body'>,
+    context: AuthorizationContext,
+  ): Promise<RegistryResponse> {
+    const { authorizer } = this.#parts;
+    const { api } = await this.#load();
+    return await api.handle({
+      ...request,
+      principal: context.principal,
+      permissions: {
+        // Lists are filtered by DESCRIBE, so its denials would flood the audit log.
+        onTopic: (operation, name) =>
+          authorizer.authorize(
+            context,
+            operation,
+            { type: 'TOPIC', name },
+            operation === 'DESCRIBE' ? 'filter' : 'access',
+          ),
+        altersCluster: () => authorizer.authorize(context, 'ALTER', clusterResource),
+      },
+    });
+  }
+
+  #load(): Promise<Loaded> {
+    if (this.#isClosed) return Promise.reject(new Error('the broker is shutting down'));
+    return (this.#loading ??= this.#create());
+  }
+
+  async #create(): Promise<Loaded> {
+    const { SchemaRegistryApi, TopicStore, maxRequestBytes } = await import('@tidelog/registry');
+    const { world, logger, metrics, config, loader, security } = this.#parts;
+    const { nodeId, interBrokerListenerName: name } = config;
+    const advertised = must(loader.image.cluster.broker(nodeId)?.endpoints.get(name));
+    const network = viaOwnListener(world.network, advertised, must(this.#listeners.get(name)));
+    const store = new TopicStore({
+      world: { ...world, network },
+      logger,
+      brokers: addressText(advertised),
+      clientId: `broker-${nodeId}-schema-registry`,
+      security: security.outbound(name),
+      idFloor: () => loader.image.schemaIdFloor,
+    });
+    const api = new SchemaRegistryApi({ store, world, logger });
+    const gauges = {
+      in_sync: ['Whether this broker has loaded the registry and follows its topic.', () => Number(store.isInSync)],
+      subjects: ['Subjects in the schema registry.', () => api.stats().subjects],
+      schemas: ['Schemas in the schema registry.', () => Object.values(api.stats().schemas).reduce((a, b) => a + b)],
+      bytes: ['Size of the schema registry, in bytes.', () => api.stats().bytes],
+    } as const;
+    for (const [suffix, [help, read]] of Object.entries(gauges)) {
+      metrics.gaugeOf({ name: `tidelog_schema_registry_${suffix}`, help }, read);
+    }
+    return { api, store, maxRequestBytes };
+  }
+
+  async #close(): Promise<void> {
+    this.#isClosed = true;
+    const loaded = await this.#loading;
+    await Promise.all([loaded?.store.close(), loaded?.api.close()]);
+  }
+}
