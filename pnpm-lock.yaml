@@ -301,9 +301,6 @@ importers:
       '@tidelog/client':
         specifier: workspace:*
         version: link:../packages/client
-      '@tidelog/schemas':
-        specifier: workspace:*
-        version: link:../packages/schemas
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../packages/testing
@@ -682,43 +679,31 @@ importers:
       '@bufbuild/protobuf':
         specifier: 2.17.0
         version: 2.17.0
-      '@cfworker/json-schema':
-        specifier: 4.1.8
-        version: 4.1.8
       '@tidelog/client':
         specifier: workspace:*
         version: link:../client
-      '@tidelog/config':
-        specifier: workspace:*
-        version: link:../config
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
       '@tidelog/metadata':
         specifier: workspace:*
         version: link:../metadata
-      '@tidelog/net':
-        specifier: workspace:*
-        version: link:../net
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@tidelog/security':
-        specifier: workspace:*
-        version: link:../security
       lru-cache:
         specifier: 11.6.8
         version: 11.6.8
-      protobufjs:
-        specifier: 8.8.1
-        version: 8.8.1
-      typebox:
-        specifier: 1.4.7
-        version: 1.4.7
     devDependencies:
+      '@cfworker/json-schema':
+        specifier: 4.1.8
+        version: 4.1.8
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../testing
+      protobufjs:
+        specifier: 8.8.1
+        version: 8.8.1
       protoc:
         specifier: 36.2.0
         version: 36.2.0

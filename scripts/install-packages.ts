@@ -13,6 +13,7 @@ Usage:
 Packages (default: client and testing):
   client    @tidelog/client
   testing   @tidelog/testing, as a development dependency
+  schemas   @tidelog/schemas
   kafkajs   @tidelog/kafkajs, installed under the name kafkajs
   cli       the tidelog command, as a development dependency
 
@@ -21,6 +22,7 @@ The tarballs are copied to vendor/. Commit them, so that others can install your
 const choices: Readonly<Record<string, { name: string; installAs?: string; isDev?: boolean }>> = {
   client: { name: '@tidelog/client' },
   testing: { name: '@tidelog/testing', isDev: true },
+  schemas: { name: '@tidelog/schemas' },
   kafkajs: { name: '@tidelog/kafkajs', installAs: 'kafkajs' },
   cli: { name: 'tidelog', isDev: true },
 };

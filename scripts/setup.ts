@@ -12,6 +12,8 @@ As root on Debian or Ubuntu, it installs system packages with apt-get. Otherwise
 Other downloads are kept in ~/.cache/tidelog.`;
 
 const forLongTestsOnly: readonly ToolName[] = [
+  'confluent-node-serializers',
+  'confluent-python-serializers',
   'helm',
   'kafka-connect',
   'kafka-mirror-maker',

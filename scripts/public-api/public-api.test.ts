@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { reportOf } from './report.ts';
 
-describe.each(['client', 'kafkajs', 'testing'])('@tidelog/%s', (name) => {
+describe.each(['client', 'kafkajs', 'schemas', 'testing'])('@tidelog/%s', (name) => {
   test('the public API matches the checked-in report', async () => {
     await expect(reportOf(name).text).toMatchFileSnapshot(`${name}.api.txt`);
   });

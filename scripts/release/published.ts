@@ -51,6 +51,13 @@ export const published: readonly Published[] = [
     library: { entry: 'src/index.ts', types: 'src/index.ts' },
   },
   {
+    name: '@tidelog/schemas',
+    directory: 'packages/schemas',
+    description: 'A schema registry client, and typed serdes for Avro, Protobuf and JSON Schema',
+    keywords: ['kafka', 'schema-registry', 'avro', 'protobuf', 'json-schema', 'typescript'],
+    library: { entry: 'src/index.ts', types: 'src/index.ts' },
+  },
+  {
     name: '@tidelog/kafkajs',
     directory: 'packages/kafkajs',
     description: 'A drop-in replacement for kafkajs, built on the Tidelog client',

@@ -1,11 +1,12 @@
-// Tests the installed packages on any operating system. Copy this file into a project that has all four installed, and
+// Tests the installed packages on any operating system. Copy this file into a project that has all five installed, and
 // run `node --test smoke-test.mjs`.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { Kafka } from '@tidelog/client';
+import { Kafka, topic } from '@tidelog/client';
 import kafkajs from '@tidelog/kafkajs';
+import { SchemaRegistry } from '@tidelog/schemas';
 import { createCluster } from '@tidelog/testing';
 
 await test('the test kit serves a schema registry', async (context) => {
@@ -43,3 +44,18 @@ for (const storage of ['memory', 'disk']) {
     assert.deepEqual(values, [...codecs, 'kafkajs', 'cli']);
   });
 }
+
+await test('the client skips only the record that a registry serde finds invalid', async (context) => {
+  const cluster = await createCluster({ schemaRegistry: true, topics: { totals: {} } });
+  const kafka = new Kafka(cluster.bootstrap);
+  context.after(() => kafka.close().finally(() => cluster.close()));
+
+  const totals = topic('totals', { value: new SchemaRegistry(cluster.schemaRegistryUrl).avro('long') });
+  await kafka.producer().send('totals', { value: Buffer.from([0, 0x7f, 0, 0, 0, 0]) });
+  await kafka.producer().send(totals, { value: 2n ** 63n - 1n });
+
+  const values = [];
+  const consumer = kafka.consumer({ topics: [totals], stopAtEnd: true, onInvalid: () => void values.push('invalid') });
+  for await (const { value } of consumer) values.push(value);
+  assert.deepEqual(values, ['invalid', 2n ** 63n - 1n]);
+});

@@ -17,7 +17,7 @@ export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>>
   client: ['core', 'protocol', 'net', 'security'],
   kafkajs: ['client'],
   schemas: ['client'],
-  registry: ['core', 'protocol', 'config', 'net', 'metadata', 'security', 'client'],
+  registry: ['core', 'protocol', 'metadata', 'client'],
   operations: ['core', 'protocol', 'metadata', 'client'],
   console: [
     'core',

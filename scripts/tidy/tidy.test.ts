@@ -10,7 +10,10 @@ import { logLayers, mayImport } from './rules.ts';
 
 const ratchetPath = 'scripts/tidy/ratchet.json';
 const production = globSync(['{packages,test}/*/src/**/*.{ts,tsx}', 'bench/src/**/*.ts', 'scripts/**/*.ts']).toSorted();
-const measures = production.map((path) => measureFile(path, readFileSync(path, 'utf8')));
+// Test data may be the output of another project's generator.
+const measures = production
+  .filter((path) => !path.includes('/testdata/'))
+  .map((path) => measureFile(path, readFileSync(path, 'utf8')));
 const isTest = (path: string): boolean => /\.(test|conformance|long)\.ts$|-contract\.ts$/.test(path);
 const sources = measures.filter((measure) => !isTest(measure.path));
 

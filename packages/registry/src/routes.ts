@@ -21,7 +21,7 @@ export interface Context {
 }
 
 /** A response body, and the changes that must be committed before it is sent. */
-export interface Reply {
+interface Reply {
   readonly body: string;
   readonly changes?: readonly Change[];
 }

@@ -65,6 +65,16 @@ const tools = {
   'kafka-streams': { programs: [javac], download: fromMaven('kafka-streams', ['kafka-streams']) },
   /** The PYTHONPATH of `confluent_kafka`, which bundles librdkafka. */
   librdkafka: { programs: [python], download: fromPypi('confluent-kafka', '2.16.1') },
+  /** The PYTHONPATH of `confluent_kafka` with its schema registry client and serializers. */
+  'confluent-python-serializers': {
+    programs: [python],
+    download: {
+      ...fromPypi('confluent-kafka[avro,protobuf,json,schemaregistry]', '2.16.1'),
+      directory: 'confluent-kafka-serializers-2.16.1',
+    },
+  },
+  /** A directory in which `@confluentinc/schemaregistry` resolves. */
+  'confluent-node-serializers': { download: fromNpm('@confluentinc/schemaregistry', '1.10.1') },
   /** The PYTHONPATH of `kubernetes_validate`, which bundles the schemas. */
   'kubernetes-schemas': { programs: [python], download: fromPypi('kubernetes-validate', '1.37.0') },
   /** A directory in which the Prometheus Operator's models resolve. */

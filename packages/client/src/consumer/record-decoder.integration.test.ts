@@ -169,6 +169,34 @@ test.each([true, false])('a share consumer with autoRenew %s uses up no delivery
   await eventually(() => expect(outcomes.toSorted()).toEqual(['0#1', '2#1', 'invalid 1']));
 });
 
+test.for(['run', 'loop'])(
+  'restarting a share consumer (%s) in an outage uses up no delivery',
+  async (way, { skip }) => {
+    skip(isApacheKafka(shared));
+    await using kafka = client();
+    const { group } = await sharedTopic(kafka, `share-restarts-${way}`, { count: 2 });
+    for (let restarts = 0; restarts < 2; restarts++) {
+      const value = new RemoteSerde();
+      const consumer = kafka.shareConsumer({ group, topics: [topic(group, { value })] });
+      const reading = way === 'run' ? consumer.run(() => undefined) : consumer[Symbol.asyncIterator]().next();
+      await value.outage;
+      await Promise.all([consumer.close({ graceMs: 0 }), reading]);
+    }
+    const counts: number[] = [];
+    for await (const { deliveryCount } of kafka.shareConsumer({ group, topics: [group] }))
+      if (counts.push(deliveryCount) === 2) break;
+    expect(counts).toEqual([1, 1]);
+  },
+);
+
+test("a key's serializer may fail after the value's serializer has thrown", async () => {
+  await using kafka = client();
+  const key = { ...string, serialize: () => Promise.reject(new Error('connect ECONNREFUSED')) };
+  const sending = kafka.producer().send(topic('unsent', { key, value: json() }), { key: 'k', value: 1n });
+  // Vitest fails the run if the key's rejection is unhandled.
+  await expect(sending).rejects.toThrow('BigInt');
+});
+
 test('a share consumer without autoRenew keeps its locks while a deserializer hangs', async () => {
   let renewals = 0;
   const onCompleted = ({ api }: RequestEvent): void => void (api.name === 'ShareAcknowledge' && renewals++);

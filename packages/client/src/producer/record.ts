@@ -70,7 +70,11 @@ export function serialize(topic: AnyTopic, part: SerdeContext['part'], value: un
   if (topic[part] === string && typeof value === 'string') return value;
   const bytes = adoptThenable(topic[part].serialize(value ?? null, { topic: topic.name, part }));
   // Validate the serde's output, because the default serde passes through whatever value a JavaScript caller provides.
-  return bytes instanceof Promise ? bytes.then((later) => plainBytes(part, later)) : plainBytes(part, bytes);
+  if (!(bytes instanceof Promise)) return plainBytes(part, bytes);
+  const checked = bytes.then((later) => plainBytes(part, later));
+  // The caller awaits the result later, or never if another serializer throws first.
+  checked.catch(() => undefined);
+  return checked;
 }
 
 /** Returns the partition that the caller chose for a record, if any. */

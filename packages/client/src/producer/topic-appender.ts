@@ -127,9 +127,6 @@ export class TopicAppender {
       this.#append({ ...record, key, value }, record.partition, receipt);
       return;
     }
-    // Suppress unhandled rejections. A serializer's failure is reported later, when its record reaches the front of the
-    // queue.
-    for (const part of [key, value]) if (part instanceof Promise) part.catch(() => undefined);
     const size = recordOverhead + sizeOf(key) + sizeOf(value);
     this.#options.accumulator.waitingBytes += size;
     this.#last = {

@@ -46,7 +46,7 @@ test.concurrent('a loop accepts the messages that it completes, and closing rele
     expect((await take(first, 3)).map(describe)).toEqual(['0#1', '1#1', '2#1']);
   }
   await using second = shared.kafka.shareConsumer(options);
-  expect((await take(second, 2)).map(describe).sort()).toEqual(['2#2', '3#2']);
+  expect((await take(second, 2)).map(describe).sort()).toEqual(['2#2', isApacheKafka(shared) ? '3#2' : '3#1']);
 });
 
 test.concurrent('a stream can read from a share consumer only with explicit acknowledgement', async () => {

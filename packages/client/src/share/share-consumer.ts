@@ -58,6 +58,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   readonly #changed = new Wakeup();
   /** The acquired records that the application has not received yet. */
   readonly #buffer: Delivery[] = [];
+  /** The records that wait for an asynchronous deserializer. */
+  readonly #decoding = new Set<Delivery>();
   /** Resolves when `close` no longer waits for handlers. */
   readonly #drained = Promise.withResolvers<void>();
   #member: ShareMember | undefined;
@@ -156,8 +158,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
    * Starts closing the consumer and returns immediately. Use it in a handler or loop body.
    *
    * The consumer stops fetching and waits up to `graceMs` for running handlers. It then releases all unacknowledged
-   * records, and allows 5 seconds to send the remaining acknowledgements and leave the group. A release counts as a
-   * delivery.
+   * records, and allows 5 seconds to send the remaining acknowledgements and leave the group. On Tidelog, a record
+   * that the application never received keeps its delivery count. Apache Kafka counts every release as a delivery.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
    */
@@ -242,7 +244,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       },
       onRecords: (locks, channel) => {
         for (const lock of locks) this.#buffer.push({ lock, channel });
-        if (this.#closing !== undefined) this.#releaseBuffered();
+        if (this.#closing !== undefined) this.#returnUndelivered();
         this.#slice.restart();
         this.#changed.wake();
       },
@@ -285,8 +287,11 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     try {
       const message = this.#decoder.decode(source, record, delivery);
       if (!(message instanceof Promise)) return acquired(message, delivery) as M;
-      const onInvalid = (error: unknown) => this.#onInvalid(error, delivery, source);
-      return message.then((decoded) => acquired(decoded, delivery) as M, onInvalid);
+      this.#decoding.add(delivery);
+      return message.then(
+        (decoded) => (this.#decoding.delete(delivery) ? (acquired(decoded, delivery) as M) : undefined),
+        (error: unknown) => (this.#decoding.delete(delivery) ? this.#onInvalid(error, delivery, source) : undefined),
+      );
     } catch (error) {
       return this.#onInvalid(error, delivery, source);
     }
@@ -324,10 +329,12 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     void channel.acknowledge(lock, type);
   }
 
-  #releaseBuffered(): void {
-    for (const { lock, channel } of this.#buffer.splice(0)) {
-      if (channel.holds(lock)) void channel.acknowledge(lock, 'release');
+  /** Returns the records that the application has not received to their leaders. */
+  #returnUndelivered(): void {
+    for (const { lock, channel } of [...this.#decoding, ...this.#buffer.splice(0)]) {
+      if (channel.holds(lock)) void channel.acknowledge(lock, 'return');
     }
+    this.#decoding.clear();
   }
 
   #fail(error: unknown): void {
@@ -344,7 +351,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     if (this.#running === 0) this.#drained.resolve();
     else if (graceMs < Infinity) timer = this.#cluster.world.timers.after(graceMs, this.#drained.resolve);
     this.#closing ??= this.#drained.promise.then(() => this.#member?.close()).then(this.#onClosed);
-    this.#releaseBuffered();
+    this.#returnUndelivered();
     this.#changed.wake();
     return this.#closing.finally(() => timer?.cancel());
   }

@@ -28,6 +28,8 @@ export const ShareFetch = api('ShareFetch', {
           firstOffset: int64(),
           lastOffset: int64(),
           acknowledgeTypes: array(int8()),
+          // True if the application never received the released records. This field is specific to Tidelog.
+          isUndelivered: boolean({ tag: 10_000 }),
         }),
       }),
     }),

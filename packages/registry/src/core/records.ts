@@ -2,7 +2,7 @@
 import type { SchemaType } from '../formats/format.ts';
 import type { RegistryRecord } from '../registry-store.ts';
 
-export interface SubjectVersion {
+interface SubjectVersion {
   readonly subject: string;
   readonly version: number;
 }

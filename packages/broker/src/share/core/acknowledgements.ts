@@ -6,11 +6,14 @@ export const AcknowledgeType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW
 export interface AcknowledgementBatch extends OffsetRange {
   /** One type for the whole batch, or one for each offset. */
   readonly acknowledgeTypes: readonly number[];
+  readonly isUndelivered?: boolean;
 }
 
 export interface Acknowledgement extends OffsetRange {
   /** An `AcknowledgeType`. */
   readonly type: number;
+  /** Set for a release of records that the application never received. It does not count as a delivery. */
+  readonly isUndelivered?: true;
 }
 
 /** Returns ascending ranges that do not overlap, or the reason why the batches are invalid. */
@@ -18,7 +21,7 @@ export function parseAcknowledgements(
   batches: readonly AcknowledgementBatch[],
   { isRenewAck }: { readonly isRenewAck: boolean },
 ): Acknowledgement[] | string {
-  const parsed: { firstOffset: number; lastOffset: number; type: number }[] = [];
+  const parsed: (Acknowledgement & { lastOffset: number })[] = [];
   for (const batch of batches) {
     const problem = problemOf(batch, parsed.at(-1)?.lastOffset ?? -1, { isRenewAck });
     if (problem !== undefined) return `the acknowledgement batch ${batch.firstOffset}-${batch.lastOffset} ${problem}`;
@@ -28,8 +31,10 @@ export function parseAcknowledgements(
       const firstOffset = batch.firstOffset + index;
       const lastOffset = types.length === 1 ? batch.lastOffset : firstOffset;
       const previous = parsed.at(-1);
-      if (previous?.type === type && previous.lastOffset === firstOffset - 1) previous.lastOffset = lastOffset;
-      else parsed.push({ firstOffset, lastOffset, type });
+      const isUndelivered = (type === AcknowledgeType.RELEASE && batch.isUndelivered) || undefined;
+      const isSame = previous?.type === type && previous.isUndelivered === isUndelivered;
+      if (isSame && previous.lastOffset === firstOffset - 1) previous.lastOffset = lastOffset;
+      else parsed.push({ firstOffset, lastOffset, type, ...(isUndelivered && { isUndelivered }) });
     }
   }
   return parsed;

@@ -163,12 +163,17 @@ export class SharePartitionCore {
       const detail = this.#problemOf(memberId, acknowledgement);
       if (detail !== undefined) return { kind: 'rejected', detail };
     }
-    const { acquired, acknowledging } = this.ranges;
+    const { acquired, acknowledging, available } = this.ranges;
     let kind: 'applied' | 'provisional' = 'applied';
-    for (const { firstOffset, lastOffset, type } of acknowledgements) {
+    for (const { firstOffset, lastOffset, type, isUndelivered } of acknowledgements) {
       for (const range of acquired.take(Math.max(firstOffset, this.#logStartOffset), lastOffset)) {
         if (type === AcknowledgeType.RENEW) {
           acquired.add(changed(range, { deadline: this.lockDeadline(now) }));
+          continue;
+        }
+        if (isUndelivered) {
+          // This undoes the acquisition, which was never persisted.
+          available.add(changed(range, { deliveryCount: range.deliveryCount - 1 }));
           continue;
         }
         acknowledging.add(changed(range, { outcome: this.#policy.outcomeOf(type, range.deliveryCount) }));

@@ -1,7 +1,10 @@
 /** The acknowledgements that one request carries for one partition. The leader applies all of them or none. */
 
-/** The acknowledgement types of the wire protocol. `gap` marks an acquired offset that has no record to deliver. */
-const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
+/**
+ * The acknowledgement types of the wire protocol. `gap` marks an acquired offset that has no record to deliver.
+ * `return` releases a record that the application never received. Tidelog does not count that as a delivery.
+ */
+const acknowledgeTypes = { gap: 0, accept: 1, release: 2, return: 2, reject: 3, renew: 4 } as const;
 
 export type AcknowledgeType = keyof typeof acknowledgeTypes;
 
@@ -9,6 +12,7 @@ export interface AcknowledgementBatch {
   readonly firstOffset: number;
   lastOffset: number;
   readonly acknowledgeTypes: [number];
+  readonly isUndelivered?: true;
 }
 
 export class Acknowledgements {
@@ -35,9 +39,13 @@ export class Acknowledgements {
     const batches: AcknowledgementBatch[] = [];
     let last: AcknowledgementBatch | undefined;
     for (const offset of [...this.#types.keys()].sort((one, other) => one - other)) {
-      const type = acknowledgeTypes[this.#types.get(offset) ?? 'gap'];
-      if (last?.lastOffset === offset - 1 && last.acknowledgeTypes[0] === type) last.lastOffset = offset;
-      else batches.push((last = { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [type] }));
+      const type = this.#types.get(offset) ?? 'gap';
+      if (last?.lastOffset === offset - 1 && this.#types.get(offset - 1) === type) {
+        last.lastOffset = offset;
+        continue;
+      }
+      last = { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [acknowledgeTypes[type]] };
+      batches.push(type === 'return' ? Object.assign(last, { isUndelivered: true }) : last);
     }
     return batches;
   }

@@ -10,7 +10,7 @@ export interface Name {
   readonly aliases: readonly string[];
 }
 
-export interface Field {
+interface Field {
   readonly name: string;
   readonly aliases: readonly string[];
   readonly type: AvroType;

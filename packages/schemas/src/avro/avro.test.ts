@@ -1,0 +1,137 @@
+import { describe, expect, expectTypeOf, test } from 'vitest';
+import { stringifyExactJson } from '../exact-json.ts';
+import { avroCodec } from './avro-format.ts';
+import { avroReader } from './avro-reader.ts';
+import { parseAvro } from './avro-types.ts';
+import { encodeAvro } from './avro-writer.ts';
+import type { AvroInput, AvroValue } from './inference.ts';
+
+const typeOf = (schema: unknown) => parseAvro(stringifyExactJson(schema), []);
+const encode = (schema: unknown, value: unknown): Buffer => encodeAvro(typeOf(schema), value, 'value');
+const decode = (writer: unknown, bytes: Buffer, reader = writer): unknown =>
+  avroReader(typeOf(reader), typeOf(writer), 'value')(bytes);
+const resolve = (writer: unknown, value: unknown, reader = writer) => decode(writer, encode(writer, value), reader);
+const record = (...fields: object[]) => ({ type: 'record', name: 'R', fields });
+const millis = { type: 'long', logicalType: 'timestamp-millis' } as const;
+const [max, min] = [2n ** 63n - 1n, -(2n ** 63n)];
+
+test('the inferred types describe the values', () => {
+  const schema = {
+    type: 'record',
+    name: 'Node',
+    namespace: 'a.b',
+    fields: [
+      { name: 'id', type: 'long' },
+      { name: 'at', type: ['null', millis, { type: 'map', values: 'bytes' }] },
+      { name: 'color', type: { type: 'enum', name: 'Color', symbols: ['RED', 'BLUE'] }, default: 'RED' },
+      { name: 'label', type: ['null', 'string', 'Color'] },
+      { name: 'children', type: { type: 'array', items: 'a.b.Node' }, default: [] },
+    ],
+  } as const;
+  type Color = 'RED' | 'BLUE';
+  interface Node {
+    id: bigint;
+    at: null | Date | { [key: string]: Buffer };
+    color: Color;
+    label: null | { string: string } | { 'a.b.Color': Color };
+    children: Node[];
+  }
+  expectTypeOf<AvroValue<typeof schema>>().toExtend<Node>();
+  expectTypeOf<Node>().toExtend<AvroValue<typeof schema>>();
+  expectTypeOf<AvroValue<'other.Type'>>().toBeUnknown();
+  const child = { id: min, at: { a: Buffer.from('x') }, label: { string: 'RED' } };
+  const input: AvroInput<typeof schema> = {
+    id: max,
+    at: new Date(5),
+    label: { 'a.b.Color': 'BLUE' },
+    children: [child],
+  };
+  const children = [{ ...child, color: 'RED', children: [] }];
+  expect(resolve(schema, input)).toStrictEqual({ ...input, color: 'RED', children });
+});
+
+test.each([
+  [{ a: 1 }, 'Invalid R.a: expected null or a 64-bit bigint, got 1'],
+  [{ a: max + 1n }, 'Invalid R.a: expected a 64-bit bigint, got 9223372036854775808n'],
+  [{ a: null, b: [1, 2n] }, 'Invalid R.b[1]: expected int, got 2n'],
+  [null, 'Invalid R: expected R, got null'],
+])('an invalid value is reported with its path: %#', (value, message) => {
+  const schema = record({ name: 'a', type: ['null', 'long'] }, { name: 'b', type: { type: 'array', items: 'int' } });
+  expect(() => encode(schema, value)).toThrow(message);
+});
+
+describe('schema resolution', () => {
+  test('applies aliases, promotions and defaults, and skips unknown fields', () => {
+    const writer = record({ name: 'old', type: 'int' }, { name: 'gone', type: 'long' }, { name: 'at', type: 'long' });
+    const reader = record(
+      { name: 'at', type: millis },
+      { name: 'renamed', aliases: ['old'], type: 'long' },
+      { name: 'limit', type: 'long', default: max },
+      { name: 'note', type: ['string', 'null'], default: null },
+    );
+    const expected = { at: new Date(7), renamed: 1n, limit: max, note: null };
+    expect(resolve(writer, { old: 1, gone: max, at: 7n }, reader)).toStrictEqual(expected);
+  });
+
+  test('prefers the same type to a promotion', () => {
+    expect(resolve(['double', 'long'], max)).toBe(max);
+  });
+
+  test('fails only for the records that use a symbol or branch that the reader lacks', () => {
+    const colors = (...symbols: string[]) => ({ type: 'enum', name: 'Color', symbols });
+    const [writer, reader] = [['null', colors('RED', 'BLUE')], colors('RED')];
+    expect(resolve(writer, 'RED', reader)).toBe('RED');
+    expect(resolve(writer, 'BLUE', { ...reader, default: 'RED' })).toBe('RED');
+    expect(() => resolve(writer, 'BLUE', reader)).toThrow("the reader's Color lacks BLUE");
+    expect(() => resolve(writer, null, reader)).toThrow('cannot read null as Color');
+  });
+
+  test('names a missing field that has no default', () => {
+    expect(() => resolve(record(), {}, record({ name: 'a', type: 'int' }))).toThrow('the writer lacks the field R.a');
+  });
+});
+
+describe('a malformed payload', () => {
+  const nulls = { type: 'array', items: 'null' };
+  const billion = [0x80, 0xa8, 0xd6, 0xb9, 0x07];
+
+  test.each([
+    ['a billion items of zero bytes', nulls, [...billion, 0], 'too many items'],
+    ['many blocks', nulls, Array.from({ length: 1000 }, () => [0xfe, 0x7f]).flat(), 'too many items'],
+    ['a billion map entries', { type: 'map', values: 'null' }, billion, 'too many items'],
+    ['a billion bytes', 'bytes', billion, 'truncated'],
+    ['a negative length', { type: 'array', items: 'string' }, [2, 1, 0], /./],
+    ['a truncated long', 'long', [0xff], 'truncated'],
+    ['trailing bytes', 'int', [2, 2], '1 bytes follow'],
+    ['an unknown union index', ['null', 'int'], [4], 'invalid union index'],
+    ['a time outside the range of Date', millis, [...encode('long', max)], 'a Date cannot hold'],
+  ])('is rejected: %s', (_, schema, bytes, message) => {
+    expect(() => decode(schema, Buffer.from(bytes))).toThrow(message);
+  });
+
+  test('is bounded in a skipped field too', () => {
+    const writer = record({ name: 'a', type: nulls });
+    expect(() => decode(writer, Buffer.from([...billion, 0]), record())).toThrow('too many items');
+  });
+});
+
+test('the names of Object.prototype are ordinary field names, and are not enum symbols', () => {
+  const schema = record({ name: 'constructor', type: 'int', default: 1 }, { name: '__proto__', type: 'int' });
+  expect(JSON.stringify(resolve(schema, JSON.parse('{"__proto__":2}')))).toBe('{"constructor":1,"__proto__":2}');
+  expect(() => encode({ type: 'enum', name: 'E', symbols: ['A'] }, 'toString')).toThrow("expected E, got 'toString'");
+});
+
+test('__proto__ is an ordinary map key', () => {
+  const value = JSON.parse('{"__proto__":{"admin":true}}') as object;
+  const map = (values: unknown) => ({ type: 'map', values });
+  expect(Object.entries(resolve(map(map('boolean')), value) as object)).toEqual([['__proto__', { admin: true }]]);
+});
+
+test("JSON text uses Avro's JSON encoding, with exact longs", () => {
+  const fields = Object.entries({ a: ['null', 'long'], b: 'bytes', c: 'double', d: millis });
+  const codec = avroCodec(JSON.stringify(record(...fields.map(([name, type]) => ({ name, type })))), []);
+  const text = `{"a":{"long":${min}},"b":"ÿ","c":"NaN","d":${max}}`;
+  expect(codec.decode(Buffer.from(codec.encode(text)))).toBe(text);
+  expect(() => codec.encode('{"a":1}')).toThrow('Invalid R.a: expected null or { "long": ... }, got 1');
+  expect(() => codec.encode(text.replace('{', '{"e":1,'))).toThrow('R has no field e');
+});

@@ -1,0 +1,49 @@
+/** A serde between JSON text and records of any format. */
+import type { Serde } from '@tidelog/client/serde';
+import { avroCodec } from './avro/avro-format.ts';
+import { andThen, cached } from './cache.ts';
+import { jsonCodec } from './json/json-format.ts';
+import { protobufCodec } from './protobuf/protobuf-format.ts';
+import { fetchReferences, type RegistryClient } from './registry-client.ts';
+import type { Schema } from './resources.ts';
+import { subjectOf, type SerdeOptions } from './typed-serde.ts';
+import { deserializer, frame } from './wire-format.ts';
+
+/** Selects the schema that `registry.dynamic` writes with. Reading uses each record's schema ID. */
+export interface DynamicSerdeOptions {
+  /**
+   * The subject whose latest schema to write with. The serde looks it up once.
+   * @defaultValue `<topic>-value` or `<topic>-key`
+   */
+  readonly subject?: SerdeOptions['subject'];
+  /** The ID of the schema to write with, instead of the subject's latest. */
+  readonly id?: number | undefined;
+  /**
+   * For Protobuf, the name of the message to write, with or without its package.
+   * @defaultValue the schema's first message
+   */
+  readonly message?: string | undefined;
+}
+
+export function dynamicSerde(client: RegistryClient, options: DynamicSerdeOptions): Serde<string> {
+  async function codecOf(schema: Schema, id: number) {
+    if (schema.schemaType === 'AVRO') return avroCodec(schema.schema, await fetchReferences(client, schema));
+    if (schema.schemaType === 'JSON') return jsonCodec(schema.schema, await fetchReferences(client, schema));
+    const serialized = await client.getSchema(id, { format: 'serialized' });
+    const imports = await fetchReferences(client, schema, { format: 'serialized' });
+    return protobufCodec(serialized.schema, imports, options.message);
+  }
+  const writers = cached(async (subject: string) => {
+    const { id } = options;
+    const schema = id === undefined ? await client.getVersion(subject) : { ...(await client.getSchema(id)), id };
+    const codec = await codecOf(schema, schema.id);
+    return (text: string) => frame(schema.id, codec.encode(text));
+  });
+  return {
+    serialize: (text, context) => andThen(writers(subjectOf(options, context)), (write) => write(text)),
+    deserialize: deserializer(client, async (writer, id) => {
+      const codec = await codecOf(writer, id);
+      return (payload) => codec.decode(payload);
+    }),
+  };
+}

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import { jsonCodec, jsonFormat } from './json-format.ts';
+
+async function roundTrip(validator: z.ZodType, value: unknown): Promise<[string, unknown]> {
+  const format = jsonFormat(validator, {});
+  const payload = Buffer.from(await format.encode(value));
+  const decode = await format.decoderOf({ schemaType: 'JSON', schema: '{}' }, 1);
+  return [String(payload), await decode(payload)];
+}
+
+test('an integer is a bigint where the validator expects one, whatever its size', async () => {
+  const tree = z.object({
+    id: z.int64().nullable(),
+    pair: z.tuple([z.number(), z.uint64()]),
+    sums: z.record(z.string(), z.bigint()),
+    get children() {
+      return z.array(tree);
+    },
+  });
+  const leaf = { id: 1n, pair: [1, 2n], sums: {}, children: [] };
+  const value = { id: -(2n ** 63n), pair: [1e19, 2n ** 64n - 1n], sums: { a: 0n }, children: [leaf] };
+  const [text, read] = await roundTrip(tree, value);
+  expect(text).toContain('{"id":-9223372036854775808,"pair":[10000000000000000000,18446744073709551615]');
+  expect(read).toStrictEqual(value);
+});
+
+test('a bigint is registered as a plain integer', async () => {
+  const { schema } = await jsonFormat(z.int64(), {}).content();
+  expect(JSON.parse(schema)).toEqual({ $schema: 'http://json-schema.org/draft-07/schema#', type: 'integer' });
+});
+
+test('an integer without a declared type is a bigint only if a number cannot hold it', async () => {
+  expect((await roundTrip(z.unknown(), [1n, 2n ** 53n + 1n]))[1]).toEqual([1, 2n ** 53n + 1n]);
+});
+
+test("the payload is the validator's output, which the closed schema describes", async () => {
+  const order = z.object({ amount: z.number().default(1) });
+  expect((await roundTrip(order, { extra: true }))[0]).toBe('{"amount":1}');
+  expect(JSON.parse((await jsonFormat(order, {}).content()).schema)).toMatchObject({ additionalProperties: false });
+});
+
+test('the producer rejects a value that a consumer would reject', async () => {
+  await expect(roundTrip(z.stringbool(), 'yes')).rejects.toThrow('expected string');
+});
+
+test('JSON text is validated against the schema and its references, and is not rounded', () => {
+  const references = [{ name: 'id.json', schema: '{"type":"integer"}' }];
+  const codec = jsonCodec('{"properties":{"id":{"$ref":"id.json"}}}', references);
+  expect(codec.decode(Buffer.from(codec.encode('{\n  "id": 9223372036854775807\n}')))).toBe(
+    '{"id": 9223372036854775807}',
+  );
+  expect(() => codec.encode('{"id":"1"}')).toThrow('at #/id');
+});

@@ -1,0 +1,297 @@
+/** Tests the client and the serdes against the built-in registry. A proxy in front of it causes outages. */
+import { once } from 'node:events';
+import { createServer, request as forward, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { create } from '@bufbuild/protobuf';
+import { InvalidRecordError, Kafka, topic, type Serde } from '@tidelog/client';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import { afterAll, beforeAll, describe, expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
+import { z } from 'zod';
+import { SchemaRegistry, SchemaRegistryError, type Schema } from './index.ts';
+import { Payment_CardSchema, PaymentSchema, RefundSchema, type Payment } from './testdata/payment_pb.ts';
+
+let cluster: TestCluster;
+let registry: SchemaRegistry;
+
+beforeAll(async () => {
+  cluster = await createCluster({ schemaRegistry: true });
+  registry = new SchemaRegistry(cluster.schemaRegistryUrl);
+});
+
+afterAll(() => cluster.close());
+
+const max = 2n ** 63n - 1n;
+const valueOf = (topic: string) => ({ topic, part: 'value' }) as const;
+const avro = (schema: unknown): Schema => ({ schemaType: 'AVRO', schema: JSON.stringify(schema) });
+const recordOf = (name: string, ...fields: object[]) => avro({ type: 'record', name, fields });
+const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 30_000, interval: 5 });
+
+async function encode<Input>(serde: Serde<unknown, Input>, topic: string, value: Input): Promise<Buffer> {
+  return (await serde.serialize(value, valueOf(topic))) as Buffer;
+}
+
+async function decode<T>(serde: Serde<T, never>, bytes: Buffer): Promise<T> {
+  return await serde.deserialize(bytes, valueOf('any'));
+}
+
+type Fault = (response: ServerResponse) => void;
+
+const respond = (status: number, body: string) => (response: ServerResponse) =>
+  void response.writeHead(status).end(body);
+
+const outages = {
+  'a reset connection': (response) => void response.destroy(),
+  'a truncated response': (response) => void response.writeHead(200).write('{', () => response.destroy()),
+  'status 503': respond(503, '{"error_code":50301,"message":"unavailable"}'),
+  'status 429': respond(429, ''),
+  "a proxy's 404": respond(404, '<h1>Not Found</h1>'),
+  "a gateway's 404": respond(404, '{"error_code":404,"message":"no route"}'),
+  'status 401': respond(401, '{"error_code":401,"message":"Unauthorized"}'),
+  'status 403': respond(403, '{"error_code":40301,"message":"denied"}'),
+  'a login page': respond(200, '<html>'),
+  'unrelated JSON': respond(200, '{"status":"ok"}'),
+  'a corrupt schema': respond(200, '{"schema":"{"}'),
+} satisfies Record<string, Fault>;
+
+/** Forwards requests to the registry, except while `fault` is set. */
+async function startProxy(fault?: Fault) {
+  const requests: IncomingMessage[] = [];
+  const server = createServer((request, response) => {
+    const { url, method, headers } = request;
+    requests.push(request);
+    if (proxy.fault !== undefined) return proxy.fault(response);
+    const upstream = forward(`${cluster.schemaRegistryUrl}${url}`, { method, headers }, (reply) => {
+      reply.pipe(response.writeHead(reply.statusCode ?? 502));
+    });
+    request.pipe(upstream.on('error', () => response.destroy()));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const proxy = { url, requests, fault, registry: new SchemaRegistry({ url, retries: 0 }) };
+  return proxy;
+}
+
+describe('the REST client', () => {
+  test('registers, finds, checks and deletes the versions of a subject', async () => {
+    const subject = 'a/b c';
+    const [first, second] = [recordOf('A'), recordOf('A', { name: 'a', type: 'int', default: 0 })];
+    const id = await registry.register(subject, first);
+    await registry.register(subject, second);
+    expect(await registry.listSubjects({ prefix: 'a/' })).toEqual([subject]);
+    expect(await registry.getSchema(id)).toMatchObject(first);
+    expect(await registry.lookup(subject, first)).toMatchObject({ subject, id, version: 1 });
+    expect(await registry.getVersion(subject)).toMatchObject({ ...second, version: 2 });
+
+    const broken = recordOf('A', { name: 'amount', type: 'int' });
+    const { isCompatible, messages } = await registry.checkCompatibility(subject, broken);
+    expect([isCompatible, messages.join()]).toEqual([false, expect.stringContaining('amount')]);
+    await expect(registry.register(subject, broken)).rejects.toMatchObject({ status: 409, retriable: false });
+
+    const states = async () =>
+      (await Array.fromAsync(registry.allVersions())).flatMap((one) => (one.subject === subject ? one.deleted : []));
+    await registry.deleteVersion(subject, 1);
+    expect(await states()).toEqual([true, false]);
+    await registry.deleteSubject(subject);
+    expect(await states()).toEqual([true, true]);
+    expect(await registry.deleteSubject(subject, { permanent: true })).toEqual([1, 2]);
+    await expect(registry.listVersions(subject)).rejects.toMatchObject({ status: 404, errorCode: 40401 });
+  });
+
+  test('sets and removes the config and mode of a subject, and imports a schema', async () => {
+    const settings = async () => [await registry.getConfig('moved'), await registry.getMode('moved')];
+    await registry.setConfig('moved', { compatibility: 'FULL' });
+    await registry.setMode('moved', 'IMPORT');
+    expect(await settings()).toEqual([{ compatibility: 'FULL' }, 'IMPORT']);
+    const identity = { id: 5000, version: 3, guid: '74eac7ad-f8e9-b2da-013c-1887a2f89163' };
+    await registry.register('moved', recordOf('Moved'), identity);
+    expect(await registry.getVersion('moved')).toMatchObject(identity);
+    await Promise.all([registry.deleteConfig('moved'), registry.deleteMode('moved')]);
+    expect(await settings()).toEqual([undefined, undefined]);
+    expect(await registry.getConfig()).toMatchObject({ compatibility: 'BACKWARD' });
+  });
+
+  test('fails over to the next URL, and stays there', async () => {
+    const down = await startProxy(outages["a proxy's 404"]);
+    const client = new SchemaRegistry({ url: `${down.url},${cluster.schemaRegistryUrl}`, retries: 0 });
+    expect([await client.getMode(), await client.getMode(), down.requests.length]).toEqual([
+      'READWRITE',
+      'READWRITE',
+      1,
+    ]);
+  });
+
+  test.each([
+    ['status 503', 2],
+    ['status 401', 1],
+  ] as const)('with one retry, %s causes %i requests', async (outage, count) => {
+    const { url, requests } = await startProxy(outages[outage]);
+    await expect(new SchemaRegistry({ url, retries: 1 }).getMode()).rejects.toThrow(SchemaRegistryError);
+    expect(requests).toHaveLength(count);
+  });
+
+  test('times out while it waits for a response, its body or a token', async () => {
+    const silent = await startProxy(() => undefined);
+    const stalled = await startProxy((response) => void response.write('{'));
+    const auth = { token: () => new Promise<string>(() => undefined) };
+    for (const options of [{ url: silent.url }, { url: stalled.url }, { url: silent.url, auth }]) {
+      const client = new SchemaRegistry({ ...options, retries: 0, requestTimeoutMs: 20 });
+      await expect(client.getMode()).rejects.toThrow('no response in 20 ms');
+    }
+  });
+
+  test('stops reading an endless response', async () => {
+    const chunk = Buffer.alloc(1024 * 1024);
+    const proxy = await startProxy((response) => void response.on('drain', () => response.write(chunk)).write(chunk));
+    await expect(proxy.registry.getMode()).rejects.toThrow('the response exceeds');
+  });
+
+  test('sends credentials, and keeps them out of errors', async () => {
+    const { url, requests } = await startProxy(outages['status 401']);
+    for (const options of [
+      { url: url.replace('//', '//ann:s%40cret@') },
+      { url, auth: { username: 'ann', password: 's@cret' } },
+      { url, auth: { token: () => Promise.resolve('secret') } },
+    ])
+      expect(String(await new SchemaRegistry(options).getMode().catch((error: unknown) => error))).not.toContain(
+        'cret',
+      );
+    const basic = `Basic ${btoa('ann:s@cret')}`;
+    expect(requests.map(({ headers }) => headers.authorization)).toEqual([basic, basic, 'Bearer secret']);
+  });
+});
+
+describe('serdes', () => {
+  const payment = { id: 2n ** 64n - 1n, amount: { units: max }, fees: { card: -max } };
+  const formats = {
+    avro: [(client: SchemaRegistry) => client.avro('long'), max, `${max}`],
+    json: [(client: SchemaRegistry) => client.json(z.int64()), max, `${max}`],
+    protobuf: [
+      (client: SchemaRegistry) => client.protobuf(PaymentSchema),
+      create(PaymentSchema, payment),
+      `{"id":"${payment.id}","amount":{"units":"${max}","currency":""},"fees":{"card":"${-max}"}}`,
+    ],
+  } as Record<string, [(client: SchemaRegistry) => Serde<unknown>, unknown, string]>;
+
+  describe.each(Object.entries(formats))('%s', (name, [serdeOf, value, text]) => {
+    test('keeps 64-bit values, and is synchronous once the ID is cached', async () => {
+      const serde = serdeOf(registry);
+      const bytes = await encode(serde, name, value);
+      expect(await decode(serde, bytes)).toEqual(value);
+      expect([serde.serialize(value, valueOf(name)), serde.deserialize(bytes, valueOf(name))]).toEqual([bytes, value]);
+    });
+
+    test('is interchangeable with the dynamic serde', async () => {
+      const bytes = await encode(serdeOf(registry), name, value);
+      expect(await decode(registry.dynamic(), bytes)).toBe(text);
+      expect(await encode(registry.dynamic(), name, text)).toEqual(bytes);
+      expect(await encode(registry.dynamic({ id: bytes.readInt32BE(1) }), 'other', text)).toEqual(bytes);
+      await expect(encode(registry.dynamic(), name, '"text"')).rejects.toThrow(/expected|cannot decode/i);
+    });
+
+    test('finds a record invalid if its prefix, ID, schema type or payload is wrong', async () => {
+      const bytes = await encode(serdeOf(registry), name, value);
+      const other = await encode(name === 'avro' ? registry.json(z.int()) : registry.avro('int'), `not-${name}`, 1);
+      const unknownIds = ['00000000', '7fffffff', 'ffffffff'].map((id) => Buffer.from(`00${id}00`, 'hex'));
+      const malformed = Buffer.concat([bytes, Buffer.of(0xff)]);
+      for (const invalid of [Buffer.of(), Buffer.from('plain'), ...unknownIds, other, malformed])
+        await expect(decode(serdeOf(registry), invalid)).rejects.toThrow(InvalidRecordError);
+    });
+  });
+
+  test('concurrent records share one request', async () => {
+    const proxy = await startProxy();
+    const serde = proxy.registry.avro('int', { subject: ({ topic }) => `shared-${topic}` });
+    const records = await Promise.all([1, 2, 3].map((value) => encode(serde, 'a', value)));
+    expect(await Promise.all(records.map((bytes) => decode(serde, bytes)))).toEqual([1, 2, 3]);
+    expect(proxy.requests.map(({ url }) => url)).toEqual(['/subjects/shared-a/versions', expect.any(String)]);
+  });
+
+  test('without autoRegister, writing fails until the subject has the schema', async () => {
+    const serde = registry.protobuf(RefundSchema, { autoRegister: false });
+    await expect(encode(serde, 'refunds', {})).rejects.toMatchObject({ errorCode: 40401 });
+    const bytes = await encode(registry.protobuf(RefundSchema), 'refunds', {});
+    expect(await encode(serde, 'refunds', {})).toEqual(bytes);
+  });
+
+  test('Protobuf imports become references, and message indexes identify the type', async () => {
+    expectTypeOf(
+      await decode(registry.protobuf(PaymentSchema), await encode(registry.protobuf(PaymentSchema), 'cards', payment)),
+    ).toEqualTypeOf<Payment>();
+    const bytes = await encode(registry.protobuf(Payment_CardSchema), 'cards', { number: 1n });
+    expect([...bytes.subarray(5, 8)]).toEqual([4, 0, 0]);
+    const name = 'common/money.proto';
+    expect((await registry.getVersion('cards-value')).references).toEqual([{ name, subject: name, version: 1 }]);
+    expect(await encode(registry.dynamic({ message: 'Payment.Card' }), 'cards', '{"number":1}')).toEqual(bytes);
+    await expect(decode(registry.protobuf(RefundSchema), bytes)).rejects.toThrow('shop.Refund, got shop.Payment.Card');
+  });
+
+  test('an Avro reader resolves an older schema with references', async () => {
+    await registry.register('address', recordOf('geo.Address', { name: 'zip', type: 'long' }));
+    const references = [{ name: 'geo.Address', subject: 'address', version: 1 }];
+    const home = { name: 'home', type: 'geo.Address' } as const;
+    const writer = registry.avro({ type: 'record', name: 'User', fields: [home] }, { references });
+    const fields = [home, { name: 'age', type: 'int', default: 0 }] as const;
+    const reader = registry.avro({ type: 'record', name: 'User', fields }, { references });
+    const bytes = await encode(writer, 'users', { home: { zip: max } });
+    expect(await decode(reader, bytes)).toEqual({ home: { zip: max }, age: 0 });
+
+    // A 404 for a reference does not prove that the record is invalid.
+    const proxy = await startProxy((response) => {
+      const isReference = response.req.url?.startsWith('/subjects') === true;
+      if (isReference) respond(404, '{"error_code":40403}')(response);
+      else respond(200, JSON.stringify({ schema: '"geo.Address"', references }))(response);
+    });
+    await expect(decode(proxy.registry.dynamic(), bytes)).rejects.toThrow(SchemaRegistryError);
+  });
+});
+
+describe('during an outage', () => {
+  const client = () => {
+    const logger = { debug() {}, info() {}, warn() {}, error() {} };
+    return new Kafka({ brokers: cluster.bootstrapBrokers, logger, retryBackoffMs: 1, retryBackoffMaxMs: 1 });
+  };
+
+  type Read = (kafka: Kafka, name: string, value: Serde<bigint>, report: (outcome: unknown) => void) => unknown;
+  const optionsOf = (name: string, value: Serde<bigint>, report: (outcome: unknown) => void) => {
+    return { group: name, topics: [topic(name, { value })], onInvalid: () => report('invalid') };
+  };
+  const readers: Record<string, Read> = {
+    run: (kafka, name, value, report) =>
+      kafka.consumer(optionsOf(name, value, report)).run((one) => report(one.value), { retry: 1, deadLetter: 'dead' }),
+    transform: (kafka, name, value, report) =>
+      kafka
+        .consumer(optionsOf(name, value, report))
+        .transform(kafka.producer({ transactionalId: name }), ({ messages }) => report(messages[0]?.value)),
+    share: (kafka, name, value, report) =>
+      kafka.shareConsumer(optionsOf(name, value, report)).run((one) => report(one.value)),
+    queue: (kafka, name, value, report) =>
+      kafka.queue(name, { value, attempts: 1 }).work((job) => report(job.value), { onFailed: () => report('dead') }),
+  };
+
+  test.each(Object.entries(readers))('%s retries every kind of failure, then reads the record', async (name, read) => {
+    await using kafka = client();
+    const value = registry.avro('long');
+    await kafka.admin.alterConfig({ group: 'share' }, { 'share.auto.offset.reset': 'earliest' });
+    if (name === 'queue') await kafka.queue(name, { value, attempts: 1 }).add(max);
+    else await kafka.producer().send(topic(name, { value }), { value: max });
+    const remaining: Fault[] = Object.values(outages);
+    const proxy = await startProxy((response) => {
+      remaining.shift()?.(response);
+      if (remaining.length === 0) proxy.fault = undefined;
+    });
+    const outcomes: unknown[] = [];
+    void read(kafka, name, proxy.registry.avro('long'), (outcome) => void outcomes.push(outcome));
+    await eventually(() => expect(outcomes).not.toEqual([]));
+    expect([outcomes, remaining]).toEqual([[max], []]);
+  });
+
+  test('send fails with the reason, and succeeds after the outage', async () => {
+    await using kafka = client();
+    const proxy = await startProxy(outages['status 503']);
+    const send = () => kafka.producer().send(topic('sent', { value: proxy.registry.avro('long') }), { value: 1n });
+    await expect(send()).rejects.toThrow(`POST ${proxy.url}/subjects/sent-value/versions failed with error 50301`);
+    proxy.fault = undefined;
+    expect(await send()).toMatchObject({ offset: 0 });
+  });
+});

@@ -1,0 +1,58 @@
+/** The part of a typed serde that does not depend on the format. */
+import type { Serde, SerdeContext } from '@tidelog/client/serde';
+import { andThen, cached, type MaybePromise } from './cache.ts';
+import type { RegistryClient } from './registry-client.ts';
+import type { Schema, SchemaReference, SchemaType } from './resources.ts';
+import { deserializer, frame, type Decoder } from './wire-format.ts';
+
+/** The options of `registry.avro`, `registry.protobuf` and `registry.json`. */
+export interface SerdeOptions {
+  /**
+   * The subject of the schema that the serde writes with.
+   * @defaultValue `<topic>-value` or `<topic>-key`
+   */
+  readonly subject?: string | ((context: SerdeContext) => string) | undefined;
+  /**
+   * Whether the first write registers the schema. If false, it fails unless the subject already has the schema.
+   * @defaultValue true
+   */
+  readonly autoRegister?: boolean | undefined;
+  /** The registered schemas that the schema uses. */
+  readonly references?: readonly SchemaReference[] | undefined;
+}
+
+export interface Format<T, Input> {
+  readonly schemaType: SchemaType;
+  /** Returns the schema to register or look up. */
+  content(): MaybePromise<Pick<Schema, 'schema' | 'references'>>;
+  encode(value: Input): MaybePromise<Uint8Array>;
+  decoderOf(writer: Schema, id: number): MaybePromise<Decoder<T>>;
+}
+
+export function subjectOf({ subject }: Pick<SerdeOptions, 'subject'>, context: SerdeContext): string {
+  return typeof subject === 'function' ? subject(context) : (subject ?? `${context.topic}-${context.part}`);
+}
+
+export function typedSerde<T, Input>(
+  client: RegistryClient,
+  format: Format<T, Input>,
+  options: SerdeOptions,
+): Serde<T, Input> {
+  const { schemaType } = format;
+  const ids = cached(async (subject: string) => {
+    const schema = { schemaType, ...(await format.content()) };
+    if (options.autoRegister === false) return (await client.lookup(subject, schema)).id;
+    return await client.register(subject, schema);
+  });
+  return {
+    // Encoding comes first, so that an invalid value registers nothing.
+    serialize: (value, context) =>
+      andThen(format.encode(value), (payload) => andThen(ids(subjectOf(options, context)), (id) => frame(id, payload))),
+    deserialize: deserializer(client, (writer, id) => {
+      if (writer.schemaType === schemaType) return format.decoderOf(writer, id);
+      return () => {
+        throw new Error(`expected a schema of type ${schemaType}, got ${writer.schemaType}`);
+      };
+    }),
+  };
+}
