@@ -137,7 +137,7 @@ export class TidelogNode {
       logger.info({ nodeId: config.nodeId, clusterId: parts.realClusterId }, 'ready');
       const openHttp = (): void => {
         http.open();
-        if (broker !== undefined) startConsole(parts, broker, { adminToken, unreadResponses });
+        if (broker !== undefined) startConsole(parts, broker, { adminToken, unreadResponses, registry });
       };
       if (options.httpDelayMs === undefined) openHttp();
       else {

@@ -55,7 +55,7 @@ describe('web console', requireTools('chromium'), () => {
     await buildConsole(builtPage);
     const [port = 0] = await freePorts(1);
     address = `http://localhost:${port}/`;
-    cluster = await createCluster({ settings: { 'admin.listeners': address.slice(0, -1) } });
+    cluster = await createCluster({ schemaRegistry: true, settings: { 'admin.listeners': address.slice(0, -1) } });
     browser = await chromium.launch({ executablePath: chromiumPath(), args: offlineFlags });
     page = await browser.newPage({ viewport: { width: 360, height: 740 } });
     // This timeout only catches hangs, so it allows for a heavily loaded machine.
@@ -155,7 +155,7 @@ describe('web console', requireTools('chromium'), () => {
     await kafka.admin.alterConsumerGroupOffsets('billing', { menu: 'earliest' });
     const paths = ['', 'topics', 'topics/menu', 'topics/menu/partitions', 'topics/menu/groups'];
     const others = ['topics/menu/settings', 'groups', 'groups/billing', 'brokers', 'brokers/1', 'events'];
-    const onDemand = ['queues', 'transactions', 'brokers/reassignments', 'security/quotas'];
+    const onDemand = ['queues', 'schemas', 'transactions', 'brokers/reassignments', 'security/quotas'];
     for (const colorScheme of scaled(['light'] as const, ['light', 'dark'] as const)) {
       await page.emulateMedia({ colorScheme });
       for (const path of [...paths, ...others, ...onDemand]) {
@@ -224,6 +224,36 @@ describe('web console', requireTools('chromium'), () => {
     await page.getByRole('dialog').getByRole('button', { name: 'Resend' }).click();
     await page.getByRole('link', { name: 'record 0@60' }).waitFor();
     await page.keyboard.press('Escape');
+    expect(pageErrors).toEqual([]);
+  });
+
+  test('follows a decoded record to its schema, and compares two versions', async () => {
+    const total = '{"name":"total","type":"long","default":9223372036854775807}';
+    let id = 0;
+    for (const fields of ['{"name":"note","type":"string"}', total]) {
+      const body = JSON.stringify({ schema: `{"type":"record","name":"Bill","fields":[${fields}]}` });
+      const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body };
+      const response = await fetch(`${cluster.schemaRegistryUrl}/subjects/bills-value/versions`, init);
+      ({ id } = (await response.json()) as { id: number });
+    }
+    await using kafka = new Kafka(cluster.bootstrap);
+    await kafka.producer().send('bills', { value: Buffer.from([0, 0, 0, 0, id, 10]) });
+    await page.goto(`${address}#/topics/bills/schemas`);
+    await page.getByRole('link', { name: 'bills-value' }).waitFor();
+    await page.getByRole('link', { name: 'Records' }).press('Enter');
+    await page.getByRole('button', { name: 'Record 0@0' }).click();
+    await page.getByRole('link', { name: `Schema ${id}` }).press('Enter');
+    await page.getByRole('link', { name: 'bills-value' }).waitFor();
+    expect(await violationsOf(page)).toEqual([]);
+    await page.getByRole('link', { name: 'bills-value' }).press('Enter');
+    await page.getByText('"default": 9223372036854775807').waitFor();
+    await page.getByLabel('Compare with version').selectOption('1');
+    await page.locator('del', { hasText: '"name": "note"' }).waitFor();
+    await page.locator('ins', { hasText: '"name": "total"' }).waitFor();
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme });
+      expect(await violationsOf(page)).toEqual([]);
+    }
     expect(pageErrors).toEqual([]);
   });
 

@@ -157,11 +157,14 @@ test("@tidelog/kafkajs has kafkajs's exports in each file that shares a path wit
 
 test('the published type declarations are self-contained', () => {
   const program = `
-    import { Kafka } from '@tidelog/client';
+    import { Kafka, topic, type TypedTopic } from '@tidelog/client';
+    import { SchemaRegistry } from '@tidelog/schemas';
     import { createCluster, type TestCluster } from '@tidelog/testing';
     const cluster: TestCluster = await createCluster({ brokers: 3, settings: { 'num.partitions': 6 } });
     const brokers: string[] = cluster.bootstrapBrokers;
     await using kafka = new Kafka({ brokers });
+    const value = new SchemaRegistry(cluster.schemaRegistryUrl).avro({ type: 'array', items: 'long' });
+    const totals: TypedTopic<Buffer | null, bigint[]> = topic('totals', { value });
     await cluster.close();`;
   writeFileSync(join(project, 'typed.mts'), program);
   expect(run(join(root, 'node_modules/.bin/tsc'), ...typed, 'typed.mts')).toBe('');
@@ -194,7 +197,7 @@ describe.for(['node', 'bun', 'deno'] as const)('on %s', (runtime) => {
 
   test('every exported error class recognizes the errors of another copy of its package', options, async () => {
     const program = `
-      for (const name of ['client', 'kafkajs']) {
+      for (const name of ['client', 'kafkajs', 'schemas']) {
         const [one, other] = [require('@tidelog/' + name), require('./copies/' + name + '/index.js')];
         const classes = Object.keys(one).filter((key) => one[key]?.prototype instanceof Error);
         const matches = (copy, a, b) => Object.create(one[a].prototype) instanceof copy[b];
@@ -203,7 +206,7 @@ describe.for(['node', 'bun', 'deno'] as const)('on %s', (runtime) => {
       }`;
     cpSync(join(project, 'node_modules/@tidelog'), join(project, 'copies'), { recursive: true });
     expect(await runFile(runtime, write('copies.cjs', program), { permissions: ['env', 'read'] })).toBe(
-      'client true []\nkafkajs true []\n',
+      'client true []\nkafkajs true []\nschemas true []\n',
     );
   });
 });

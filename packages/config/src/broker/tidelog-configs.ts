@@ -52,7 +52,7 @@ export const tidelogConfigs = {
     doc: 'Interval between samples for the charts while the console is not in use; 0 disables these samples.',
   }),
   'admin.schema.registry.url': string(null, {
-    doc: 'URL of a Confluent-compatible schema registry, which the console uses to decode records.',
+    doc: 'URL of a Confluent-compatible schema registry, which the console uses instead of the built-in one.',
   }),
   'admin.schema.registry.basic.auth.user.info': password(null, {
     doc: 'Credentials for the schema registry, as <user>:<password>.',

@@ -107,6 +107,7 @@ const table: readonly Route[] = [
   },
   { route: 'GET /topics', url: '/topics', needs: ['DESCRIBE', 'TOPIC'], isList: true },
   { route: 'GET /groups', url: '/groups', needs: ['DESCRIBE', 'GROUP'], isList: true },
+  { route: 'GET /subjects/:subject', url: '/subjects/orders-value', needs: ['DESCRIBE', 'TOPIC'] },
   { route: 'GET /groups/:group', url: '/groups/orders', needs: ['DESCRIBE', 'GROUP'] },
   {
     route: 'DELETE /groups/:group',
@@ -181,7 +182,13 @@ let cluster: TestCluster;
 let kafka: Kafka;
 
 beforeAll(async () => {
-  cluster = await createCluster();
+  cluster = await createCluster({ schemaRegistry: true });
+  const init = {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ schema: '"int"' }),
+  };
+  await fetch(`${cluster.schemaRegistryUrl}/subjects/orders-value/versions`, init);
   kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: {} });
   await kafka.producer().send('orders', { value: 'first' });
@@ -245,6 +252,8 @@ async function start(
       callerOf: () => ({ principal, recheck: () => Promise.resolve(true) }),
       state: brokerState(history),
       health,
+      // As an external registry, it does not know the principal.
+      schemaRegistry: { url: cluster.schemaRegistryUrl, authorization: undefined },
       trafficIntervalMs: 20,
     });
     done();
@@ -275,6 +284,17 @@ test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, stat
   // Skip the literal ACL for the cases that expect 404. They use another resource name, which only the prefixed ACL
   // matches.
   if (status !== 404) expect(await send(['ALLOW', 'LITERAL', needs])).toEqual([status, seen]);
+});
+
+test('the subjects of an external registry are listed only with DESCRIBE on their topic', async () => {
+  const { app, grant } = await start('User:alice', []);
+  const lists = (): Promise<unknown[]> =>
+    Promise.all(['/subjects', '/subjects?id=1'].map(async (url) => (await app.inject({ url })).json()));
+  const [none, one] = [{ subjects: [], more: 0 }, { subjects: [{ subject: 'orders-value' }] }];
+  expect(await lists()).toEqual([none, none]);
+  grant([['ALLOW', 'LITERAL', ['DESCRIBE', 'TOPIC']]]);
+  expect(await lists()).toMatchObject([one, one]);
+  await app.close();
 });
 
 test('a throttled rebalance also requires ALTER_CONFIGS on the cluster and on the reassigned topics', async () => {
@@ -420,6 +440,7 @@ test('the authorization table covers every route', async () => {
     'GET /traffic',
     'GET /findings',
     'GET /transactions',
+    'GET /subjects',
     'POST /topics/:topic/resend',
     // See queue-routes.integration.test.ts.
     'GET /queues',

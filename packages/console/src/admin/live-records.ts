@@ -25,6 +25,7 @@ import { sendProblem } from './replies.ts';
 export interface LiveRequest extends LiveQuery {
   readonly topic: string;
   readonly principal: string;
+  readonly decoder: RecordDecoder;
   /** The Last-Event-ID header of a reconnecting client, or an empty string. */
   readonly lastId: string;
   /**
@@ -51,16 +52,14 @@ const chunkLength = 256 * 1024;
 
 export class LiveRecords {
   readonly #kafka: Kafka;
-  readonly #decoder: RecordDecoder;
   readonly #streams = new Set<LiveRequest>();
 
-  constructor(kafka: Kafka, decoder: RecordDecoder) {
-    this.#decoder = decoder;
+  constructor(kafka: Kafka) {
     this.#kafka = kafka;
   }
 
   async send(request: LiveRequest, reply: FastifyReply): Promise<FastifyReply> {
-    const selector = new RecordSelector(Scheduler.of(this.#kafka.cluster.world), this.#decoder, request);
+    const selector = new RecordSelector(Scheduler.of(this.#kafka.cluster.world), request.decoder, request);
     const own = [...this.#streams].filter(({ principal }) => principal === request.principal);
     if (this.#streams.size >= maxStreams || own.length >= maxStreamsPerPrincipal) {
       const detail =

@@ -3,6 +3,7 @@ import { KafkaError, type KafkaErrorCode } from '@tidelog/client';
 import type { Logger } from '@tidelog/core';
 import type { FastifyError } from 'fastify';
 import type { Problem } from '../api/problem.ts';
+import { RequestError } from '../api/request-error.ts';
 import { problemOfHttpError } from './replies.ts';
 
 const statusOf: Readonly<Partial<Record<KafkaErrorCode, number>>> = {
@@ -19,10 +20,11 @@ const statusOf: Readonly<Partial<Record<KafkaErrorCode, number>>> = {
   CLUSTER_AUTHORIZATION_FAILED: 403,
 };
 
-export function problemOf(error: FastifyError | KafkaError, logger: Logger): Problem {
+export function problemOf(error: FastifyError | KafkaError | RequestError, logger: Logger): Problem {
   if (error instanceof KafkaError) {
     const status = statusOf[error.code] ?? (error.retriable ? 503 : 400);
     return { title: error.code, status, detail: error.message };
   }
+  if (error instanceof RequestError) return { title: error.code, status: error.statusCode, detail: error.message };
   return problemOfHttpError(error, logger);
 }

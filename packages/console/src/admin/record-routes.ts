@@ -1,7 +1,7 @@
 /** Admin API routes that read, stream, download, produce and resend records. */
 import { Scheduler } from '@tidelog/core';
 import { fetchTopic } from '@tidelog/operations';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import {
   LiveQuery,
@@ -14,8 +14,8 @@ import {
   WrittenRecord,
 } from '../api/records.ts';
 import { RequestError } from '../api/request-error.ts';
+import { DecoderThread } from '../decoders/decoder-thread.ts';
 import { RecordDecoder } from '../decoders/record-decoder.ts';
-import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import { readRecord, readRecords } from '../records/record-search.ts';
 import { LiveRecords } from './live-records.ts';
 import { sendProblem } from './replies.ts';
@@ -27,24 +27,26 @@ interface OfTopic {
 }
 
 interface RecordContext extends AdminContext {
-  readonly decoder: RecordDecoder;
+  readonly decoderOf: (request: FastifyRequest) => RecordDecoder;
 }
 
 const expired = { title: 'AUTHENTICATION_FAILED', status: 401, detail: 'The credentials are no longer valid' };
 /** Limits the objects that a resend creates. A compressed record can have millions of headers. */
 const maxResentHeaders = 1000;
 
-export function addRecordRoutes(app: FastifyInstance, context: AdminContext, registry?: SchemaRegistryOptions): void {
-  const decoder = new RecordDecoder(Scheduler.of(context.kafka.cluster.world), registry);
-  app.addHook('onClose', () => decoder.close());
-  addReadRoutes(app, { ...context, decoder });
-  addLiveRoute(app, { ...context, decoder });
-  addWriteRoutes(app, { ...context, decoder });
+export function addRecordRoutes(app: FastifyInstance, context: AdminContext): void {
+  const thread = new DecoderThread();
+  const decoderOf: RecordContext['decoderOf'] = (request) =>
+    new RecordDecoder(Scheduler.of(context.kafka.cluster.world), thread, context.registryOf(request));
+  app.addHook('onClose', () => thread.close());
+  addReadRoutes(app, { ...context, decoderOf });
+  addLiveRoute(app, { ...context, decoderOf });
+  addWriteRoutes(app, context);
 }
 
-function addReadRoutes(app: FastifyInstance, { kafka, decoder, limited }: RecordContext): void {
+function addReadRoutes(app: FastifyInstance, { kafka, decoderOf, limited }: RecordContext): void {
   const read = (reply: FastifyReply, topic: string, query: RecordQuery): Promise<RecordPage> =>
-    limited(reply, (signal) => readRecords({ kafka, decoder, signal }, { ...query, topic }));
+    limited(reply, (signal) => readRecords({ kafka, decoder: decoderOf(reply.request), signal }, { ...query, topic }));
   app.get<OfTopic & { Querystring: RecordQuery }>(
     '/topics/:topic/records',
     describe({
@@ -84,8 +86,8 @@ function addReadRoutes(app: FastifyInstance, { kafka, decoder, limited }: Record
   );
 }
 
-function addLiveRoute(app: FastifyInstance, { kafka, decoder, callerOf, viewerOf }: RecordContext): void {
-  const live = new LiveRecords(kafka, decoder);
+function addLiveRoute(app: FastifyInstance, { kafka, decoderOf, callerOf, viewerOf }: RecordContext): void {
+  const live = new LiveRecords(kafka);
   app.get<OfTopic & { Querystring: LiveQuery }>(
     '/topics/:topic/live',
     describe({
@@ -102,12 +104,13 @@ function addLiveRoute(app: FastifyInstance, { kafka, decoder, callerOf, viewerOf
       const rejection = async () =>
         (await caller.recheck()) ? viewer.reject({ operation: 'READ', on: 'TOPIC' }, params.topic) : expired;
       const lastId = String(headers['last-event-id'] ?? '');
-      return live.send({ ...query, ...params, principal: caller.principal, rejection, lastId }, reply);
+      const decoder = decoderOf(request);
+      return live.send({ ...query, ...params, principal: caller.principal, decoder, rejection, lastId }, reply);
     },
   );
 }
 
-function addWriteRoutes(app: FastifyInstance, { kafka, viewerOf, limited }: RecordContext): void {
+function addWriteRoutes(app: FastifyInstance, { kafka, viewerOf, limited }: AdminContext): void {
   // The producer has the broker's credentials, so it must not recreate a topic that is deleted during a request.
   const producer = kafka.producer({ deliveryTimeoutMs: 10_000, allowAutoTopicCreation: false });
   const written = { needs: 'WRITE TOPIC', response: WrittenRecord, status: 201 } as const;

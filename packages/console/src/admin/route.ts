@@ -8,6 +8,7 @@ import type { FastifyReply, FastifyRequest, RouteShorthandOptions } from 'fastif
 import { Type, type TObject, type TSchema } from 'typebox';
 import type { ClusterEvent } from '../api/events.ts';
 import { Problem } from '../api/problem.ts';
+import type { SchemaRegistry } from '../decoders/schema-registry.ts';
 import type { BrokerChanges } from '../worker/messages.ts';
 import type { ClusterHealth } from './cluster-health.ts';
 import type { GroupEvents } from './group-events.ts';
@@ -51,6 +52,8 @@ export interface AdminContext {
   readonly limited: <T>(reply: FastifyReply, read: (signal: AbortSignal) => Promise<T>) => Promise<T>;
   readonly callerOf: (request: FastifyRequest) => ApiCaller;
   readonly viewerOf: (request: FastifyRequest) => Viewer;
+  /** Returns the schema registry for the user of a request, or undefined if none is configured. */
+  readonly registryOf: (request: FastifyRequest) => SchemaRegistry | undefined;
 }
 
 export interface RouteSpec {

@@ -18,8 +18,10 @@ import type { Authorizer } from '@tidelog/security';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { EventPage, EventQuery, type ClusterEvent } from '../api/events.ts';
-import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
+import { topicOfSubject } from '../core/schema-text.ts';
+import { SchemaRegistry, type SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import { SearchLimiter } from '../records/search-limiter.ts';
+import type { BuiltInRegistry } from '../worker/messages.ts';
 import { visibleFindings } from './cluster-health.ts';
 import { readCluster } from './cluster-view.ts';
 import { readConfigs } from './configs.ts';
@@ -31,6 +33,7 @@ import { addReassignmentRoutes } from './reassignment-routes.ts';
 import { addRebalanceRoutes } from './rebalance-routes.ts';
 import { addRecordRoutes } from './record-routes.ts';
 import { describe, type AdminContext } from './route.ts';
+import { addSchemaRoutes } from './schema-routes.ts';
 import { addSecurityRoutes } from './security-routes.ts';
 import { addTopicRoutes } from './topic-routes.ts';
 import { Traffic } from './traffic.ts';
@@ -44,6 +47,7 @@ export interface RoutesOptions {
   readonly state: AdminContext['state'];
   readonly health: AdminContext['health'];
   readonly schemaRegistry?: SchemaRegistryOptions | undefined;
+  readonly builtInRegistry?: BuiltInRegistry | undefined;
   /** The interval between throughput samples. Defaults to 5 seconds. */
   readonly trafficIntervalMs?: number;
   /** The interval between samples while the console is not in use. By default, an unused console takes none. */
@@ -51,7 +55,7 @@ export interface RoutesOptions {
 }
 
 export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
-  const { kafka, authorizer, callerOf } = options;
+  const { kafka, authorizer, callerOf, schemaRegistry, builtInRegistry } = options;
   const traffic = new Traffic(kafka, options.trafficIntervalMs);
   const groupEvents = new GroupEvents(kafka);
   const viewerOf: AdminContext['viewerOf'] = (request) =>
@@ -64,7 +68,12 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     raw.once('close', () => client.abort());
     return limiter.run(callerOf(request).principal, client.signal, () => read(client.signal));
   };
-  const context = { ...options, traffic, drains, groupEvents, limited, viewerOf };
+  const external = schemaRegistry && new SchemaRegistry(schemaRegistry);
+  const registryOf: AdminContext['registryOf'] = (request) => {
+    const viewer = viewerOf(request).context;
+    return external ?? (builtInRegistry && new SchemaRegistry((url) => builtInRegistry(url, viewer)));
+  };
+  const context = { ...options, traffic, drains, groupEvents, limited, viewerOf, registryOf };
   app.addHook('onReady', async () => traffic.sampleWhileIdle(options.idleIntervalMs ?? 0));
   app.addHook('onClose', async () => {
     traffic.close();
@@ -79,7 +88,8 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   });
   app.addHook('preHandler', (request, reply, done) => {
     const { needs = 'nothing' } = request.routeOptions.config;
-    const { topic, queue, group, transactionalId } = request.params as Readonly<Record<string, string | undefined>>;
+    const params = request.params as Readonly<Record<string, string | undefined>>;
+    const { subject, topic = subject && topicOfSubject(subject), queue, group, transactionalId } = params;
     const name = topic ?? queue ?? group ?? transactionalId ?? (request.body as NewTopic | undefined)?.name;
     const rejection = needs === 'nothing' ? undefined : context.viewerOf(request).reject(needs, name);
     if (rejection === undefined) done();
@@ -88,7 +98,8 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   addClusterRoutes(app, context);
   addBrokerConfigRoutes(app, context);
   addTopicRoutes(app, context);
-  addRecordRoutes(app, context, options.schemaRegistry);
+  addRecordRoutes(app, context);
+  addSchemaRoutes(app, context);
   addGroupRoutes(app, context);
   addQueueRoutes(app, context);
   addTransactionRoutes(app, context);

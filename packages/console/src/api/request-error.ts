@@ -1,4 +1,4 @@
-/** An error that the admin API returns to the caller with an HTTP status below 500. */
+/** An error that the admin API returns to the caller with its HTTP status and message. */
 export class RequestError extends Error {
   readonly statusCode: number;
   readonly code: string;

@@ -6,6 +6,7 @@ import { createNodeWorld, Scheduler } from '@tidelog/core';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { DecoderThread } from './decoder-thread.ts';
 import { RecordDecoder } from './record-decoder.ts';
+import { SchemaRegistry } from './schema-registry.ts';
 
 const price = { type: 'record', name: 'shop.Price', fields: [{ name: 'cents', type: 'int' }] };
 const order = { type: 'record', name: 'shop.Order', fields: [{ name: 'price', type: 'Price' }] };
@@ -34,9 +35,9 @@ afterAll(() => registry.close().closeAllConnections());
 
 function open(authorization = 'Bearer secret'): RecordDecoder {
   const url = `http://127.0.0.1:${(registry.address() as AddressInfo).port}/base/`;
-  const decoder = new RecordDecoder(Scheduler.of(createNodeWorld()), { url, authorization });
-  onTestFinished(() => decoder.close());
-  return decoder;
+  const thread = new DecoderThread();
+  onTestFinished(() => thread.close());
+  return new RecordDecoder(Scheduler.of(createNodeWorld()), thread, new SchemaRegistry({ url, authorization }));
 }
 
 const framed = (id: number, ...payload: readonly number[]): Buffer => Buffer.from([0, 0, 0, 0, id, ...payload]);
@@ -73,6 +74,14 @@ test.each([
   const results = await open(authorization).decode('orders', [{ key: null, value: framed(id) }]);
   expect(results).toEqual([{ value: { error: expect.stringContaining(error) } }]);
   expect(requests).toHaveLength(1);
+});
+
+test('reports an outage of the built-in registry as an outage', async () => {
+  const body = JSON.stringify({ error_code: 50301, message: 'no leader' });
+  const builtIn = new SchemaRegistry(() => Promise.resolve({ status: 503, body }));
+  const error = 'The schema registry is unavailable (no leader). Retry later';
+  expect(await builtIn.lookUp(1)).toEqual({ error });
+  await expect(builtIn.read('subjects')).rejects.toMatchObject({ statusCode: 503, message: error });
 });
 
 test('limits the lookups for binary payloads that only resemble schema IDs', async () => {

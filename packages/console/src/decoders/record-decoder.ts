@@ -6,8 +6,8 @@ import type { Scheduler } from '@tidelog/core';
 import type { Record as LogRecord } from '@tidelog/protocol';
 import { maxDecodedBytes, type DecodedRecord, type Decoding } from './core/decoding.ts';
 import { decodeInternal, isDecodedInternally } from './core/internal-topics.ts';
-import { DecoderThread } from './decoder-thread.ts';
-import { SchemaRegistry, type SchemaRegistryOptions } from './schema-registry.ts';
+import type { DecoderThread } from './decoder-thread.ts';
+import type { SchemaRegistry } from './schema-registry.ts';
 
 type KeyAndValue = Pick<LogRecord, 'key' | 'value'>;
 
@@ -17,11 +17,12 @@ const parts = ['key', 'value'] as const;
 export class RecordDecoder {
   readonly #scheduler: Scheduler;
   readonly #registry: SchemaRegistry | undefined;
-  readonly #thread = new DecoderThread();
+  readonly #thread: DecoderThread;
 
-  constructor(scheduler: Scheduler, registry?: SchemaRegistryOptions) {
+  constructor(scheduler: Scheduler, thread: DecoderThread, registry?: SchemaRegistry) {
     this.#scheduler = scheduler;
-    this.#registry = registry && new SchemaRegistry(registry);
+    this.#registry = registry;
+    this.#thread = thread;
   }
 
   /** Returns the result for each record by index. A record that no decoder applies to may have no entry. */
@@ -51,10 +52,6 @@ export class RecordDecoder {
       }
     }
     return results;
-  }
-
-  close(): Promise<void> {
-    return this.#thread.close();
   }
 
   async #decodeAll(registry: SchemaRegistry, id: number, payloads: readonly Buffer[]): Promise<readonly Decoding[]> {

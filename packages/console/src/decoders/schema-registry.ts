@@ -1,7 +1,9 @@
 /**
- * Fetches schemas by ID from a Confluent-compatible schema registry, and caches them. Producers choose the IDs, and any
+ * The console's client for the built-in schema registry or an external one. Producers choose the schema IDs, and any
  * binary payload can resemble one, so the rate of lookups and the size of responses are limited.
  */
+import type { RegistryResponse } from '@tidelog/registry';
+import { RequestError } from '../api/request-error.ts';
 import { messageOf, type Schema } from './core/decoding.ts';
 
 export interface SchemaRegistryOptions {
@@ -10,6 +12,9 @@ export interface SchemaRegistryOptions {
   /** The value of the Authorization header. */
   readonly authorization: string | undefined;
 }
+
+/** Sends a GET request to the built-in registry with the permissions of one user. */
+type BuiltInRegistry = (url: string) => Promise<RegistryResponse>;
 
 /** A schema, or the reason why it is unavailable. */
 export type SchemaLookup = Schema | { readonly error: string };
@@ -36,17 +41,21 @@ const formats = new Map<string, Schema['format']>([
 
 const timeoutMs = 5000;
 const maxSchemaBytes = 1024 * 1024;
+const maxResponseBytes = 8 * 1024 * 1024;
 const maxReferences = 100;
 const maxCachedCharacters = 8 * 1024 * 1024;
 /** The lookup limit applies per period. Failures are cached until the period ends. */
 const periodMs = 10_000;
 const maxLookupsPerPeriod = 100;
 
-/** An error that concerns one schema. Any other error means that the registry is unavailable. */
-class SchemaError extends Error {}
+/** Returns an error that concerns one request. Any other error means that the registry is unavailable. */
+function rejection(status: number, message: string): RequestError {
+  return new RequestError(status, status === 404 ? 'SCHEMA_NOT_FOUND' : 'SCHEMA_UNREADABLE', message);
+}
 
 export class SchemaRegistry {
-  readonly #options: SchemaRegistryOptions;
+  readonly #source: SchemaRegistryOptions | BuiltInRegistry;
+  readonly #isBuiltIn: boolean;
   readonly #schemas = new Map<number, Schema>();
   #cachedCharacters = 0;
   /** The lookups of the current period. */
@@ -54,8 +63,19 @@ export class SchemaRegistry {
   #periodEndsAt = 0;
   #outage: SchemaLookup | undefined;
 
-  constructor(options: SchemaRegistryOptions) {
-    this.#options = options;
+  constructor(source: SchemaRegistryOptions | BuiltInRegistry) {
+    this.#source = source;
+    this.#isBuiltIn = typeof source === 'function';
+  }
+
+  /** Returns the response to a GET request. @throws {RequestError} with status 503 if the registry is unavailable. */
+  async read<T>(path: string): Promise<T> {
+    try {
+      return (await this.#get(path, { signal: AbortSignal.timeout(timeoutMs), bytes: 0 }, maxResponseBytes)) as T;
+    } catch (error) {
+      if (error instanceof RequestError) throw error;
+      throw new RequestError(503, 'SCHEMA_REGISTRY_UNAVAILABLE', this.#outageText(error));
+    }
   }
 
   /** Never rejects. */
@@ -76,21 +96,30 @@ export class SchemaRegistry {
   }
 
   #failure(id: number, error: unknown): SchemaLookup {
-    if (error instanceof SchemaError) return { error: `Cannot load schema ${id}: ${error.message}` };
-    const reason = messageOf((error as Error).cause ?? error);
-    this.#outage = { error: `The schema registry is unavailable (${reason}). Check admin.schema.registry.url` };
+    if (error instanceof RequestError) return { error: `Cannot load schema ${id}: ${error.message}` };
+    this.#outage = { error: this.#outageText(error) };
     this.#periodEndsAt = performance.now() + periodMs;
     return this.#outage;
   }
 
+  #outageText(error: unknown): string {
+    const fix = this.#isBuiltIn ? 'Retry later' : 'Check admin.schema.registry.url';
+    return `The schema registry is unavailable (${messageOf((error as Error).cause ?? error)}). ${fix}`;
+  }
+
   async #load(id: number): Promise<Schema> {
     const download: Download = { signal: AbortSignal.timeout(timeoutMs), seen: new Set(), references: [], bytes: 0 };
-    const registered = await this.#get(`schemas/ids/${id}`, download);
+    const registered = await this.#getSchema(`schemas/ids/${id}`, download);
     const format = formats.get(registered.schemaType ?? 'AVRO');
-    if (format === undefined) throw new SchemaError('its type is not AVRO, PROTOBUF or JSON');
+    if (format === undefined) throw rejection(422, 'its type is not AVRO, PROTOBUF or JSON');
     // A JSON Schema payload is plain JSON, so decoding it does not need the references.
     if (format !== 'JSON Schema') await this.#addReferences(registered, download);
     const schema = { id, format, text: registered.schema, references: download.references };
+    if (this.#isBuiltIn) {
+      // The registry has its schemas in memory. Without a second cache, every lookup applies the current ACLs.
+      this.#lookups.delete(id);
+      return schema;
+    }
     if (this.#cachedCharacters > maxCachedCharacters) {
       this.#schemas.clear();
       this.#cachedCharacters = 0;
@@ -105,47 +134,60 @@ export class SchemaRegistry {
   async #addReferences({ references }: RegisteredSchema, download: Download): Promise<void> {
     for (const { subject, version } of references ?? []) {
       // URL parsing would resolve the subjects "." and ".." to other paths.
-      if (/^\.{0,2}$/.test(subject) || !Number.isInteger(version)) throw new SchemaError('it has an invalid reference');
+      if (/^\.{0,2}$/.test(subject) || !Number.isInteger(version)) throw rejection(422, 'it has an invalid reference');
       const path = `subjects/${encodeURIComponent(subject)}/versions/${version}`;
       if (download.seen.has(path)) continue;
       if (download.seen.add(path).size > maxReferences) {
-        throw new SchemaError(`it has more than ${maxReferences} references`);
+        throw rejection(422, `it has more than ${maxReferences} references`);
       }
-      const referenced = await this.#get(path, download);
+      const referenced = await this.#getSchema(path, download);
       await this.#addReferences(referenced, download);
       download.references.push(referenced.schema);
     }
   }
 
-  async #get(path: string, download: Download): Promise<RegisteredSchema> {
-    const { url, authorization } = this.#options;
-    const headers = { accept: 'application/json', ...(authorization !== undefined && { authorization }) };
-    // Reject redirects, so that the broker contacts only the configured server.
-    const init = { headers, redirect: 'error', signal: download.signal } as const;
-    const { ok, status, body } = await fetch(`${url.replace(/\/+$/, '')}/${path}`, init);
+  async #getSchema(path: string, download: Download): Promise<RegisteredSchema> {
+    const registered = (await this.#get(path, download)) as RegisteredSchema | null;
+    if (typeof registered?.schema !== 'string') throw new Error('the response is not a schema');
+    return registered;
+  }
+
+  async #get(path: string, download: Pick<Download, 'signal' | 'bytes'>, maxBytes = maxSchemaBytes): Promise<unknown> {
+    const response = await this.#fetch(path, download.signal);
+    const { ok, status, body } = response;
+    if (!ok && this.#isBuiltIn) {
+      const { message } = (await response.json()) as { message: string };
+      throw status < 500 ? rejection(status, message) : new Error(message);
+    }
     if (!ok || body === null) {
       await body?.cancel();
-      if (status === 404) throw new SchemaError(`the schema registry has no ${path}`);
+      if (status === 404) throw rejection(404, `the schema registry has no ${path}`);
       if (status !== 401 && status !== 403) throw new Error(`HTTP status ${status}`);
       const fix = 'check admin.schema.registry.basic.auth.user.info or admin.schema.registry.bearer.auth.token';
-      throw new SchemaError(`the schema registry denied access with HTTP status ${status}; ${fix}`);
+      throw rejection(403, `the schema registry denied access with HTTP status ${status}; ${fix}`);
     }
     const chunks: Uint8Array[] = [];
     for await (const chunk of body as AsyncIterable<Uint8Array>) {
       download.bytes += chunk.length;
-      if (download.bytes > maxSchemaBytes) throw new SchemaError(`it is larger than ${maxSchemaBytes} bytes`);
+      if (download.bytes > maxBytes) throw rejection(422, `the registry's response is larger than ${maxBytes} bytes`);
       chunks.push(chunk);
     }
-    return parseResponse(Buffer.concat(chunks).toString());
+    try {
+      return JSON.parse(Buffer.concat(chunks).toString());
+    } catch {
+      // The parser's message would quote the response to console users.
+      throw new Error('the response is not JSON');
+    }
   }
-}
 
-function parseResponse(text: string): RegisteredSchema {
-  try {
-    const registered = JSON.parse(text) as RegisteredSchema;
-    if (typeof registered.schema === 'string') return registered;
-  } catch {
-    // The parser's message would quote the response to console users.
+  async #fetch(path: string, signal: AbortSignal): Promise<Response> {
+    if (typeof this.#source === 'function') {
+      const { status, body } = await this.#source(`/${path}`);
+      return new Response(body, { status });
+    }
+    const { url, authorization } = this.#source;
+    const headers = { accept: 'application/json', ...(authorization !== undefined && { authorization }) };
+    // Reject redirects, so that the broker contacts only the configured server.
+    return await fetch(`${url.replace(/\/+$/, '')}/${path}`, { headers, redirect: 'error', signal });
   }
-  throw new Error('the response is not a schema');
 }

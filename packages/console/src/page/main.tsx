@@ -30,6 +30,7 @@ const Reassignments = lazyView(
   async () => (await import('./brokers/reassignments.tsx')).Reassignments,
 );
 const Queues = lazyView('queues', async () => (await import('./queues/queues.tsx')).Queues);
+const Schemas = lazyView('schemas', async () => (await import('./schemas/schemas.tsx')).Schemas);
 const Security = lazyView('security', async () => (await import('./security/security.tsx')).Security);
 
 const sessionPath = '/session';
@@ -68,6 +69,7 @@ function View({ route }: { route: Route }): JSX.Element {
   if (section === undefined) return <Overview />;
   if (section === 'topics') return name === undefined ? <Topics route={route} /> : <Topic route={route} name={name} />;
   if (section === 'groups') return name === undefined ? <Groups /> : <Group groupId={name} />;
+  if (section === 'schemas') return <Schemas route={route} />;
   if (section === 'queues') return <Queues route={route} />;
   if (section === 'transactions') return <Transactions route={route} />;
   if (section === 'security') return <Security route={route} />;

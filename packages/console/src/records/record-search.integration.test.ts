@@ -3,6 +3,7 @@ import { createNodeWorld, Scheduler, SeededRandom } from '@tidelog/core';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RecordPage, RecordView } from '../api/records.ts';
+import { DecoderThread } from '../decoders/decoder-thread.ts';
 import { RecordDecoder } from '../decoders/record-decoder.ts';
 import { corruptFirstSegment } from '../testing/corruption.ts';
 import { readRecords } from './record-search.ts';
@@ -10,7 +11,7 @@ import type { RecordsRequest } from './search-ranges.ts';
 
 type Query = Omit<RecordsRequest, 'limit'> & { readonly limit?: number };
 
-const decoder = new RecordDecoder(Scheduler.of(createNodeWorld()));
+const decoder = new RecordDecoder(Scheduler.of(createNodeWorld()), new DecoderThread());
 let servers: TestCluster;
 let kafka: Kafka;
 

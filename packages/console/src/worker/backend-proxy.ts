@@ -23,6 +23,7 @@ import type { EventHistory } from '../events/event-history.ts';
 import {
   consoleClientId as clientId,
   type BrokerFunctions,
+  type BuiltInRegistry,
   type GeneratorId,
   type WorkerFunctions,
   type WorkerSettings,
@@ -48,8 +49,9 @@ export interface BackendOptions {
   readonly security: ConnectionSecurity;
   /** admin.max.memory.bytes */
   readonly maxMemoryBytes: () => number;
-  /** The registry for decoding Avro, Protobuf and JSON Schema records. */
+  /** An external schema registry, which takes precedence over the built-in one. */
   readonly schemaRegistry?: SchemaRegistryOptions | undefined;
+  readonly builtInRegistry?: BuiltInRegistry | undefined;
   /** The interval between chart samples while the console is not in use, in milliseconds. 0 disables them. */
   readonly idleIntervalMs?: number | undefined;
 }
@@ -73,6 +75,15 @@ export class BackendProxy {
   constructor(options: BackendOptions, authenticator: Authenticator, bootstrap: string) {
     const { logger, maxMemoryBytes, authorizer, schemaRegistry, idleIntervalMs, security } = options;
     const saslMechanism = security.sasl?.name;
+    const hasBuiltInRegistry = options.builtInRegistry !== undefined;
+    const data: WorkerSettings = {
+      bootstrap,
+      saslMechanism,
+      authorizer,
+      schemaRegistry,
+      hasBuiltInRegistry,
+      idleIntervalMs,
+    };
     this.#options = options;
     this.#failures = new PerClientLog(options.world, logger);
     this.#authenticator = authenticator;
@@ -82,7 +93,7 @@ export class BackendProxy {
       logger,
       maxMemoryBytes: maxMemoryBytes(),
       maxStallMs,
-      data: { bootstrap, saslMechanism, authorizer, schemaRegistry, idleIntervalMs } satisfies WorkerSettings,
+      data,
       serve: () => ({ ...this.#stateFunctions(), ...this.#requestFunctions() }) satisfies BrokerFunctions,
     });
   }
@@ -190,6 +201,7 @@ export class BackendProxy {
       historyStart: () => history.since,
       brokerChanges: () => ({ drained: drained(), changedAt: history.changedAt }),
       remoteLogsOf,
+      readRegistry: (url, context) => must(this.#options.builtInRegistry)(url, context),
     } satisfies Partial<BrokerFunctions>;
   }
 

@@ -15,6 +15,7 @@ import { BrokerLink } from './broker-link.ts';
 import {
   consoleClientId,
   type BrokerFunctions,
+  type BuiltInRegistry,
   type ForwardedRequest,
   type WorkerFunctions,
   type WorkerSettings,
@@ -35,6 +36,8 @@ async function createApp(
 ): Promise<FastifyInstance> {
   const { world, logger, security, authorizer, state } = link;
   const { bootstrap, schemaRegistry, idleIntervalMs } = settings;
+  const readRegistry: BuiltInRegistry = (url, context) => broker.call('readRegistry', url, context);
+  const builtInRegistry = settings.hasBuiltInRegistry ? readRegistry : undefined;
   const app = library.fastify({
     bodyLimit: maxBodyBytes,
     // Allows long topic names and group IDs in paths.
@@ -59,7 +62,7 @@ async function createApp(
       logWrites(api, { world, logger, sourceOf: forwardedOf });
       enforceQuotas(api, { world, kafka, broker, callerOf });
       await addOpenApi(api);
-      addRoutes(api, { kafka, authorizer, callerOf, state, health, schemaRegistry, idleIntervalMs });
+      addRoutes(api, { kafka, authorizer, callerOf, state, health, schemaRegistry, builtInRegistry, idleIntervalMs });
       addSessionRoutes(api, broker, forwardedOf);
     },
     { prefix: '/api' },

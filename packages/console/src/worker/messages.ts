@@ -2,8 +2,12 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ConnectOptions, LogFields, LogLevel, Millis } from '@tidelog/core';
 import type { RemoteLog } from '@tidelog/operations';
-import type { AuthorizerSettings, ClientQuotas } from '@tidelog/security';
+import type { RegistryResponse } from '@tidelog/registry';
+import type { AuthorizationContext, AuthorizerSettings, ClientQuotas } from '@tidelog/security';
 import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
+
+/** Serves a GET request of the built-in schema registry with the ACLs of a principal. */
+export type BuiltInRegistry = (url: string, context: AuthorizationContext) => Promise<RegistryResponse>;
 
 export interface WorkerSettings {
   /** The address of this broker. */
@@ -12,6 +16,7 @@ export interface WorkerSettings {
   /** Undefined if authorization is disabled. */
   readonly authorizer: AuthorizerSettings | undefined;
   readonly schemaRegistry: SchemaRegistryOptions | undefined;
+  readonly hasBuiltInRegistry: boolean;
   readonly idleIntervalMs: Millis | undefined;
 }
 
@@ -50,6 +55,7 @@ export interface BrokerFunctions {
   historyStart(): Millis;
   brokerChanges(): BrokerChanges;
   remoteLogsOf(topicId: string): ReadonlyMap<number, RemoteLog>;
+  readRegistry: BuiltInRegistry;
   /** Returns whether the credentials of a request are still valid, and the current version of the ACLs. */
   recheck(requestId: number): { readonly isValid: boolean; readonly aclVersion: number };
   /** Returns undefined unless the request was authenticated with a password. */

@@ -1,10 +1,11 @@
 import { openAdmin } from '@tidelog/console';
 import { hasRemoteData } from '@tidelog/metadata';
 import { drainedBrokers, type RemoteLog } from '@tidelog/operations';
-import type { AuthenticationOptions, UnreadResponses } from '@tidelog/security';
+import type { AuthenticationOptions, AuthorizationContext, UnreadResponses } from '@tidelog/security';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
 import type { RunningBroker } from './broker-role.ts';
+import type { SchemaRegistryRole } from './schema-registry.ts';
 
 export interface ConsoleOptions {
   readonly adminToken: string | undefined;
@@ -15,7 +16,7 @@ export interface ConsoleOptions {
 export function startConsole(
   parts: NodeParts,
   { listeners }: RunningBroker,
-  { adminToken, unreadResponses }: ConsoleOptions,
+  { adminToken, unreadResponses, registry }: ConsoleOptions & { readonly registry: SchemaRegistryRole | undefined },
 ): void {
   const { world, logger, config, history, killSignal } = parts;
   const { settings, interBrokerListenerName: name } = config;
@@ -50,6 +51,9 @@ export function startConsole(
     maxMemoryBytes: () => settings.current['admin.max.memory.bytes'],
     security,
     schemaRegistry: config.schemaRegistry,
+    builtInRegistry:
+      registry &&
+      ((url: string, context: AuthorizationContext) => registry.handle({ method: 'GET', url, body: '' }, context)),
     idleIntervalMs: settings.current['admin.chart.idle.interval.ms'],
   };
   const address = isWildcard ? '127.0.0.1' : host.includes(':') ? `[${host}]` : host;

@@ -26,7 +26,7 @@ export function send(
   });
 }
 
-export const schemaNamed = (name: string): string => JSON.stringify({ type: 'fixed', name, size: 1 });
+const schemaNamed = (name: string): string => JSON.stringify({ type: 'fixed', name, size: 1 });
 
 /** Returns the body of a request that registers the schema with this name. */
 export const registration = (name: string, more: object = {}): string =>

@@ -4,6 +4,7 @@ export const sections = [
   { path: 'topics', title: 'Topics', key: 't' },
   { path: 'groups', title: 'Groups', key: 'g' },
   { path: 'queues', title: 'Queues', key: 'q' },
+  { path: 'schemas', title: 'Schemas', key: 'c' },
   { path: 'transactions', title: 'Transactions', key: 'x' },
   { path: 'brokers', title: 'Brokers', key: 'b' },
   { path: 'security', title: 'Security', key: 's' },

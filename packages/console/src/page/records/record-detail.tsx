@@ -7,6 +7,7 @@ import { bytesText } from '../../core/format.ts';
 import { jsonTree, type JsonTree } from '../../core/json-tree.ts';
 import { bestForm, hexText, isTruncated, lineOf, textOf, type Form } from '../../core/payload-text.ts';
 import { recordLine } from '../../core/record-export.ts';
+import { linkTo } from '../app/route.ts';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { useCopy } from '../components/use-copy.ts';
 import { pathOf, request } from '../data/api-client.ts';
@@ -75,8 +76,10 @@ function Part({ of, payload }: { of: RecordPart; payload: Payload }): JSX.Elemen
         <span class="quiet">
           {bytesText(size)}
           {decoded !== undefined && `, ${decoded.format}`}
-          {decoded?.schemaId !== undefined && `, schema ${decoded.schemaId}`}
         </span>
+        {decoded?.schemaId !== undefined && (
+          <a href={linkTo(['schemas'], { id: String(decoded.schemaId) })}>Schema {decoded.schemaId}</a>
+        )}
         <span class="choice" role="group" aria-label={`${name} format`}>
           {forms
             .filter((one) => isPossible[one])

@@ -1,8 +1,9 @@
-/** The page of one topic, with tabs for its records, partitions, consumer groups and configuration. */
+/** The page of one topic, with tabs for its records, partitions, consumer groups, schemas and configuration. */
 import type { ConfigView, GroupSummary, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { bytesText, countOf } from '../../core/format.ts';
 import { settingText } from '../../core/setting-text.ts';
+import { lazyView } from '../app/lazy-view.tsx';
 import { goTo, linkTo, type Route } from '../app/route.ts';
 import { ConfirmByName } from '../components/confirm-by-name.tsx';
 import { Empty } from '../components/empty.tsx';
@@ -17,7 +18,14 @@ import { Records } from '../records/records.tsx';
 import { Partitions } from './partitions.tsx';
 import { TopicState } from './topic-state.tsx';
 
-const tabs = { records: 'Records', partitions: 'Partitions', groups: 'Groups', settings: 'Configuration' } as const;
+const Schemas = lazyView('schemas', async () => (await import('../schemas/schemas.tsx')).Schemas);
+const tabs = {
+  records: 'Records',
+  partitions: 'Partitions',
+  groups: 'Groups',
+  schemas: 'Schemas',
+  settings: 'Configuration',
+} as const;
 
 export function Topic({ route, name }: { route: Route; name: string }): JSX.Element {
   const tab = route.parts[2] ?? 'records';
@@ -35,6 +43,7 @@ export function Topic({ route, name }: { route: Route; name: string }): JSX.Elem
         {(data) => {
           if (tab === 'partitions') return <Partitions topic={data} />;
           if (tab === 'groups') return <TopicGroups topic={name} />;
+          if (tab === 'schemas') return <Schemas route={route} />;
           if (tab === 'settings') return <Settings topic={data} />;
           return <Records topic={data} route={route} />;
         }}

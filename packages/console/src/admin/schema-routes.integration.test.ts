@@ -1,0 +1,142 @@
+import { Kafka } from '@tidelog/client';
+import { silentLogger } from '@tidelog/core';
+import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import type { RecordPage } from '../api/records.ts';
+import { adminOptions } from '../testing/admin-options.ts';
+import { openAdmin, type AdminOptions } from './admin-endpoint.ts';
+
+let cluster: TestCluster;
+let kafka: Kafka;
+let address: string;
+let ids: { price: number; order: number; secret: number };
+
+const pollOptions = { timeout: 60_000, interval: 10 };
+const basic = (user: string) => ({ authorization: `Basic ${btoa(`${user}:pw`)}` });
+const record = (name: string, field: string, type: string): string =>
+  JSON.stringify({ type: 'record', name, fields: [{ name: field, type }] });
+const references = [{ name: 'Price', subject: 'shop/price', version: 1 }];
+const acl = (operation: 'READ' | 'DESCRIBE', resourceName: string) =>
+  ({ permission: 'ALLOW', resourceType: 'TOPIC', principal: 'User:alice', operation, resourceName }) as const;
+
+async function write(method: string, path: string, body: object): Promise<number> {
+  const headers = { ...basic('admin'), 'content-type': 'application/json' };
+  const response = await fetch(cluster.schemaRegistryUrl + path, { method, headers, body: JSON.stringify(body) });
+  expect(response.status).toBe(200);
+  return ((await response.json()) as { id: number }).id;
+}
+
+const register = (subject: string, schema: string, more: object = {}): Promise<number> =>
+  write('POST', `/subjects/${encodeURIComponent(subject)}/versions`, { schema, ...more });
+
+async function get(user: string, path: string, base = address): Promise<unknown> {
+  return await (await fetch(`${base}/api${path}`, { headers: user === '' ? {} : basic(user) })).json();
+}
+
+async function valuesFor(user: string): Promise<unknown[]> {
+  const { records } = (await get(user, '/topics/orders/records?from=oldest')) as RecordPage;
+  return records.map(({ value }) => value?.decoded?.json ?? value?.decodeError);
+}
+
+/** Opens another console, which needs no credentials. */
+async function open(options: Partial<AdminOptions>): Promise<string> {
+  const endpoint = await openAdmin({ ...adminOptions(), ...options }, 'localhost:1');
+  onTestFinished(() => endpoint?.close());
+  return `http://127.0.0.1:${endpoint?.port}`;
+}
+
+beforeAll(async () => {
+  address = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const settings = {
+    'admin.listeners': address,
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+    'listener.name.plaintext.plain.sasl.jaas.config':
+      'PlainLoginModule required username="admin" password="pw" user_admin="pw" user_alice="pw";',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:admin;User:ANONYMOUS',
+  };
+  cluster = await createCluster({ schemaRegistry: true, settings });
+  const sasl = { mechanism: 'PLAIN', username: 'admin', password: 'pw' } as const;
+  kafka = new Kafka({ brokers: cluster.bootstrap, sasl, logger: silentLogger });
+  await kafka.admin.createAcls([acl('READ', 'orders'), acl('DESCRIBE', 'shop/price')]);
+  await write('PUT', '/config/orders-value', { compatibility: 'NONE' });
+  await register('orders-value', '"int"');
+  ids = {
+    price: await register('shop/price', record('Price', 'cents', 'int')),
+    order: await register('orders-value', record('Order', 'price', 'Price'), { references }),
+    secret: await register('secret-value', record('Secret', 'salary', 'int')),
+  };
+  const values = [ids.order, ids.secret, 200].map((id) => ({ value: Buffer.from([0, 0, 0, 0, id, 10]) }));
+  await kafka.admin.createTopics({ orders: { partitions: 1 } });
+  await kafka.producer().send('orders', values);
+  await vi.waitFor(async () => expect(await get('alice', '/topics')).toHaveLength(1), pollOptions);
+});
+
+afterAll(async () => {
+  await kafka.close();
+  await cluster.close();
+});
+
+test('lists the subjects that the user may describe, by name, topic or schema ID', async () => {
+  const orders = { subject: 'orders-value', version: 2, id: ids.order, schemaType: 'AVRO', compatibility: 'NONE' };
+  const price = { subject: 'shop/price', version: 1, id: ids.price, schemaType: 'AVRO', compatibility: 'BACKWARD' };
+  expect(await get('alice', '/subjects')).toEqual({ subjects: [orders, price], more: 0 });
+  expect(await get('admin', '/subjects?search=PRI')).toEqual({ subjects: [price], more: 0 });
+  expect(await get('admin', '/subjects?topic=orders')).toEqual({ subjects: [orders], more: 0 });
+  expect(await get('alice', '/subjects?id=1')).toEqual({ subjects: [{ ...orders, version: 1, id: 1 }], more: 0 });
+  expect(await get('alice', `/subjects?id=${ids.secret}`)).toMatchObject({ status: 403 });
+});
+
+test('returns a version with its references and the other versions', async () => {
+  expect(await get('alice', '/subjects/orders-value')).toMatchObject({ version: 2, versions: [1, 2], references });
+  expect(await get('alice', '/subjects/orders-value?version=1')).toMatchObject({ schema: '"int"', references: [] });
+  expect(await get('alice', '/subjects/shop%2Fprice')).toMatchObject({ id: ids.price });
+  expect(await get('alice', '/subjects/orders-value?version=3')).toMatchObject({ title: 'SCHEMA_NOT_FOUND' });
+  expect(await get('admin', '/subjects/secret-value')).toMatchObject({ id: ids.secret });
+  expect(await get('alice', '/subjects/secret-value')).toMatchObject({ status: 403 });
+});
+
+test("decodes records with each user's permissions, even after another user has decoded them", async () => {
+  const [order, secret, unknown] = ['{"price":{"cents":5}}', '{"salary":5}', expect.stringContaining('not found')];
+  expect(await valuesFor('admin')).toEqual([order, secret, unknown]);
+  expect(await valuesFor('alice')).toEqual([order, expect.stringContaining('is denied'), unknown]);
+  expect(await get('alice', '/topics/orders/records?text=salary')).toMatchObject({ records: [] });
+  expect(await valuesFor('admin')).toEqual([order, secret, unknown]);
+});
+
+test('a live stream stops decoding a schema when the permission for it is revoked', async () => {
+  await kafka.admin.createAcls([acl('READ', 'live'), acl('DESCRIBE', 'secret')]);
+  await kafka.admin.createTopics({ live: { partitions: 1 } });
+  await expect.poll(() => get('alice', '/topics/live'), pollOptions).toMatchObject({ name: 'live' });
+  const { body } = await fetch(`${address}/api/topics/live/live`, { headers: basic('alice') });
+  const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
+  onTestFinished(() => reader?.cancel());
+  const next = async (): Promise<string> => {
+    await kafka.producer().send('live', { value: Buffer.from([0, 0, 0, 0, ids.secret, 10]) });
+    let text = '';
+    while (!text.includes('"headers"')) text += (await reader?.read())?.value;
+    return text;
+  };
+  expect(await next()).toContain('salary');
+  await kafka.admin.deleteAcls(acl('DESCRIBE', 'secret'));
+  await expect.poll(() => get('alice', '/subjects/secret-value'), pollOptions).toMatchObject({ status: 403 });
+  expect(await next()).toContain('is denied');
+});
+
+test('lists 50 subjects and counts the others', async () => {
+  await Promise.all(Array.from({ length: 52 }, (_, n) => register(`many${n}`, '"int"')));
+  expect(await get('admin', '/subjects?search=many')).toMatchObject({ subjects: { length: 50 }, more: 2 });
+});
+
+test('an external registry takes precedence, and its outage gets status 503', async () => {
+  const builtInRegistry = () => Promise.resolve({ status: 200, body: '[]' });
+  const base = await open({ builtInRegistry, schemaRegistry: { url: 'http://127.0.0.1:1', authorization: undefined } });
+  expect(await get('', '/subjects', base)).toMatchObject({ status: 503, title: 'SCHEMA_REGISTRY_UNAVAILABLE' });
+});
+
+test('without a registry, the error names the settings that enable one', async () => {
+  const detail = expect.stringContaining('schema.registry.listeners');
+  expect(await get('', '/subjects', await open({}))).toMatchObject({ title: 'SCHEMA_REGISTRY_DISABLED', detail });
+});

@@ -1,0 +1,32 @@
+/** The admin API's schemas for browsing the schema registry. */
+import { count, type Shape } from '@tidelog/operations/views';
+import { Type } from 'typebox';
+
+export const SubjectQuery = Type.Object({
+  search: Type.Optional(Type.String({ description: 'Return only subjects that contain this text, ignoring case' })),
+  topic: Type.Optional(Type.String({ description: 'Return only the subjects of this topic' })),
+  id: Type.Optional(count('Return the versions that have this schema ID instead of the latest versions')),
+});
+export type SubjectQuery = Shape<typeof SubjectQuery>;
+
+const SubjectSummary = Type.Object({
+  subject: Type.String(),
+  version: count(),
+  id: count('The schema ID'),
+  schemaType: Type.String({ description: 'AVRO, PROTOBUF or JSON' }),
+  compatibility: Type.String({ description: "The subject's compatibility level, or else the global one" }),
+});
+
+export const SubjectPage = Type.Object({
+  subjects: Type.Array(SubjectSummary, { description: 'The first 50 matches by name' }),
+  more: count('The number of further matches'),
+});
+export type SubjectPage = Shape<typeof SubjectPage>;
+
+export const SubjectView = Type.Object({
+  ...SubjectSummary.properties,
+  schema: Type.String({ description: 'The text of this version, as the registry stores it' }),
+  references: Type.Array(Type.Object({ name: Type.String(), subject: Type.String(), version: count() })),
+  versions: Type.Array(count(), { description: 'The versions of the subject, without soft-deleted ones' }),
+});
+export type SubjectView = Shape<typeof SubjectView>;
