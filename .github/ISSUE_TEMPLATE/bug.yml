@@ -6,7 +6,7 @@ body:
     id: component
     attributes:
       label: Component
-      options: [Broker, CLI, Console, '@tidelog/client', '@tidelog/kafkajs', '@tidelog/testing', Deployment, Documentation]
+      options: [Broker, CLI, Console, '@tidelog/client', '@tidelog/kafkajs', '@tidelog/schemas', '@tidelog/testing', Deployment, Documentation]
     validations: { required: true }
   - type: textarea
     id: problem

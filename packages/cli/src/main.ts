@@ -22,5 +22,5 @@ main(process.argv.slice(2)).catch((error: unknown) => {
   const isMissing = code === 'ENOENT' && path !== undefined;
   const text = isMissing ? `file not found: ${path}` : errorMessage(error);
   console.error(`tidelog: ${text}`);
-  process.exitCode = 1;
+  process.exitCode ||= 1;
 });

@@ -16,6 +16,7 @@ const subjects: Readonly<Record<string, Readonly<Record<string, CommandLoader>>>
     consume: async () => (await import('./commands/consume.ts')).addConsume,
     offsets: async () => (await import('./commands/offsets.ts')).addOffsets,
     'delete-records': async () => (await import('./commands/delete-records.ts')).addDeleteRecords,
+    schemas: async () => (await import('./commands/schemas.ts')).addSchemas,
     configs: async () => (await import('./commands/configs.ts')).addConfigs,
   },
   'Groups, queues and transactions': {

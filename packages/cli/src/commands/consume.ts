@@ -10,8 +10,9 @@ import {
 import { escapeForTerminals } from '@tidelog/core';
 import { partitionsOfTopic } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
+import { RecordDecoder, withDecodingOptions, type DecodedMessage, type RecordSchemaFlags } from '../schemas/records.ts';
 import { lookUpTopics } from '../support/admin.ts';
-import { collect, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { collect, wholeNumber, withCommonOptions } from '../support/common-options.ts';
 import { parseDate } from '../support/dates.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { printFailures } from '../support/output.ts';
@@ -20,7 +21,7 @@ import { onStopSignal } from '../support/stop-signal.ts';
 import { durationMs, milliseconds } from '../support/units.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
-interface ConsumeFlags extends CommonFlags {
+interface ConsumeFlags extends RecordSchemaFlags {
   readonly topic: readonly string[];
   readonly from: string;
   readonly partition: readonly string[];
@@ -43,6 +44,7 @@ Examples:
   tidelog consume orders --from -5 --exit         print the last 5 records of each partition
   tidelog consume orders --from 10m --key         start ten minutes ago and print keys
   tidelog consume orders --from latest --json     print new records as JSON lines
+  tidelog consume orders --value-schema           decode values with the schema registry, and print them as JSON
   tidelog consume orders --group billing          consume in a group, from its committed offsets
   tidelog consume orders --share-group packers    share the records with the other members, and accept each one
   tidelog consume orders --format '%p@%o %k %s\\n'  use a custom output format`;
@@ -91,9 +93,8 @@ export function addConsume(program: Command): void {
       new Option('--isolation-level <level>', 'read_uncommitted includes records of open and aborted transactions')
         .choices(['read_committed', 'read_uncommitted'])
         .default('read_committed'),
-    )
-    .addHelpText('after', examples)
-    .action(consume);
+    );
+  withDecodingOptions(command).addHelpText('after', examples).action(consume);
 }
 
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
@@ -106,33 +107,40 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   const print = printerFor(flags);
   await using kafka = new Kafka({ brokers, clientId, tls, sasl, requestListener: new WaitNotices() });
   await checkTopicsExist(kafka, topics, flags);
+  const decoder = await RecordDecoder.create(flags);
   // As in kafka-console-consumer, -1 means no limit.
   const limit = Number(flags.maxMessages ?? -1) < 0 ? Infinity : Number(flags.maxMessages);
   // With --max-messages, take one record at a time so that the group consumes only the records that were printed.
-  const selection = { topics, batchSize: limit === Infinity ? 500 : 1 };
+  const selection = { topics, decoder, batchSize: limit === Infinity ? 500 : 1 };
   const source =
     shareGroup === undefined
       ? await consumerSource(kafka, selection, flags)
       : shareSource(kafka, selection, shareGroup, flags);
-  if (limit > 0) await printRecords(source, { print, limit }, flags);
+  if (limit > 0) await printRecords(source, { print, limit, decoder }, flags);
 }
 
 interface Selection {
   readonly topics: readonly string[];
+  readonly decoder: RecordDecoder;
   readonly batchSize: number;
 }
 
 interface RecordSource {
   /** Ends after `close`. The caller runs `onPrinted` once it has written the messages. */
-  batches(): AsyncIterable<{ readonly messages: readonly Message[]; readonly onPrinted?: () => void }>;
+  batches(): AsyncIterable<{ readonly messages: readonly DecodedMessage[]; readonly onPrinted?: () => void }>;
   close(): Promise<void>;
 }
 
-function shareSource(kafka: Kafka, { topics, batchSize }: Selection, group: string, flags: ConsumeFlags): RecordSource {
+function shareSource(
+  kafka: Kafka,
+  { topics, decoder, batchSize }: Selection,
+  group: string,
+  flags: ConsumeFlags,
+): RecordSource {
   const outcome = flags.release === true ? 'release' : flags.reject === true ? 'reject' : 'accept';
   const consumer = kafka.shareConsumer({
     group,
-    topics,
+    topics: topics.map((name) => decoder.topic(name)),
     acknowledgement: 'explicit',
     maxRecords: batchSize,
     onAcknowledgeFailed: (error) => printFailures([error]),
@@ -147,13 +155,13 @@ function shareSource(kafka: Kafka, { topics, batchSize }: Selection, group: stri
 
 async function consumerSource(
   kafka: Kafka,
-  { topics, batchSize }: Selection,
+  { topics, decoder, batchSize }: Selection,
   flags: ConsumeFlags,
 ): Promise<RecordSource> {
   const starts = await startOffsets(kafka, topics, flags);
   const positioned = new Set<string>();
   const consumer = kafka.consumer({
-    topics,
+    topics: topics.map((name) => decoder.topic(name)),
     group: flags.group,
     from: starts === undefined ? startAt(flags.from) : 'latest',
     onAssigned: (assigned) => {
@@ -175,9 +183,15 @@ async function consumerSource(
   return { batches: () => consumer.batches({ maxMessages: batchSize }), close: () => consumer.close() };
 }
 
+interface Printing {
+  readonly print: (message: Message) => string | Buffer;
+  readonly limit: number;
+  readonly decoder: RecordDecoder;
+}
+
 async function printRecords(
   source: RecordSource,
-  { print, limit }: { readonly print: (message: Message) => string | Buffer; readonly limit: number },
+  { print, limit, decoder }: Printing,
   flags: ConsumeFlags,
 ): Promise<void> {
   const output = new LineOutput();
@@ -186,15 +200,22 @@ async function printRecords(
   using _ = onStopSignal(stop);
   let isPrinting = false;
   // Time spent waiting for a slow pipe reader does not count toward the timeout.
-  const onIdle = (): void => (isPrinting ? undefined : stop());
+  const onIdle = (): void => {
+    if (isPrinting) return;
+    if (decoder.isWaiting) printFailures([new Error('--timeout-ms expired while waiting for the schema registry')]);
+    stop();
+  };
   const idleTimer = flags.timeoutMs === undefined ? undefined : setTimeout(onIdle, Number(flags.timeoutMs)).unref();
   const notice =
     process.stderr.isTTY && flags.exit !== true ? setTimeout(printIdleNotice, idleNoticeMs).unref() : undefined;
   for await (const { messages, onPrinted } of source.batches()) {
     clearTimeout(notice);
     isPrinting = true;
-    for (const message of messages) output.text(print(message));
-    await output.flush({ all: true });
+    try {
+      for (const message of messages) if (decoder.check(message)) output.text(print(message));
+    } finally {
+      await output.flush({ all: true });
+    }
     onPrinted?.();
     isPrinting = false;
     idleTimer?.refresh();

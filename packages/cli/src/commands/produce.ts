@@ -5,12 +5,13 @@ import { buffer } from 'node:stream/consumers';
 import { Kafka, type PlainRecord, type Producer, type ProducerOptions } from '@tidelog/client';
 import { counted, silentLogger, type Logger } from '@tidelog/core';
 import type { Command } from 'commander';
+import { recordEncoder, withEncodingOptions, type RecordSchemaFlags } from '../schemas/records.ts';
 import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
 import { linesOf, recordOfJson, recordOfLine, type LineFormat } from '../support/record-input.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
-interface ProduceFlags extends CommonFlags {
+interface ProduceFlags extends RecordSchemaFlags {
   readonly topic?: string;
   readonly key?: string;
   readonly header: readonly string[];
@@ -32,6 +33,7 @@ Examples:
   seq 1 1000 | tidelog produce numbers                          send one record per line
   tidelog produce people --file people.txt --key-separator :    parse lines such as "ada:{...}"
   tidelog produce pictures --file cat.png --whole               send a file as one record
+  tidelog produce orders '{"item":"pizza"}' --value-schema      encode with the latest schema of orders-value
   tidelog consume old --exit --json | tidelog produce new --json-lines
 
 --property supports these kafka-console-producer properties: parse.key, key.separator, parse.headers,
@@ -55,9 +57,8 @@ export function addProduce(program: Command): void {
     .option('--property <key=value>', 'line reader property, as in kafka-console-producer (repeatable)', collect, [])
     .option('--reader-property <key=value>', 'same as --property', collect, [])
     .option('--compression-codec <codec>', 'compression codec: none, gzip, snappy, lz4 or zstd', 'none')
-    .option('--request-required-acks <acks>', 'required acknowledgments: all, 1 or 0', 'all')
-    .addHelpText('after', examples)
-    .action(produce);
+    .option('--request-required-acks <acks>', 'required acknowledgments: all, 1 or 0', 'all');
+  withEncodingOptions(command).addHelpText('after', examples).action(produce);
 }
 
 /** Print delivery failures as they occur instead of at the end, because the input may never end. */
@@ -90,9 +91,13 @@ async function produce(first: string | undefined, others: readonly string[], fla
   await kafka.cluster.metadata.refresh([topic], { create: true });
   const producer = kafka.producer({ ...producerOptions(flags), deliveryTimeoutMs: timeoutMs });
   const common = commonParts(flags);
-  if (Array.isArray(records)) await sendAll(producer, topic, records.map(common), flags);
-  else await stream(producer, topic, records, { common, flags });
+  const encode = await recordEncoder(topic, flags);
+  const prepare: Prepare = encode === undefined ? common : (record) => encode(common(record));
+  if (Array.isArray(records)) await sendAll(producer, topic, await Array.fromAsync(records, prepare), flags);
+  else await stream(producer, topic, records, { prepare, flags });
 }
+
+type Prepare = (record: PlainRecord) => PlainRecord | Promise<PlainRecord>;
 
 /** Sends the records given as arguments and prints the partition and offset of each. */
 async function sendAll(
@@ -113,12 +118,12 @@ async function stream(
   producer: Producer,
   topic: string,
   records: AsyncIterable<PlainRecord>,
-  { common, flags }: { readonly common: (record: PlainRecord) => PlainRecord; readonly flags: ProduceFlags },
+  { prepare, flags }: { readonly prepare: Prepare; readonly flags: ProduceFlags },
 ): Promise<void> {
   let count = 0;
   if (flags.file.length === 0 && !process.stdin.isTTY) process.on('SIGINT', onInterrupt);
   for await (const record of records) {
-    if (!producer.enqueue(topic, common(record))) await producer.ready();
+    if (!producer.enqueue(topic, await prepare(record))) await producer.ready();
     count++;
   }
   await producer.flush();

@@ -21,7 +21,7 @@ interface SettingFlags {
   readonly set: readonly string[];
 }
 
-const secretKeys = /password|secret|jaas|\.key$/;
+const secretKeys = /password|secret|jaas|\.(key|token|user\.info)$/;
 
 const examples = `
 Commands use the current profile unless they are given --profile, --command-config or a bootstrap server.

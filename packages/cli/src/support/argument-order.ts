@@ -5,7 +5,7 @@
  *    tidelog topics list --bootstrap-server kafka:9092
  */
 
-const withValue = new Set(['--bootstrap-server', '--command-config', '--profile', '--timeout']);
+const withValue = new Set(['--bootstrap-server', '--command-config', '--profile', '--schema-registry', '--timeout']);
 const withoutValue = new Set(['--json']);
 
 export function reorderCommonOptions(args: readonly string[]): string[] {

@@ -11,7 +11,14 @@ export interface ClientSettings {
   readonly timeoutMs?: string;
 }
 
+/** The schema registry's address, and its credentials if they differ from those for SASL. */
+export interface RegistryProperties {
+  readonly url: string | undefined;
+  readonly auth: { readonly username: string; readonly password: string } | { readonly token: string } | undefined;
+}
+
 export interface ClientProperties extends ClientSettings {
+  readonly registry?: RegistryProperties;
   readonly sasl?: SaslOptions;
   /** True if the protocol is SSL or SASL_SSL. The `ssl.*` properties then configure TLS. */
   readonly usesTls: boolean;
@@ -47,6 +54,7 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
   return {
     ...(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as ClientSettings),
     ...(protocol.startsWith('SASL_') && { sasl: saslOf(properties, file) }),
+    ...(first(...keys.registry) !== undefined && { registry: registryPropertiesOf(properties) }),
     usesTls: protocol.endsWith('SSL'),
     warnings: ignored.map((key) => `${file}: ignoring unsupported property ${key}`),
   };
@@ -56,7 +64,15 @@ const keys = {
   bootstrapServers: ['bootstrap.servers'],
   clientId: ['client.id'],
   timeoutMs: ['default.api.timeout.ms', 'request.timeout.ms'],
+  registry: ['schema.registry.url', 'basic.auth.user.info', 'bearer.auth.token', 'basic.auth.credentials.source'],
 } as const;
+
+function registryPropertiesOf(properties: ReadonlyMap<string, string>): RegistryProperties {
+  const [url, userInfo, token] = keys.registry.map((key) => properties.get(key));
+  if (userInfo === undefined) return { url, auth: token === undefined ? undefined : { token } };
+  const [username = '', ...rest] = userInfo.split(':');
+  return { url, auth: { username, password: rest.join(':') } };
+}
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Kafka, KafkaOptions, SaslOptions } from '@tidelog/client';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { checkReachable, createClient } from './admin.ts';
-import { clientPropertiesOf, type ClientSettings } from './client-properties.ts';
+import { clientPropertiesOf, type ClientProperties, type ClientSettings } from './client-properties.ts';
 import { currentProfile, profileFile } from './profiles.ts';
 import { milliseconds } from './units.ts';
 import { WaitNotices } from './wait-notices.ts';
@@ -48,14 +48,22 @@ function configFileOf(command: Command): string | undefined {
   return name === undefined ? undefined : profileFile(name);
 }
 
-/** Applies the properties file. It overrides the environment and defaults, but not command-line options. */
-async function readCommandConfig(command: Command): Promise<void> {
-  const file = configFileOf(command);
-  if (file === undefined) return;
+/** Reads a client properties file and the certificates that it names, and prints its warnings. */
+export async function readClientConfig(file: string): Promise<ClientProperties & Pick<CommonFlags, 'tls'>> {
   const { collectProperties } = await import('@tidelog/config');
   const { tlsOfProperties } = await import('@tidelog/security');
   const texts = collectProperties({ file: readFileSync(file, 'utf8') });
   const properties = clientPropertiesOf(texts, file);
+  for (const warning of properties.warnings) console.error(warning);
+  if (!properties.usesTls) return properties;
+  return { ...properties, tls: await tlsOfProperties(texts, (path) => readFileSync(path)) };
+}
+
+/** Applies the properties file. It overrides the environment and defaults, but not command-line options. */
+async function readCommandConfig(command: Command): Promise<void> {
+  const file = configFileOf(command);
+  if (file === undefined) return;
+  const properties = await readClientConfig(file);
   const take = (option: string, key: keyof ClientSettings): void => {
     const value = properties[key];
     if (value !== undefined && command.getOptionValueSource(option) !== 'cli') command.setOptionValue(option, value);
@@ -63,11 +71,7 @@ async function readCommandConfig(command: Command): Promise<void> {
   take('bootstrapServer', 'bootstrapServers');
   take('clientId', 'clientId');
   take('timeout', 'timeoutMs');
-  command.setOptionValue('sasl', properties.sasl);
-  if (properties.usesTls) {
-    command.setOptionValue('tls', await tlsOfProperties(texts, (path) => readFileSync(path)));
-  }
-  for (const warning of properties.warnings) console.error(warning);
+  for (const key of ['sasl', 'tls', 'registry'] as const) command.setOptionValue(key, properties[key]);
 }
 
 /**

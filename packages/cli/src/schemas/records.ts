@@ -1,0 +1,138 @@
+/** Converts the keys and values of `tidelog produce` and `tidelog consume` between JSON text and registered schemas. */
+import { InvalidRecordError, topic, type Message, type PlainRecord, type Serde } from '@tidelog/client';
+import { errorMessage } from '@tidelog/core';
+import type { SchemaRegistryError } from '@tidelog/schemas';
+import { Option, type Command } from 'commander';
+import { wholeNumber } from '../support/common-options.ts';
+import { registryOf, withRegistryOption, type RegistryFlags } from './connection.ts';
+
+const parts = ['key', 'value'] as const;
+type Part = (typeof parts)[number];
+
+export interface RecordSchemaFlags
+  extends
+    RegistryFlags,
+    Readonly<Partial<Record<`${Part}Schema` | 'skipMessageOnError', boolean>>>,
+    Readonly<Partial<Record<`${Part}${'Subject' | 'SchemaId' | 'Message'}`, string>>> {}
+
+export function withEncodingOptions(command: Command): Command {
+  for (const part of parts) {
+    const implying = (flags: string, text: string) => new Option(flags, text).implies({ [`${part}Schema`]: true });
+    command
+      .option(`--${part}-schema`, `encode each JSON ${part} with the latest schema of the subject <topic>-${part}`)
+      .addOption(implying(`--${part}-subject <subject>`, `encode ${part}s with the latest schema of this subject`))
+      .addOption(
+        implying(`--${part}-schema-id <id>`, `encode ${part}s with the schema that has this ID`)
+          .argParser(wholeNumber)
+          .conflicts(`${part}Subject`),
+      )
+      .addOption(implying(`--${part}-message <name>`, `Protobuf message of the ${part}s (default: the first)`));
+  }
+  return withRegistryOption(command);
+}
+
+export function withDecodingOptions(command: Command): Command {
+  for (const part of parts) command.option(`--${part}-schema`, `decode each ${part} with its schema, as JSON`);
+  return withRegistryOption(command).option('--skip-message-on-error', 'report and skip records that are invalid');
+}
+
+/** Returns a serde for each part that has a schema. */
+async function serdesOf(flags: RecordSchemaFlags): Promise<Map<Part, Serde<string>>> {
+  const wanted = parts.filter((part) => flags[`${part}Schema`] === true);
+  if (wanted.length === 0) {
+    if (flags.schemaRegistry === undefined) return new Map();
+    throw new Error('--schema-registry requires --value-schema or --key-schema');
+  }
+  const registry = await registryOf(flags);
+  return new Map(
+    wanted.map((part) => {
+      const [subject, id, message] = [flags[`${part}Subject`], flags[`${part}SchemaId`], flags[`${part}Message`]];
+      return [part, registry.dynamic({ subject, message, id: id === undefined ? undefined : Number(id) })];
+    }),
+  );
+}
+
+/** Returns undefined if no part has a schema. Null keys and tombstones stay null. */
+export async function recordEncoder(name: string, flags: RecordSchemaFlags) {
+  const serdes = await serdesOf(flags);
+  if (serdes.size === 0) return undefined;
+  const utf8 = new TextDecoder('utf-8', { fatal: true });
+  let count = 0;
+  return async (record: PlainRecord): Promise<PlainRecord> => {
+    const encoded = { ...record };
+    count++;
+    for (const [part, serde] of serdes) {
+      const data = record[part];
+      if (data === undefined || data === null) continue;
+      try {
+        const text = typeof data === 'string' ? data : utf8.decode(data);
+        encoded[part] = await serde.serialize(text, { topic: name, part });
+      } catch (cause) {
+        throw new Error(`cannot encode the ${part} of record ${count}: ${errorMessage(cause)}`, { cause });
+      }
+    }
+    return encoded;
+  };
+}
+
+type Decoded = Buffer | null | Error;
+export type DecodedMessage = Message<Decoded, Decoded>;
+
+/**
+ * Decodes inside the consumer, which retries a record for as long as the registry is unavailable. Any other error takes
+ * the place of the key or value, so that the command reports it after printing the preceding records.
+ */
+export class RecordDecoder {
+  readonly #serdes: ReadonlyMap<Part, Serde<string>>;
+  readonly #skipsInvalid: boolean;
+  /** The serde contexts, one per partition and part, whose current record is waiting for its schema. */
+  readonly #waiting = new Set<object>();
+
+  static async create(flags: RecordSchemaFlags): Promise<RecordDecoder> {
+    return new RecordDecoder(await serdesOf(flags), flags.skipMessageOnError === true);
+  }
+
+  private constructor(serdes: ReadonlyMap<Part, Serde<string>>, skipsInvalid: boolean) {
+    this.#serdes = serdes;
+    this.#skipsInvalid = skipsInvalid;
+  }
+
+  get isWaiting(): boolean {
+    return this.#waiting.size > 0;
+  }
+
+  /** Returns the topic for the consumer to subscribe to. */
+  topic(name: string) {
+    const serdes = [...this.#serdes].map(([part, serde]) => [part, this.#wrap(serde)] as const);
+    return topic<Decoded, Decoded>(name, Object.fromEntries(serdes));
+  }
+
+  /** Returns true if the message can be printed. Otherwise throws, or reports that the message is skipped. */
+  check(message: DecodedMessage): message is Message {
+    const cause = message.key instanceof Error ? message.key : message.value;
+    if (!(cause instanceof Error)) return true;
+    const failure = `offset ${message.offset} of ${message.topic}-${message.partition}: ${cause.message}`;
+    if (!(cause instanceof InvalidRecordError)) throw new Error(`cannot decode ${failure}`, { cause });
+    if (!this.#skipsInvalid) throw new Error(`invalid record at ${failure}. --skip-message-on-error skips it`);
+    console.error(`Skipped ${failure}`);
+    return false;
+  }
+
+  #wrap(serde: Serde<string>): Serde<Decoded> {
+    return {
+      serialize: () => null,
+      deserialize: async (bytes, context) => {
+        this.#waiting.add(context);
+        let decoded: Decoded;
+        try {
+          decoded = bytes && Buffer.from(await serde.deserialize(bytes, context));
+        } catch (error) {
+          if ((error as SchemaRegistryError).retriable) throw error;
+          decoded = error as Error;
+        }
+        this.#waiting.delete(context);
+        return decoded;
+      },
+    };
+  }
+}
