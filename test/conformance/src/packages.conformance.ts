@@ -232,7 +232,7 @@ describe.for(['bun', 'deno'] as const)('on %s', (runtime) => {
 
 test('the smoke test that CI runs on other operating systems passes', () => {
   cpSync(join(root, 'scripts/release/smoke-test.mjs'), join(project, 'smoke-test.mjs'));
-  expect(run(process.execPath, '--test', '--test-reporter=tap', 'smoke-test.mjs')).toContain('# pass 3');
+  expect(run(process.execPath, '--test', '--test-reporter=tap', 'smoke-test.mjs')).toContain('# pass 4');
 });
 
 test("the tutorial's tests pass with its service", () => {
@@ -240,7 +240,7 @@ test("the tutorial's tests pass with its service", () => {
   for (const [, file = '', code = ''] of tutorial.matchAll(/Save this as `(.*?)`:\n\n```js\n(.*?)```/gs)) {
     writeFileSync(join(project, file), code);
   }
-  expect(run(process.execPath, '--test', '--test-reporter=tap', 'billing.test.mjs')).toContain('# pass 3');
+  expect(run(process.execPath, '--test', '--test-reporter=tap', 'billing.test.mjs')).toContain('# pass 4');
 });
 
 test('tidelog-testing passes the bootstrap servers to any command', () => {

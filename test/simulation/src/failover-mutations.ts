@@ -86,6 +86,7 @@ const earlyIsrShrink: Mutation = {
  */
 const epochBeyondEnd: Mutation = {
   name: 'a leader epoch starts after appends that failed',
+  long: true,
   breaks: ['liveness'],
   faults: [fullDiskOfNewLeader],
   settings: staged(),

@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { withAllFeatures, withoutOptionalFeatures } from './cluster/settings.ts';
 import { runSeed } from './run-seed.ts';
 
-test.each([1, 2])('seed %i violates no invariant with all features', async (seed) => {
+const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
+
+test.each(isAll ? [1, 2] : [1])('seed %i violates no invariant with all features', async (seed) => {
   const { violation, state } = await runSeed({ seed, faultMs: 40_000, settings: withAllFeatures });
   expect(violation, state).toBeUndefined();
 });

@@ -120,6 +120,7 @@ const assignedTooEarly = groupMutation({
 
 const newPartitionsIgnored = groupMutation({
   name: 'the coordinator ignores new partitions',
+  long: true,
   breaks: ['liveness'],
   kind: 'consumer',
   // Use a fault that causes no coordinator failover. A failover would hide the bug, because a new coordinator reads the
@@ -130,6 +131,7 @@ const newPartitionsIgnored = groupMutation({
 
 const offsetsMoved = groupMutation({
   name: 'the coordinator stores a higher offset than the consumer committed',
+  long: true,
   breaks: ['phantom commit'],
   kind: 'cooperative',
   apply: () =>
@@ -145,6 +147,7 @@ const offsetsMoved = groupMutation({
 
 const spuriousRebalance = groupMutation({
   name: 'the coordinator rejects some valid heartbeats with ILLEGAL_GENERATION',
+  long: true,
   breaks: ['stable group rebalanced'],
   kind: 'eager',
   apply: () => {

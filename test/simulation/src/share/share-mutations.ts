@@ -36,6 +36,7 @@ export const shareMutations: readonly Mutation[] = [
   }),
   shareMutation({
     name: 'a share-partition confirms acknowledgements without persisting them',
+    long: true,
     breaks: ['finished record delivered again'],
     despite: ['delivery by a deposed leader'],
     under: ['kill', 'isolation'],

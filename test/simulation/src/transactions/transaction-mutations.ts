@@ -73,6 +73,7 @@ const committedEarly = transactionMutation({
 
 const failedCommitApplied = transactionMutation({
   name: 'the coordinator commits a transaction and responds with an error',
+  long: true,
   breaks: ['failed commit is visible'],
   under: ['lost responses'],
   apply: () =>
@@ -90,6 +91,7 @@ const failedCommitApplied = transactionMutation({
 
 const fencedWithoutCause = transactionMutation({
   name: 'the coordinator fences a producer that has no successor',
+  long: true,
   breaks: ['producer fenced without a successor'],
   despite: ['delayed InitProducerId'],
   under: ['delayed requests', 'lost responses'],
