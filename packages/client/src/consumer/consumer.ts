@@ -250,8 +250,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * from that topic. {@link seek} and {@link subscribe} are rejected during the loop.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` unless the consumer has exactly one topic, and the changelog has the same
-   *   partition count and cleanup.policy=compact; `STATE_TOO_LARGE` above `maxBytes`; `STATE_LOST` if the changelog was
-   *   truncated or either topic was recreated; or an error of `transform` without state.
+   *   partition count and cleanup.policy=compact; `STATE_TOO_LARGE` above `maxBytes`; `STATE_LOST` if the changelog
+   *   does not match the group's offsets, or either topic was truncated or recreated; or an error of `transform`
+   *   without state.
    * @example
    * ```ts
    * const counts = topic('counts', { key: string, value: double });

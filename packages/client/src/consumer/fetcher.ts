@@ -250,7 +250,8 @@ export class Fetcher {
   }
 
   #updateEndOffset(buffer: PartitionBuffer, { highWatermark, lastStableOffset }: FetchedPartition): void {
-    buffer.fetch.onEndOffset(this.#options.isReadCommitted && lastStableOffset >= 0 ? lastStableOffset : highWatermark);
+    const endOffset = this.#options.isReadCommitted && lastStableOffset >= 0 ? lastStableOffset : highWatermark;
+    buffer.fetch.onEndOffset(endOffset, highWatermark);
   }
 
   #onPartitionResponse(buffer: PartitionBuffer, fetched: FetchedPartition): void {

@@ -232,10 +232,9 @@ export class Positions {
       const found = committed.get(buffer);
       const readAt = this.#readAt.get(buffer);
       if (!this.#isAwaited(buffer)) continue;
-      if (found !== undefined && found.offset >= (readAt ?? 0)) {
-        buffer.seek(found.offset, found.leaderEpoch);
-        buffer.commits.onCommitted(found.offset, found.metadata);
-      } else if (found !== undefined && readAt !== undefined) buffer.seek(readAt);
+      if (found !== undefined && found.offset >= 0) buffer.commits.onCommitted(found.offset, found.metadata);
+      if (found !== undefined && found.offset >= (readAt ?? 0)) buffer.seek(found.offset, found.leaderEpoch);
+      else if (found !== undefined && readAt !== undefined) buffer.seek(readAt);
       else if (found !== undefined || !toFetch.includes(buffer)) fresh.push(buffer);
     }
     await allOf(fresh.map((buffer) => this.#begin(buffer)));

@@ -29,8 +29,17 @@ export interface PreparedChanges {
   readonly onCommitted: () => void;
 }
 
+/** The bounds for the offset after the last committed record of a changelog partition. */
+interface EndBounds {
+  /** 0 if that record is a tombstone, which compaction may remove. */
+  readonly min: number;
+  readonly max: number;
+}
+
+const anyEnd: EndBounds = { min: 0, max: Infinity };
+
 export function stateLost(reason: string): KafkaError {
-  const advice = "Restore the topic, or reset the group's offsets to accept the changelog as it is";
+  const advice = "Use a matching changelog, or reset the group's offsets to accept this one as it is";
   return new KafkaError('STATE_LOST', `The state does not match the input offsets: ${reason}. ${advice}`);
 }
 
@@ -43,8 +52,8 @@ export class StateStore {
   readonly #discarded = new AbortController();
   /** The changelog topic that the committed input offset depends on. */
   readonly #committedId: Uuid;
-  /** The offset after the last committed changelog record. 0 if that is a tombstone, which compaction may remove. */
-  #committedEnd: number;
+  readonly #hasCommittedOffset: boolean;
+  #committedEnd: EndBounds;
   /** The offset after the last changelog record that this store has read or written. */
   #nextOffset = 0;
   #entries = newEntries();
@@ -52,12 +61,13 @@ export class StateStore {
   #isRestored = false;
 
   constructor({ source, commits }: PartitionBuffer, options: StateStoreOptions) {
-    const [, topicId = options.changelogId, end = '0'] = /^changelog:(.+):(\d+)$/.exec(commits.metadata ?? '') ?? [];
+    const [, topicId, min, max] = /^changelog:(.+):(\d+):(\d+|Infinity)$/.exec(commits.metadata ?? '') ?? [];
     this.source = source;
     this.#options = options;
     this.#name = `${options.changelog.name}-${source.partition}`;
-    this.#committedId = topicId;
-    this.#committedEnd = Number(end);
+    this.#committedId = topicId ?? options.changelogId;
+    this.#hasCommittedOffset = commits.offset >= 0;
+    this.#committedEnd = topicId === undefined ? anyEnd : { min: Number(min), max: Number(max) };
   }
 
   get isRestored(): boolean {
@@ -125,7 +135,7 @@ export class StateStore {
     const [written] = await Promise.all([Promise.all(sends), sends.length > 0 && producer.flush()]);
     let end = this.#committedEnd;
     for (const [index, { offset }] of written.entries()) {
-      end = sized[index]?.value === undefined ? 0 : offset + 1;
+      end = offset < 0 ? anyEnd : { min: sized[index]?.value === undefined ? 0 : offset + 1, max: offset + 1 };
       // The broker may report no offset for a duplicate of a record that it has written before.
       if (offset < 0) continue;
       this.#checkLength(offset, this.#nextOffset);
@@ -135,14 +145,23 @@ export class StateStore {
       for (const { id, value } of sized) this.#entries.put(id, value);
       this.#committedEnd = end;
     };
-    return { metadata: `changelog:${changelogId}:${end}`, onCommitted };
+    return { metadata: `changelog:${changelogId}:${end.min}:${end.max}`, onCommitted };
   }
 
   #onLoaded(topicId: Uuid | undefined): void {
     const { changelog, changelogId } = this.#options;
     if (topicId !== changelogId || changelogId !== this.#committedId)
       throw stateLost(`${changelog.name} was recreated, or is not the changelog that the group has used`);
-    this.#checkLength(this.#nextOffset, this.#committedEnd);
+    const { min, max } = this.#committedEnd;
+    const end = this.#nextOffset;
+    const cause = 'another group or producer has written them';
+    if (end > 0 && !this.#hasCommittedOffset)
+      throw stateLost(`${this.#name} has records, but the group has no committed offset. It has expired, or ${cause}`);
+    if (end > max) {
+      const text = `the records of ${this.#name} end at offset ${end}, expected at most ${max}`;
+      throw stateLost(`${text}. The group's offsets are outdated, or ${cause}`);
+    }
+    this.#checkLength(end, min);
     this.#isRestored = true;
   }
 

@@ -8,7 +8,7 @@
  */
 import { must, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { hasCode, KafkaError } from '../kafka-error.ts';
 import { createIfMissing, topicConfig, type AnyTypedTopic } from '../table/compacted-topic.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
@@ -26,6 +26,8 @@ export class StateStores {
   readonly #stores = new Map<PartitionBuffer, StateStore>();
   /** The IDs of the input and the changelog. Empty until `open` has succeeded. */
   readonly #topicIds = new Map<string, Uuid>();
+  /** The commit that the last failed restore of each partition did not match. */
+  readonly #mismatched = new WeakMap<PartitionBuffer, string>();
   #failure: { readonly error: unknown } | undefined;
 
   constructor(cluster: Cluster, runtime: ConsumerRuntime, changelog: AnyTypedTopic, maxBytes: number) {
@@ -85,7 +87,7 @@ export class StateStores {
   update(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
     this.checkTopics();
-    const { buffers, slice } = this.#runtime;
+    const { buffers } = this.#runtime;
     let restores = 0;
     for (const [buffer, store] of this.#stores) {
       if (store.source !== buffer.source || buffer.isRevoked) {
@@ -96,15 +98,12 @@ export class StateStores {
     for (const buffer of buffers.all) {
       if (this.#stores.has(buffer) || buffer.position === undefined || buffer.isRevoked) continue;
       if (++restores > maxConcurrentRestores) return;
-      const changelogId = must(this.#topicIds.get(this.#changelog.name));
-      const options = { cluster: this.#cluster, slice, changelog: this.#changelog, changelogId };
-      const store = new StateStore(buffer, { ...options, maxBytes: this.#maxBytes });
-      this.#stores.set(buffer, store);
-      const onFailure = (error: unknown): void => void (this.#failure ??= { error });
-      void store
-        .restore()
-        .catch(onFailure)
-        .finally(() => buffers.filled.wake());
+      const { name, committable = 0, commits } = buffer;
+      if (committable < commits.offset) {
+        const text = `${name} was truncated and moved back to offset ${committable}`;
+        throw stateLost(`${text}, but the state includes its records before offset ${commits.offset}`);
+      }
+      void this.#restore(buffer);
     }
   }
 
@@ -121,5 +120,24 @@ export class StateStores {
 
   close(): void {
     for (const store of this.#stores.values()) store.discard();
+  }
+
+  async #restore(buffer: PartitionBuffer): Promise<void> {
+    const { buffers, positions, slice } = this.#runtime;
+    const changelogId = must(this.#topicIds.get(this.#changelog.name));
+    const options = { cluster: this.#cluster, slice, changelog: this.#changelog, changelogId };
+    const store = new StateStore(buffer, { ...options, maxBytes: this.#maxBytes });
+    const commit = `${buffer.commits.offset} ${buffer.commits.metadata}`;
+    this.#stores.set(buffer, store);
+    try {
+      await store.restore();
+    } catch (error) {
+      // Another worker may have committed since the lookup. A mismatch is final only if a new lookup finds no change.
+      if (hasCode(error, 'STATE_LOST') && this.#mismatched.get(buffer) !== commit) {
+        this.#mismatched.set(buffer, commit);
+        positions.reloadPosition(buffer);
+      } else this.#failure ??= { error };
+    }
+    buffers.filled.wake();
   }
 }

@@ -193,6 +193,7 @@ describe('restoring', () => {
     const { changelog, send, counts, worker } = await counting('waiting', 2);
     await shared.kafka.admin.createTopics({ [changelog.name]: { partitions: 2, config: compact } });
     await Promise.all([send('a', 0), send('b', 1)]);
+    await shared.kafka.admin.alterConsumerGroupOffsets('waiting', { waiting: { 0: 0 } });
     const { run } = worker('worker', { stopAtEnd: true });
     const processed = Promise.withResolvers<unknown>();
     let running: Promise<void> | undefined;
@@ -241,6 +242,67 @@ describe('restoring', () => {
     await setPolicy('compact');
     await send('a');
     await expect(drain()).rejects.toThrow('end at offset 0, expected at least 1');
+  });
+
+  test('a group that has lost its offsets does not count the input again', async () => {
+    const { send, counts, drain } = await counting('expired');
+    await send('aa');
+    await drain();
+    await shared.kafka.admin.deleteConsumerGroups(['expired']);
+    await expect(drain()).rejects.toThrow('the group has no committed offset');
+    await shared.kafka.admin.alterConsumerGroupOffsets('expired', { expired: { 0: 2 } });
+    await send('a');
+    await drain();
+    expect(await counts()).toEqual({ a: 3 });
+  });
+
+  test('a changelog that another group writes to is rejected', async () => {
+    const { send, worker, drain } = await counting('shared');
+    await send('a');
+    await drain();
+    const other = () => worker('other', { group: 'shared-other', stopAtEnd: true }).run();
+    await shared.kafka.admin.alterConsumerGroupOffsets('shared-other', { shared: { 0: 0 } });
+    await other();
+    await send('a');
+    await expect(drain()).rejects.toThrow('end at offset 3, expected at most 1');
+  });
+
+  test('a worker that looked up its offset before another worker committed does not count twice', async () => {
+    const { changelog, send, counts, worker } = await counting('overtaken');
+    await send('a');
+    const late = worker('late', { partitions: [0], stopAtEnd: true });
+    using lookup = holdRequests(late.kafka, 'ListOffsets', changelog.name);
+    const running = late.run();
+    await lookup.first;
+    await worker('early', { partitions: [0], stopAtEnd: true }).run();
+    lookup.release();
+    await running;
+    expect(await counts()).toEqual({ a: 1 });
+  });
+
+  test('commit() keeps the metadata that the last transaction committed', async () => {
+    const { send, counts, worker, drain } = await counting('recommitted');
+    await send('a');
+    await drain();
+    await send('a');
+    const { kafka, consumer, run } = worker('worker', { partitions: [0] });
+    const stop = new AbortController();
+    await run(() => stop.abort(), { signal: stop.signal });
+    await consumer.commit();
+    await kafka.close();
+    await send('a');
+    await drain();
+    expect(await counts()).toEqual({ a: 3 });
+  });
+
+  test('an input that ends before the committed offset is not counted again', async () => {
+    const { send, counts, worker, drain } = await counting('truncated');
+    await send('aa');
+    await drain();
+    await shared.kafka.admin.alterConsumerGroupOffsets('truncated', { truncated: { 0: 3 } });
+    const { consumer, run } = worker();
+    await expect(run(() => consumer.stop())).rejects.toThrow('moved back to offset 0, but the state includes');
+    expect(await counts()).toEqual({ a: 2 });
   });
 
   test.for(['input', 'changelog'] as const)('a running worker fails if its %s is recreated', async (which) => {

@@ -9,6 +9,7 @@ import type { BatchOptions } from './batch-collector.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
 import type { Message } from './message.ts';
+import type { PreparedChanges } from './state-store.ts';
 import type { StateStores } from './state-stores.ts';
 import type { State } from './state.ts';
 
@@ -72,8 +73,9 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     if (!lease.isStale) buffer.commits.onSeekCommitted();
   }
   let mayHaveCommitted = false;
+  let committed: PreparedChanges | undefined;
   try {
-    const committed = await producer.transaction(async (transaction) => {
+    committed = await producer.transaction(async (transaction) => {
       const state = store?.begin();
       try {
         if (messages.length > 0) await callHandler(call, (input) => handler(input, transaction, state), batch, groupId);
@@ -103,7 +105,7 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     if (mayHaveCommitted && again !== buffer && !again.commits.hasUncommittedSeek)
       runtime.positions.reloadPosition(again, unprocessed);
   }
-  runtime.buffers.get(topic, partition)?.commits.onCommittedInTransaction(end);
+  runtime.buffers.get(topic, partition)?.commits.onCommittedInTransaction(end, committed?.metadata);
   lease.markProcessed();
 }
 

@@ -18,6 +18,7 @@ import { DeserializationError, type RecordDecoder } from '../consumer/record-dec
 import type { TimeSlice } from '../consumer/time-slice.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { topicConfig, type AnyTypedTopic } from './compacted-topic.ts';
+import { Condition } from './condition.ts';
 import type { TablePosition } from './options.ts';
 
 export class Discontinuity extends Error {}
@@ -58,11 +59,13 @@ export class LogReader {
   readonly #stopped = new AbortController();
   /** The applied position of each partition. A buffer gets a new source whenever its position jumps. */
   readonly #applied = new Map<number, Omit<TablePosition, 'topicId'> & { readonly source: RecordSource }>();
+  readonly #progress = new Condition();
   readonly #followsSlowLoad: boolean;
   #wasSlow = false;
   #topicId: Uuid | undefined;
   #gapsWhenLoaded = Infinity;
-  #progress = Promise.withResolvers<void>();
+  /** The record for which `onInvalid` is running. */
+  #invalid: string | undefined;
 
   constructor(cluster: Cluster, { previous, ...options }: LogReaderOptions) {
     const { topic, partition } = options;
@@ -79,11 +82,13 @@ export class LogReader {
   }
 
   get problems(): readonly string[] {
-    return this.#runtime.health.problems;
+    const { problems } = this.#runtime.health;
+    return this.#invalid === undefined ? problems : [...problems, `Waiting for onInvalid to accept ${this.#invalid}`];
   }
 
   get lag(): number {
-    return this.#runtime.buffers.all.reduce((sum, { lag = 0 }) => sum + lag, 0);
+    const { all } = this.#runtime.buffers;
+    return all.reduce((sum, { fetch, committable = 0 }) => sum + Math.max(0, fetch.highWatermark - committable), 0);
   }
 
   position(partition: number): TablePosition | undefined {
@@ -98,9 +103,12 @@ export class LogReader {
   async load(): Promise<void> {
     const { clock } = this.#cluster.world;
     const [monotonic, wall] = [clock.monotonic(), clock.wall()];
-    const ends = await this.#findEnds(this.#stopped.signal, this.#options.partition);
-    this.#runtime.start();
-    await this.#readUntil(() => this.#hasReached(ends));
+    let ends: readonly End[];
+    do {
+      ends = await this.#findEnds(this.#stopped.signal, this.#options.partition);
+      this.#runtime.start();
+      await this.#readUntil(() => this.#hasReached(ends) || this.#hasNewLeader(ends));
+    } while (!this.#hasReached(ends));
     this.#gapsWhenLoaded = this.#gaps;
     // The monotonic clock may pause while the machine is suspended.
     if (this.#gaps > 0) await this.#checkLoadTime(Math.max(clock.monotonic() - monotonic, clock.wall() - wall));
@@ -117,13 +125,16 @@ export class LogReader {
     // A write's offset alone proves nothing, because the log may have been truncated or recreated since the last fetch.
     const found = await this.#findEnds(signal, write?.partition);
     const ends = found.map((end) => ({ ...end, offset: Math.min(end.offset, (write?.offset ?? Infinity) + 1) }));
-    for (this.#check(); !this.#hasReached(ends); this.#check()) await untilAborted(this.#progress.promise, signal);
+    for (this.#check(); !this.#hasReached(ends); this.#check()) {
+      await this.#progress.wait(signal);
+      if (this.#hasNewLeader(ends)) return await this.catchUp(signal, write);
+    }
   }
 
   /** Makes the pending and later calls reject with `reason`. Resolves when the connections are closed. */
   stop(reason?: unknown): Promise<void> {
     this.#stopped.abort(reason);
-    this.#progress.resolve();
+    this.#progress.notifyAll();
     this.#runtime.stop();
     return this.#runtime.closed;
   }
@@ -160,7 +171,9 @@ export class LogReader {
           messages.push(message instanceof Promise ? await message : message);
         } catch (error) {
           if (error instanceof Interrupted) return;
-          await reportTo(onInvalid, lease)(error, record);
+          this.#invalid = `the record at offset ${record.offset} of ${source.name}`;
+          await untilAborted(reportTo(onInvalid, lease)(error, record), this.#stopped.signal);
+          this.#invalid = undefined;
           messages.push(undefined);
         }
       }
@@ -179,8 +192,7 @@ export class LogReader {
       if (offset !== undefined && offset !== this.#applied.get(partition)?.offset)
         this.#applied.set(partition, { source, offset, leaderEpoch });
     }
-    this.#progress.resolve();
-    this.#progress = Promise.withResolvers();
+    this.#progress.notifyAll();
   }
 
   /** After a leader change, an offset counts only once the position has been checked for truncation. */
@@ -190,6 +202,15 @@ export class LogReader {
       if (buffer === undefined || (this.#applied.get(partition)?.offset ?? -1) < offset) return false;
       return buffer.positionEpoch < 0 || buffer.fetch.validatedEpoch >= leaderEpoch;
     });
+  }
+
+  /** The ends must then be looked up again, because a leader from an unclean election may never reach them. */
+  #hasNewLeader(ends: readonly End[]): boolean {
+    const { name } = this.#options.topic;
+    const { image } = this.#cluster.metadata;
+    return ends.some(
+      ({ partition, leaderEpoch }) => (image.leaderOf(name, partition)?.leaderEpoch ?? -1) > leaderEpoch,
+    );
   }
 
   /** Throws if the reader has stopped or cannot continue. */

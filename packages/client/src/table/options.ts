@@ -51,11 +51,11 @@ export interface TableHealth {
   /** True if `problems` is empty. */
   readonly isHealthy: boolean;
   /**
-   * One message per problem: a fatal error, a reload, a missing topic, a deserializer that fails or hangs, or 10
-   * seconds without a broker response.
+   * One message per problem: a fatal error, a reload, a missing topic, a deserializer that fails or hangs, a
+   * pending `onInvalid` call, or 10 seconds without a broker response.
    */
   readonly problems: readonly string[];
-  /** The number of committed offsets that the table has not read, as of the last fetch. */
+  /** The offsets that the table has not read as of the last fetch, including those after an open transaction. */
   readonly lag: number;
 }
 

@@ -108,6 +108,28 @@ describe('reading and writing', () => {
     expect(table.get('a')).toBe(2);
   });
 
+  test('set waits for its write even if the broker reports no offset', async ({ skip }) => {
+    skip(isApacheKafka(shared));
+    await using kafka = client();
+    const table = await kafka.table(await create('duplicate'));
+    using held = holdRequests(kafka, 'Fetch');
+    await held.first;
+    // This stands for the first attempt, whose response was lost.
+    await write('duplicate', { a: 1 });
+    shared.servers.intercept({ api: 'Produce', topic: 'duplicate', times: 1, error: 'DUPLICATE_SEQUENCE_NUMBER' });
+    await expect(table.set('a', 1, { timeoutMs: 500 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+  });
+
+  test('the lag includes the acknowledged records that follow an open transaction', async () => {
+    await using table = await shared.kafka.table(await create('delayed'));
+    const transaction = await openTransaction('delayed');
+    await write('delayed', { acknowledged: 1 });
+    await eventually(() => expect(table.health().lag).toBe(2));
+    await transaction.abort();
+    await table.sync();
+    expect(table.health().lag).toBe(0);
+  });
+
   test('closing the client rejects a pending load and a pending sync', async () => {
     const kafka = client();
     const table = await kafka.table(await create('closed'));
@@ -201,7 +223,7 @@ describe('reloading', () => {
     ]);
   });
 
-  test('a table drops the values that an unclean election has lost', async ({ skip }) => {
+  test('an unclean election drops the lost values, and does not stall a load', async ({ skip }) => {
     skip(isApacheKafka(shared));
     await using servers = await createCluster({ brokers: 3 });
     await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
@@ -212,11 +234,19 @@ describe('reloading', () => {
     await table.set('kept', 1);
     await servers.stop(follower);
     await table.set('lost', 1);
+    await table.set('lost', 2);
+    await using other = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+    using held = holdRequests(other, 'Fetch');
+    // This load waits for an offset that the new leader's log does not reach.
+    const loading = other.table(numbers('lost'));
+    await held.first;
     await servers.stop(leader);
     await servers.restart(follower);
     await table.set('new', 1);
     expect(Object.fromEntries(table)).toEqual({ kept: 1, new: 1 });
     expect(table.position(0)).toMatchObject({ offset: 2, leaderEpoch: expect.toSatisfy((epoch) => epoch > 0) });
+    held.release();
+    expect(Object.fromEntries(await loading)).toEqual({ kept: 1, new: 1 });
   });
 
   test('a table reloads if compaction has removed a tombstone that it has not read', async ({ skip }) => {
@@ -251,6 +281,8 @@ describe('reloading', () => {
     slowLoads = Infinity;
     await expect(kafka.table(slow)).rejects.toThrow(/delete.retention.ms is 86400000/);
     expect(loads).toBe(4);
+    using _ = shared.servers.intercept({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+    await expect(kafka.table(slow)).rejects.toThrow(/delete.retention.ms is 86400000/);
   });
 });
 
@@ -286,6 +318,16 @@ describe('bad input', () => {
     const offsets: number[] = [];
     const tolerant = await kafka.table(invalid, { onInvalid: (_, { offset }) => void offsets.push(offset) });
     expect([offsets, tolerant.get('a')]).toEqual([[1], name === 'keyless' ? 1 : undefined]);
+  });
+
+  test('an onInvalid callback that hangs is a health problem, and does not delay close', async () => {
+    await using kafka = client();
+    const onInvalid = (): Promise<void> => new Promise(() => undefined);
+    const table = await kafka.table(await create('hanging'), { onInvalid });
+    await kafka.producer().send('hanging', { value: 'keyless' });
+    const problem = 'Waiting for onInvalid to accept the record at offset 0 of hanging-0';
+    await eventually(() => expect(table.health().problems).toEqual([problem]));
+    await table.close();
   });
 
   test('a temporary failure of a deserializer is retried, and is not passed to onInvalid', async () => {

@@ -4,7 +4,6 @@ import { errorMessage, RateLimitedLog, sleep, unpooledCopy } from '@tidelog/core
 import type { BatchRecord } from '@tidelog/protocol';
 import { checkAtLeast, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { untilAborted } from '../cluster/retry-deadline.ts';
 import type { Message } from '../consumer/message.ts';
 import { TimeSlice } from '../consumer/time-slice.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
@@ -13,6 +12,7 @@ import { Producer } from '../producer/producer.ts';
 import { bytes, nullable, textParserOf, type Serde } from '../serde/serde.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import { checkTypedTopic, createIfMissing, keyId, recordId, tooLarge } from './compacted-topic.ts';
+import { Condition } from './condition.ts';
 import { EntryMap } from './core/entry-map.ts';
 import { Discontinuity, LogReader, type Write } from './log-reader.ts';
 import {
@@ -62,8 +62,8 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   #reader: LogReader | undefined;
   /** The reader whose records `#entries` holds. It differs from `#reader` during a reload. */
   #loaded: LogReader | undefined;
-  /** Resolves when a load has finished or the table has stopped. */
-  #settled = Promise.withResolvers<void>();
+  /** Notified when a load has finished or the table has stopped. */
+  readonly #settled = new Condition();
   #failure: { readonly error: unknown } | undefined;
   #producer: Producer | undefined;
 
@@ -137,7 +137,9 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     const topic: TypedTopic<Buffer, unknown> = { ...this.#topic, key: bytes, value: nullable(this.#topic.value) };
     await this.#within('Writing to', options, async (signal) => {
       this.#producer ??= new Producer(this.#cluster, { allowAutoTopicCreation: false });
-      await this.#catchUp(signal, await this.#producer.send(topic, record, { signal }));
+      const written = await this.#producer.send(topic, record, { signal });
+      // The broker may report no offset for a duplicate of a record that it has written before.
+      await this.#catchUp(signal, written.offset < 0 ? undefined : written);
     });
   }
 
@@ -222,8 +224,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
         await reader.load();
         await this.#replaceEntries(entries);
         this.#loaded = reader;
-        this.#settled.resolve();
-        this.#settled = Promise.withResolvers();
+        this.#settled.notifyAll();
         await reader.follow();
       } catch (error) {
         // Only a table that has loaded before waits for a missing topic.
@@ -281,7 +282,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   async #untilLoaded(signal: AbortSignal): Promise<LogReader> {
     while (this.#loaded?.isStopped !== false) {
       this.#stopped.signal.throwIfAborted();
-      await untilAborted(this.#settled.promise, signal);
+      await this.#settled.wait(signal);
     }
     return this.#loaded;
   }
@@ -333,7 +334,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
 
   async #stop(reason: unknown): Promise<void> {
     this.#stopped.abort(reason);
-    this.#settled.resolve();
+    this.#settled.notifyAll();
     await this.#reader?.stop(reason);
   }
 }

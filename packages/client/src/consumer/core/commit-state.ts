@@ -45,8 +45,8 @@ export class CommitState {
   }
 
   /** Records an offset that a transaction has committed, unless a higher one is already known. */
-  onCommittedInTransaction(offset: number): void {
-    this.#offset = Math.max(this.#offset, offset);
+  onCommittedInTransaction(offset: number, metadata: string | undefined): void {
+    if (offset >= this.#offset) this.onCommitted(offset, metadata);
   }
 
   /**

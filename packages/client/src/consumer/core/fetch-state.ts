@@ -3,6 +3,7 @@ import { assert, type Millis } from '@tidelog/core';
 
 export class FetchState {
   #endOffset: number | undefined;
+  #highWatermark = 0;
   #stopOffset: number | undefined;
   #preferredReplica: number | undefined;
   #validatedEpoch = -1;
@@ -17,6 +18,11 @@ export class FetchState {
   /** The high watermark, or the last stable offset with read_committed. Undefined until the first response. */
   get endOffset(): number | undefined {
     return this.#endOffset;
+  }
+
+  /** The high watermark in the last response, or 0 before the first. */
+  get highWatermark(): number {
+    return this.#highWatermark;
   }
 
   /** The end offset when the consumer started on this partition. Set only with `stopAtEnd`. */
@@ -51,8 +57,9 @@ export class FetchState {
     return this.#backoffUntil > now;
   }
 
-  onEndOffset(offset: number): void {
+  onEndOffset(offset: number, highWatermark = offset): void {
     this.#endOffset = offset;
+    this.#highWatermark = highWatermark;
   }
 
   /** Sets the offset at which `stopAtEnd` stops. Later calls do not move it. */
