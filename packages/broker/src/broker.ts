@@ -118,7 +118,7 @@ export class Broker {
       peers,
       remoteStorage: options.remote,
       settings,
-      brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
+      brokerEpoch: () => this.brokerEpoch,
       mayLead: () => this.#lifecycle?.mayLead ?? true,
       onIsolationChecked: () => this.#updateWithdrawal(),
       onProgressChanged: () => this.#lifecycle?.statusChanged(),
@@ -148,7 +148,7 @@ export class Broker {
     this.lags = new GroupLags({ world, logger, replicas, peers, nodeId, recordAges, cores: () => this.groups.cores() });
     const settingsOf = (image: MetadataImage, topic: string): WaitSettings | undefined => this.#waitsOf(image, topic);
     this.#retention = new GroupRetention({ ...options, replicas, settingsOf, shareState: this.shareState.persister });
-    const brokerEpoch = (): number => this.#lifecycle?.brokerEpoch ?? -1;
+    const brokerEpoch = (): number => this.brokerEpoch;
     this.#eviction = new ProducerEviction({ ...options, replicas });
     this.#producerIds = new ProducerIds({ world, logger, controller, nodeId, brokerEpoch });
     const producerIds = this.#producerIds;
@@ -175,6 +175,11 @@ export class Broker {
 
   get state(): LifecycleState {
     return this.#lifecycle?.state ?? 'starting';
+  }
+
+  /** The epoch of this process's registration, or -1 while it has none. */
+  get brokerEpoch(): number {
+    return this.#lifecycle?.brokerEpoch ?? -1;
   }
 
   handlers(): BoundHandler[] {

@@ -1,3 +1,4 @@
+import { combinedNodeSettings, toProperties } from '@tidelog/config';
 import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type World } from '@tidelog/core';
 import { defaultLogConfig } from '@tidelog/log';
 import { Connection } from '@tidelog/net';
@@ -9,7 +10,11 @@ import { TidelogNode } from './tidelog-node.ts';
 
 const world = (): World => ({ ...createNodeWorld(), random: new SeededRandom(1), disk: new MemoryDisk() });
 
-function start(on: World, settings: Readonly<Record<string, string>>): Promise<TidelogNode> {
+function start(
+  on: World,
+  settings: Readonly<Record<string, string>>,
+  signal = new AbortController().signal,
+): Promise<TidelogNode> {
   const texts = {
     'process.roles': 'controller',
     'node.id': '1',
@@ -26,6 +31,7 @@ function start(on: World, settings: Readonly<Record<string, string>>): Promise<T
     logger: { ...silentLogger, open: () => Promise.resolve() },
     metrics: new MetricsRegistry(),
     format: true,
+    signal,
     onFatal: (error) => expect.fail(error.message),
   });
 }
@@ -92,4 +98,29 @@ test('a dedicated metadata.log.dir receives no partitions, even if it has the fe
   const paths = [0, 1, 2].map((partition) => node.store.create({ ...topic, partition }).path);
   await node.stop();
   expect(paths).toEqual(['/data/t-0', '/data/t-1', '/data/t-2']);
+});
+
+test('a broker that stops before it has registered does not claim the clean shutdown of its predecessor', async () => {
+  const [port = 0, controllerPort = 0, brokerPort = 0, otherPort = 0] = await freePorts(4);
+  const address = { nodeId: 1, host: '127.0.0.1', port, controllerPort };
+  const combined = {
+    ...combinedNodeSettings(address, [address], '/data'),
+    'storage.cluster.id': '4L6g3nShT-eMCtK--X86sw',
+  };
+  const brokerOnly = {
+    ...combinedNodeSettings({ ...address, nodeId: 2, port: brokerPort }, [address], '/data'),
+    'storage.cluster.id': combined['storage.cluster.id'],
+    'process.roles': 'broker',
+    listeners: `PLAINTEXT://127.0.0.1:${brokerPort}`,
+  };
+  const settings = Object.fromEntries(toProperties(brokerOnly));
+  const controller = await start(world(), Object.fromEntries(toProperties(combined)));
+  const predecessor = await start({ ...world(), random: new SeededRandom(2) }, settings);
+  // The predecessor's session blocks the registration, as it does for a few seconds after a power failure.
+  const on = { ...world(), random: new SeededRandom(3) };
+  const successor = { ...settings, listeners: `PLAINTEXT://127.0.0.1:${otherPort}` };
+  await expect(start(on, successor, AbortSignal.timeout(1000))).rejects.toThrow('timeout');
+  await predecessor.stop();
+  await controller.stop();
+  expect(JSON.parse(on.disk.readFile('/data/.kafka_cleanshutdown').toString())).toMatchObject({ brokerEpoch: -1 });
 });

@@ -104,7 +104,9 @@ export class TidelogNode {
         findings: () => findings(),
       });
       hooks.add(() => http.close());
-      const parts = await assemble(options, { config, security }, (stop) => hooks.add(stop));
+      let broker: RunningBroker | undefined = undefined;
+      const brokerEpoch = (): number => broker?.broker.brokerEpoch ?? -1;
+      const parts = await assemble(options, { config, security, brokerEpoch }, (stop) => hooks.add(stop));
       const reserve = await startDiskReserve(parts);
       await syncMetadataLog(parts);
       startSegmentCheckpoints(parts);
@@ -113,7 +115,7 @@ export class TidelogNode {
       findings = () => health.findings;
       signal?.throwIfAborted();
       const controller = config.isController ? await startController(parts, health) : undefined;
-      const broker = config.isBroker ? await startBroker(parts, health) : undefined;
+      broker = config.isBroker ? await startBroker(parts, health) : undefined;
       exposeCluster(parts, broker);
       await parts.raft.start();
       hooks.add(() => health.close());
@@ -169,7 +171,7 @@ function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): vo
 
 async function assemble(
   options: NodeOptions,
-  { config, security }: Pick<NodeParts, 'config' | 'security'>,
+  { config, security, brokerEpoch }: Pick<NodeParts, 'config' | 'security'> & { readonly brokerEpoch: () => number },
   onStop: NodeParts['onStop'],
 ): Promise<NodeParts> {
   const { world, logger } = options;
@@ -183,8 +185,8 @@ async function assemble(
   onStop(() => disks.forEach((disk) => disk.close()));
   const remote = await startRemoteStorage(options, config, onStop);
   const store = await openLogStore(options, config, { identities, failed });
-  let brokerEpoch = (): number => -1;
-  onStop(() => store.close({ brokerEpoch: brokerEpoch() }));
+  // Until the broker has registered, the controller does not know of an earlier crash, so the next start must report it.
+  onStop(() => store.close({ brokerEpoch: brokerEpoch() < 0 ? store.previousBrokerEpoch : brokerEpoch() }));
   const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
   const connectionsFor = (purpose: string, { onLost, traffic }: LinkOptions = {}): Connections => {
     const clientId = `node-${config.nodeId}-${purpose}`;
@@ -229,7 +231,6 @@ async function assemble(
       if (leaderId >= 0) for (const listener of controllerListeners) listener();
     },
   });
-  brokerEpoch = () => loader.image.cluster.brokerEpoch(config.nodeId);
   const limits = createRequestLimits(shared);
   const onControllerChange = (listener: () => void): void => void controllerListeners.push(listener);
   const incarnationId = randomUuid(world.random);
