@@ -1,4 +1,4 @@
-import { metadataTopicId, silentLogger, zeroUuid } from '@tidelog/core';
+import { metadataTopicId, must, silentLogger, zeroUuid } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type PartitionLog } from '@tidelog/log';
 import { expect, test } from 'vitest';
 import { VoterSet } from '../core/voter-set.ts';
@@ -54,6 +54,24 @@ test('a log start offset that a crash moved back to a deleted snapshot advances 
   await snapshots.create({ id, lastContainedLogTimestamp: 0, kraftVersion: 0, voters: VoterSet.none, records: [] });
   const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 });
   expect(initial).toMatchObject({ startOffset: 4, endOffset: 5, baseEpoch: 2, snapshots: [id] });
+});
+
+test('a metadata log that has lost a segment after its latest snapshot is rejected', async () => {
+  const world = memoryWorld();
+  const open = (): Promise<LogStore> =>
+    LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
+  const store = await open();
+  const written = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
+  for (const offset of [0, 1, 2]) append(written, offset, 1);
+  await written.written();
+  const { path } = must(written.segments()[1]);
+  await store.close({ brokerEpoch: -1 });
+  world.disk.remove(path);
+  const log = must((await open()).get(topic, 0));
+  const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
+  await expect(loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 })).rejects.toThrow(
+    'has lost the segment with the offsets 1 to 1',
+  );
 });
 
 test('loading the log does not iterate over epochs that have no records', async () => {

@@ -47,6 +47,13 @@ export async function loadLog({ log, snapshots, configuredVoters, committedOffse
         'Restore the missing .checkpoint file, or remove this replica from the voter set and reformat it',
     );
   }
+  const lost = log.tier.lostSegments.find(({ to }) => to > (latest?.offset ?? 0));
+  if (lost !== undefined) {
+    throw new Error(
+      `the metadata log has lost the segment with the offsets ${lost.from} to ${lost.to - 1}, and no snapshot covers ` +
+        'them. Remove this replica from the voter set, if it is a voter, and reformat it',
+    );
+  }
   const voterSets: At<VoterSet>[] = [{ offset: -1, value: configuredVoters }];
   const kraftVersions: At<number>[] = [{ offset: -1, value: 0 }];
   if (latest !== undefined) {
