@@ -7,7 +7,7 @@ import type { CheckpointEntry, TailRun } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
 import { parseKey, partitionId, tailsPrefix } from '../format/keys.ts';
 import { compareStamps, type Stamp } from '../format/stamp.ts';
-import { readTail, type CrossingTransaction } from '../format/tail.ts';
+import { readTail, type MarkerSummary } from '../format/tail.ts';
 import { stampOfTail, tailStartOf } from './core/entries.ts';
 
 /** The offsets [from, to) of a partition: their batches, or the reason why they are lost. */
@@ -15,8 +15,8 @@ export interface TailPiece {
   readonly from: number;
   readonly to: number;
   readonly content: Chunks | BucketError;
-  /** For lost offsets, the crossing transactions of their last tail. */
-  readonly crossing?: readonly CrossingTransaction[];
+  /** For lost offsets, the markers of their last tail. */
+  readonly lastTail?: MarkerSummary;
 }
 
 interface ListedTail extends ListedObject {
@@ -60,7 +60,7 @@ export async function* readTails(
       for (const { range, batches, previous } of parts) {
         for (const one of must(byPartition.get(partitionId(range)))) {
           if (!includes(one, tail.stamp)) continue;
-          if (batches instanceof BucketError) one.cursor.onFault(batches);
+          if (previous === undefined) one.cursor.onFault(batches);
           else one.cursor.add(range, Chunks.of(batches), previous);
         }
       }
@@ -68,7 +68,7 @@ export async function* readTails(
     }
     yield new Map(cursors.flatMap((cursor) => cursor.take()));
   }
-  for (const cursor of cursors) cursor.skipTo(cursor.entry.endOffset, cursor.entry.crossing);
+  for (const cursor of cursors) cursor.skipTo(cursor.entry.endOffset, cursor.entry.lastTail);
   yield new Map(cursors.flatMap((cursor) => cursor.take()));
 }
 
@@ -108,7 +108,7 @@ class Cursor {
   add(
     { baseOffset, nextOffset: to }: Pick<TailRun, 'baseOffset' | 'nextOffset'>,
     batches: Chunks,
-    previous: readonly CrossingTransaction[],
+    previous: MarkerSummary,
   ): void {
     this.skipTo(baseOffset, previous);
     const from = this.#offset;
@@ -117,13 +117,13 @@ class Cursor {
     this.#offset = to;
   }
 
-  skipTo(to: number, crossing: readonly CrossingTransaction[]): void {
+  skipTo(to: number, lastTail: MarkerSummary): void {
     const from = this.#offset;
     if (to > from) {
       const run = this.entry.runs.find(({ nextOffset }) => nextOffset > from);
       const key = run?.baseOffset === from ? run.firstKey : run?.nextOffset === to ? run.lastKey : tailsPrefix();
       const content = this.#fault ?? new BucketError('notFound', key, 'a tail is missing');
-      this.#pieces.push({ from, to, content, crossing });
+      this.#pieces.push({ from, to, content, lastTail });
       this.#offset = to;
     }
     this.#fault = undefined;

@@ -27,7 +27,7 @@ import { deletionSettingsOf } from './core/deletion-settings.ts';
 import { entryAt, tailStartOf, withGaps, withTail } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type UnfinishedTransaction } from './core/round.ts';
-import { TailTransactions } from './core/tail-transactions.ts';
+import { TailMarkers } from './core/tail-markers.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
 
 interface TailLeader {
@@ -77,7 +77,7 @@ interface Upload extends TailLeader {
   mayExtendRun: boolean;
 }
 
-type ReadPart = TailPart & Pick<CheckpointEntry, 'crossing'>;
+type ReadPart = TailPart & Pick<CheckpointEntry, 'lastTail'>;
 
 /** A tail exceeds its size limit by at most one read. */
 const maxTailBytes = 16 * 1024 * 1024;
@@ -269,9 +269,9 @@ export class TailUploader {
       }
       this.#uploadedBytes.add(body.byteLength);
       this.#tailBytes = Math.min(maxTailBytes, Math.max(this.#tailBytes, 2 * body.byteLength));
-      for (const [upload, { nextOffset, crossing }] of parts) {
+      for (const [upload, { nextOffset, lastTail }] of parts) {
         const lastEpoch = upload.log.epochAt(nextOffset - 1);
-        upload.entry = { ...withTail(upload.entry, { ...upload, key, nextOffset, lastEpoch }), crossing };
+        upload.entry = { ...withTail(upload.entry, { ...upload, key, nextOffset, lastEpoch }), lastTail };
         upload.mayExtendRun = true;
       }
     }
@@ -299,19 +299,14 @@ export class TailUploader {
   }
 
   /** Returns undefined if the log cannot be read or has a new leader. The log reports its own errors. */
-  async #read(
-    { log, entry, upTo, localStart, rebuild, transactions }: Upload,
-    maxBytes: number,
-  ): Promise<ReadPart | undefined> {
-    const { topicId, partition, endOffset: baseOffset, crossing: previous } = entry;
-    const open = [...previous.filter(({ commitOffset }) => commitOffset < 0), ...transactions];
-    // The batches of a log with a lost segment can lack markers.
-    const tracker = rebuild === undefined ? new TailTransactions(baseOffset, open) : undefined;
+  async #read({ log, entry, upTo, localStart }: Upload, maxBytes: number): Promise<ReadPart | undefined> {
+    const { topicId, partition, endOffset: baseOffset, lastTail: previous } = entry;
+    const markers = new TailMarkers(baseOffset);
     const scheduler = Scheduler.of(this.#options.world);
     const pieces: Chunks[] = [];
     let nextOffset = baseOffset;
     let crc = 0;
-    for (let size = 0; nextOffset < upTo && size < maxBytes;) {
+    for (let size = 0; nextOffset < upTo && size < maxBytes && !markers.isFull;) {
       const offset = Math.max(nextOffset, localStart);
       // The memory is never released for reuse, because a request that has timed out may still be sending it.
       const outcome = await log.read({
@@ -325,7 +320,7 @@ export class TailUploader {
       let length = 0;
       nextOffset = upTo;
       for (const { header, bytes } of batchesOf(outcome.records)) {
-        tracker?.add(header, bytes);
+        markers.add(header, bytes);
         length += header.sizeInBytes;
         nextOffset = header.nextOffset;
       }
@@ -336,7 +331,7 @@ export class TailUploader {
       if (scheduler.mustYield) await scheduler.yield();
     }
     const part = { topicId, partition, baseOffset, nextOffset, batches: Chunks.join(pieces), crc, previous };
-    return this.#leaderOf(entry) && { ...part, crossing: tracker?.crossing ?? [] };
+    return this.#leaderOf(entry) && { ...part, lastTail: markers.summary };
   }
 
   async #send(

@@ -7,7 +7,7 @@ import { array, boolean, bytes, data, int32, int64, string, struct, uuid } from 
 import { putWithCopy, readEitherCopy } from './copies.ts';
 import { parseCheckpointKey, partitionId, type CheckpointName, type RemotePartition } from './keys.ts';
 import { ObjectFormat } from './object-format.ts';
-import type { CrossingTransaction } from './tail.ts';
+import type { MarkerSummary } from './tail.ts';
 
 /** The tails of one writer from `firstKey` to `lastKey`, which have the offsets [baseOffset, nextOffset). */
 export interface TailRun {
@@ -38,8 +38,8 @@ export interface CheckpointEntry extends RemotePartition {
   readonly isComplete: boolean;
   /** The transactions that are open at `endOffset`. A download aborts any that is not listed. */
   readonly transactions: readonly EntryTransaction[];
-  /** The crossing transactions of the last tail, which the next tail repeats. */
-  readonly crossing: readonly CrossingTransaction[];
+  /** The markers of the last tail, which the next tail repeats. */
+  readonly lastTail: MarkerSummary;
 }
 
 export interface Gap extends LostRange {
@@ -117,7 +117,10 @@ const slice = data('checkpoint entries', {
       leaderEpoch: int32(),
       isComplete: boolean(),
       transactions: array({ producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() }),
-      crossing: array({ producerId: int64(), firstOffset: int64(), commitOffset: int64() }),
+      lastTail: struct({
+        baseOffset: int64(),
+        markers: array({ producerId: int64(), offset: int64(), isCommit: boolean() }),
+      }),
     }),
   },
 });

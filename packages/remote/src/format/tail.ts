@@ -1,10 +1,10 @@
 /**
  * A tail object holds committed batches of the partitions that one broker leads. Consumers never read it.
  *
- *   header | batches and transactions of the first range | those of the second range | ...
+ *   header | batches and previous markers of the first range | those of the second range | ...
  */
 import { BucketError, Chunks, crc32c, type Bucket, type ListedObject } from '@tidelog/core';
-import { array, data, int32, int64, uint32, uuid } from '@tidelog/protocol';
+import { array, boolean, data, int32, int64, uint32, uuid } from '@tidelog/protocol';
 import type { RemotePartition } from './keys.ts';
 import { ObjectFormat } from './object-format.ts';
 
@@ -14,27 +14,29 @@ interface TailRange extends RemotePartition {
   readonly nextOffset: number;
 }
 
-/** A transaction that is open at the end of a partition's range in a tail, or began before it and commits in it. */
-export interface CrossingTransaction {
+export interface TailMarker {
   readonly producerId: number;
-  /** The offset of one of its records, normally the first. */
-  readonly firstOffset: number;
-  /** The offset of its commit marker, or -1 if it is open. */
-  readonly commitOffset: number;
+  readonly offset: number;
+  readonly isCommit: boolean;
+}
+
+/** The transaction markers of one range. The last of a producer's consecutive commits or aborts represents them all. */
+export interface MarkerSummary {
+  readonly baseOffset: number;
+  readonly markers: readonly TailMarker[];
 }
 
 export interface TailPart extends TailRange {
   readonly batches: Chunks;
-  /** The crossing transactions of the previous range. A download needs them if that range is lost. */
-  readonly previous: readonly CrossingTransaction[];
+  /** The markers of the previous range. A download needs them if that range is lost. */
+  readonly previous: MarkerSummary;
   /** The CRC-32C of `batches`. */
   readonly crc: number;
 }
 
-interface DownloadedPart extends Pick<TailPart, 'previous'> {
-  readonly range: TailRange;
-  readonly batches: Buffer | BucketError;
-}
+type DownloadedPart =
+  | { readonly range: TailRange; readonly batches: Buffer; readonly previous: MarkerSummary }
+  | { readonly range: TailRange; readonly batches: BucketError; readonly previous?: undefined };
 
 const headerFormat = new ObjectFormat(
   'TLTL',
@@ -49,18 +51,19 @@ const headerFormat = new ObjectFormat(
         nextOffset: int64(),
         size: int32(),
         crc: uint32(),
+        previousOffset: int64(),
         previousSize: int32(),
       }),
     },
   }),
 );
 
-const transactionsFormat = new ObjectFormat(
+const markersFormat = new ObjectFormat(
   'TLTX',
-  data('tail transactions', {
+  data('tail markers', {
     versions: [0, 0],
     flexibleSince: 0,
-    fields: { previous: array({ producerId: int64(), firstOffset: int64(), commitOffset: int64() }) },
+    fields: { markers: array({ producerId: int64(), offset: int64(), isCommit: boolean() }) },
   }),
 );
 
@@ -71,8 +74,10 @@ const firstReadBytes = 256 * 1024;
 /** Encodes a tail without copying the batches. */
 export function encodeTail(parts: readonly TailPart[]): Chunks {
   const ranges = parts.map((part) => {
-    const encoded = part.previous.length === 0 ? Chunks.empty : transactionsFormat.encode(part);
-    return { ...part, encoded, size: part.batches.byteLength, previousSize: encoded.byteLength };
+    const { batches, previous } = part;
+    const encoded = previous.markers.length === 0 ? Chunks.empty : markersFormat.encode(previous);
+    const sizes = { size: batches.byteLength, previousSize: encoded.byteLength };
+    return { ...part, ...sizes, encoded, previousOffset: previous.baseOffset };
   });
   return Chunks.join([
     headerFormat.encode({ ranges }),
@@ -101,14 +106,11 @@ export async function readTail(
     try {
       if (batches.length !== range.size || crc32c(batches) !== range.crc)
         throw new BucketError('corrupt', key, `the ${range.size} bytes at position ${from} fail their checksum`);
-      return {
-        range,
-        batches,
-        previous: range.previousSize === 0 ? [] : transactionsFormat.decode(key, encoded).previous,
-      };
+      const markers = range.previousSize === 0 ? [] : markersFormat.decode(key, encoded).markers;
+      return { range, batches, previous: { baseOffset: range.previousOffset, markers } };
     } catch (error) {
       if (!(error instanceof BucketError)) throw error;
-      return { range, batches: error, previous: [] };
+      return { range, batches: error };
     }
   });
 }

@@ -209,6 +209,42 @@ test.each([
   expect(await restored.consume('orders')).toEqual(isLast ? ended : ['spans', ...ended, 'later']);
 });
 
+test('a restore keeps all outcomes if the tail after an uploaded backlog is lost', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, {
+    'remote.compacted.upload.interval.ms': 1,
+  });
+  const { kafka, bucket } = cluster;
+  const config = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': 1e9, 'internal.segment.bytes': 400 };
+  await kafka.admin.createTopics({ orders: { partitions: 1, config } });
+  const log = must(cluster.node().broker?.broker.replicas.get('orders', 0)?.log);
+  await cluster.backedUp();
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put' && key.startsWith('tails/')) throw new BucketError('denied', key, 'no access');
+  };
+  const [committing, aborting] = ['a', 'b'].map((id) => kafka.producer({ transactionalId: id }));
+  await must(committing).transaction(async (outer) => {
+    await outer.send('orders', { key: 'a', value: 'committed' });
+    const inner = must(aborting).transaction(async (transaction) => {
+      await transaction.send('orders', { key: 'b', value: 'aborted' });
+      await cluster.produce('orders', numbers(2, 6));
+      throw new Error('abort');
+    });
+    await expect(inner).rejects.toThrow('abort');
+  });
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(5);
+  await eventually(() => log.highWatermark).toBe(8);
+  bucket.intercept = undefined;
+  await cluster.backedUp();
+  await must(aborting).transaction((transaction) => transaction.send('orders', { key: 'c', value: 'later' }));
+  await cluster.backedUp();
+  cluster.kill();
+  const { partitions } = await readCheckpoint(bucket, must(cluster.keys('checkpoint').at(-1)));
+  const { firstKey } = must([...partitions.values()].find(({ topicId }) => topicId === log.topicId)?.runs[0]);
+  bucket.objects.delete(firstKey);
+  await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
+  expect(await restored.consume('orders')).toEqual(['committed', ...numbers(2, 5), 'later']);
+});
+
 test('a restore keeps all outcomes if a segment of a compacted topic is lost', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, {
     'remote.compacted.upload.interval.ms': 1,

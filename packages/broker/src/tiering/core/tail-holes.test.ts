@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { BucketError, Chunks } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { splitAtHoles, transactionAfter } from './tail-holes.ts';
@@ -30,4 +30,19 @@ test.for([
   { from: 0, to: 4, state: 'unknown' },
 ])('a transaction has committed if it survived a cleaning that passed the hole: %o', ({ state, ...cleaned }) => {
   expect(transactionAfter({ from: 4, to: 12 }, { gaps: [{ ...gap, cleaned: [cleaned] }] }, transaction)).toBe(state);
+});
+
+test.for([
+  { name: 'no marker', from: 12, baseOffset: 12, offsets: [], state: 'open' },
+  { name: 'the first marker', from: 12, baseOffset: 12, offsets: [13, 15], state: 'aborted' },
+  { name: 'a marker below the remote end', from: 14, baseOffset: 12, offsets: [13, 15], state: 'committed' },
+  { name: 'an earlier lost tail', from: 12, baseOffset: 13, offsets: [13], state: 'unknown' },
+  { name: 'a marker before a lost segment', from: 3, baseOffset: 3, offsets: [3], state: 'aborted' },
+  { name: 'a marker after a segment that it outlasts', from: 3, baseOffset: 3, offsets: [8], state: 'aborted' },
+  { name: 'a marker after a segment that may end it', from: 3, baseOffset: 3, offsets: [13], state: 'unknown' },
+])('the markers of a lost tail decide: $name', ({ from, baseOffset, offsets, state }) => {
+  const markers = offsets.map((offset, index) => ({ producerId: 7, offset, isCommit: index > 0 }));
+  const content = new BucketError('notFound', 'tails/1/m1', 'a tail is missing');
+  const lost = { from, to: 16, content, lastTail: { baseOffset, markers } };
+  expect(transactionAfter(lost, { gaps: [gap] }, transaction)).toBe(state);
 });

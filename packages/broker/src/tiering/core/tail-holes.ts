@@ -7,7 +7,7 @@ import type { CheckpointEntry, TailPiece } from '@tidelog/remote';
 /** The offsets [from, to), which have no batches. */
 export interface Hole extends LostRange {
   readonly content?: undefined;
-  readonly crossing?: undefined;
+  readonly lastTail?: undefined;
 }
 
 /** Splits a piece at the holes in which a lost segment ends. Other holes are the result of compaction. */
@@ -32,20 +32,21 @@ export function splitAtHoles(piece: TailPiece, lostEnds: readonly number[] | und
 
 /**
  * Returns what the backup knows about a transaction that is open at the start of the lost offsets. It is `open` if it
- * continues after them, and `unknown` if they may have its abort marker.
+ * continues after them, and `unknown` if they may have its marker.
  */
 export function transactionAfter(
-  { from, to, content, crossing = [] }: TailPiece | Hole,
+  { from, to, lastTail }: TailPiece | Hole,
   { gaps: [gap] }: Pick<CheckpointEntry, 'gaps'>,
   { producerId, firstOffset }: { readonly producerId: number; readonly firstOffset: number },
-): 'open' | 'committed' | 'unknown' {
-  const isSame = (one: { readonly producerId: number; readonly firstOffset: number }): boolean =>
-    one.producerId === producerId && one.firstOffset < from;
-  const crossed = crossing.find((one) => isSame(one) && (one.commitOffset < 0 || one.commitOffset >= from));
-  if (crossed !== undefined) return crossed.commitOffset < 0 ? 'open' : 'committed';
-  if (gap === undefined) return 'unknown';
+): 'open' | 'committed' | 'aborted' | 'unknown' {
+  const marker = lastTail?.markers.find((one) => one.producerId === producerId && one.offset >= from);
   // A hole extends beyond its lost segment if compaction has removed the first batches of the next one.
-  const lostEnd = content === undefined ? Math.max(...gap.ends.filter((end) => end <= to)) : to;
-  if (gap.continuing.some((one) => isSame(one) && one.openAt === lostEnd)) return 'open';
-  return gap.cleaned.some((range) => range.from <= firstOffset && from < range.to) ? 'committed' : 'unknown';
+  const lostEnd = Math.max(from, ...(gap?.ends.filter((end) => end <= (marker?.offset ?? to)) ?? []));
+  const isContinuing = gap?.continuing.some(
+    (one) => one.producerId === producerId && one.firstOffset < from && one.openAt === lostEnd,
+  );
+  // The summary of a tail lacks the markers of earlier tails, and those of the lost segments in its own range.
+  const hasNoEarlierMarker = (lostEnd === from || isContinuing === true) && (lastTail?.baseOffset ?? from) <= lostEnd;
+  if (hasNoEarlierMarker) return marker === undefined ? 'open' : marker.isCommit ? 'committed' : 'aborted';
+  return gap?.cleaned.some((range) => range.from <= firstOffset && from < range.to) ? 'committed' : 'unknown';
 }

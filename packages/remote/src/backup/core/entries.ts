@@ -19,10 +19,11 @@ export function entryAt(
   const { endOffset, lastEpoch } = kept !== undefined && kept.endOffset > pointer.endOffset ? kept : pointer;
   const startOffset = Math.max(pointer.startOffset, kept?.startOffset ?? 0);
   const runs = kept?.runs.filter(({ nextOffset }) => nextOffset > pointer.endOffset) ?? [];
-  const { transactions, crossing } = kept?.endOffset === endOffset ? kept : { transactions: [], crossing: [] };
+  const transactions = kept?.endOffset === endOffset ? kept.transactions : [];
+  const lastTail = kept !== undefined && runs.length > 0 ? kept.lastTail : { baseOffset: endOffset, markers: [] };
   const unreported = { leaderEpoch: -1, isComplete: false };
   const entry = { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, transactions, ...unreported };
-  return withGaps({ ...entry, crossing }, kept?.gaps ?? []);
+  return withGaps({ ...entry, lastTail }, kept?.gaps ?? []);
 }
 
 /**
