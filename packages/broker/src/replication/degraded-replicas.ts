@@ -39,6 +39,17 @@ export class DegradedReplicas {
   }
 
   /**
+   * Marks a log that has lost a segment as corrupt once the ISR has another member, so that it is replicated again.
+   * Returns true if the replica is elected and must not begin to lead, because consumers would skip the lost records.
+   */
+  reportLostSegments(replica: Replica, { isr, leader }: PartitionImage): boolean {
+    const { log, localId } = replica;
+    if (log?.tier.lostRange === undefined || isr.every((id) => id === localId)) return false;
+    log.tier.reportLoss();
+    return leader === localId && replica.role !== 'leader';
+  }
+
+  /**
    * Handles a follower fetch that failed because the leader's log is corrupt. That follower can never catch up and join
    * the ISR. If the follower is in the ELR, it has all committed records and should replace the leader, because
    * otherwise the partition could never commit records again.

@@ -102,7 +102,9 @@ export function applyFetched(
   // At the remote end, the open transactions come from the bucket, so copying again would not end them either.
   followed.isFullCopy ||= hasOnlyRemoteRecords(log) && log.nextOffset === pointer?.endOffset;
   if (hasGap && ((!data.hasAllTombstones && !followed.isFullCopy) || endsInGap(log, records))) {
-    const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
+    // Without compaction, the leader has lost the absent records, and this log may have the only copy of some.
+    const setsAside = !log.config.cleanupPolicy.includes('compact') && !log.config.remoteStorageEnable;
+    const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed, setsAside });
     return { kind: 'refetching', done };
   }
   const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow });

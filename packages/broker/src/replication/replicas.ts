@@ -338,7 +338,9 @@ export class Replicas {
     // Retention can run before the first fetch.
     if (image.leader !== this.#deps.settings.nodeId) replica.log?.tier.setGap(this.#gapOf(replica));
     if (this.tiering === undefined) replica.log?.tier.setRemote(image.remote);
-    const leader = this.tiering?.onAssigned(replica, image) === false ? -1 : image.leader;
+    const mayLead = this.tiering?.onAssigned(replica, image) ?? true;
+    const handsOver = this.degraded.reportLostSegments(replica, image);
+    const leader = mayLead && !handsOver ? image.leader : -1;
     const { leaderEpoch, partitionEpoch, replicas, addingReplicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;
     replica.assign({ leader, leaderEpoch, partitionEpoch, replicas, addingReplicas, isr, recovering }, settings);

@@ -77,8 +77,6 @@ interface Download {
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
   plan: DownloadPlan;
-  /** True once the bucket is known to have all records of a log that has lost segment files. */
-  isBackedUp: boolean;
   /** The open transactions at the end of the backup. Those whose `isCommit` is undefined stay open. */
   outcomes: readonly (EntryTransaction & { readonly isCommit: boolean | undefined })[];
 }
@@ -134,15 +132,8 @@ export class LeaderDownloads {
       if (lost !== undefined && !plan.hasLostEnd) this.#logLoss(replica, lost);
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
       const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
-      this.#waiting.set(replica, {
-        replica,
-        restored,
-        leaderEpoch,
-        isResumed: log.tier.hasLostEnd,
-        plan,
-        isBackedUp: false,
-        outcomes: [],
-      });
+      const isResumed = log.tier.hasLostEnd;
+      this.#waiting.set(replica, { replica, restored, leaderEpoch, isResumed, plan, outcomes: [] });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -331,17 +322,16 @@ export class LeaderDownloads {
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return;
     if (download.plan.kind === 'rebuild') {
-      // The log may be the last copy of some records, so read its backup once before it is discarded.
+      // The log may be the last copy of some records, and can replace a lost object only while it is in place.
       const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
       const fault = segmentFault ?? (await this.#checkTails(entry).catch(objectFault));
       if (isCanceled()) return;
       if (fault !== undefined && segmentFault === undefined && !download.plan.isRestore) {
         log.updateHighWatermark(entry.pointer.endOffset);
         // As the leader, the replica replaces the lost tail with its segments.
-        if (log.tier.deleteUpToLoss()) return this.#lead(download);
+        if (log.tier.setAsideUpToLoss()) return this.#lead(download);
       }
       if (fault !== undefined && this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
-      download.isBackedUp = fault === undefined;
       // The gap can hide the latest state of any transactional ID, as a lost end does.
       if (entry.gaps.length > 0 && log.topic === transactionTopic) {
         download.plan = { ...download.plan, hasLostEnd: true };
@@ -350,7 +340,8 @@ export class LeaderDownloads {
     }
     download.plan = { ...download.plan, kind: 'restart' };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
-    const setsAside = !download.isBackedUp && lostOffsetsOf(log) !== undefined;
+    // An object can be corrupt where the check has not read it.
+    const setsAside = lostOffsetsOf(log) !== undefined;
     if (await restartAtRemoteEnd(log, { ...this.#deps.storage, pointer, unless: isCanceled, setsAside }))
       download.plan = { ...download.plan, kind: 'append' };
   }

@@ -133,8 +133,6 @@ export class RemoteLogManager {
     // A follower gets its end from the leader instead.
     if (image.leader >= 0 && image.leader !== this.#deps.nodeId) log?.tier.setLostEnd({ isLost: false });
     this.#keepCommitRecords(replica);
-    const hasOtherCopy = image.isr.some((id) => id !== this.#deps.nodeId);
-    if (hasOtherCopy && log?.config.remoteStorageEnable === true && log.tier.lostRange) log.tier.reportLoss();
     return image.leader !== this.#deps.nodeId || this.#downloads.mayLead(replica, image);
   }
 

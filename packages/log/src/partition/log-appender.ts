@@ -227,12 +227,12 @@ export class LogAppender {
       state.segments.replaceEmptyActive(fresh);
       state.tier.unmarkStart();
       removeSegments(state, [active], 0);
-      state.tier.markStart();
     } else {
       state.segments.roll(fresh, state.offsets.next);
       this.#writer.onRoll([...state.producers.entries()]);
       this.#evictedSinceRoll = 0;
     }
+    state.tier.markStart();
   }
 
   #accept(batches: readonly AdmittedBatch[], records: Chunks): void {

@@ -123,9 +123,9 @@ async function recover(state: LogState, recoveryPoint: number, orphans: Orphans)
   restoreCheckpointedPrefix(state, segments.floor(recoveryPoint), durableEnd);
   restoreEpochs(state, segments.all.slice(0, index + 1));
   const { tier } = state;
-  // Only a tiered log gets a lost segment back. Any other must end there, so that a follower fetches the rest again.
-  const isTiered = tier.markedStart !== undefined || tier.marker !== undefined;
-  const lostOffsets = [...tier.lostSegments.map(({ from }) => from), ...(isTiered ? orphans.values() : [])];
+  // The metadata log has neither marker. It must end at a lost segment, so that a follower fetches the rest again.
+  const mayHaveGaps = tier.markedStart !== undefined || tier.marker !== undefined;
+  const lostOffsets = [...tier.lostSegments.map(({ from }) => from), ...(mayHaveGaps ? orphans.values() : [])];
   const recovery = new LogRecovery(state, recoveryPoint, lostOffsets);
   return { end: await recovery.run(), unsavedSnapshots: recovery.unsavedSnapshots };
 }

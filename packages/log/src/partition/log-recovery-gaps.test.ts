@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
 
 /** Writes the offsets 0 to 13 to four segments, with a transaction from offset 0 on. The recovery point stays 0. */
-async function fill(remoteStorageEnable: boolean): Promise<LogFixture> {
+async function fill(remoteStorageEnable = true): Promise<LogFixture> {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300, remoteStorageEnable } });
   const log = fixture.log();
   const transactional = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true };
@@ -30,7 +30,7 @@ function strayOffsets({ world: { disk } }: LogFixture): number[] {
 
 test('the indexes of a missing segment prove its loss, however often the recovery is interrupted', async () => {
   for (let allowed = 0, isDone = false; !isDone; allowed++) {
-    const fixture = await fill(true);
+    const fixture = await fill();
     const { disk } = fixture.world;
     lose(fixture, 4, '.log');
     let changes = 0;
@@ -45,18 +45,44 @@ test('the indexes of a missing segment prove its loss, however often the recover
   }
 });
 
-test.for([
-  { isTiered: true, suffix: '' },
-  { isTiered: false, suffix: '.log' },
-])('a truncation at a gap sets the later segments aside: %o', async ({ isTiered, suffix }) => {
-  const fixture = await fill(isTiered);
-  lose(fixture, 4, suffix);
+test.for([0, 4])('a log without tiering finds the loss of segment %i until retention passes it', async (from) => {
+  const fixture = await fill(false);
+  lose(fixture, from, '.log');
+  const log = await fixture.kill();
+  expect([log.logEndOffset, log.tier.lostRange]).toEqual([14, { from, to: from + 4 }]);
+  log.updateHighWatermark(14);
+  log.incrementLogStartOffset(12, 'DeleteRecords');
+  await fixture.world.run(log.runRetention());
+  expect((await fixture.kill()).tier.lostRange).toBeUndefined();
+});
+
+test.for([undefined, 'ENOSPC'] as const)('a truncation sets the later segments aside: %s', async (code) => {
+  const fixture = await fill();
+  const { world } = fixture;
+  lose(fixture, 4, '');
+  world.disk.fault = (_, path) => (path.includes('-stray') ? code : undefined);
   const { tier, logEndOffset } = await fixture.kill();
+  world.disk.fault = undefined;
+  await world.advance(1000);
   expect([logEndOffset, tier.lostRange, strayOffsets(fixture)]).toEqual([4, undefined, [8, 12]]);
 });
 
+test('retention waits for free space to set the segments of a gap aside', async () => {
+  const fixture = await fill(false);
+  const { world } = fixture;
+  const log = fixture.log();
+  log.tier.setGap({ from: 4, to: 8 });
+  log.updateHighWatermark(14);
+  log.incrementLogStartOffset(12, 'DeleteRecords');
+  world.disk.fault = (_, path) => (path.includes('-stray') ? 'ENOSPC' : undefined);
+  await world.run(log.runRetention());
+  world.disk.fault = undefined;
+  await world.advance(1000);
+  expect(strayOffsets(fixture)).toEqual([4]);
+});
+
 test('the loss of the end of a segment is a torn write', async () => {
-  const fixture = await fill(true);
+  const fixture = await fill();
   const file = fixture.world.disk.open(must(fixture.log().segments()[1]).path, 'write');
   file.truncate(file.size() / 2);
   file.close();

@@ -172,7 +172,7 @@ export class LogRecovery {
     const fields = { log: state.name, path: segment.path, position, offset: this.#end, reason: problem };
     state.context.logger.warn({ ...fields, segments: lost.length }, 'truncating the log at an incomplete write');
     // The cause may be corruption or a lost file, and the later segments may then have committed records.
-    setSegmentsAside(state, lost.toReversed(), { mayDelete: true });
+    setSegmentsAside(state, lost.toReversed());
     removeSnapshots(state, (offset) => offset > segment.baseOffset && this.#afterLoss.has(offset));
     segment.truncateFile(position);
     segment.spillIndexes();

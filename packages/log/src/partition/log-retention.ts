@@ -61,6 +61,7 @@ export async function applyRetention(
   if (isTiered) tier.onLocalSegmentsDeleted(first);
   else state.offsets.startMoved(Math.max(first, state.offsets.start));
   tier.markStart();
+  if (!isTiered && first > (tier.lostRange?.to ?? Infinity)) tier.clearLostRange();
   // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
   removeSnapshots(state, (offset) => offset < first);
@@ -75,8 +76,7 @@ export async function applyRetention(
 function removeOldest(state: LogState, count: number, delayMs: number): void {
   for (const segment of state.segments.removeOldest(count)) {
     const isInGap = state.tier.overlapsGap(segment.baseOffset, segment.indexes.nextOffset);
-    // On a full disk, a move that waits for space would block the deletions that free it.
-    if (isInGap) setSegmentsAside(state, [segment], { mayDelete: true });
+    if (isInGap) setSegmentsAside(state, [segment]);
     else removeSegments(state, [segment], delayMs);
   }
 }

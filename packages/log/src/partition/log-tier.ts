@@ -16,7 +16,7 @@ import type { LogTruncation, RemoteEnd, RestartOptions } from './log-truncation.
 import type { LogWriter } from './log-writer.ts';
 import { readSnapshotAt } from './producer-files.ts';
 import { SealedSegment } from './sealed-segment.ts';
-import { removeSegments } from './segment-files.ts';
+import { setSegmentsAside } from './segment-files.ts';
 
 /** The parts of PartitionLog that LogTier uses. */
 export interface TierHost {
@@ -85,16 +85,16 @@ export class LogTier {
   }
 
   /**
-   * Deletes the local segments before the last lost one, which ends the loss. Returns false and does nothing unless
-   * fetches can read all those offsets from remote storage.
+   * Moves the segments before the last lost one to a stray directory, which ends the loss. Returns false and does
+   * nothing unless fetches can read all those offsets from remote storage.
    */
-  deleteUpToLoss(): boolean {
+  setAsideUpToLoss(): boolean {
     const state = this.#state;
     const { config, offsets, segments, tier } = state;
     const to = Math.max(tier.lostRange?.to ?? Infinity, offsets.localStart);
     if (config.keepsWholeLog || to > Math.min(tier.uploadedUpTo, offsets.highWatermark)) return false;
     tier.unmarkStart();
-    removeSegments(state, segments.removeOldest(segments.floorIndex(to)), config.fileDeleteDelayMs);
+    setSegmentsAside(state, segments.removeOldest(segments.floorIndex(to)));
     tier.onLocalSegmentsDeleted(to);
     tier.markStart();
     tier.clearLostRange();

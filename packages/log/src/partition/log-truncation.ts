@@ -309,6 +309,7 @@ function truncateEnd(state: LogState, truncation: PlannedTruncation, { end, trun
   if (removed.length < state.segments.all.length) fresh.tryCreate();
   else fresh.create();
   state.segments.truncateAndRoll(fresh);
+  state.tier.markStart();
   state.tailCache.truncateTo(end);
   state.offsets.truncatedTo(end);
   if (state.epochs.truncateFromEnd(end)) state.epochFile.onChange();

@@ -41,19 +41,18 @@ export function removeSegments(state: LogFiles, segments: readonly Segment[], de
 
 /**
  * Like `removeSegments`, but moves the records to a new stray directory, because they may have no other copy. The move
- * waits for free space, unless `mayDelete` is set.
+ * waits for free space.
  */
 export function setSegmentsAside(
   state: LogFiles & { readonly identity: TopicPartition },
   segments: readonly Segment[],
-  { mayDelete = false }: { readonly mayDelete?: boolean } = {},
 ): void {
   const { world, logger } = state.context;
   const files = segments.filter(({ sizeInBytes }) => sizeInBytes > 0).map(({ path }) => path);
   if (files.length === 0) return removeSegments(state, segments, 0);
   const directory = state.directory.path;
   const path = `${directory}/${strayDirectoryName(state.identity, randomUuid(world.random))}`;
-  const move = async (): Promise<void> => {
+  state.files.commit(async () => {
     await world.disk.makeDirectoryAsync(path);
     await world.disk.syncDirectory(directory);
     for (const file of files) await renameIfExists(state, file, path + file.slice(file.lastIndexOf('/')));
@@ -63,9 +62,7 @@ export function setSegmentsAside(
       'moved segments to a stray directory, because they may have the only copy of some records ' +
         '(docs/disaster-recovery.md#adopting-stray-directories)',
     );
-  };
-  if (mayDelete) state.files.attempt(move);
-  else state.files.commit(move);
+  });
   removeSegments(state, segments, 0);
 }
 

@@ -3,7 +3,7 @@
  * older records may be only there. The loader, retention, truncation and the cleaner read it. LogTier builds the
  * operations of tiered storage on it.
  */
-import { assert, type Millis } from '@tidelog/core';
+import { assert, type Millis, type TopicPartition } from '@tidelog/core';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { LogSegments } from '../core/log-segments.ts';
@@ -26,6 +26,7 @@ interface TierStateHost extends LogFiles {
   readonly offsets: LogOffsets;
   readonly segments: LogSegments<Segment>;
   readonly config: LogConfig;
+  readonly identity: TopicPartition;
 }
 
 export class TierState {
@@ -93,10 +94,12 @@ export class TierState {
     return this.#markedStart;
   }
 
-  /** Creates the start marker of a tiered log, unless it exists or the disk is full. */
+  /** Creates the start marker, unless it exists or the disk is full. */
   markStart(): void {
-    const { config, files, offsets, path, segments } = this.#log;
-    if (!config.remoteStorageEnable || this.#markedStart !== undefined) return;
+    const { config, files, identity, offsets, path, segments } = this.#log;
+    // The loss of a sole segment is evident, and the metadata log compares its start with its snapshots.
+    const isNeeded = config.remoteStorageEnable || (segments.all.length > 1 && identity.topic !== '__cluster_metadata');
+    if (!isNeeded || this.#markedStart !== undefined) return;
     this.#markedStart = Math.max(offsets.localStart, segments.first.baseOffset);
     files.attempt(files.creationOf(`${path}/${startMarkerName(this.#markedStart)}`));
   }

@@ -189,6 +189,53 @@ test('a rebuild that skips a lost tail sets the local records aside', async () =
   expect(cluster.strayRecords(1)).toBe(10);
 });
 
+test.each([false, true])('a rebuild keeps the copy of a corrupt object (lost tail: %s)', async (losesTail) => {
+  await using cluster = await startBackedUp();
+  const { objects } = cluster.bucket;
+  await loseSegment(cluster, () => {
+    const content = must(objects.get(must(cluster.keys('segment')[0])));
+    content.writeUInt8(content.readUInt8(70) ^ 1, 70);
+    if (losesTail) objects.delete(must(cluster.keys('tail').at(-1)));
+    denyWrites(cluster, /\.segment$/);
+  });
+  await eventually(() => cluster.strayRecords(1)).toBe(losesTail ? 4 : 10);
+});
+
+/** Starts two brokers with a replica of `orders` each, which is neither tiered nor backed up. */
+async function startUntiered(): Promise<BackedUpCluster> {
+  const cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  cluster.voters = [1];
+  await cluster.start();
+  const config = { ...keptOnDisk, 'remote.storage.enable': false };
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[1, 2]], config } });
+  return cluster;
+}
+
+test.each([0, 1])('a follower without tiering replicates its lost segment %i again', async (index) => {
+  await using cluster = await startUntiered();
+  await cluster.produce('orders', numbers(0, 14));
+  const replica = () => must(cluster.node(2).broker?.broker.replicas.get('orders', 0));
+  const { path } = must(replica().log?.segments()[index]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  await cluster.start(2);
+  await cluster.kafka.admin.alterPartitionReassignments({ orders: { 0: [2] } });
+  await eventually(() => replica().role).toBe('leader');
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+});
+
+test('a follower without tiering sets the only copy of lost records aside', async () => {
+  await using cluster = await startUntiered();
+  await cluster.produce('orders', numbers(0, 6));
+  await cluster.stop(2);
+  await cluster.produce('orders', numbers(6, 14));
+  const { path } = must(logOf(cluster).segments()[1]);
+  await cluster.stop(1);
+  cluster.disk(1).remove(path);
+  await cluster.start();
+  await eventually(() => cluster.strayRecords(2)).toBe(6);
+});
+
 test('a crash does not hide a lost segment above the recovery point', async () => {
   await using cluster = await start();
   denyWrites(cluster, /^(tails|topics)\//);
@@ -202,7 +249,6 @@ test('a crash does not hide a lost segment above the recovery point', async () =
   expect(await cluster.consume('orders')).toEqual([...numbers(0, 4), ...numbers(8, 14)]);
   await cluster.backedUp();
   expect((await verifyBackup(cluster.bucket))?.damage).toHaveLength(1);
-  expect(cluster.strayRecords(1)).toBe(0);
 });
 
 test.each([
