@@ -185,7 +185,7 @@ async function assemble(
   onStop(() => disks.forEach((disk) => disk.close()));
   const remote = await startRemoteStorage(options, config, onStop);
   const store = await openLogStore(options, config, { identities, failed });
-  // Until the broker has registered, the controller does not know of an earlier crash, so the next start must report it.
+  // The controller learns of a crash from a registration. Without one, the next start must still report it.
   onStop(() => store.close({ brokerEpoch: brokerEpoch() < 0 ? store.previousBrokerEpoch : brokerEpoch() }));
   const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
   const connectionsFor = (purpose: string, { onLost, traffic }: LinkOptions = {}): Connections => {

@@ -1,10 +1,10 @@
-/** Summarizes the transaction markers of one partition in a tail, so that a download can pass that tail if it is lost. */
+/** Summarizes the transaction markers of one partition in a tail, so that a download can pass a lost tail. */
 import type { Chunks } from '@tidelog/core';
 import { readMarker } from '@tidelog/log';
 import type { BatchHeader } from '@tidelog/protocol';
 import type { MarkerSummary, TailMarker } from '../../format/tail.ts';
 
-/** Each checkpoint has the summary of a partition's last tail, so a range ends after the read that passes this limit. */
+/** Checkpoints have the summary of each last tail, so a range ends after the read that passes this limit. */
 const maxMarkers = 4096;
 
 export class TailMarkers {
