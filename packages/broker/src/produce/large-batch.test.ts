@@ -1,6 +1,6 @@
 import { Chunks, must, SeededRandom } from '@tidelog/core';
 import { defaultLogConfig, isLargeBatch, Semaphore, validateLargeBatch, type LogConfig } from '@tidelog/log';
-import { buildBatch, ErrorCode, readBatchHeader, type Codec } from '@tidelog/protocol';
+import { buildBatch, ErrorCode, Produce, readBatchHeader, type Codec } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { produce } from '../testing/client.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -102,6 +102,23 @@ test('Produce appends a large compressed batch, and reports an invalid record in
   ]);
 });
 
+test('Produce drops a waiting large batch, and the rest of its request, if the client disconnects', async () => {
+  const cluster = await TestCluster.start({ brokers: 1, log });
+  onTestFinished(() => cluster.stop());
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
+  const broker = cluster.broker(1);
+  const records = compressedBatch('lz4');
+  const first = produce(broker, { topicId, records });
+  const connection = new AbortController();
+  const topicData = [{ topicId, partitionData: [1, 0].map((index) => ({ index, records })) }];
+  const second = broker.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, { closed: connection.signal });
+  connection.abort();
+  expect((await second).responses).toEqual([]);
+  expect(await first).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 });
+  expect(await produce(broker, { topicId, records })).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 3000 });
+  expect(broker.replicas.get('events', 1)?.log?.nextOffset).toBe(0);
+});
+
 test('large batches are validated one at a time, even if one of them throws', async () => {
   const semaphore = new Semaphore(1);
   const events: string[] = [];
@@ -111,6 +128,6 @@ test('large batches are validated one at a time, even if one of them throws', as
     events.push(`end ${name}`);
     throw new Error(name);
   }
-  await Promise.allSettled(['a', 'b'].map((name) => runAll(semaphore.runSteps(steps(name)))));
+  await Promise.allSettled(['a', 'b'].map((name) => runAll(semaphore.runSteps(steps(name), () => undefined))));
   expect(events).toEqual(['start a', 'end a', 'start b', 'end b']);
 });

@@ -123,15 +123,16 @@ function* appendAll(
       const isLarge = config !== undefined && records !== null && header !== undefined && isLargeBatch(header, config);
       const decompressedBefore = decompressed.bytes;
       const validated = isLarge
-        ? yield* validateInTurn(deps, { topic: name ?? '', partition: index }, { records, header, decompressed })
+        ? yield* validateInTurn(deps, { topic: name ?? '', partition: index }, { records, header, decompressed }, context)
         : undefined;
+      if (isLarge && validated === undefined && context.closed) return [];
       const response = pending.add(index);
       if (error !== ErrorCode.NONE) reject(response, error);
       // The topic may have been deleted while this generator was paused, and its name may now belong to a new topic.
       else if (nameOf(deps, topic, context.apiVersion) === undefined) reject(response, ErrorCode.UNKNOWN_TOPIC_ID);
       else append(deps, { state, response, topic: name ?? '', records, header, decompressed, validated, admission });
       // A corrupt batch is charged with the whole limit, but a higher limit would not help it.
-      const isCorrupt = (validated?.error ?? response.errorCode) === ErrorCode.CORRUPT_MESSAGE;
+      const isCorrupt = validated?.error === ErrorCode.CORRUPT_MESSAGE || response.errorCode === ErrorCode.CORRUPT_MESSAGE;
       if (decompressed.bytes > decompressedBefore && !isCorrupt)
         recordDecompressed(deps, { topic: name ?? '', partition: index }, decompressed.bytes - decompressedBefore);
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
@@ -143,11 +144,15 @@ function* appendAll(
   return topics;
 }
 
-/** Validates a large batch. Returns undefined if the log no longer exists. */
+/**
+ * Validates a large batch. Returns undefined if the log no longer exists, or if the client disconnects while the batch
+ * waits for another one. No connection limit would bound the memory of such requests.
+ */
 function* validateInTurn(
   { world, replicas, largeBatches }: ProduceDeps,
   { topic, partition }: TopicPartition,
   { records, header, decompressed }: { records: Chunks; header: BatchHeader; decompressed: Decompressed },
+  context: RequestContext,
 ): Generator<Promise<void> | undefined, RecordErrors | undefined, undefined> {
   // The configuration is read after the wait for the semaphore.
   function* validate(): Generator<undefined, RecordErrors | undefined, undefined> {
@@ -156,7 +161,8 @@ function* validateInTurn(
       config && (yield* validateLargeBatch(records, header, { config, decompressed, wallNow: world.clock.wall() }))
     );
   }
-  return yield* header.codec === 'none' ? validate() : largeBatches.runSteps(validate());
+  if (header.codec === 'none') return yield* validate();
+  return yield* largeBatches.runSteps(validate(), (cancel) => context.onClose(cancel));
 }
 
 /** Waits until the quota admits the request, then charges it. Returns false if the client disconnects first. */

@@ -167,7 +167,7 @@ export class TestBroker {
     const handler = this.#handlers.get(api.key);
     if (handler === undefined) throw new Error(`the broker has no handler for ${api.name}`);
     const decoded = api.request.decode(copyOf(api.request.encode(request, version)), version);
-    const context = { ...this.#context(version, clientId, closed), connectionId };
+    const context = Object.assign(this.#context(version, clientId, closed), { connectionId });
     const response = await handler.handle(decoded as never, context);
     if (typeof response === 'symbol') return undefined as ResponseOf<A>;
     return api.response.decode(copyOf(api.response.encode(response, version)), version) as ResponseOf<A>;
@@ -199,7 +199,9 @@ export class TestBroker {
       receivedAt: this.world.clock.monotonic(),
       isByToken: false,
       isPrivileged: true,
-      closed: false,
+      get closed() {
+        return closed?.aborted === true;
+      },
       onClose: (callback) => onAbort(closed, callback),
       onSent: () => undefined,
       onDisconnect: (callback) => onAbort(closed, callback),

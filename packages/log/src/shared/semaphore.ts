@@ -19,16 +19,25 @@ export class Semaphore {
     }
   }
 
-  /** Like `run`, for a task of the scheduler. */
-  *runSteps<Step, T>(steps: Generator<Step, T, undefined>): Generator<Step | Promise<void>, T, undefined> {
-    const [started, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  /**
+   * Like `run`, for a task of the scheduler. `onCancel` receives a function that cancels the task while it waits for
+   * its turn. The steps then never start, and the result is undefined.
+   */
+  *runSteps<Step, T>(
+    steps: Generator<Step, T, undefined>,
+    onCancel: (cancel: () => void) => void,
+  ): Generator<Step | Promise<void>, T | undefined, undefined> {
+    const [woken, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const turn = { hasCome: false };
     void this.run(() => {
-      started.resolve();
+      turn.hasCome = true;
+      woken.resolve();
       return ended.promise;
     });
+    onCancel(woken.resolve);
     try {
-      yield started.promise;
-      return yield* steps;
+      yield woken.promise;
+      return turn.hasCome ? yield* steps : undefined;
     } finally {
       ended.resolve();
     }

@@ -39,6 +39,15 @@ test('a checksum detects a flipped bit', () => {
   }
 });
 
+test('rejects a frame with more than 65,536 blocks', () => {
+  const frameWith = (blocks: number): Buffer => {
+    const [header, emptyBlock] = [frameOf().subarray(0, 7), Buffer.from([0, 0, 0, 0x80])];
+    return Buffer.concat([header, Buffer.alloc(4 * blocks, emptyBlock), Buffer.alloc(4)]);
+  };
+  expect(readLz4Frame(frameWith(65_536), 0)).toHaveLength(0);
+  expect(() => readLz4Frame(frameWith(65_537), 0)).toThrow(corruption);
+});
+
 test('reads an empty frame and minimal blocks', () => {
   expect(readLz4Frame(frameOf(), 0).toString()).toBe('');
   expect(readLz4Frame(frameOf([0x10, 0x61]), 1).toString()).toBe('a');

@@ -24,6 +24,8 @@ const flags = {
   rejected: 0x03,
 } as const;
 const minMatch = 4;
+/** Enough for 4 GiB in blocks of the smallest standard size. Tiny blocks would cost far more than their content. */
+const maxBlocks = 65_536;
 /** Above this length, a native copy is faster than a byte loop. */
 const nativeCopy = 40;
 
@@ -98,6 +100,7 @@ function readFrame(bytes: Buffer): Frame {
     const word = uint32(bytes, at);
     at += 4;
     if (word === 0) break;
+    if (blocks.length === maxBlocks) throw corrupt(codec, `the frame has more than ${maxBlocks} blocks`);
     const end = at + (word % uncompressedBit);
     if (end - at > maxBlock || end + trailer > bytes.length) throw corrupt(codec, `invalid block size ${end - at}`);
     if (trailer > 0 && xxhash32(bytes, at, end) !== uint32(bytes, end)) throw corrupt(codec, 'block checksum mismatch');
