@@ -743,9 +743,6 @@ importers:
       '@tidelog/client':
         specifier: workspace:*
         version: link:../client
-      avsc:
-        specifier: 5.7.9
-        version: 5.7.9
     devDependencies:
       '@bufbuild/protoc-gen-es':
         specifier: 2.17.0
@@ -753,6 +750,9 @@ importers:
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../testing
+      avsc:
+        specifier: 5.7.9
+        version: 5.7.9
       protoc:
         specifier: 36.2.0
         version: 36.2.0

@@ -26,7 +26,7 @@ export class SchemaRegistry extends RegistryClient {
    * Creates an Avro serde from a schema or its JSON text. It infers the types from an `as const` schema. A `long` is a
    * `bigint`, and `timestamp-millis` is a `Date`. It resolves each record's schema against this one.
    *
-   * @throws Error if the schema is invalid. With `references`, the first use reports that instead.
+   * @throws Error if the schema is malformed. With `references`, the first use reports that instead.
    */
   avro<const S extends AvroSchema>(schema: S, options: SerdeOptions = {}): Serde<AvroValue<S>, AvroInput<S>> {
     return typedSerde(this, avroFormat(this, schema, options), options) as Serde<never, unknown>;

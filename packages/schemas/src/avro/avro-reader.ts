@@ -1,24 +1,10 @@
-/**
- * Reads Avro with the specification's schema resolution. avsc decodes the primitive values. Its own resolver does not
- * bound item counts, rounds a `long` if a union lists `double` first, and rejects every record of a writer that has one
- * enum symbol or union branch that the reader lacks.
- */
-import {
-  isUnion,
-  isWrapped,
-  kindOfType,
-  parseAvro,
-  setOwn,
-  timestamp,
-  type AvroType,
-  type Representation,
-} from './avro-types.ts';
+/** Reads Avro with the specification's schema resolution. */
+import { fail, primitiveReaders, readBytes, readInt, readString, type Cursor as ByteCursor } from './avro-binary.ts';
+import { isWrapped, type AvroType, type Representation } from './avro-types.ts';
 import { encodeDefault } from './avro-writer.ts';
 
-interface Cursor {
-  readonly bytes: Buffer;
-  offset: number;
-  /** How many more array items, map entries and records the payload may contain. */
+interface Cursor extends ByteCursor {
+  /** How many more array items, map entries and fields the payload may contain. */
   budget: number;
 }
 
@@ -27,8 +13,6 @@ type Read = (cursor: Cursor) => unknown;
 /** Nulls and empty records take no bytes, so the payload's size alone cannot bound their number. */
 const baseBudget = 100_000;
 const budgetPerByte = 8;
-const int = parseAvro('"int"', []);
-const string = parseAvro('"string"', []);
 const promotions = new Map([
   ['int', ['long', 'float', 'double']],
   ['long', ['float', 'double']],
@@ -59,24 +43,25 @@ class Resolver {
   }
 
   resolve(reader: AvroType, writer: AvroType): Read {
-    if (isUnion(writer)) {
+    if (writer.typeName === 'union') {
       const branches = writer.types.map((branch) => this.resolve(reader, branch));
-      return (cursor) => (branches[readLeaf(int, cursor) as number] ?? fail('invalid union index'))(cursor);
+      return (cursor) => (branches[readInt(cursor)] ?? fail('invalid union index'))(cursor);
     }
-    if (isUnion(reader)) return this.#branch(reader, writer);
+    if (reader.typeName === 'union') return this.#branch(reader, writer);
     if (!matches(reader, writer)) return () => fail(`cannot read ${writer.branchName} as ${reader.branchName}`);
     if (writer.typeName === 'record') return this.#record(reader, writer);
     if (writer.typeName === 'array') {
-      const readItem = this.resolve(reader.itemsType, writer.itemsType);
+      const readItem = this.resolve(reader.element, writer.element);
       return (cursor) => readBlocks(cursor, [] as unknown[], (items) => items.push(readItem(cursor)));
     }
     if (writer.typeName === 'map') {
-      const readValue = this.resolve(reader.valuesType, writer.valuesType);
-      return (cursor) =>
-        readBlocks(cursor, {}, (map) => setOwn(map, readLeaf(string, cursor) as string, readValue(cursor)));
+      const readValue = this.resolve(reader.element, writer.element);
+      return (cursor) => readBlocks(cursor, {}, (map) => setOwn(map, readString(cursor), readValue(cursor)));
     }
+    // A string and bytes have the same encoding, so the reader's type decides which one to read.
+    const read = leafReaderOf(reader.typeName === 'string' || reader.typeName === 'bytes' ? reader : writer);
     const convert = converterOf(reader, this.#as);
-    return (cursor) => convert(readLeaf(writer, cursor) as never);
+    return (cursor) => convert(read(cursor) as never);
   }
 
   /** Reads as JSON, which can represent every value. A `Date` cannot. */
@@ -101,7 +86,7 @@ class Resolver {
     /** A step without a name skips a field that the reader lacks. */
     const steps: { readonly name: string | undefined; readonly read: Read }[] = [];
     const readRecord: Read = (cursor) => {
-      spend(cursor, 1);
+      spend(cursor, writer.fields.length);
       const record = {};
       for (const { name, read } of steps) {
         const value = read(cursor);
@@ -131,17 +116,16 @@ class Resolver {
 }
 
 function matches(reader: AvroType, writer: AvroType): boolean {
-  if (reader.typeName !== writer.typeName)
-    return promotions.get(writer.branchName)?.includes(reader.branchName) === true;
+  if (reader.typeName !== writer.typeName) return promotions.get(writer.typeName)?.includes(reader.typeName) === true;
   if (writer.name === undefined) return true;
   const unqualified = (name = ''): string => name.slice(name.lastIndexOf('.') + 1);
-  const names = [reader.name, ...(reader.aliases ?? [])].map((name) => unqualified(name));
+  const names = [reader.name, ...reader.aliases].map((name) => unqualified(name));
   return reader.size === writer.size && names.includes(unqualified(writer.name));
 }
 
 /** Returns the conversion from the writer's primitive value to the reader's. */
 function converterOf(reader: AvroType, as: Representation): (value: never) => unknown {
-  if (reader === timestamp && as === 'value') {
+  if (reader.kind === 'date' && as === 'value') {
     return (ms: bigint) => (Math.abs(Number(ms)) <= 8.64e15 ? new Date(Number(ms)) : fail(`a Date cannot hold ${ms}`));
   }
   if (reader.typeName === 'enum') {
@@ -149,26 +133,20 @@ function converterOf(reader: AvroType, as: Representation): (value: never) => un
     return (symbol: string) =>
       symbols.has(symbol) ? symbol : (reader.default ?? fail(`the reader's ${reader.branchName} lacks ${symbol}`));
   }
-  if (reader.branchName === 'long') return BigInt;
-  const kind = kindOfType(reader);
-  if (kind === 'string') return String;
-  if (kind === 'number') return as === 'value' ? Number : (n: number) => (Number.isFinite(n) ? n : String(n));
-  if (kind !== 'buffer') return (value) => value;
-  if (as === 'json') return (bytes: Buffer) => bytes.toString('latin1');
-  return (value: Buffer | string) => (typeof value === 'string' ? Buffer.from(value) : value);
+  if (reader.typeName === 'long') return BigInt;
+  if (reader.kind === 'number') return as === 'value' ? Number : (n: number) => (Number.isFinite(n) ? n : String(n));
+  return reader.kind === 'buffer' && as === 'json' ? (bytes: Buffer) => bytes.toString('latin1') : (value) => value;
 }
 
-function readLeaf(type: AvroType, cursor: Cursor): unknown {
-  const { value, offset } = type.decode(cursor.bytes, cursor.offset);
-  if (!(offset >= cursor.offset)) fail('the payload is truncated');
-  cursor.offset = offset;
-  return value;
+function leafReaderOf({ typeName, symbols, size }: AvroType): Read {
+  if (typeName === 'enum') return (cursor) => symbols[readInt(cursor)] ?? fail('invalid enum index');
+  return primitiveReaders.get(typeName) ?? ((cursor) => readBytes(cursor, size));
 }
 
 function readBlocks<T>(cursor: Cursor, target: T, readItem: (target: T) => void): T {
-  for (let count; (count = readLeaf(int, cursor) as number) !== 0;) {
+  for (let count; (count = readInt(cursor)) !== 0;) {
     // A negative count is followed by the block's size in bytes.
-    if (count < 0) readLeaf(int, cursor);
+    if (count < 0) readInt(cursor);
     spend(cursor, Math.abs(count));
     for (let left = Math.abs(count); left > 0; left--) readItem(target);
   }
@@ -179,6 +157,8 @@ function spend(cursor: Cursor, items: number): void {
   if (!((cursor.budget -= items) >= 0)) fail(`too many items for a payload of ${cursor.bytes.length} bytes`);
 }
 
-function fail(message: string): never {
-  throw new Error(message);
+/** Sets an own property, even if the key is `__proto__`. */
+function setOwn(target: Record<string, unknown>, key: string, value: unknown): void {
+  if (key !== '__proto__') target[key] = value;
+  else Object.defineProperty(target, key, { value, enumerable: true, writable: true, configurable: true });
 }

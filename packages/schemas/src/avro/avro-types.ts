@@ -1,98 +1,121 @@
-/** Parses Avro schemas with avsc, and defines which JavaScript value represents each type. */
-import avsc from 'avsc';
+/**
+ * Parses Avro schemas, and defines which JavaScript value represents each type. The parser checks only the structure
+ * and leaves other rules to the registry, because a consumer cannot get past a record whose schema it rejects.
+ */
+import { inspect } from 'node:util';
 import { parseExactJson } from '../exact-json.ts';
 import type { NamedSchema } from '../registry-client.ts';
 
-/** The members of avsc's types that this package uses. Which of them exist depends on `typeName`. */
+/** A parsed type. The members that do not apply to its `typeName` are empty or absent. */
 export interface AvroType {
+  /** A primitive type's name, `record`, `enum`, `fixed`, `array`, `map` or `union`. */
   readonly typeName: string;
-  /** The type's name in a union: its full name if it has one, and otherwise its kind, such as `array`. */
+  /** The type's name in a union: its full name if it has one, and otherwise its `typeName`. */
   readonly branchName: string;
+  /** The kind of JavaScript value, as `kindOfValue` returns it. */
+  readonly kind: string | undefined;
   readonly name?: string;
-  readonly aliases?: readonly string[];
+  readonly aliases: readonly string[];
   readonly fields: readonly AvroField[];
   readonly types: readonly AvroType[];
-  readonly itemsType: AvroType;
-  readonly valuesType: AvroType;
-  readonly symbols?: readonly string[];
-  readonly default?: string;
+  /** The items of an array, or the values of a map. */
+  readonly element: AvroType;
+  readonly symbols: readonly string[];
+  readonly default?: unknown;
   readonly size?: number;
-  isValid(value: unknown): boolean;
-  toBuffer(value: unknown): Buffer;
-  decode(bytes: Buffer, offset: number): { value: unknown; offset: number };
 }
 
 export interface AvroField {
   readonly name: string;
   readonly aliases: readonly string[];
   readonly type: AvroType;
+  /** The default as the schema writes it, or undefined. */
+  readonly default: unknown;
 }
 
 /** `value` is the representation of the typed serde, and `json` is Avro's JSON encoding. */
 export type Representation = 'value' | 'json';
 
-/** Each field's default, as the schema writes it. */
-export const defaults = new WeakMap<AvroField, unknown>();
-
-const createLong = () =>
-  avsc.types.LongType.__with({
-    fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
-    toBuffer(value: bigint) {
-      const bytes = Buffer.allocUnsafe(8);
-      bytes.writeBigInt64LE(value);
-      return bytes;
-    },
-    fromJSON: BigInt,
-    toJSON: String,
-    isValid: (value: unknown) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value,
-    compare: (a: bigint, b: bigint) => Number(a - b),
-  }) as unknown as AvroType;
-
-const long = createLong();
-/** A `long` with the logical type `timestamp-millis`. */
-export const timestamp = createLong();
-
-interface SchemaNode {
-  readonly type?: unknown;
-  readonly logicalType?: string;
-  readonly fields?: readonly { readonly default?: unknown }[];
-}
-
-export function parseAvro(text: string, references: readonly NamedSchema[]): AvroType {
-  const options = { registry: Object.create(null) as Record<string, avsc.Type>, wrapUnions: true, typeHook };
-  const parse = (schema: unknown) => avsc.Type.forSchema(schema as avsc.Schema, options as never);
-  function typeHook(schema: SchemaNode | string): unknown {
-    const { type, logicalType, fields }: SchemaNode = typeof schema === 'string' ? { type: schema } : schema;
-    if (type === 'long') return logicalType === 'timestamp-millis' ? timestamp : long;
-    // avsc does not accept a named type in the form { "type": "Name" }.
-    if (typeof schema === 'object' && typeof type === 'string' && !kinds.has(type)) return parse(type);
-    if ((type !== 'record' && type !== 'error') || !Array.isArray(fields)) return undefined;
-    // avsc would expand nested defaults at once, and would reject a default for any but the first branch of a union.
-    const bare = { ...(schema as object), type: 'record', fields: fields.map((f) => ({ ...f, default: undefined })) };
-    const record = Reflect.construct(avsc.types.RecordType, [bare, options]) as AvroType;
-    for (const [index, field] of record.fields.entries()) defaults.set(field, fields[index].default);
-    return record;
-  }
-  for (const { schema } of references) parse(parseExactJson(schema));
-  return parse(parseExactJson(text)) as unknown as AvroType;
-}
-
-/** The kind of JavaScript value for each type name. */
 const kinds = new Map(
   Object.entries({
     null: ['null'],
     boolean: ['boolean'],
     number: ['int', 'float', 'double'],
-    bigint: ['abstract:long'],
+    bigint: ['long'],
     string: ['string', 'enum'],
     buffer: ['bytes', 'fixed'],
     array: ['array'],
-    object: ['record', 'error', 'map'],
+    object: ['record', 'map'],
   }).flatMap(([kind, names]) => names.map((name) => [name, kind] as const)),
 );
 
-export function kindOfType(type: AvroType): string | undefined {
-  return type === timestamp ? 'date' : kinds.get(type.typeName);
+type Json = Readonly<Record<string, unknown>>;
+
+export function parseAvro(text: string, references: readonly NamedSchema[]): AvroType {
+  /** A later definition replaces an earlier one, because several references can define the same type. */
+  const named = new Map<string, AvroType>();
+  function parse(schema: unknown, namespace: string): AvroType {
+    if (Array.isArray(schema)) return create('union', { types: schema.map((branch) => parse(branch, namespace)) });
+    const json = (typeof schema === 'string' ? { type: schema } : Object(schema)) as Json;
+    const { type } = json;
+    if (typeof type !== 'string') return type ? parse(type, namespace) : reject('a type', schema);
+    const isNamed = type === 'record' || type === 'error' || type === 'enum' || type === 'fixed';
+    const isContainer = type === 'array' || type === 'map';
+    if (isNamed && schema === json) return define(type === 'error' ? 'record' : type, json, namespace);
+    if (isContainer && schema === json)
+      return create(type, { element: parse(json[type === 'array' ? 'items' : 'values'], namespace) });
+    if (type === 'long' && json['logicalType'] === 'timestamp-millis') return create(type, { kind: 'date' });
+    if (kinds.has(type) && !isNamed && !isContainer) return create(type, {});
+    return named.get(qualify(type, namespace)) ?? named.get(type) ?? reject('a defined or referenced type', type);
+  }
+  function define(typeName: string, json: Json, outer: string): AvroType {
+    const name = qualify(nameOf(json), (json['namespace'] as string | undefined) ?? outer);
+    const namespace = name.slice(0, Math.max(0, name.lastIndexOf('.')));
+    const { size } = json as { size: number };
+    if (typeName === 'fixed' && !(Number.isInteger(size) && size >= 0)) reject(`the size of ${name}`, size);
+    const fields: AvroField[] = [];
+    const type = create(typeName, {
+      ...(typeName === 'fixed' && { size }),
+      ...(typeName === 'enum' && { symbols: listOf(json['symbols'], 'symbols'), default: json['default'] }),
+      name,
+      branchName: name,
+      aliases: listOf(json['aliases'] ?? [], 'aliases'),
+      fields,
+    });
+    named.set(name, type);
+    for (const field of typeName === 'record' ? listOf<Json>(json['fields'], 'fields') : []) {
+      const [name, aliases] = [nameOf(field), listOf(field['aliases'] ?? [], 'aliases')];
+      fields.push({ name, aliases, type: parse(field['type'], namespace), default: field['default'] });
+    }
+    return type;
+  }
+  for (const { schema } of references) parse(parseExactJson(schema), '');
+  return parse(parseExactJson(text), '');
+}
+
+function create(typeName: string, members: Partial<AvroType>): AvroType {
+  const empty = { aliases: [], fields: [], types: [], symbols: [] };
+  return { typeName, branchName: typeName, kind: kinds.get(typeName), ...empty, ...members } as AvroType;
+}
+
+function qualify(name: string, namespace: string): string {
+  return name.includes('.') || namespace === '' ? name.replace(/^\./, '') : `${namespace}.${name}`;
+}
+
+function nameOf(json: Json | null): string {
+  return typeof json?.['name'] === 'string' ? json['name'] : reject('a definition with a name', json);
+}
+
+function listOf<T = string>(value: unknown, items: string): T[] {
+  return Array.isArray(value) ? (value as T[]) : reject(`an array of ${items}`, value);
+}
+
+function reject(expected: string, actual: unknown): never {
+  throw new TypeError(`Invalid Avro schema: expected ${expected}, got ${excerpt(actual)}`);
+}
+
+export function excerpt(value: unknown): string {
+  return inspect(value, { depth: 0, maxArrayLength: 5, maxStringLength: 50, breakLength: Infinity });
 }
 
 export function kindOfValue(value: unknown): string {
@@ -105,13 +128,5 @@ export function kindOfValue(value: unknown): string {
 
 /** Returns true if a value of the union is `{ [branch name]: value }`, because the value alone could be ambiguous. */
 export function isWrapped({ types }: AvroType, representation: Representation): boolean {
-  return representation === 'json' || new Set(types.map(kindOfType)).size < types.length;
-}
-
-export const isUnion = ({ typeName }: AvroType): boolean => typeName === 'union:wrapped';
-
-/** Sets an own property, even if the key is `__proto__`. */
-export function setOwn(target: Record<string, unknown>, key: string, value: unknown): void {
-  if (key !== '__proto__') target[key] = value;
-  else Object.defineProperty(target, key, { value, enumerable: true, writable: true, configurable: true });
+  return representation === 'json' || new Set(types.map(({ kind }) => kind)).size < types.length;
 }

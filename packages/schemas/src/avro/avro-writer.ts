@@ -1,112 +1,128 @@
-/** Checks a value against an Avro type, fills in defaults and selects union branches. avsc encodes the result. */
-import { inspect } from 'node:util';
-import {
-  defaults,
-  isUnion,
-  isWrapped,
-  kindOfType,
-  kindOfValue,
-  setOwn,
-  timestamp,
-  type AvroField,
-  type AvroType,
-  type Representation,
-} from './avro-types.ts';
+/** Checks a value against an Avro type and encodes it. Fills in defaults and selects union branches. */
+import { encodeFloat, encodeInt, encodeLong, withLength } from './avro-binary.ts';
+import { excerpt, isWrapped, kindOfValue, type AvroField, type AvroType, type Representation } from './avro-types.ts';
 
 /** A default is written as in the JSON encoding, except that a union's value is not wrapped. */
 type Source = Representation | 'default';
 
-export function encodeAvro(type: AvroType, value: unknown, representation: Representation): Buffer {
-  return type.toBuffer(prepare(type, value, representation, type.name ?? 'value'));
+/** The chunks of an encoded value. */
+type Chunks = Uint8Array[];
+
+export function encodeAvro(type: AvroType, value: unknown, source: Source, path = type.name ?? 'value'): Buffer {
+  const chunks: Chunks = [];
+  write(chunks, type, value, source, path);
+  return Buffer.concat(chunks);
 }
 
 /** Returns the encoding of the field's default, or undefined if it has none. */
 export function encodeDefault(field: AvroField): Buffer | undefined {
-  const value = defaults.get(field);
-  return value === undefined ? undefined : field.type.toBuffer(prepare(field.type, value, 'default', field.name));
+  return field.default === undefined ? undefined : encodeAvro(field.type, field.default, 'default', field.name);
 }
 
-function prepare(type: AvroType, value: unknown, source: Source, path: string): unknown {
-  if (isUnion(type)) return prepareUnion(type, value, source, path);
-  const kind = kindOfType(type);
-  if (kind !== 'array' && kind !== 'object') {
+function write(chunks: Chunks, type: AvroType, value: unknown, source: Source, path: string): void {
+  if (type.typeName === 'union') return writeUnion(chunks, type, value, source, path);
+  if (type.kind !== 'array' && type.kind !== 'object') {
     const leaf = source === 'value' ? fromValue(type, value) : fromJson(type, value);
-    // avsc throws for a bigint in place of an int, and takes "toString" for a symbol of every enum.
-    const isValid =
-      type.symbols?.includes(leaf as string) ?? (typeof leaf === 'bigint') === (type.branchName === 'long');
-    return isValid && type.isValid(leaf) ? leaf : mismatch(type, value, source, path);
+    return void chunks.push(...(encodeLeaf(type, leaf) ?? mismatch(type, value, source, path)));
   }
-  if (kindOfValue(value) !== kind || (value instanceof Map && type.typeName === 'map'))
+  // A Map or a Set has no properties, so it would be written as empty.
+  if (kindOfValue(value) !== type.kind || (type.kind === 'object' && Symbol.iterator in (value as object)))
     mismatch(type, value, source, path);
-  if (Array.isArray(value))
-    return Array.from(value, (item, at) => prepare(type.itemsType, item, source, `${path}[${at}]`));
   const given = value as Record<string, unknown>;
-  const result: Record<string, unknown> = {};
-  if (type.typeName === 'map') {
-    for (const key of Object.keys(given))
-      setOwn(result, key, prepare(type.valuesType, given[key], source, `${path}.${key}`));
-    return result;
+  if (type.typeName === 'record') return writeRecord(chunks, type, given, source, path);
+  const keys = Array.isArray(value) ? [...value.keys()] : Object.keys(given);
+  if (keys.length > 0) chunks.push(encodeInt(keys.length));
+  for (const key of keys) {
+    if (typeof key === 'string') chunks.push(...withLength(Buffer.from(key)));
+    write(chunks, type.element, given[key], source, typeof key === 'string' ? `${path}.${key}` : `${path}[${key}]`);
   }
+  chunks.push(encodeInt(0));
+}
+
+function writeRecord(chunks: Chunks, type: AvroType, given: Record<string, unknown>, source: Source, path: string) {
   for (const field of type.fields) {
     const { name } = field;
     const own = name in Object.prototype && !Object.hasOwn(given, name) ? undefined : given[name];
-    const fallback = own === undefined ? defaults.get(field) : undefined;
-    const [input, from] = fallback === undefined ? [own, source] : [fallback, 'default' as const];
-    setOwn(result, name, prepare(field.type, input, from, `${path}.${name}`));
+    const isDefault = own === undefined && field.default !== undefined;
+    write(chunks, field.type, isDefault ? field.default : own, isDefault ? 'default' : source, `${path}.${name}`);
   }
+  if (source !== 'json') return;
   // In hand-written JSON, a misspelled field would otherwise get its default.
-  const unknown = source === 'json' ? Object.keys(given).find((key) => !Object.hasOwn(result, key)) : undefined;
+  const names = new Set(type.fields.map(({ name }) => name));
+  const unknown = Object.keys(given).find((key) => !names.has(key));
   if (unknown !== undefined) throw new TypeError(`Invalid ${path}: ${type.branchName} has no field ${unknown}`);
-  return result;
 }
 
-function prepareUnion(union: AvroType, value: unknown, source: Source, path: string): unknown {
-  const wrap = (branch: AvroType, inner: unknown) => {
-    const prepared = prepare(branch, inner, source, path);
-    return prepared === null ? null : { [branch.branchName]: prepared };
+function writeUnion(chunks: Chunks, union: AvroType, value: unknown, source: Source, path: string): void {
+  const writeBranch = (branch: AvroType, inner: unknown): void => {
+    chunks.push(encodeInt(union.types.indexOf(branch)));
+    write(chunks, branch, inner, source, path);
   };
   if (source === 'default') {
+    const { length } = chunks;
     for (const branch of union.types) {
       try {
-        return wrap(branch, value);
+        return writeBranch(branch, value);
       } catch {
         // A default belongs to the first branch that it matches.
+        chunks.length = length;
       }
     }
   } else if (value === null || !isWrapped(union, source)) {
-    const branch = union.types.find((one) => kindOfType(one) === kindOfValue(value));
-    if (branch !== undefined) return wrap(branch, value);
+    const branch = union.types.find(({ kind }) => kind === kindOfValue(value));
+    if (branch !== undefined) return writeBranch(branch, value);
   } else if (kindOfValue(value) === 'object') {
     const [entry, extra] = Object.entries(value as object);
     const branch = union.types.find(({ branchName }) => branchName === entry?.[0]);
-    if (branch !== undefined && extra === undefined) return wrap(branch, entry?.[1]);
+    if (branch !== undefined && extra === undefined) return writeBranch(branch, entry?.[1]);
   }
-  return mismatch(union, value, source, path);
+  mismatch(union, value, source, path);
 }
 
-function fromValue(type: AvroType, value: unknown): unknown {
-  if (type !== timestamp) return value;
+/** Returns undefined if the type cannot hold the value. */
+function encodeLeaf({ typeName, symbols, size }: AvroType, value: unknown): Chunks | undefined {
+  if (value === null) return typeName === 'null' ? [] : undefined;
+  if (typeof value === 'boolean') return typeName === 'boolean' ? [Buffer.of(Number(value))] : undefined;
+  if (typeof value === 'bigint')
+    return typeName === 'long' && BigInt.asIntN(64, value) === value ? [encodeLong(value)] : undefined;
+  if (typeof value === 'string') {
+    if (typeName === 'string') return withLength(Buffer.from(value));
+    return symbols.includes(value) ? [encodeInt(symbols.indexOf(value))] : undefined;
+  }
+  if (typeof value === 'number') {
+    if (typeName === 'int') return (value | 0) === value ? [encodeInt(value)] : undefined;
+    if (typeName === 'double') return [encodeFloat(value, 8)];
+    const overflows = Number.isFinite(value) && !Number.isFinite(Math.fround(value));
+    return typeName === 'float' && !overflows ? [encodeFloat(value, 4)] : undefined;
+  }
+  if (Object.prototype.toString.call(value) !== '[object Uint8Array]') return undefined;
+  const bytes = value as Uint8Array;
+  if (typeName === 'bytes') return withLength(bytes);
+  return bytes.length === size ? [bytes] : undefined;
+}
+
+function fromValue({ kind }: AvroType, value: unknown): unknown {
+  if (kind !== 'date') return value;
   return kindOfValue(value) === 'date' && !Number.isNaN(Number(value)) ? BigInt(Number(value)) : undefined;
 }
 
-function fromJson(type: AvroType, value: unknown): unknown {
-  if (type.branchName === 'long') return Number.isSafeInteger(value) ? BigInt(value as number) : value;
-  if (kindOfType(type) === 'buffer')
+function fromJson({ typeName, kind }: AvroType, value: unknown): unknown {
+  if (typeName === 'long') return Number.isSafeInteger(value) ? BigInt(value as number) : value;
+  if (kind === 'buffer')
     return typeof value === 'string' && !/[\u0100-\uffff]/.test(value) ? Buffer.from(value, 'latin1') : undefined;
   const isSpecial = typeof value === 'bigint' || value === 'NaN' || value === 'Infinity' || value === '-Infinity';
-  return isSpecial && kindOfType(type) === 'number' ? Number(value) : value;
+  return isSpecial && kind === 'number' ? Number(value) : value;
 }
 
 function mismatch(type: AvroType, value: unknown, source: Source, path: string): never {
-  const hasWrapper = isUnion(type) && source !== 'default' && isWrapped(type, source);
+  const isUnion = type.typeName === 'union';
+  const hasWrapper = isUnion && source !== 'default' && isWrapped(type, source);
   const describe = (one: AvroType): string => {
     if (hasWrapper && one.typeName !== 'null') return `{ "${one.branchName}": ... }`;
-    if (source !== 'value' || one.branchName !== 'long') return one.branchName;
-    return one === timestamp ? 'a Date' : 'a 64-bit bigint';
+    if (source !== 'value' || one.typeName !== 'long') return one.branchName;
+    return one.kind === 'date' ? 'a Date' : 'a 64-bit bigint';
   };
-  const expected = (isUnion(type) ? type.types : [type]).map(describe).join(' or ');
-  const actual = inspect(value, { depth: 0, maxArrayLength: 5, maxStringLength: 50, breakLength: Infinity });
-  throw new TypeError(
-    `Invalid ${source === 'default' ? 'default of ' : ''}${path}: expected ${expected}, got ${actual}`,
-  );
+  const expected = (isUnion ? type.types : [type]).map(describe).join(' or ');
+  const name = source === 'default' ? `default of ${path}` : path;
+  throw new TypeError(`Invalid ${name}: expected ${expected}, got ${excerpt(value)}`);
 }

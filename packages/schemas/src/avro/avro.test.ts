@@ -1,3 +1,4 @@
+import avsc from 'avsc';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { stringifyExactJson } from '../exact-json.ts';
 import { avroCodec } from './avro-format.ts';
@@ -50,6 +51,65 @@ test('the inferred types describe the values', () => {
   expect(resolve(schema, input)).toStrictEqual({ ...input, color: 'RED', children });
 });
 
+test.each<[unknown, unknown[]]>([
+  ['int', [0, -1, 63, 64, -65, 2 ** 31 - 1, -(2 ** 31)]],
+  ['long', [0n, -1n, 64n, 2n ** 32n, -(2n ** 51n)]],
+  ['float', [1.5, -Infinity]],
+  ['double', [0.1, -0]],
+  ['boolean', [true, false]],
+  ['string', ['', 'é😀'.repeat(50)]],
+  ['bytes', [Buffer.of(0, 255)]],
+  [{ type: 'fixed', name: 'F', size: 2 }, [Buffer.of(1, 2)]],
+  [{ type: 'enum', name: 'E', symbols: ['A', 'B'] }, ['B']],
+  [{ type: 'map', values: { type: 'array', items: ['null', 'int'] } }, [{}, { a: [], é: [null, 1] }]],
+])('the encoding of %j matches avsc', (schema, values) => {
+  for (const value of values) {
+    const bytes = avsc.Type.forSchema(schema as avsc.Schema).toBuffer(schema === 'long' ? Number(value) : value);
+    expect([encode(schema, value), decode(schema, bytes)]).toStrictEqual([bytes, value]);
+  }
+});
+
+test('a string is written as valid UTF-8, even if it ends in half a surrogate pair', () => {
+  expect(encode('string', '😀'.slice(0, 1)).toString('hex')).toBe('06efbfbd');
+});
+
+describe('a schema that the registry accepts is readable', () => {
+  const named = (name: string, ...types: unknown[]) => ({
+    type: 'record',
+    name,
+    fields: types.map((type, at) => ({ name: `f${at}`, type })),
+  });
+
+  test.each([
+    ['names outside ASCII', record({ name: 'größe', type: { type: 'enum', name: 'É', symbols: ['Ä'] } }), [0]],
+    ['an alias that is not a name', { ...record(), aliases: ['a-b'] }, []],
+    ['empty types', ['null', { type: 'enum', name: 'E', symbols: [] }, { type: 'array', items: [] }], [0]],
+    ['a type without a namespace inside one', named('A', named('B'), named('x.C', 'B', '.B')), []],
+    ['names that are taken elsewhere', [named('a.string'), named('constructor')], [2]],
+  ])('with %s', (_, schema, bytes) => {
+    expect(encode(schema, decode(schema, Buffer.from(bytes)))).toEqual(Buffer.from(bytes));
+  });
+
+  test('with two references that define the same type', () => {
+    const schemaOf = (name: string) => JSON.stringify(named(name, named('Shared', 'int')));
+    const references = ['A', 'B'].map((name) => ({ name, schema: schemaOf(name) }));
+    expect(avroCodec('["A","B"]', references).decode(Buffer.of(2, 2))).toBe('{"B":{"f0":{"f0":1}}}');
+  });
+});
+
+test.each([['Unknown'], [{ type: 'record', name: 'R' }], [{ type: 'array' }], [{ type: 'fixed', name: 'F' }]])(
+  'the malformed schema %j is rejected',
+  (schema) => expect(() => typeOf(schema)).toThrow('Invalid Avro schema'),
+);
+
+test.each([
+  ['float', 1e39],
+  [{ type: 'map', values: 'int' }, new Set([1])],
+  [record({ name: 'a', type: 'int', default: 0 }), new Map([['a', 1]])],
+])('a value that would change is rejected: %#', (schema, value) => {
+  expect(() => encode(schema, value)).toThrow('Invalid');
+});
+
 test.each([
   [{ a: 1 }, 'Invalid R.a: expected null or a 64-bit bigint, got 1'],
   [{ a: max + 1n }, 'Invalid R.a: expected a 64-bit bigint, got 9223372036854775808n'],
@@ -93,12 +153,16 @@ describe('schema resolution', () => {
 
 describe('a malformed payload', () => {
   const nulls = { type: 'array', items: 'null' };
+  const wide = record(...Array.from({ length: 100 }, (_, at) => ({ name: `f${at}`, type: 'null' })));
   const billion = [0x80, 0xa8, 0xd6, 0xb9, 0x07];
 
   test.each([
     ['a billion items of zero bytes', nulls, [...billion, 0], 'too many items'],
     ['many blocks', nulls, Array.from({ length: 1000 }, () => [0xfe, 0x7f]).flat(), 'too many items'],
     ['a billion map entries', { type: 'map', values: 'null' }, billion, 'too many items'],
+    ['many fields of zero bytes', { type: 'array', items: wide }, [0x80, 0x20, 0], 'too many items'],
+    ['an int of 33 bits', 'int', [0x80, 0x80, 0x80, 0x80, 0x10], 'more than 32 bits'],
+    ['a long of 65 bits', 'long', [...Buffer.alloc(9, 0x80), 2], 'more than 64 bits'],
     ['a billion bytes', 'bytes', billion, 'truncated'],
     ['a negative length', { type: 'array', items: 'string' }, [2, 1, 0], /./],
     ['a truncated long', 'long', [0xff], 'truncated'],
