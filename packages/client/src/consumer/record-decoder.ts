@@ -117,7 +117,10 @@ export class RecordDecoder<Holder> {
     const { world, backoff } = this.#cluster;
     const { source, record, holder } = pending;
     pending.failure = describeFailure(source, record, err);
-    const text = 'deserialization failed; retrying. If the record is invalid, the serde must throw InvalidRecordError';
+    // A serde that marks its errors already distinguishes them from an invalid record.
+    const hint =
+      'retriable' in Object(err) ? '' : '. If the record is invalid, the serde must throw InvalidRecordError';
+    const text = `deserialization failed; retrying${hint}`;
     this.#log.write('warn', 'retry', { partition: source.name, offset: record.offset, err }, text);
     this.#options.onRetry?.(holder);
     const { signal } = (pending.backoff ??= new AbortController());

@@ -1,6 +1,7 @@
 /** Adapts validators that implement Standard Schema version 1 (https://standardschema.dev). */
+import { errorMessage } from '@tidelog/core';
 import { adoptThenable } from '../thenable.ts';
-import { InvalidRecordError } from './invalid-record.ts';
+import { invalidRecord, InvalidRecordError, isInvalidRecord } from './invalid-record.ts';
 
 interface Issue {
   readonly message: string;
@@ -24,13 +25,28 @@ export function isStandardSchema<T>(value: StandardSchema<T, unknown> | object):
 }
 
 /** Returns a function that returns the schema's output, or throws an InvalidRecordError with the issues as `cause`. */
-export function validatorOf<T>({
-  '~standard': standard,
-}: StandardSchema<T, unknown>): (value: unknown) => T | Promise<T> {
+export function validatorOf<T>(schema: StandardSchema<T, unknown>): (value: unknown) => T | Promise<T> {
+  const standard = schema['~standard'];
   return (value) => {
     const result = adoptThenable(standard.validate(value));
-    return result instanceof Promise ? result.then(outputOf) : outputOf(result);
+    if (!(result instanceof Promise)) return outputOf(result);
+    return result.then(outputOf, (error: unknown) => {
+      throw isThrownSynchronously(schema, value, error) ? invalidRecord(error) : error;
+    });
   };
+}
+
+/**
+ * Zod turns every exception into a rejection, even a stack overflow, and a consumer would retry that forever. Its
+ * synchronous `safeParse` throws the same error only if the check has not waited for a service.
+ */
+function isThrownSynchronously(schema: object, value: unknown, rejection: unknown): boolean {
+  try {
+    (schema as { safeParse?(value: unknown): unknown }).safeParse?.(value);
+    return false;
+  } catch (error) {
+    return errorMessage(error) === errorMessage(rejection) && isInvalidRecord(error, 'thrown');
+  }
 }
 
 function outputOf<T>(result: Result<T>): T {
