@@ -108,6 +108,7 @@ describe('the REST client', () => {
     expect(await registry.getVersion('moved')).toMatchObject(identity);
     await Promise.all([registry.deleteConfig('moved'), registry.deleteMode('moved')]);
     expect(await settings()).toEqual([undefined, undefined]);
+    await expect(registry.setConfig('', { compatibility: 'NONE' })).rejects.toThrow('Invalid subject');
     expect(await registry.getConfig()).toMatchObject({ compatibility: 'BACKWARD' });
   });
 

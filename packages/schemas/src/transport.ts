@@ -159,6 +159,8 @@ async function authorizationOf(auth: NonNullable<SchemaRegistryOptions['auth']>,
 }
 
 function targetOf({ path, query = {} }: Request): string {
+  // Without its subject, a request would change the global settings.
+  if (path.includes('')) throw new TypeError('Invalid subject: expected a name, got an empty string');
   const segments = path.flatMap((segment) => (segment === undefined ? [] : `/${encodeURIComponent(segment)}`));
   const parameters = Object.entries(query).flatMap(([name, value]) =>
     value === undefined || value === false ? [] : `${name}=${encodeURIComponent(value)}`,

@@ -5,6 +5,10 @@ interface Node {
   readonly $ref?: string;
   readonly type?: string | readonly string[];
   readonly format?: string;
+  readonly const?: unknown;
+  readonly default?: unknown;
+  readonly enum?: readonly unknown[];
+  readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, Node>>;
   readonly additionalProperties?: Node;
   readonly items?: Node | Node[];
@@ -21,7 +25,7 @@ interface Node {
 export function convertIntegers(parsed: unknown, root: Node): unknown {
   function convert(value: unknown, schemas: readonly (Node | undefined)[]): unknown {
     if (value === null || typeof value === 'string' || typeof value === 'boolean' || schemas.length === 0) return value;
-    const nodes = alternativesOf(schemas, root);
+    const nodes = alternativesOf(schemas, root, value);
     if (typeof value === 'object') {
       const holder = value as Record<string, unknown>;
       for (const key of Object.keys(holder)) {
@@ -39,18 +43,39 @@ export function convertIntegers(parsed: unknown, root: Node): unknown {
   return convert(parsed, [root]);
 }
 
-/** Adds the schemas that combinators and local references lead to. */
-function alternativesOf(schemas: readonly (Node | undefined)[], root: Node): Node[] {
+/** Adds the schemas that combinators and local references lead to, and omits the branches for other objects. */
+function alternativesOf(schemas: readonly (Node | undefined)[], root: Node, value: unknown): Node[] {
   const nodes = new Set(schemas);
   // A Set iterator also visits the entries that are added during the loop.
   for (const node of nodes) {
     const { $ref, allOf = [], anyOf = [], oneOf = [] } = node ?? {};
-    for (const branch of [...allOf, ...anyOf, ...oneOf]) nodes.add(branch);
-    if ($ref?.startsWith('#') !== true) continue;
-    const keys = $ref.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
-    nodes.add(keys.slice(1).reduce((parent, key) => Reflect.get(Object(parent), key) as Node, root));
+    const branches = [...anyOf, ...oneOf];
+    const objects = branches.filter((branch) => resolve(branch, root).required !== undefined);
+    const others = objects.filter((branch) => !mayDescribe(resolve(branch, root), root, value));
+    // A validator can accept more than its output's schema describes, so a value that fits no branch keeps them all.
+    const omitted = new Set(others.length < objects.length ? others : []);
+    for (const branch of [...allOf, ...branches]) if (!omitted.has(branch)) nodes.add(branch);
+    if ($ref !== undefined) nodes.add(resolve(node as Node, root));
   }
   return [...nodes].filter((node) => node !== undefined);
+}
+
+/** Follows a local reference. */
+function resolve(node: Node, root: Node): Node {
+  if (node.$ref?.startsWith('#') !== true) return node;
+  const keys = node.$ref.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
+  return keys.slice(1).reduce<Node | undefined>((parent, key) => Reflect.get(Object(parent), key) as Node, root) ?? {};
+}
+
+/** Returns false if an object lacks a property that the branch requires, or has another branch's discriminator. */
+function mayDescribe({ required = [], properties = {} }: Node, root: Node, value: unknown): boolean {
+  const object = Object(value) as Record<string, unknown>;
+  return required.every((key) => {
+    const property = resolve(properties[key] ?? {}, root);
+    if (!Object.hasOwn(object, key)) return property.default !== undefined;
+    const allowed = property.const === undefined ? property.enum : [property.const];
+    return allowed?.includes(object[key]) ?? true;
+  });
 }
 
 function itemOf({ items, additionalItems }: Node, index: number): Node | undefined {

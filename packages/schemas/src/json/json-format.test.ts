@@ -1,3 +1,4 @@
+import { InvalidRecordError } from '@tidelog/client';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { jsonCodec, jsonFormat } from './json-format.ts';
@@ -51,4 +52,34 @@ test('JSON text is validated against the schema and its references, and is not r
     '{"id": 9223372036854775807}',
   );
   expect(() => codec.encode('{"id":"1"}')).toThrow('at #/id');
+});
+
+test('the producer rejects a value that a consumer would change', async () => {
+  const toCents = z.number().transform((dollars) => dollars * 100);
+  await expect(roundTrip(toCents.pipe(z.int()), 5)).rejects.toThrow('would read 500 as 50000');
+});
+
+test.each([
+  { kind: 'small', size: 1 },
+  { kind: 'large', size: 1n },
+  { unit: 'm', size: 1 },
+])('each branch of a union of objects has its own type of integer: %#', async (value) => {
+  const large = z.object({ kind: z.enum(['large', 'huge']), size: z.bigint() }).meta({ id: 'Large' });
+  const small = z.object({ kind: z.literal('small'), size: z.number() });
+  const union = z.union([small, large, z.object({ unit: z.string(), size: z.int() })]);
+  expect((await roundTrip(union, value))[1]).toStrictEqual(value);
+});
+
+test('an old record that lacks a property with a default still selects its branch', async () => {
+  const current = z.object({ id: z.bigint(), note: z.string().default('') }).nullable();
+  const decode = await jsonFormat(current, {}).decoderOf({ schemaType: 'JSON', schema: '{}' }, 1);
+  expect(decode(Buffer.from('{"id":1}'))).toEqual({ id: 1n, note: '' });
+});
+
+test.each([
+  ['overflows the stack', z.json(), '['.repeat(20_000) + ']'.repeat(20_000)],
+  ['makes a synchronous check throw', z.string().refine((text) => new URL(text).host !== ''), '"no URL"'],
+])('a payload that %s is invalid, and is not retried', async (_, validator: z.ZodType, text) => {
+  const decode = await jsonFormat(validator, {}).decoderOf({ schemaType: 'JSON', schema: '{}' }, 1);
+  await expect(decode(Buffer.from(text))).rejects.toThrow(InvalidRecordError);
 });

@@ -1,4 +1,5 @@
 /** JSON Schema: the typed format, and the codec for JSON text. */
+import { isDeepStrictEqual } from 'node:util';
 import { Validator, type Schema as JsonSchema, type SchemaDraft } from '@cfworker/json-schema';
 import { validatorOf, type StandardSchema } from '@tidelog/client/serde';
 import { andThen } from '../cache.ts';
@@ -46,8 +47,16 @@ export function jsonFormat<T, Input>(validator: JsonValidator<T, Input>, options
     encode: (value) =>
       andThen(validate(value), (output) => {
         const text = stringifyExactJson(output);
-        // The producer rejects a value that a consumer would reject.
-        return andThen(parse(text), () => Buffer.from(text));
+        // The producer rejects a value that a consumer would reject or change.
+        return andThen(parse(text), (read) => {
+          const again = stringifyExactJson(read);
+          if (again === text || isDeepStrictEqual(parseExactJson(again), parseExactJson(text)))
+            return Buffer.from(text);
+          throw new TypeError(
+            `A consumer would read ${text.slice(0, 200)} as ${again.slice(0, 200)}. The validator runs for writing and ` +
+              'for reading, so it must not change its own output',
+          );
+        });
       }),
     decoderOf: () => (payload) => parse(utf8.decode(payload)),
   };

@@ -4,9 +4,11 @@ import * as wkt from '@bufbuild/protobuf/wkt';
 
 const { FieldDescriptorProto_Type: FieldType, FileDescriptorSetSchema } = wkt;
 
-/** Links a file with its imports, each of which comes after its own imports. Changes the descriptors. */
-export function link(files: readonly wkt.FileDescriptorProto[]): FileRegistry {
-  const wellKnown = Object.values(wkt).filter((one) => (one as Partial<DescFile>).kind === 'file') as DescFile[];
+export const wellKnownFiles = (): DescFile[] =>
+  Object.values(wkt).filter((one) => (one as Partial<DescFile>).kind === 'file') as DescFile[];
+
+/** Links a file with its imports, each of which comes after its own imports. Changes the descriptors in `files`. */
+export function link(files: readonly wkt.FileDescriptorProto[], wellKnown: readonly DescFile[]): FileRegistry {
   const byName = new Map([...wellKnown.map(({ proto }) => proto), ...files].map((file) => [file.name, file]));
   const ordered = new Set<wkt.FileDescriptorProto>();
   const types = new Map<string, wkt.FieldDescriptorProto_Type>();

@@ -1,6 +1,12 @@
 /** The message indexes that precede a Protobuf payload. They are the path to its message type in the schema. */
-import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
-import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
+import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import {
+  FieldDescriptorProto_Label as Label,
+  FieldDescriptorProto_Type as Type,
+  type DescriptorProto,
+  type FieldDescriptorProto,
+  type FileDescriptorProto,
+} from '@bufbuild/protobuf/wkt';
 
 const maxDepth = 100;
 
@@ -33,28 +39,65 @@ export function splitPayload(file: FileDescriptorProto | undefined, payload: Buf
     const count = reader.sint32();
     if (count < 0 || count > maxDepth) throw new RangeError(`invalid index count ${count}`);
     const indexes = count === 0 ? [0] : Array.from({ length: count }, () => reader.sint32());
-    const names = file && namesAt(file.messageType, prefixOf(file), indexes);
-    if (names?.length === 0) throw new RangeError(`no message has the indexes ${indexes.join()}`);
-    return [names, payload.subarray(reader.pos)];
+    const bytes = payload.subarray(reader.pos);
+    if (file === undefined) return [undefined, bytes];
+    const candidates = messagesAt(file.messageType, prefixOf(file), indexes);
+    if (candidates.length === 0) throw new RangeError(`no message has the indexes ${indexes.join()}`);
+    const fitting = candidates.length === 1 ? [] : candidates.filter(({ message }) => declaresAll(message, bytes));
+    return [(fitting.length > 0 ? fitting : candidates).map(({ name }) => name), bytes];
   } catch (cause) {
     const text = 'invalid message indexes. The producer may omit them, as @kafkajs/confluent-schema-registry does';
     throw new Error(text, { cause });
   }
 }
 
+interface Candidate {
+  readonly name: string;
+  readonly message: DescriptorProto;
+}
+
 /**
- * An index is ambiguous among siblings that include map entries. Confluent's Python serializer counts the entries, its
- * Node serializer does not, and a registry may reorder them.
+ * An index is ambiguous among siblings that include map entries. Confluent's Python serializer counts the entries
+ * before the message, its Node serializer does not, and the registry may have moved them to the end.
  */
-function namesAt(siblings: readonly DescriptorProto[], prefix: string, [index = 0, ...rest]: number[]): string[] {
+function messagesAt(siblings: readonly DescriptorProto[], prefix: string, [index = 0, ...rest]: number[]): Candidate[] {
   const counted = siblings[index];
   if (counted === undefined) return [];
   const declared = siblings.filter((one) => !isMapEntry(one));
-  const others = declared.length < siblings.length ? [declared[index] ?? counted, ...declared] : [];
+  const others = declared.slice(Math.max(0, index - (siblings.length - declared.length)), index + 1).reverse();
   return [...new Set([counted, ...others])].flatMap((message) => {
     if (isMapEntry(message)) return [];
-    return rest.length === 0 ? prefix + message.name : namesAt(message.nestedType, `${prefix}${message.name}.`, rest);
+    const name = prefix + message.name;
+    return rest.length === 0 ? { name, message } : messagesAt(message.nestedType, `${name}.`, rest);
   });
+}
+
+/** Returns true if the message declares each field of the payload, with the wire type that it has there. */
+function declaresAll({ field: fields }: DescriptorProto, bytes: Buffer): boolean {
+  try {
+    for (const reader = new BinaryReader(bytes); reader.pos < reader.len;) {
+      const [number, wireType] = reader.tag();
+      if (!fields.some((field) => field.number === number && hasWireType(field, wireType))) return false;
+      reader.skip(wireType, number);
+    }
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+const fieldTypes: Partial<Record<WireType, readonly Type[]>> = {
+  [WireType.Varint]: [Type.INT32, Type.INT64, Type.UINT32, Type.UINT64, Type.SINT32, Type.SINT64, Type.BOOL, Type.ENUM],
+  [WireType.Bit32]: [Type.FLOAT, Type.FIXED32, Type.SFIXED32],
+  [WireType.Bit64]: [Type.DOUBLE, Type.FIXED64, Type.SFIXED64],
+  [WireType.LengthDelimited]: [Type.STRING, Type.BYTES, Type.MESSAGE],
+  [WireType.StartGroup]: [Type.GROUP, Type.MESSAGE],
+};
+
+function hasWireType(field: FieldDescriptorProto, wireType: WireType): boolean {
+  const isPacked = field.label === Label.REPEATED && wireType === WireType.LengthDelimited;
+  // Confluent's descriptors can lack the type of a field that has a type name.
+  return isPacked || !Object.hasOwn(field, 'type') || fieldTypes[wireType]?.includes(field.type) === true;
 }
 
 export const isMapEntry = ({ options }: DescriptorProto): boolean => options?.mapEntry === true;

@@ -1,9 +1,15 @@
 import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { FieldDescriptorProto_Type, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
 import { expect, test } from 'vitest';
-import { file_payment } from '../testdata/payment_pb.ts';
+import { RegistryClient } from '../registry-client.ts';
+import { file_payment, PaymentSchema } from '../testdata/payment_pb.ts';
 import { splitPayload } from './message-indexes.ts';
-import { protobufCodec } from './protobuf-format.ts';
+import { protobufCodec, protobufFormat } from './protobuf-format.ts';
+
+type File = MessageInitShape<typeof FileDescriptorProtoSchema>;
+
+const serialize = (file: File): string =>
+  Buffer.from(toBinary(FileDescriptorProtoSchema, create(FileDescriptorProtoSchema, file))).toString('base64');
 
 function roundTrip(schema: string, text: string): string {
   const codec = protobufCodec(schema, [], undefined);
@@ -22,13 +28,12 @@ test("a descriptor from Confluent's registry works, although its type names are 
 
 test('a value of a type that only the registry has stays encoded', () => {
   const price = { name: 'price', number: 1, type: FieldDescriptorProto_Type.MESSAGE, typeName: '.google.type.Money' };
-  const file: MessageInitShape<typeof FileDescriptorProtoSchema> = {
+  const file: File = {
     syntax: 'proto3',
     dependency: ['google/type/money.proto'],
     messageType: [{ name: 'A', field: [price] }],
   };
-  const bytes = toBinary(FileDescriptorProtoSchema, create(FileDescriptorProtoSchema, file));
-  expect(roundTrip(Buffer.from(bytes).toString('base64'), '{"price":"EAU="}')).toBe('{"price":"EAU="}');
+  expect(roundTrip(serialize(file), '{"price":"EAU="}')).toBe('{"price":"EAU="}');
 });
 
 test.each([
@@ -41,3 +46,41 @@ test.each([
 test('a payload without message indexes is reported with the likely cause', () => {
   expect(() => splitPayload(file_payment.proto, Buffer.from([8, 1]))).toThrow('@kafkajs/confluent-schema-registry');
 });
+
+const { INT32, STRING, MESSAGE } = FieldDescriptorProto_Type;
+const siblings = {
+  A: { name: 'A', field: [{ name: 'a', number: 1, type: INT32 }] },
+  B: { name: 'B', field: [{ name: 'b', number: 1, type: STRING }] },
+  E: { name: 'E', options: { mapEntry: true } },
+};
+
+test.each([
+  ['ABE', 0, [], ['M.A']],
+  ['ABE', 1, [10, 0], ['M.B']],
+  ['ABE', 1, [8, 1], ['M.A']],
+  ['EAB', 1, [8, 1], ['M.A']],
+  ['EAB', 1, [10, 0], ['M.B']],
+  ['EAB', 1, [], ['M.A', 'M.B']],
+  ['EAB', 2, [], ['M.B']],
+])('among the siblings %s with the map entry E, index %i and the fields %j mean %j', (order, index, bytes, names) => {
+  const nestedType = order.split('').map((name) => siblings[name as 'A']);
+  const file = create(FileDescriptorProtoSchema, { messageType: [{ name: 'M', nestedType }] });
+  expect(splitPayload(file, Buffer.from([4, 0, 2 * index, ...bytes]))[0]).toEqual(names);
+});
+
+test('a record with an Any of an unknown type is valid, and the Any stays encoded', () => {
+  const field = [{ name: 'any', number: 1, type: MESSAGE, typeName: '.google.protobuf.Any' }];
+  const file = { syntax: 'proto3', dependency: ['google/protobuf/any.proto'], messageType: [{ name: 'A', field }] };
+  const any = Buffer.from('\n\x03x/y');
+  expect(protobufCodec(serialize(file), [], undefined).decode(Buffer.from([0, 10, any.length, ...any]))).toBe(
+    `{"any":"${any.toString('base64')}"}`,
+  );
+});
+
+test.each([{ paidAt: new Date() }, { fees: new Map([['a', 1n]]) }])(
+  'a Date or Map is not written as empty',
+  (value) => {
+    const format = protobufFormat(new RegistryClient('http://unused'), PaymentSchema, {});
+    expect(() => format.encode(value)).toThrow(/Invalid (paidAt|fees)/);
+  },
+);

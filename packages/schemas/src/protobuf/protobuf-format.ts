@@ -8,6 +8,7 @@ import {
   toJsonString,
   type DescFile,
   type DescMessage,
+  type FileRegistry,
   type JsonValue,
 } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema, type DescriptorProto, type FileDescriptorProto } from '@bufbuild/protobuf/wkt';
@@ -16,7 +17,7 @@ import type { NamedSchema, RegistryClient } from '../registry-client.ts';
 import type { Schema, SchemaReference } from '../resources.ts';
 import type { Format, SerdeOptions } from '../typed-serde.ts';
 import type { ProtobufSchema } from './inference.ts';
-import { link } from './link.ts';
+import { link, wellKnownFiles } from './link.ts';
 import { encodeIndexes, indexesByName, isMapEntry, splitPayload } from './message-indexes.ts';
 
 /** The imports that every registry has built in. */
@@ -35,6 +36,7 @@ export function protobufFormat(
     content: () => schemaOf(type.file, new Map(options.references?.map((one) => [one.name, one]))),
     encode(value) {
       const { $typeName = type.typeName } = Object(value) as { $typeName?: string };
+      checkPlain(value, type.name);
       if (typeof value === 'object' && value !== null && $typeName === type.typeName)
         return Buffer.concat([indexes, toBinary(type, create(type, value as never))]);
       const actual = $typeName === type.typeName ? String(value) : $typeName;
@@ -67,6 +69,18 @@ export function protobufFormat(
   }
 }
 
+/** protobuf-es reads only properties, so it would write a Date as 1970, and a Map or a Set as empty. */
+function checkPlain(value: unknown, name: string): void {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return;
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (tag === 'Date' || tag === 'Map' || tag === 'Set') {
+    const fix = tag === 'Date' ? '. Convert it with timestampFromDate' : '';
+    throw new TypeError(`Invalid ${name}: expected a message, a plain object or an array, got a ${tag}${fix}`);
+  }
+  if (Array.isArray(value)) for (const item of value) checkPlain(item, name);
+  else for (const key of Object.keys(value)) checkPlain(Reflect.get(value, key), key);
+}
+
 /** Moves map entries behind the declared messages. Only then do the descriptor and its text have the same indexes. */
 function descriptorOf(file: DescFile): FileDescriptorProto {
   const sort = ({ nestedType }: DescriptorProto): void =>
@@ -82,13 +96,16 @@ function parseDescriptor(schema: string): FileDescriptorProto | undefined {
 }
 
 export function protobufCodec(schema: string, imports: readonly NamedSchema[], message: string | undefined) {
-  const files = [...imports, { name: '', schema }].map(({ name, schema }) => {
-    const file = parseDescriptor(schema);
-    if (file === undefined) throw new Error('The registry does not support format=serialized for Protobuf schemas');
-    return Object.assign(file, { name });
-  });
+  const parseFiles = () =>
+    [...imports, { name: '', schema }].map(({ name, schema }) => {
+      const file = parseDescriptor(schema);
+      if (file === undefined) throw new Error('The registry does not support format=serialized for Protobuf schemas');
+      return Object.assign(file, { name });
+    });
+  const files = parseFiles();
   const root = files.at(-1) as FileDescriptorProto;
-  const registry = link(files);
+  const registry = link(files, wellKnownFiles());
+  let withoutWellKnown: FileRegistry | undefined;
   const declared = indexesByName(root);
   const names = [...declared.keys()];
   const name = names.find((one) => message === undefined || one === message || one === `${root.package}.${message}`);
@@ -102,7 +119,14 @@ export function protobufCodec(schema: string, imports: readonly NamedSchema[], m
     decode(payload: Buffer): string {
       const [[typeName = ''] = [], bytes] = splitPayload(root, payload);
       const type = registry.getMessage(typeName) as DescMessage;
-      return toJsonString(type, fromBinary(type, bytes), { registry, alwaysEmitImplicit: true });
+      const value = fromBinary(type, bytes);
+      try {
+        return toJsonString(type, value, { registry, alwaysEmitImplicit: true });
+      } catch {
+        // The record is valid, but ProtoJSON has no form for one of its well-known values, such as an unknown Any.
+        const encoded = (withoutWellKnown ??= link(parseFiles(), [])).getMessage(typeName) as DescMessage;
+        return toJsonString(encoded, fromBinary(encoded, bytes), { alwaysEmitImplicit: true });
+      }
     },
   };
 }
