@@ -126,8 +126,11 @@ interface Selection {
 }
 
 interface RecordSource {
-  /** Ends after `close`. The caller runs `onPrinted` once it has written the messages. */
-  batches(): AsyncIterable<{ readonly messages: readonly DecodedMessage[]; readonly onPrinted?: () => void }>;
+  /** Ends after `close`. The caller runs `onPrinted` once it has written or skipped the messages. */
+  batches(): AsyncIterable<{
+    readonly messages: readonly DecodedMessage[];
+    readonly onPrinted?: (isSkipped: boolean) => void;
+  }>;
   close(): Promise<void>;
 }
 
@@ -147,7 +150,12 @@ function shareSource(
   });
   return {
     async *batches() {
-      for await (const message of consumer) yield { messages: [message], onPrinted: () => void message[outcome]() };
+      for await (const message of consumer) {
+        // Accepting a skipped record would keep it out of the group's dead-letter topic.
+        const onPrinted = (isSkipped: boolean) =>
+          void message[isSkipped && outcome === 'accept' ? 'reject' : outcome]();
+        yield { messages: [message], onPrinted };
+      }
     },
     close: () => consumer.close(),
   };
@@ -198,6 +206,8 @@ async function printRecords(
   let left = limit;
   const stop = (): void => void source.close();
   using _ = onStopSignal(stop);
+  void decoder.failure.then(stop);
+  void decoder.failure.then((error) => printFailures([error]));
   let isPrinting = false;
   // Time spent waiting for a slow pipe reader does not count toward the timeout.
   const onIdle = (): void => {
@@ -211,12 +221,16 @@ async function printRecords(
   for await (const { messages, onPrinted } of source.batches()) {
     clearTimeout(notice);
     isPrinting = true;
+    let isSkipped = false;
     try {
-      for (const message of messages) if (decoder.check(message)) output.text(print(message));
+      for (const message of messages) {
+        if (decoder.check(message)) output.text(print(message));
+        else isSkipped = true;
+      }
     } finally {
       await output.flush({ all: true });
     }
-    onPrinted?.();
+    onPrinted?.(isSkipped);
     isPrinting = false;
     idleTimer?.refresh();
     left -= messages.length;

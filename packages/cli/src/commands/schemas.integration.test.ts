@@ -5,7 +5,8 @@ import { createServer, request as forward, type IncomingMessage } from 'node:htt
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errorMessage } from '@tidelog/core';
+import { Kafka } from '@tidelog/client';
+import { errorMessage, silentLogger } from '@tidelog/core';
 import { SchemaRegistry, type Schema } from '@tidelog/schemas';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import type { Command } from 'commander';
@@ -186,6 +187,24 @@ describe('produce and consume', () => {
     const stopped = await run('consume mixed --exit --value-schema');
     expect(stopped).toMatchObject({ code: 1, stdout: '1\n', stderr: expect.stringContaining('offset 1 of mixed-0') });
     expect(await output('consume mixed --exit --value-schema --skip-message-on-error')).toBe('1\n3\n');
+    expect(await run('consume mixed --exit --value-schema --group stopped')).toMatchObject({ code: 1 });
+    expect(await output('consume mixed --exit --group stopped --format %o')).toMatch(/12$/);
+  });
+
+  test('in a share group, denied access uses up no delivery, and a skipped record is rejected', async () => {
+    await registry.register('shared-value', { schemaType: 'AVRO', schema: '"int"' });
+    for (const values of ['1 --value-schema', 'plain']) await output(`produce shared ${values}`);
+    await using kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
+    await kafka.admin.createTopics({
+      'dlq.shared': { partitions: 1, config: { 'errors.deadletterqueue.group.enable': true } },
+    });
+    const config = { 'share.auto.offset.reset': 'earliest', 'errors.deadletterqueue.topic.name': 'dlq.shared' };
+    await kafka.admin.alterConfig({ group: 'shared' }, config);
+    const line = 'consume shared --share-group shared --value-schema --skip-message-on-error -n 2 --format %s#%d';
+    using denying = await proxy(cluster.schemaRegistryUrl, () => 403);
+    expect(await run(line, denying.url)).toMatchObject({ code: 1, stdout: '' });
+    expect(await output(line)).toBe('1#1');
+    expect(await output('consume dlq.shared -n 1 --format %o')).toBe('0');
   });
 
   test('consume waits for an unavailable registry, and never reports success without the records', async () => {
@@ -197,7 +216,9 @@ describe('produce and consume', () => {
     // The registry client makes five attempts, so the sixth request is the consumer's retry.
     let requests = 0;
     using flaky = await proxy(cluster.schemaRegistryUrl, () => (++requests <= 5 ? 503 : undefined));
-    expect(await run(line, flaky.url)).toMatchObject({ code: 0, stdout: '1\n2\n' });
+    const waited = await run(line, flaky.url);
+    expect(waited).toMatchObject({ code: 0, stdout: '1\n2\n', stderr: expect.stringContaining('retrying') });
+    expect(waited.stderr).not.toContain('InvalidRecordError');
     using down = await proxy(cluster.schemaRegistryUrl, () => 503);
     let result = { code: 0 };
     // On a busy machine the timeout can expire before the first record, so retry with a longer one.
@@ -293,6 +314,14 @@ describe('copy', () => {
       'subject clash-locked is in READONLY mode in the target',
     ]);
     expect(await contents(target, 'clash')).toEqual(before);
+  });
+
+  test('copy does not bind a reference to another schema that the target has under an excluded subject', async () => {
+    await put(registry, 'excluded', record('Cash', { cents: 'long' }), { id: 800, version: 1 });
+    await put(target, 'excluded', record('Cash', { dollars: 'long' }), { id: 800, version: 1 });
+    const references = [{ name: 'Cash', subject: 'excluded', version: 1 }];
+    await registry.register('bound', { ...record('Bound', { cash: 'Cash' }), references });
+    expect(await run(copy('bound'))).toMatchObject({ code: 1, stderr: expect.stringContaining('does not include') });
   });
 
   test('copy restores the modes after a failure, after Ctrl-C, and in the run after it was killed', async () => {

@@ -75,18 +75,19 @@ export async function recordEncoder(name: string, flags: RecordSchemaFlags) {
   };
 }
 
-type Decoded = Buffer | null | Error;
+type Decoded = Buffer | null | InvalidRecordError;
 export type DecodedMessage = Message<Decoded, Decoded>;
 
 /**
- * Decodes inside the consumer, which retries a record for as long as the registry is unavailable. Any other error takes
- * the place of the key or value, so that the command reports it after printing the preceding records.
+ * Decodes inside the consumer, which retries a record for as long as the registry is unavailable. The error of an
+ * invalid record takes the place of the key or value, so that the command reports it after the preceding records.
  */
 export class RecordDecoder {
   readonly #serdes: ReadonlyMap<Part, Serde<string>>;
   readonly #skipsInvalid: boolean;
   /** The serde contexts, one per partition and part, whose current record is waiting for its schema. */
   readonly #waiting = new Set<object>();
+  readonly #failure = Promise.withResolvers<Error>();
 
   static async create(flags: RecordSchemaFlags): Promise<RecordDecoder> {
     return new RecordDecoder(await serdesOf(flags), flags.skipMessageOnError === true);
@@ -101,6 +102,14 @@ export class RecordDecoder {
     return this.#waiting.size > 0;
   }
 
+  /**
+   * Resolves with the first error that is neither an outage nor the record's fault, such as denied access. The consumer
+   * does not deliver that record, so it uses up no delivery in a share group.
+   */
+  get failure(): Promise<Error> {
+    return this.#failure.promise;
+  }
+
   /** Returns the topic for the consumer to subscribe to. */
   topic(name: string) {
     const serdes = [...this.#serdes].map(([part, serde]) => [part, this.#wrap(serde)] as const);
@@ -112,7 +121,6 @@ export class RecordDecoder {
     const cause = message.key instanceof Error ? message.key : message.value;
     if (!(cause instanceof Error)) return true;
     const failure = `offset ${message.offset} of ${message.topic}-${message.partition}: ${cause.message}`;
-    if (!(cause instanceof InvalidRecordError)) throw new Error(`cannot decode ${failure}`, { cause });
     if (!this.#skipsInvalid) throw new Error(`invalid record at ${failure}. --skip-message-on-error skips it`);
     console.error(`Skipped ${failure}`);
     return false;
@@ -127,8 +135,12 @@ export class RecordDecoder {
         try {
           decoded = bytes && Buffer.from(await serde.deserialize(bytes, context));
         } catch (error) {
-          if ((error as SchemaRegistryError).retriable) throw error;
-          decoded = error as Error;
+          if (!(error instanceof InvalidRecordError)) {
+            const text = `cannot decode a ${context.part} of topic ${context.topic}: ${errorMessage(error)}`;
+            if (!(error as SchemaRegistryError).retriable) this.#failure.resolve(new Error(text));
+            throw error;
+          }
+          decoded = error;
         }
         this.#waiting.delete(context);
         return decoded;

@@ -48,7 +48,8 @@ export function planCopy(source: Contents, target: Target): CopyPlan {
     const { subject, id, deleted, references = [] } = version;
     const name = nameOf(version);
     const [existing, known] = [targetByName.get(name), target.schemas.get(id)];
-    const missing = references.map(nameOf).filter((one) => !sourceByName.has(one) && !targetByName.has(one));
+    // The target's version of an excluded subject does not count, because it may be another schema.
+    const missing = references.map(nameOf).filter((one) => !sourceByName.has(one));
     const isDeleting = deleted && existing?.deleted !== true;
     const problems = [
       existing !== undefined && existing.id !== id && `its ID is ${id} in the source and ${existing.id} in the target`,
