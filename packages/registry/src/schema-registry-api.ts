@@ -110,7 +110,7 @@ export class SchemaRegistryApi {
     try {
       return await this.#execute(route, context, ticket, writer);
     } catch (error) {
-      if (!(error instanceof RegistryError && error.assertsAbsence)) throw error;
+      if (!(error instanceof RegistryError && error.assertsAbsence) || raw.skipsConfirmation) throw error;
       await this.#log.confirm();
       return await this.#execute(route, context, ticket, writer);
     }

@@ -9,6 +9,8 @@ import { openAdmin, type AdminOptions } from './admin-endpoint.ts';
 let cluster: TestCluster;
 let kafka: Kafka;
 let address: string;
+/** What the console showed before the first registration, and the topics that existed after that. */
+let whileEmpty: unknown[];
 let ids: { price: number; order: number; secret: number };
 
 const pollOptions = { timeout: 60_000, interval: 10 };
@@ -61,6 +63,9 @@ beforeAll(async () => {
   const sasl = { mechanism: 'PLAIN', username: 'admin', password: 'pw' } as const;
   kafka = new Kafka({ brokers: cluster.bootstrap, sasl, logger: silentLogger });
   await kafka.admin.createAcls([acl('READ', 'orders'), acl('DESCRIBE', 'shop/price')]);
+  await vi.waitFor(async () => expect(await get('admin', '/topics')).toEqual([]), pollOptions);
+  const shown = [await get('admin', '/subjects'), await get('admin', '/subjects?id=1')];
+  whileEmpty = [...shown, await get('admin', '/topics/__schema_registry')];
   await write('PUT', '/config/orders-value', { compatibility: 'NONE' });
   await register('orders-value', '"int"');
   ids = {
@@ -106,6 +111,14 @@ test("decodes records with each user's permissions, even after another user has 
   expect(await valuesFor('admin')).toEqual([order, secret, unknown]);
 });
 
+test('browsing neither creates the topic of the registry nor appends to it', async () => {
+  expect(whileEmpty).toMatchObject([{ subjects: [] }, { status: 404 }, { status: 404 }]);
+  const endOffsets = () => kafka.admin.listOffsets({ __schema_registry: { 0: 'latest' } });
+  const before = await endOffsets();
+  await valuesFor('admin');
+  expect(await endOffsets()).toEqual(before);
+});
+
 test('a live stream stops decoding a schema when the permission for it is revoked', async () => {
   await kafka.admin.createAcls([acl('READ', 'live'), acl('DESCRIBE', 'secret')]);
   await kafka.admin.createTopics({ live: { partitions: 1 } });
@@ -123,6 +136,11 @@ test('a live stream stops decoding a schema when the permission for it is revoke
   await kafka.admin.deleteAcls(acl('DESCRIBE', 'secret'));
   await expect.poll(() => get('alice', '/subjects/secret-value'), pollOptions).toMatchObject({ status: 403 });
   expect(await next()).toContain('is denied');
+});
+
+test('a record is still decoded after its schema and its reference are soft deleted', async () => {
+  for (const subject of ['orders-value', 'shop%2Fprice']) await write('DELETE', `/subjects/${subject}`, {});
+  expect((await valuesFor('admin'))[0]).toBe('{"price":{"cents":5}}');
 });
 
 test('lists 50 subjects and counts the others', async () => {

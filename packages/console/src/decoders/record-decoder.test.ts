@@ -13,7 +13,7 @@ const order = { type: 'record', name: 'shop.Order', fields: [{ name: 'price', ty
 const references = [{ name: 'shop.Price', subject: 'shop/price', version: 2 }];
 const responses: Readonly<Record<string, object>> = {
   '/base/schemas/ids/1': { schema: JSON.stringify(order), references },
-  '/base/subjects/shop%2Fprice/versions/2': { schema: JSON.stringify(price), references },
+  '/base/subjects/shop%2Fprice/versions/2?deleted=true': { schema: JSON.stringify(price), references },
   '/base/schemas/ids/2': { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message M { int32 id = 1; }' },
   '/base/schemas/ids/3': { schemaType: 'JSON', schema: '{}' },
   '/base/schemas/ids/4': { schemaType: 'PROTOBUF', schema: 'message {' },

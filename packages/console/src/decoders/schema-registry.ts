@@ -135,7 +135,7 @@ export class SchemaRegistry {
     for (const { subject, version } of references ?? []) {
       // URL parsing would resolve the subjects "." and ".." to other paths.
       if (/^\.{0,2}$/.test(subject) || !Number.isInteger(version)) throw rejection(422, 'it has an invalid reference');
-      const path = `subjects/${encodeURIComponent(subject)}/versions/${version}`;
+      const path = `subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`;
       if (download.seen.has(path)) continue;
       if (download.seen.add(path).size > maxReferences) {
         throw rejection(422, `it has more than ${maxReferences} references`);

@@ -51,9 +51,7 @@ export function startConsole(
     maxMemoryBytes: () => settings.current['admin.max.memory.bytes'],
     security,
     schemaRegistry: config.schemaRegistry,
-    builtInRegistry:
-      registry &&
-      ((url: string, context: AuthorizationContext) => registry.handle({ method: 'GET', url, body: '' }, context)),
+    builtInRegistry: registry && ((url: string, context: AuthorizationContext) => registry.browse(url, context)),
     idleIntervalMs: settings.current['admin.chart.idle.interval.ms'],
   };
   const address = isWildcard ? '127.0.0.1' : host.includes(':') ? `[${host}]` : host;

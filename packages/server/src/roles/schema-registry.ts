@@ -54,7 +54,7 @@ export class SchemaRegistryRole {
 
   /** Serves a request of the REST API with the ACLs of an authenticated principal. */
   async handle(
-    request: Pick<RegistryRequest, 'method' | 'url' | 'body'>,
+    request: Pick<RegistryRequest, 'method' | 'url' | 'body' | 'skipsConfirmation'>,
     context: AuthorizationContext,
   ): Promise<RegistryResponse> {
     const { authorizer } = this.#parts;
@@ -74,6 +74,14 @@ export class SchemaRegistryRole {
         altersCluster: () => authorizer.authorize(context, 'ALTER', clusterResource),
       },
     });
+  }
+
+  /** Serves a GET request of the console. It writes nothing, because any binary record can resemble a schema ID. */
+  async browse(url: string, context: AuthorizationContext): Promise<RegistryResponse> {
+    if (this.#parts.loader.image.topics.get(schemaRegistryTopic) !== undefined)
+      return await this.handle({ method: 'GET', url, body: '', skipsConfirmation: true }, context);
+    if (url === '/subjects') return { status: 200, body: '[]' };
+    return { status: 404, body: JSON.stringify({ message: 'not found, because the schema registry is empty' }) };
   }
 
   #load(): Promise<Loaded> {
