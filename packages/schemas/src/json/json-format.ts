@@ -53,8 +53,8 @@ export function jsonFormat<T, Input>(validator: JsonValidator<T, Input>, options
           if (again === text || isDeepStrictEqual(parseExactJson(again), parseExactJson(text)))
             return Buffer.from(text);
           throw new TypeError(
-            `A consumer would read ${text.slice(0, 200)} as ${again.slice(0, 200)}. The validator runs for writing and ` +
-              'for reading, so it must not change its own output',
+            `A consumer would read ${text.slice(0, 200)} as ${again.slice(0, 200)}. ` +
+              'The validator runs for writing and for reading, so it must not change its own output',
           );
         });
       }),
