@@ -10,7 +10,7 @@
  */
 import { zeroUuid, type Logger } from '@tidelog/core';
 import type { LogStore, PartitionLog } from '@tidelog/log';
-import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
+import { DirectoryId, schemaRegistryTopic, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { isUnhealthyDirectoryId, type DirectoryAssignments } from './directory-assignments.ts';
 import type { TopicSettings } from './replication-deps.ts';
 
@@ -155,15 +155,17 @@ export class ReplicaLogs {
         assignedPartition !== undefined &&
         replicas.includes(nodeId) &&
         (!hasCopy || this.#isOutdated(log, offset, assignedPartition));
+      // An only replica starts again at once. The registry's must win an unclean election, which skips the lost IDs.
+      const isReported = replicas.length > 1 || topic === schemaRegistryTopic;
       // Remember the loss until the controller has recorded it.
-      if (!isLost || replicas.length === 1) store.logDirs.forgetLostLog({ topic, partition });
+      if (!isLost || !isReported) store.logDirs.forgetLostLog({ topic, partition });
       if (!isLost) continue;
       const effect = replicas.length > 1 ? 'it will be replicated again' : 'the partition has no other replica';
       logger.error(
         { topic, partition },
         `the log of ${topic}-${partition} was lost while the broker was down; ${effect}`,
       );
-      if (replicas.length === 1) continue;
+      if (!isReported) continue;
       this.#lost.add(`${topicId}:${partition}`);
       if (hasCopy) this.#markStray(log, 'the log is an outdated copy of a lost log');
     }

@@ -2,7 +2,7 @@ import { emptyMetadataImage, schemaRegistryTopic, schemaRegistryTopicConfigs } f
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { CoreHarness, type NewTopic } from '../testing/core-harness.ts';
-import { raiseSchemaIdFloor } from './schema-registry-rules.ts';
+import { raiseSchemaIdFloor, withSchemaIdFloor } from './schema-registry-rules.ts';
 
 const configsWith = (key: string, value: string) => ({ configs: { ...schemaRegistryTopicConfigs, [key]: value } });
 
@@ -24,6 +24,22 @@ test.each<Partial<NewTopic>>([
 });
 
 const start = Date.UTC(2027, 0, 1);
+
+test('each unclean election raises the floor, even if the previous leader had not finished its recovery', () => {
+  const harness = new CoreHarness();
+  harness.bringUp([1]);
+  harness.createTopic(schemaRegistryTopic, { configs: schemaRegistryTopicConfigs, replicationFactor: 1 });
+  const apply = harness.apply.bind(harness);
+  harness.apply = (records) => apply(withSchemaIdFloor(harness.state.image, records, start));
+  const floorAfterCrash = (): number => {
+    harness.expireSessions(1);
+    harness.bringUp([1]);
+    return harness.state.image.schemaIdFloor;
+  };
+  const first = floorAfterCrash();
+  expect(first).toBeGreaterThan(0);
+  expect(floorAfterCrash()).toBe(first + 10_000);
+});
 
 function floorAfter(schemaIdFloor: number, ms: number, rollback?: Parameters<typeof raiseSchemaIdFloor>[2]): number {
   const record = raiseSchemaIdFloor({ ...emptyMetadataImage, schemaIdFloor }, start + ms, rollback);

@@ -1,6 +1,8 @@
 /** Protects the schema registry's topic, and keeps schema IDs unique when that topic may have lost records. */
 import { overrideOf, type ConfigTexts } from '@tidelog/config';
+import { must } from '@tidelog/core';
 import {
+  changedPartition,
   LeaderRecoveryState,
   schemaRegistryTopic,
   schemaRegistryTopicConfigs,
@@ -8,6 +10,7 @@ import {
   type MetadataRecord,
 } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
+import { noLeader } from './partition-change.ts';
 import { rejection, type MaybeRejection } from './rejection.ts';
 
 /** Checks the overrides and the partition count that a topic would have. Other topics always pass. */
@@ -59,10 +62,12 @@ export function withSchemaIdFloor(
   records: readonly MetadataRecord[],
   wallNow: number,
 ): readonly MetadataRecord[] {
-  const topicId = image.topics.get(schemaRegistryTopic)?.id;
-  const isUnclean = (record: MetadataRecord): boolean =>
-    record.type === 'partitionChange' &&
-    record.topicId === topicId &&
-    record.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+  const topic = image.topics.get(schemaRegistryTopic);
+  // A record omits an unchanged state. A leader accepts writes while it is recovering, so its successor can lose them.
+  const isUnclean = (record: MetadataRecord): boolean => {
+    if (record.type !== 'partitionChange' || record.topicId !== topic?.id) return false;
+    const { leader, leaderRecoveryState } = changedPartition(must(topic.partitions.get(0)), record);
+    return leader !== noLeader && leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+  };
   return records.some(isUnclean) ? [...records, raiseSchemaIdFloor(image, wallNow)] : records;
 }

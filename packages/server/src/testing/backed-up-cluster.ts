@@ -26,6 +26,7 @@ import { freePorts, type LogLine } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
 import { expect } from 'vitest';
 import { nodeConfigOf } from '../config/node-config.ts';
+import { recoverQuorum } from '../recovery/quorum-recovery.ts';
 import { findStrays } from '../recovery/stray-adoption.ts';
 import { restoreCluster, type RestoreOptions, type RestoreReport } from '../restore/restore-cluster.ts';
 import type { TidelogNode } from '../tidelog-node.ts';
@@ -155,6 +156,13 @@ export class BackedUpCluster implements AsyncDisposable {
       promotes: true,
       ...options,
     });
+  }
+
+  /** Runs `tidelog quorum recover --restored` on node 1. */
+  async recoverQuorum(): Promise<void> {
+    const world = { ...createNodeWorld(), disk: this.disk(1) };
+    const config = nodeConfigOf(toProperties(this.#settingsOf(1)));
+    await recoverQuorum({ world, config, keptVoters: [], isRestored: true });
   }
 
   /** Waits until every running node owns the prefix and knows of a consistent checkpoint that began after this call. */
