@@ -1,6 +1,7 @@
-import { SeededRandom, sleep } from '@tidelog/core';
+import { SeededRandom, silentLogger, sleep } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { MemoryTopic } from './testing/memory-store.ts';
+import { RegistryLog } from './registry-log.ts';
+import { MemoryStore, MemoryTopic } from './testing/memory-store.ts';
 import { record, startRegistry, TestWorld, type TestRegistry } from './testing/test-registry.ts';
 
 const unavailable = { error_code: 50301, message: expect.any(String) };
@@ -228,4 +229,15 @@ test.each([1, 2, 3])('an ID never refers to two schemas (Confluent #858, #2961),
     expect(await call('GET /schemas?deleted=true')).toEqual(all);
     expect(api.stats().bytes).toBe(fresh.api.stats().bytes);
   }
+});
+
+test("a slow decision is not starved by another broker's confirmations", async () => {
+  const [topic, world] = [new MemoryTopic(), new TestWorld()];
+  const start = (): RegistryLog => new RegistryLog(new MemoryStore(topic), world, silentLogger);
+  const [writer, other] = [start(), start()];
+  const written = writer.write({ principal: 'User:a', bytes: 0 }, async () => {
+    await other.confirm();
+    return { result: 'written', records: [{ key: '["test"]', value: null }] };
+  });
+  expect(await written).toBe('written');
 });

@@ -1,5 +1,5 @@
 import { backoffMs, errorMessage, sleep, TokenBucket, type Logger, type Millis, type World } from '@tidelog/core';
-import { change, encodeRecord } from './core/records.ts';
+import { change, encodeKey, encodeRecord } from './core/records.ts';
 import { fail } from './core/registry-error.ts';
 import { RegistryState } from './core/registry-state.ts';
 import { FairQueue, type Ticket } from './fair-queue.ts';
@@ -10,6 +10,7 @@ export type RegistryWorld = Pick<World, 'clock' | 'timers' | 'random'>;
 const writeTimeoutMs: Millis = 15_000;
 const backoff = { baseMs: 2, maxMs: 200 };
 const confirmationsPerSecond = 20;
+const commitKey = encodeKey(['commit']);
 
 /** The records to append and the result once they are committed. Without `records`, there is nothing to append. */
 export interface Proposal<Result> {
@@ -35,6 +36,8 @@ export class RegistryLog {
   /** The latest append of the running write. */
   #doubt: Doubt | undefined;
   #appliedRecords = 0;
+  /** The applied records other than commit records. */
+  #appliedChanges = 0;
   #conflicts = 0;
   #isClosed = false;
 
@@ -44,6 +47,7 @@ export class RegistryLog {
     this.#confirmationRate = new TokenBucket({ burstMs: 1000, initialCreditMs: 1000 }, world.clock.monotonic());
     store.subscribe((record) => {
       this.#appliedRecords++;
+      if (record.key !== commitKey) this.#appliedChanges++;
       try {
         this.state.apply(record);
       } catch (err) {
@@ -109,6 +113,7 @@ export class RegistryLog {
     /** The results of the appends at `#doubt.offset` that may have been committed, by token. */
     const unresolved = new Map<string | undefined, Result>();
     let problem = 'other writes took too long';
+    let decided: { readonly inputs: string; readonly proposal: PromiseSettledResult<Proposal<Result>> } | undefined;
     for (let attempt = 0; clock.monotonic() < deadline && !this.#isClosed; attempt++) {
       if (attempt > 0) await sleep(this.#world, backoffMs(attempt, backoff, random));
       const offset = await this.sync().catch((error: unknown) => void (problem = errorMessage(error)));
@@ -121,7 +126,10 @@ export class RegistryLog {
         else if (offset !== this.#doubt?.offset) break;
       }
       const [applied, minNextId] = [this.#appliedRecords, this.#store.minNextId()];
-      const [proposal] = await Promise.allSettled([propose()]);
+      // A decision stays valid across confirmations. Otherwise a stream of 404s would starve every slow one.
+      const inputs = [this.#appliedChanges, minNextId, this.minNextId()].join();
+      if (decided?.inputs !== inputs) decided = { inputs, proposal: (await Promise.allSettled([propose()]))[0] };
+      const { proposal } = decided;
       // The records that arrived meanwhile may have invalidated the decision, or be an earlier attempt of this write.
       if (applied !== this.#appliedRecords || minNextId !== this.#store.minNextId()) continue;
       if (proposal.status === 'rejected') throw proposal.reason;

@@ -8,8 +8,11 @@ import { fail } from './core/registry-error.ts';
 import type { RegistryState } from './core/registry-state.ts';
 import type { Ticket } from './fair-queue.ts';
 import type { SchemaSource, SchemaType } from './formats/format.ts';
-import type { JobResult } from './formats/schema-jobs.ts';
+import type { Identified, JobResult } from './formats/schema-jobs.ts';
 import type { SchemaThread, SchemaWorker } from './formats/schema-thread.ts';
+
+/** The value of the `format` parameter that selects a type's alternative text. */
+const alternativeFormats: Partial<Record<SchemaType, string>> = { AVRO: 'resolved', PROTOBUF: 'serialized' };
 
 interface Dependencies {
   readonly request: ApiRequest;
@@ -29,7 +32,7 @@ export class RequestSchemas {
   }
 
   /** Parses the schema in the request's body. */
-  submitted(normalizes: boolean): Promise<LiveSchema> {
+  submitted(normalizes: boolean): Promise<Identified> {
     const { request, state } = this.#deps;
     const { submission } = request;
     // Authorize first, so that the response does not reveal whether a subject exists.
@@ -45,17 +48,19 @@ export class RequestSchemas {
 
   /** Returns a schema's text in the format that the request names. */
   async text({ content, fingerprint }: LiveSchema): Promise<string> {
-    if (content.type !== 'PROTOBUF' || this.#deps.request.query.get('format') !== 'serialized') return content.text;
+    if (this.#deps.request.query.get('format') !== alternativeFormats[content.type]) return content.text;
     const source = this.#sourceOf(content);
     return await this.#run([fingerprint], content.type, (worker) => worker.call('serialize', content.type, source));
   }
 
   /**
    * Compares a schema with a subject's versions as the subject's configuration demands, newest first. Returns the
-   * messages for the first version that is incompatible.
+   * messages for the first version that is incompatible. Throws if the schema is not valid as a new version.
    */
-  async incompatibilities({ content, fingerprint }: LiveSchema, versions: readonly Version[]): Promise<string[]> {
+  async incompatibilities({ schema, violation }: Identified, versions: readonly Version[]): Promise<string[]> {
     const { request, state, scheduler } = this.#deps;
+    const { content, fingerprint } = schema;
+    if (violation !== undefined) fail('INVALID_SCHEMA', `invalid ${content.type} schema: ${violation}`);
     const { compatibilityLevel: level, compatibilityPolicy, compatibilityGroup: group } = state.config(request.subject);
     if (level === 'NONE') return [];
     const [isBackward, isForward] = [!level.startsWith('FORWARD'), !level.startsWith('BACKWARD')];

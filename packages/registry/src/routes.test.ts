@@ -136,6 +136,32 @@ describe('Protobuf', () => {
   });
 });
 
+describe('Avro', () => {
+  test('a schema with its references inlined finds the version, and is its resolved format', async () => {
+    const { call } = startRegistry();
+    await call('POST /subjects/common/versions', record('C'));
+    await call('POST /subjects/s/versions', referring('R', 'C', 'common'));
+    const inlined = record('R', { name: 'a', type: JSON.parse(record('C').schema) });
+    expect(await call('POST /subjects/s', inlined)).toMatchObject({ id: 2, references: [{ name: 'C' }] });
+    expect(await call('GET /schemas/ids/2?format=resolved')).toMatchObject(inlined);
+  });
+
+  test.each([record('R', { name: 'a', type: 'string', default: null }), record('my-db.R')])(
+    'a schema that only older registries accept can be imported, used and evolved, but not added (%#)',
+    async (legacy) => {
+      const { call } = startRegistry();
+      await call('PUT /mode/s', { mode: 'IMPORT' });
+      expect(await call('POST /subjects/s/versions', { ...legacy, id: 7 })).toMatchObject({ id: 7 });
+      await call('DELETE /mode/s');
+      expect(await call('POST /subjects/s', legacy)).toMatchObject({ id: 7 });
+      expect(await call('POST /subjects/s/versions', legacy)).toMatchObject({ id: 7 });
+      expect(await call('POST /subjects/s/versions', record('R'))).toMatchObject({ version: 2 });
+      expect(await call('POST /subjects/t/versions', legacy)).toEqual(error(42201));
+      expect(await call('POST /compatibility/subjects/t/versions', legacy)).toEqual(error(42201));
+    },
+  );
+});
+
 describe('references', () => {
   test('a referenced version is protected until its referrers are deleted in the same way', async () => {
     const { call } = startRegistry();
@@ -225,8 +251,9 @@ describe('settings and import', () => {
   test("a subject's settings are merged, and fall back to the global ones", async () => {
     const { call } = startRegistry();
     await call('PUT /config', { compatibility: 'FULL', normalize: true });
-    await call('PUT /config/s', { compatibility: 'NONE' });
     await call('PUT /config/s', { compatibilityPolicy: 'LENIENT', alias: null, validateFields: false });
+    expect(await call('GET /config/s')).toEqual({ compatibilityPolicy: 'LENIENT' });
+    await call('PUT /config/s', { compatibility: 'NONE' });
     const own = { compatibilityLevel: 'NONE', compatibilityPolicy: 'LENIENT' };
     expect(await call('GET /config/s?defaultToGlobal=true')).toEqual({ ...own, normalize: true });
     expect(await call('DELETE /config/s')).toEqual(own);

@@ -4,11 +4,11 @@ import { schemaTypes, type ApiRequest } from './core/api-request.ts';
 import { configure, deleteSubject, deleteVersion, register, setMode } from './core/decisions.ts';
 import { excerpt } from './core/json.ts';
 import { maxResponseBytes } from './core/limits.ts';
-import { contractOf, findVersion, latest, metadataProperty } from './core/queries.ts';
+import { contractOf, findVersion, metadataProperty } from './core/queries.ts';
 import { requireVersion, requireVersions, schemaOf } from './core/queries.ts';
 import { change, globalScope, type Change, type Config, type LiveSchema, type Version } from './core/records.ts';
 import { fail } from './core/registry-error.ts';
-import type { RegistryState } from './core/registry-state.ts';
+import { latest, type RegistryState } from './core/registry-state.ts';
 import type { RegistryOperation } from './messages.ts';
 import type { RequestSchemas } from './request-schemas.ts';
 
@@ -34,39 +34,43 @@ export interface Route {
   /** The operation that the principal needs on the subject in the path. */
   readonly operation: RegistryOperation;
   readonly handle: Handler;
-  /** True if a successful response cannot be wrong, so that it needs no sync and is available during an outage. */
-  readonly isImmutable: boolean;
+  /** A successful `immutable` response cannot be wrong, so it needs no sync and is available during an outage. */
+  readonly kind?: 'immutable' | 'list';
 }
 
 /** In `path`, `:name` is a variable segment, and brackets enclose an optional part. */
 function route(line: string, handle: Handler, operation: RegistryOperation = 'DESCRIBE'): Route {
   const [method = '', path = ''] = line.split(' ');
   const source = path.replace(/\[(.*)\]/, '($1)?').replaceAll(/(?<=\/):(\w+)/g, '(?<$1>[^/]+)');
-  return { method, pattern: new RegExp(`^/*${source}/?$`), operation, handle, isImmutable: false };
+  return { method, pattern: new RegExp(`^/*${source}/?$`), operation, handle };
 }
 
 function immutable(line: string, handle: Handler): Route {
-  return { ...route(line, handle), isImmutable: true };
+  return { ...route(line, handle), kind: 'immutable' };
+}
+
+function listing(line: string, handle: Handler): Route {
+  return { ...route(line, handle), kind: 'list' };
 }
 
 const routes: readonly Route[] = [
   immutable('GET /schemas/ids/:id', getById),
-  immutable('GET /schemas/ids/:id/schema', (context) => bareSchema(context, preferredUse(context, idsInPath(context)))),
-  immutable('GET /schemas/guids/:guid', getByGuid),
-  route('GET /schemas/guids/:guid/ids', listIdsOfGuid),
-  route('GET /schemas/ids/:id/subjects', (context) => listUses(context, false)),
-  route('GET /schemas/ids/:id/versions', (context) => listUses(context, true)),
-  route('GET /schemas', listSchemas),
-  route('GET /subjects', listSubjects),
+  immutable('GET /schemas/ids/:id/schema', async (context) => await bareSchema(context, await preferredUse(context))),
+  immutable('GET /schemas/guids/:guid', async (context) => await schemaReply(context, await preferredUse(context), {})),
+  listing('GET /schemas/guids/:guid/ids', listIdsOfGuid),
+  listing('GET /schemas/ids/:id/subjects', (context) => listUses(context, false)),
+  listing('GET /schemas/ids/:id/versions', (context) => listUses(context, true)),
+  listing('GET /schemas', listSchemas),
+  listing('GET /subjects', listSubjects),
   route('POST /subjects/:subject', lookUp),
   route('DELETE /subjects/:subject', removeSubject, 'DELETE'),
   route('GET /subjects/:subject/metadata', getByMetadata),
-  route('GET /subjects/:subject/versions', listVersions),
+  listing('GET /subjects/:subject/versions', listVersions),
   route('POST /subjects/:subject/versions', registerSchema, 'WRITE'),
   route('GET /subjects/:subject/versions/:version', (context) => versionReply(context, versionInPath(context))),
   route('DELETE /subjects/:subject/versions/:version', removeVersion, 'DELETE'),
   route('GET /subjects/:subject/versions/:version/schema', (context) => bareSchema(context, versionInPath(context))),
-  route('GET /subjects/:subject/versions/:version/referencedby', listReferrers),
+  listing('GET /subjects/:subject/versions/:version/referencedby', listReferrers),
   route('POST /compatibility/subjects/:subject/versions[/:version]', checkCompatibility),
   route('GET /config[/:subject]', (context) => json(configOf(context))),
   route('PUT /config[/:subject]', putConfig, 'ALTER_CONFIGS'),
@@ -121,17 +125,21 @@ function describe({ guid, content }: LiveSchema, text = content.text): object {
   return { guid, schemaType: content.type, ...optional, schema: text };
 }
 
-/** Describes the schema of a version in the format that the request names. */
-async function describeFormatted({ state, schemas }: Context, version: Version): Promise<object> {
+/** Returns `fields` and the schema of a version, in the format that the request names. */
+async function schemaReply({ state, schemas, scheduler }: Context, version: Version, fields: object): Promise<Reply> {
   const schema = schemaOf(state, version);
-  return { ...describe(schema, await schemas.text(schema)), deleted: version.deleted };
+  const text = await schemas.text(schema);
+  // Encoding takes milliseconds per MiB. No `await` may follow the check, or concurrent requests would all pass it.
+  if (scheduler.mustYield) await scheduler.yield();
+  return json({ ...fields, ...describe(schema, text), deleted: version.deleted });
 }
 
-async function versionReply(context: Context, version: Version): Promise<Reply> {
-  return json({ ...version, ...(await describeFormatted(context, version)) });
+function versionReply(context: Context, version: Version): Promise<Reply> {
+  return schemaReply(context, version, version);
 }
 
-async function bareSchema({ state, schemas }: Context, version: Version): Promise<Reply> {
+async function bareSchema({ state, schemas, scheduler }: Context, version: Version): Promise<Reply> {
+  if (scheduler.mustYield) await scheduler.yield();
   return { body: await schemas.text(schemaOf(state, version)) };
 }
 
@@ -145,25 +153,27 @@ function idsInPath({ request, state }: Context): number[] {
 }
 
 /**
- * Returns a readable version that uses one of the IDs. It prefers the subject in the query, and then live versions.
+ * Returns a readable version that uses the path's ID or GUID. It prefers the query's subject, and then live versions.
  * An unreadable schema is reported as such, because a consumer treats a record with an unknown ID as invalid.
  */
-function preferredUse({ request, state }: Context, ids: readonly number[]): Version {
-  const uses = ids.flatMap((id) => state.usesOf(id));
+async function preferredUse(context: Context): Promise<Version> {
+  const { request, state, scheduler } = context;
+  const ids = idsInPath(context);
   const name = request.parameter('id') || request.parameter('guid');
-  // A schema outlives its subjects if their records are lost, and after the test kit's reset.
-  const orphan = uses.length === 0 ? ids.find((id) => state.schema(id)?.content !== undefined) : undefined;
-  if (orphan !== undefined) {
+  if (ids.every((id) => state.usesOf(id).size === 0)) {
+    // A schema outlives its subjects if their records are lost, and after the test kit's reset.
+    const orphan = ids.find((id) => state.schema(id)?.content !== undefined);
+    if (orphan === undefined) fail('SCHEMA_NOT_FOUND', `Schema ${name.slice(0, 40)} not found`);
     request.authorizeCluster('reading a schema that no subject uses');
     return { subject: '', version: 0, id: orphan, deleted: false };
   }
-  if (uses.length === 0) fail('SCHEMA_NOT_FOUND', `Schema ${name.slice(0, 40)} not found`);
   const hint = request.query.get('subject');
   const rank = ({ subject, deleted }: Version): number => (subject === hint ? 0 : 2) + Number(deleted);
   let best: Version | undefined;
-  for (const use of uses) {
+  for (const use of ids.values().flatMap((id) => state.usesOf(id))) {
     const isBetter = best === undefined || (rank(use) - rank(best) || compareVersions(use, best)) < 0;
     if (isBetter && request.mayRead(use.subject)) best = use;
+    if (scheduler.mustYield) await scheduler.yield();
   }
   return best ?? fail('FORBIDDEN', `access to schema ${name} is denied: it needs DESCRIBE on one of its subjects`);
 }
@@ -173,31 +183,24 @@ function compareVersions(a: Version, b: Version): number {
 }
 
 function isReadable({ request, state }: Context, id: number, includesDeleted: boolean): boolean {
-  return state.usesOf(id).some(({ subject, deleted }) => (includesDeleted || !deleted) && request.mayRead(subject));
+  const uses = state.usesOf(id).values();
+  return uses.some(({ subject, deleted }) => (includesDeleted || !deleted) && request.mayRead(subject));
 }
 
 async function getById(context: Context): Promise<Reply> {
-  const use = preferredUse(context, idsInPath(context));
+  const use = await preferredUse(context);
   const maxId = context.request.flag('fetchMaxId') ? context.state.highestId : undefined;
-  return json({
-    ...(use.version > 0 && { subject: use.subject, version: use.version }),
-    ...(await describeFormatted(context, use)),
-    maxId,
-  });
+  const { subject, version } = use;
+  return await schemaReply(context, use, { ...(version > 0 && { subject, version }), maxId });
 }
 
-async function getByGuid(context: Context): Promise<Reply> {
-  return json(await describeFormatted(context, preferredUse(context, idsInPath(context))));
+async function listIdsOfGuid(context: Context): Promise<Reply> {
+  await preferredUse(context);
+  return list(context, idsInPath(context), (id) => (isReadable(context, id, true) ? { context: '.', id } : undefined));
 }
 
-function listIdsOfGuid(context: Context): Promise<Reply> {
-  const ids = idsInPath(context);
-  preferredUse(context, ids);
-  return list(context, ids, (id) => (isReadable(context, id, true) ? { context: '.', id } : undefined));
-}
-
-function listUses(context: Context, hasVersions: boolean): Promise<Reply> {
-  const { id } = preferredUse(context, idsInPath(context));
+async function listUses(context: Context, hasVersions: boolean): Promise<Reply> {
+  const { id } = await preferredUse(context);
   const uses = visibleIn(context, (versions) => versions.filter((use) => use.id === id).slice(hasVersions ? 0 : -1));
   return list(
     context,
@@ -266,7 +269,7 @@ function normalizes({ request, state }: Context): boolean {
 async function lookUp(context: Context): Promise<Reply> {
   const { request, state, schemas } = context;
   const versions = requireVersions(state, request.subject, request.flag('deleted'));
-  const found = findVersion(state, versions, await schemas.submitted(normalizes(context)), true);
+  const found = findVersion(state, versions, (await schemas.submitted(normalizes(context))).schema, true);
   return versionReply(context, found ?? fail('SCHEMA_NOT_FOUND', `Schema not found in subject '${request.subject}'`));
 }
 
@@ -278,7 +281,7 @@ async function registerSchema(context: Context): Promise<Reply> {
   // An import must keep the text that the ID has elsewhere.
   const matchesNormalized = !isImport && normalizes(context);
   const submitted = await schemas.submitted(matchesNormalized);
-  const registration = { subject, schema: submitted, matchesNormalized, ...identity };
+  const registration = { subject, schema: submitted.schema, matchesNormalized, ...identity };
   const { result, changes } = register(state, registration, context.minNextId());
   if (!isImport && changes.length > 0) {
     const messages = await schemas.incompatibilities(submitted, state.versions(subject, false));
@@ -292,31 +295,30 @@ async function registerSchema(context: Context): Promise<Reply> {
 
 async function checkCompatibility(context: Context): Promise<Reply> {
   const { request, state, schemas } = context;
-  const schema = await schemas.submitted(normalizes(context));
+  const submitted = await schemas.submitted(normalizes(context));
   let versions = state.versions(request.subject, false);
   if (request.parameter('version') !== '') {
     versions = request.version === latest ? versions.slice(-1) : [versionInPath(context)];
   }
-  const messages = await schemas.incompatibilities(schema, versions);
+  const messages = await schemas.incompatibilities(submitted, versions);
   return json({ is_compatible: messages.length === 0, ...(request.flag('verbose') && { messages }) });
 }
 
-function removeSubject({ request, state }: Context): Reply {
-  const { result, changes } = deleteSubject(state, request.subject, request.flag('permanent'));
+async function removeSubject({ request, state, scheduler }: Context): Promise<Reply> {
+  const { result, changes } = await scheduler.run(deleteSubject(state, request.subject, request.flag('permanent')));
   return json(result, changes);
 }
 
-function removeVersion({ request, state }: Context): Reply {
-  const { result, changes } = deleteVersion(state, request.subject, request.version, request.flag('permanent'));
+async function removeVersion({ request, state, scheduler }: Context): Promise<Reply> {
+  const { subject, version } = request;
+  const { result, changes } = await scheduler.run(deleteVersion(state, subject, version, request.flag('permanent')));
   return json(result, changes);
 }
 
 function configOf({ request, state }: Context): Config {
   const { subject } = request;
-  const effective = state.config(subject);
-  if (subject === globalScope || request.flag('defaultToGlobal')) return effective;
-  const own = state.ownConfig(subject) ?? fail('CONFIG_NOT_FOUND', `subject '${subject}' has no configuration`);
-  return { compatibilityLevel: effective.compatibilityLevel, ...own };
+  if (subject === globalScope || request.flag('defaultToGlobal')) return state.config(subject);
+  return state.ownConfig(subject) ?? fail('CONFIG_NOT_FOUND', `subject '${subject}' has no configuration`);
 }
 
 function putConfig({ request, state }: Context): Reply {

@@ -4,12 +4,12 @@ import { ApiRequest } from './core/api-request.ts';
 import { encodeBatch, type Writer } from './core/decisions.ts';
 import { maxRegistryBytes, maxRequestBytes, mebibyte, recordBytes } from './core/limits.ts';
 import { fail, RegistryError } from './core/registry-error.ts';
-import type { Ticket } from './fair-queue.ts';
+import { FairQueue, type Ticket } from './fair-queue.ts';
 import type { SchemaType } from './formats/format.ts';
 import { createSchemaWorker, SchemaThread, type SchemaWorker } from './formats/schema-thread.ts';
 import type { RegistryRequest, RegistryResponse } from './messages.ts';
 import { RegistryLog, type RegistryWorld } from './registry-log.ts';
-import type { RegistryStore } from './registry-store.ts';
+import type { RegistryRecord, RegistryStore } from './registry-store.ts';
 import { RequestSchemas } from './request-schemas.ts';
 import { findRoute, type Context, type Route } from './routes.ts';
 
@@ -44,6 +44,8 @@ export class SchemaRegistryApi {
   readonly #options: SchemaRegistryApiOptions;
   readonly #log: RegistryLog;
   readonly #thread: SchemaThread;
+  /** A list can take 16 MiB while it is being built, so only one is built at a time. */
+  readonly #lists = new FairQueue();
   readonly #writeRates = new LRUCache<string, TokenBucket>({ max: 1000 });
   #registrations = 0;
 
@@ -99,7 +101,7 @@ export class SchemaRegistryApi {
       hasQuota: method !== 'GET' && !permissions.altersCluster(),
       isDeleting: method === 'DELETE',
     };
-    if (route.isImmutable) {
+    if (route.kind === 'immutable') {
       try {
         return (await route.handle(context)).body;
       } catch {
@@ -118,15 +120,15 @@ export class SchemaRegistryApi {
 
   /** The first run is outside the write queue, so that the worker's jobs do not delay other writes. */
   async #execute(route: Route, context: Context, ticket: Ticket, writer: Writer): Promise<string> {
+    if (route.kind === 'list') return (await this.#lists.run(ticket, async () => await route.handle(context))).body;
     const first = await route.handle(context);
     if (!first.changes?.length) return first.body;
     let isCharged = !writer.hasQuota || writer.isDeleting;
     const reply = await this.#log.write(ticket, async () => {
       const result = await route.handle(context);
       if (!result.changes?.length) return { result };
-      const records = encodeBatch(context.state, result.changes, writer);
-      const bytes = records.reduce((sum, { key, value }) => sum + recordBytes(key, value), 0);
-      if (!isCharged) this.#chargeWrite(writer.principal, bytes);
+      const records = await context.scheduler.run(encodeBatch(context.state, result.changes, writer));
+      if (!isCharged) this.#chargeWrite(writer.principal, records);
       isCharged = true;
       return { result, records };
     });
@@ -136,7 +138,8 @@ export class SchemaRegistryApi {
     return reply.body;
   }
 
-  #chargeWrite(principal: string, bytes: number): void {
+  #chargeWrite(principal: string, records: readonly RegistryRecord[]): void {
+    const bytes = records.reduce((sum, { key, value }) => sum + recordBytes(key, value), 0);
     const now = this.#options.world.clock.monotonic();
     const bucket = this.#writeRates.get(principal) ?? new TokenBucket(writeBurst, now);
     this.#writeRates.set(principal, bucket);

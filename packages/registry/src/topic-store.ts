@@ -36,7 +36,7 @@ export class TopicStore implements RegistryStore {
   #listener: (record: RegistryRecord) => void = () => undefined;
   #table: Table<string, string> | undefined;
   #isOpen = false;
-  #problem = 'it is still loading';
+  #problem = 'it is still loading. If that persists, check its replicas with "tidelog doctor"';
 
   constructor(options: TopicStoreOptions) {
     const { idFloor: _, ...client } = options;

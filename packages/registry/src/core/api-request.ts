@@ -2,9 +2,9 @@ import type { SchemaType } from '../formats/format.ts';
 import type { RegistryOperation, RegistryRequest } from '../messages.ts';
 import { excerpt, isObject, measureJson, type JsonObject } from './json.ts';
 import { maxInt32, maxReferences, maxSubjectBytes } from './limits.ts';
-import { latest } from './queries.ts';
 import { compatibilityLevels, globalScope, modes, type Config, type Mode, type Reference } from './records.ts';
 import { fail, type ErrorKind } from './registry-error.ts';
+import { latest } from './registry-state.ts';
 
 /** These limits keep `JSON.parse` short. A schema is a single string in the body, so they do not restrict it. */
 const [maxBodyDepth, maxBodyValues] = [32, 10_000];

@@ -2,16 +2,19 @@
 import type { RegistryRecord } from '../registry-store.ts';
 import { maxBatchBytes, maxInt32, maxPrincipalBytes, maxRegistryBytes } from './limits.ts';
 import { maxVersionsPerSubject, recordBytes } from './limits.ts';
-import { findVersion, latest, requireVersion, requireVersions } from './queries.ts';
+import { findVersion, requireVersion, requireVersions } from './queries.ts';
 import { change, encodeKey, encodeRecord, globalScope } from './records.ts';
 import type { Change, Config, LiveSchema, Mode, Version } from './records.ts';
 import { fail } from './registry-error.ts';
-import type { RegistryState } from './registry-state.ts';
+import { latest, type RegistryState } from './registry-state.ts';
 
 export interface Decision<Result> {
   readonly result: Result;
   readonly changes: readonly Change[];
 }
+
+/** Work for `Scheduler.run`. The state can change between its steps, so the caller must then discard the result. */
+type Task<Result> = Generator<undefined, Result, undefined>;
 
 export interface Registration {
   readonly subject: string;
@@ -119,7 +122,7 @@ export function formatGuid(hash: string): string {
   return hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
 }
 
-export function deleteSubject(state: RegistryState, subject: string, isPermanent: boolean): Decision<number[]> {
+export function* deleteSubject(state: RegistryState, subject: string, isPermanent: boolean): Task<Decision<number[]>> {
   const all = requireVersions(state, subject, true);
   const live = all.filter(({ deleted }) => !deleted);
   if (isPermanent && live.length > 0) {
@@ -129,17 +132,17 @@ export function deleteSubject(state: RegistryState, subject: string, isPermanent
     fail('SUBJECT_SOFT_DELETED', `subject '${subject}' is already soft deleted; permanent=true removes it`);
   }
   const versions = isPermanent ? all : live;
-  const changes = deleteVersions(state, subject, versions, isPermanent);
+  const changes = yield* deleteVersions(state, subject, versions, isPermanent);
   if (isPermanent) changes.push(change(['config', subject], undefined), change(['mode', subject], undefined));
   return { result: versions.map(({ version }) => version), changes };
 }
 
-export function deleteVersion(
+export function* deleteVersion(
   state: RegistryState,
   subject: string,
   number: number,
   isPermanent: boolean,
-): Decision<number> {
+): Task<Decision<number>> {
   const version = requireVersion(state, subject, number, isPermanent || number !== latest);
   const name = `version ${version.version} of subject '${subject}'`;
   if (isPermanent && !version.deleted) {
@@ -148,15 +151,24 @@ export function deleteVersion(
   if (!isPermanent && version.deleted) {
     fail('VERSION_SOFT_DELETED', `${name} is already soft deleted; permanent=true removes it`);
   }
-  return { result: version.version, changes: deleteVersions(state, subject, [version], isPermanent) };
+  return { result: version.version, changes: yield* deleteVersions(state, subject, [version], isPermanent) };
 }
 
-function deleteVersions(state: RegistryState, subject: string, versions: Version[], isPermanent: boolean): Change[] {
+function* deleteVersions(
+  state: RegistryState,
+  subject: string,
+  versions: Version[],
+  isPermanent: boolean,
+): Task<Change[]> {
   checkWritable(state, subject);
   const removed = new Set(versions);
   const remainsInUse = (id: number): boolean =>
-    state.usesOf(id).some((use) => !removed.has(use) && (isPermanent || !use.deleted));
+    state
+      .usesOf(id)
+      .values()
+      .some((use) => !removed.has(use) && (isPermanent || !use.deleted));
   for (const version of versions) {
+    yield;
     const referrer = state.referrersOf(version).find(remainsInUse);
     if (referrer === undefined) continue;
     const name = `version ${version.version} of subject '${subject}'`;
@@ -166,6 +178,7 @@ function deleteVersions(state: RegistryState, subject: string, versions: Version
     return change(['version', subject, version], isPermanent ? undefined : { id, deleted: true });
   });
   for (const id of isPermanent ? new Set(versions.map((version) => version.id)) : []) {
+    yield;
     const schema = state.schema(id);
     if (schema && !remainsInUse(id)) changes.push(change(['schema', id], { ...schema, content: undefined }));
   }
@@ -204,18 +217,20 @@ export interface Writer {
 }
 
 /** Encodes changes as one batch, provided that the registry has the capacity for it. */
-export function encodeBatch(state: RegistryState, changes: readonly Change[], writer: Writer): RegistryRecord[] {
+export function* encodeBatch(state: RegistryState, changes: readonly Change[], writer: Writer): Task<RegistryRecord[]> {
   const { principal, hasQuota, isDeleting } = writer;
   let [batchBytes, growth, ownGrowth] = [0, 0, 0];
-  const records = changes.map((next) => {
+  const records: RegistryRecord[] = [];
+  for (const next of changes) {
     const previous = state.entry(encodeKey(next.key));
     const record = encodeRecord(next, isDeleting ? (previous?.owner ?? principal) : principal);
     const bytes = recordBytes(record.key, record.value);
     batchBytes += recordBytes(record.key, record.value ?? '');
     growth += bytes - (previous?.bytes ?? 0);
     ownGrowth += bytes - (previous?.owner === principal ? previous.bytes : 0);
-    return record;
-  });
+    records.push(record);
+    yield;
+  }
   if (batchBytes > maxBatchBytes) {
     const problem = `the change takes ${batchBytes} bytes; the limit is ${maxBatchBytes}`;
     fail('UNPROCESSABLE', isDeleting ? `${problem}. Delete single versions first` : problem);

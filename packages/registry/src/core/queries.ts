@@ -3,10 +3,7 @@ import type { SchemaSource } from '../formats/format.ts';
 import { maxReferences, maxSchemaBytes } from './limits.ts';
 import type { LiveSchema, Reference, ResolvedReference, Schema, SchemaContent, Version } from './records.ts';
 import { fail } from './registry-error.ts';
-import type { RegistryState } from './registry-state.ts';
-
-/** The version number that stands for `latest`. */
-export const latest = -1;
+import { latest, type RegistryState } from './registry-state.ts';
 
 /** Returns a subject's versions, of which there is at least one. */
 export function requireVersions(state: RegistryState, subject: string, includesDeleted: boolean): Version[] {
@@ -20,12 +17,10 @@ export function requireVersion(
   number: number,
   includesDeleted: boolean,
 ): Version {
-  const found = pick(requireVersions(state, subject, includesDeleted), number);
-  return found ?? fail('VERSION_NOT_FOUND', `Version ${number} not found in subject '${subject}'.`);
-}
-
-function pick(versions: readonly Version[], number: number): Version | undefined {
-  return number === latest ? versions.at(-1) : versions.find(({ version }) => version === number);
+  const found = state.version(subject, number, includesDeleted);
+  if (found !== undefined) return found;
+  requireVersions(state, subject, includesDeleted);
+  return fail('VERSION_NOT_FOUND', `Version ${number} not found in subject '${subject}'.`);
 }
 
 /** Returns the schema of a version or a reference. It is missing only if the topic has lost a record. */
@@ -48,7 +43,7 @@ export function findVersion(
 }
 
 export function resolveReference(state: RegistryState, { name, subject, version }: Reference): ResolvedReference {
-  const found = pick(state.versions(subject, version !== latest), version);
+  const found = state.version(subject, version, version !== latest);
   if (found !== undefined) return { name, subject, version: found.version, id: found.id };
   return fail('REFERENCE_NOT_FOUND', `reference '${name}': version ${version} of subject '${subject}' does not exist`);
 }

@@ -8,8 +8,8 @@ import type { Schema, Values, Version } from './records.ts';
 class Index<K, V> {
   readonly #sets = new Map<K, Set<V>>();
 
-  get(key: K): V[] {
-    return [...(this.#sets.get(key) ?? [])];
+  get(key: K): ReadonlySet<V> {
+    return this.#sets.get(key) ?? new Set();
   }
 
   update(key: K, value: V, isPresent: boolean): void {
@@ -18,6 +18,9 @@ class Index<K, V> {
     else if (set.delete(value) && set.size === 0) this.#sets.delete(key);
   }
 }
+
+/** The version number that stands for `latest`. */
+export const latest = -1;
 
 interface Entry extends Envelope {
   readonly bytes: number;
@@ -30,7 +33,8 @@ interface Entry extends Envelope {
 export class RegistryState {
   readonly #entries = new Map<string, Entry>();
   readonly #schemas = new Map<number, Schema>();
-  readonly #versions = new Map<string, Map<number, Version>>();
+  /** The versions of each subject, in ascending order. */
+  readonly #versions = new Map<string, Version[]>();
   readonly #configs = new Map<string, Config>();
   readonly #modes = new Map<string, Mode>();
   /** The keys of `#versions`, kept sorted so that a request does not have to sort them. */
@@ -38,7 +42,7 @@ export class RegistryState {
   readonly #versionsById = new Index<number, Version>();
   readonly #idsByFingerprint = new Index<string, number>();
   readonly #idsByGuid = new Index<string, number>();
-  readonly #referrersById = new Index<number, number>();
+  readonly #referrersByVersion = new Index<string, number>();
   readonly #bytesByOwner = new Map<string, number>();
   readonly #schemaCounts: Record<SchemaType, number> = { AVRO: 0, JSON: 0, PROTOBUF: 0 };
   #bytes = 0;
@@ -96,34 +100,34 @@ export class RegistryState {
 
   /** Returns the IDs that have this content, in ascending order. Only an import can create more than one. */
   idsOfFingerprint(fingerprint: string): number[] {
-    return this.#idsByFingerprint.get(fingerprint).sort((a, b) => a - b);
+    return ascending(this.#idsByFingerprint.get(fingerprint));
   }
 
   /** Returns the IDs that have this GUID, including hard-deleted ones, in ascending order. */
   idsOfGuid(guid: string): number[] {
-    return this.#idsByGuid.get(guid).sort((a, b) => a - b);
+    return ascending(this.#idsByGuid.get(guid));
   }
 
   /** Returns a subject's versions in ascending order. */
   versions(subject: string, includesDeleted: boolean): Version[] {
-    const versions = [...(this.#versions.get(subject)?.values() ?? [])];
-    return versions.filter(({ deleted }) => includesDeleted || !deleted).sort((a, b) => a.version - b.version);
+    return (this.#versions.get(subject) ?? []).filter(({ deleted }) => includesDeleted || !deleted);
+  }
+
+  version(subject: string, number: number, includesDeleted: boolean): Version | undefined {
+    const versions = this.#versions.get(subject) ?? [];
+    if (number === latest) return versions.findLast(({ deleted }) => includesDeleted || !deleted);
+    const found = versions[sortedIndex(versions, ({ version }) => version < number)];
+    return found?.version === number && (includesDeleted || !found.deleted) ? found : undefined;
   }
 
   /** Returns the versions that use an ID, including soft-deleted ones, in no particular order. */
-  usesOf(id: number): Version[] {
+  usesOf(id: number): ReadonlySet<Version> {
     return this.#versionsById.get(id);
   }
 
   /** Returns the IDs of the schemas that refer directly to a version, in ascending order. */
-  referrersOf({ id, subject, version }: Version): number[] {
-    const refers = (referrer: number): boolean =>
-      this.schema(referrer)?.content?.references.some((to) => to.subject === subject && to.version === version) ===
-      true;
-    return this.#referrersById
-      .get(id)
-      .filter(refers)
-      .sort((a, b) => a - b);
+  referrersOf(version: Version): number[] {
+    return ascending(this.#referrersByVersion.get(versionKey(version)));
   }
 
   ownConfig(subject: string): Config | undefined {
@@ -163,17 +167,20 @@ export class RegistryState {
     if (schema.content === undefined) return;
     this.#schemaCounts[schema.content.type] += isPresent ? 1 : -1;
     this.#idsByFingerprint.update(schema.fingerprint, id, isPresent);
-    for (const reference of schema.content.references) this.#referrersById.update(reference.id, id, isPresent);
+    for (const target of schema.content.references) this.#referrersByVersion.update(versionKey(target), id, isPresent);
   }
 
   #indexVersion(subject: string, number: number, { id, deleted }: Values['version'], isPresent: boolean): void {
     this.#highestId = Math.max(this.#highestId, id);
-    const versions = this.#versions.get(subject) ?? new Map<number, Version>();
-    const version = versions.get(number) ?? { subject, version: number, id, deleted };
-    if (versions.size === 0) this.#subjects.splice(sortedIndex(this.#subjects, subject), 0, subject);
-    update(versions, number, version, isPresent);
-    if (versions.size === 0) this.#subjects.splice(sortedIndex(this.#subjects, subject), 1);
-    update(this.#versions, subject, versions, versions.size > 0);
+    const versions = this.#versions.get(subject) ?? [];
+    const subjectIndex = sortedIndex(this.#subjects, (name) => name < subject);
+    const index = sortedIndex(versions, ({ version }) => version < number);
+    const version = isPresent ? { subject, version: number, id, deleted } : (versions[index] as Version);
+    if (versions.length === 0) this.#subjects.splice(subjectIndex, 0, subject);
+    if (isPresent) versions.splice(index, 0, version);
+    else versions.splice(index, 1);
+    if (versions.length === 0) this.#subjects.splice(subjectIndex, 1);
+    update(this.#versions, subject, versions, versions.length > 0);
     this.#versionsById.update(id, version, isPresent);
   }
 }
@@ -183,12 +190,20 @@ function update<K, V>(map: Map<K, V>, key: K, value: V, isPresent: boolean): voi
   else map.delete(key);
 }
 
-/** Returns the index of the first name that is not less than `name`. */
-function sortedIndex(names: readonly string[], name: string): number {
-  let [low, high] = [0, names.length];
+function ascending(ids: Iterable<number>): number[] {
+  return [...ids].sort((a, b) => a - b);
+}
+
+function versionKey({ id, version, subject }: Omit<Version, 'deleted'>): string {
+  return `${id} ${version} ${subject}`;
+}
+
+/** Returns the index of the first item that is not before the wanted one. */
+function sortedIndex<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number {
+  let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((names[middle] as string) < name) low = middle + 1;
+    if (isBefore(items[middle] as Item)) low = middle + 1;
     else high = middle;
   }
   return low;

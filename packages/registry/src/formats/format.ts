@@ -18,6 +18,10 @@ export interface ParsedSchema {
   readonly normalized: string;
   /** The text for `format=serialized`, if the format has a binary form. */
   readonly serialized?: string;
+  /** The canonical and normalized texts with the referenced types inlined, if the format can do that. */
+  readonly resolved?: Pick<ParsedSchema, 'canonical' | 'normalized'> | undefined;
+  /** A broken rule that older registries did not enforce. Such a schema can be imported and used, but not added. */
+  readonly violation?: string | undefined;
 }
 
 /** A reason why a reader cannot read what a writer may write. */

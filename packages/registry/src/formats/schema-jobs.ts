@@ -27,6 +27,12 @@ export interface Comparison {
   readonly isLenient: boolean;
 }
 
+export interface Identified {
+  readonly schema: LiveSchema;
+  /** See `ParsedSchema.violation`. */
+  readonly violation: string | undefined;
+}
+
 /** A job's result, or the reason why the schema is invalid. An error would lose its class between threads. */
 export type JobResult<Value> = { readonly value: Value } | { readonly problem: string };
 
@@ -35,9 +41,9 @@ export const schemaJobs = {
   load: async (type: SchemaType): Promise<void> => void (await loaders[type]()),
 
   /** Returns the schema in the form that the registry stores. */
-  identify: (content: SchemaContent, source: SchemaSource, normalizes: boolean): Promise<JobResult<LiveSchema>> =>
+  identify: (content: SchemaContent, source: SchemaSource, normalizes: boolean): Promise<JobResult<Identified>> =>
     run(content.type, (format, budget) => {
-      const { canonical, normalized } = format.parse(source, budget);
+      const { canonical, normalized, resolved, violation } = format.parse(source, budget);
       const text = normalizes ? normalized : canonical;
       checkSchemaSize({ ...source, text });
       const contract = content.contract && JSON.stringify(contractOf(content), sortProperties);
@@ -46,19 +52,23 @@ export const schemaJobs = {
         createHash('sha256')
           .update(JSON.stringify([content.type, contract, ...parts]))
           .digest('hex');
-      return {
+      const sorted = references.map((parts) => JSON.stringify(parts)).sort();
+      const schema = {
         fingerprint: hash(text, references),
-        normalizedFingerprint: hash(normalized, references.map((parts) => JSON.stringify(parts)).sort()),
+        // A generated Avro class has the referenced types inlined, and its serializer looks up that text.
+        normalizedFingerprint: resolved ? hash(resolved.normalized, []) : hash(normalized, sorted),
         guid: guidOf({ ...content, text, contract }),
         content: { ...content, text },
       };
+      return { schema, violation: violation && shorten(violation) };
     }),
 
   serialize: (type: SchemaType, source: SchemaSource): Promise<JobResult<string>> =>
     run(type, (format, budget) => {
-      const { serialized = source.text } = format.parse(source, budget);
-      if (serialized.length <= maxResponseBytes) return serialized;
-      throw new InvalidSchemaError(`its descriptor has ${serialized.length} bytes; the limit is ${maxResponseBytes}`);
+      const { serialized, resolved } = format.parse(source, budget);
+      const text = serialized ?? resolved?.canonical ?? source.text;
+      if (text.length <= maxResponseBytes) return text;
+      throw new InvalidSchemaError(`in this format it has ${text.length} bytes; the limit is ${maxResponseBytes}`);
     }),
 
   /** Returns a message for each incompatibility. */

@@ -76,11 +76,27 @@ test('a schema can use the types of its references', () => {
   expect(() => parse(schema)).toThrow('at R.a: unknown type "common.Money"');
 });
 
+test('the resolved form defines each referenced type at its first use', () => {
+  const currency = { type: 'enum', name: 'Currency', symbols: ['EUR'] };
+  const money = (type: unknown): object => record('common.Money', { name: 'currency', type });
+  const order = (...types: unknown[]): object =>
+    record('shop.Order', ...types.map((type, index) => ({ name: `f${index}`, type })));
+  const { resolved } = parse(order('common.Currency', ['null', 'common.Money'], 'common.Money'), money(currency));
+  const inlined = order({ ...currency, namespace: 'common' }, ['null', money('Currency')], 'common.Money');
+  expect(resolved?.canonical).toBe(parse(inlined).canonical);
+});
+
+test('a schema that would be too deep with its references inlined has no resolved form', () => {
+  const chain = Array.from({ length: 60 }, (_, n) => record(`R${n}`, { name: 'a', type: n ? `R${n - 1}` : 'int' }));
+  expect(parse('R59', ...chain).resolved).toBeUndefined();
+});
+
 test('__proto__ is an ordinary name', () => {
   const text = '{"type":"record","name":"__proto__","fields":[{"name":"__proto__","type":"int"}],"__proto__":{"a":1}}';
   expect(parseText(text)).toMatchObject({ canonical: text, normalized: text });
   expect(compare(JSON.parse(text), record('__proto__'))).toMatchObject([{ path: '__proto__.__proto__' }]);
-  expect(() => parse(withDefault(record('S', { name: 'toString', type: 'int' }), {}))).toThrow('not a valid record');
+  const { violation } = parse(withDefault(record('S', { name: 'toString', type: 'int' }), {}));
+  expect(violation).toContain('not a valid record');
 });
 
 test('an incompatibility inside a union names the field', () => {
@@ -139,10 +155,6 @@ test.each<[string, unknown, string]>([
   ['a duplicate symbol', { type: 'enum', name: 'E', symbols: ['A', 'A'] }, 'the symbol A is defined twice'],
   ['an unknown default symbol', { type: 'enum', name: 'E', symbols: ['A'], default: 'B' }, '"B" is not a symbol'],
   ['a negative size', { type: 'fixed', name: 'F', size: -1 }, '"size" must be a non-negative integer'],
-  ['an int default out of range', withDefault('int', 2 ** 31), 'at R.a: the default 2147483648 is not a valid int'],
-  ['a fraction as a long', withDefault('long', 1.5), 'not a valid long'],
-  ['a default that fits no branch', withDefault(['null', 'int'], 'x'), 'not a valid union'],
-  ['a number as a map', withDefault({ type: 'map', values: 'string' }, 1), 'not a valid map'],
   ['an exponential default', exponentialDefault(), 'too complex'],
   [
     'deeply nested types',
@@ -152,6 +164,17 @@ test.each<[string, unknown, string]>([
 ])('rejects %s', (_, schema, message) => {
   expect(() => parse(schema)).toThrow(InvalidSchemaError);
   expect(() => parse(schema)).toThrow(message);
+});
+
+test.each<[string, unknown, string]>([
+  ['an int default out of range', withDefault('int', 2 ** 31), 'at R.a: the default 2147483648 is not a valid int'],
+  ['a fraction as a long', withDefault('long', 1.5), 'not a valid long'],
+  ['a default that fits no branch', withDefault(['null', 'int'], 'x'), 'not a valid union'],
+  ['a number as a map', withDefault({ type: 'map', values: 'string' }, 1), 'not a valid map'],
+  ['a hyphen in a namespace', record('my-db.R'), 'invalid namespace "my-db"'],
+])('reports %s as a violation, unless it is in a reference', (_, schema, message) => {
+  expect(parse(schema).violation).toContain(message);
+  expect(parse('int', schema).violation).toBeUndefined();
 });
 
 test('rejects deeply nested JSON before parsing it', () => {

@@ -19,12 +19,17 @@ export const avroFormat: SchemaFormat<AvroSchema> = {
         throw new InvalidSchemaError(`in reference '${reference.name}': ${error.message}`);
       }
     }
-    const { type, json } = parser.parse(text);
-    return { type, canonical: JSON.stringify(json), normalized: JSON.stringify(json, normalize) };
+    const { type, json, violation } = parser.parse(text);
+    const inlined = references.length > 0 ? parser.inline(text) : undefined;
+    return { type, violation, ...print(json), resolved: inlined === undefined ? undefined : print(inlined) };
   },
 
   compare: (reader, writer, { budget }) => new AvroComparison(budget).run(reader.type, writer.type),
 };
+
+function print(json: unknown): ParsedSchema {
+  return { canonical: JSON.stringify(json), normalized: JSON.stringify(json, normalize) };
+}
 
 /** The attributes that Avro defines, which stay in front of the sorted custom ones. */
 const leading = ['type', 'name', 'namespace', 'doc', 'fields', 'symbols', 'items', 'values', 'size', 'default'];

@@ -7,6 +7,8 @@ import { primitives, typeName, type AvroType, type Name, type NamedType, type Re
 const maxJsonDepth = 5 * maxSchemaDepth;
 /** A full name is repeated in every use of its type, so a long one would multiply the size of the schema. */
 const maxNameLength = 1000;
+const namePattern = /^[\p{L}_][\p{L}\p{Nd}_]*$/u;
+const nameRule = 'use letters, digits and underscores, and do not start with a digit';
 
 /** A type and its canonical JSON value. */
 export interface Parsed {
@@ -29,18 +31,36 @@ export class AvroParser {
   readonly #defined = new Set<string>();
   /** Default values are checked last, because their types may still be incomplete. */
   readonly #defaults: { type: AvroType; value: unknown; scope: Scope }[] = [];
+  /** The JSON of each named type, in a form that does not depend on the enclosing namespace. */
+  readonly #definitions = new Map<string, JsonObject>();
+  #isInlining = false;
+  #violation: string | undefined;
 
   constructor(budget: StepBudget) {
     this.#budget = budget;
   }
 
-  parse(text: string): Parsed {
+  /** `violation` is the first invalid default value or namespace. Older versions of Avro accepted both. */
+  parse(text: string): Parsed & { readonly violation: string | undefined } {
     this.#defined.clear();
+    this.#violation = undefined;
     const parsed = this.#type(parseJson(text), { namespace: '', path: 'the top level', depth: 0 });
     for (const { type, value, scope } of this.#defaults.splice(0)) {
-      if (!this.#accepts(type, value)) reject(scope, `the default ${excerpt(value)} is not a valid ${typeName(type)}`);
+      if (this.#accepts(type, value)) continue;
+      this.#violation ??= `at ${scope.path}: the default ${excerpt(value)} is not a valid ${typeName(type)}`;
     }
-    return parsed;
+    return { ...parsed, violation: this.#violation };
+  }
+
+  /** Returns the JSON of a valid schema with each type defined at its first use, or undefined beyond a limit. */
+  inline(text: string): unknown {
+    this.#isInlining = true;
+    try {
+      return this.parse(text).json;
+    } catch (error) {
+      if (error instanceof InvalidSchemaError) return undefined;
+      throw error;
+    }
   }
 
   #type(json: unknown, outer: Scope): Parsed {
@@ -69,6 +89,9 @@ export class AvroParser {
     if (kind !== undefined) return { type: { kind }, json: name };
     const type = this.#types.get(qualify(name, scope.namespace)) ?? this.#types.get(name);
     if (type === undefined) reject(scope, `unknown type ${excerpt(name)}; define it first or add a reference to it`);
+    if (this.#isInlining && !this.#defined.has(type.fullName)) {
+      return this.#type(this.#definitions.get(type.fullName), scope);
+    }
     return { type, json: type.fullName.includes('.') ? abbreviate(type.fullName, scope.namespace) : name };
   }
 
@@ -93,12 +116,18 @@ export class AvroParser {
     }
     const fullName = qualify(written, writtenNamespace);
     if (fullName.length > maxNameLength) reject(outer, `${excerpt(fullName)} exceeds ${maxNameLength} characters`);
-    for (const part of fullName.split('.')) checkName(part, outer, `name ${excerpt(fullName)}`);
-    if (primitives.some((primitive) => primitive === fullName)) reject(outer, `${fullName} is a primitive type`);
-    if (this.#defined.has(fullName)) reject(outer, `the type ${fullName} is defined twice`);
-    this.#defined.add(fullName);
     const dot = fullName.lastIndexOf('.');
     const [namespace, name] = [fullName.slice(0, Math.max(dot, 0)), fullName.slice(dot + 1)];
+    checkName(name, outer, `name ${excerpt(fullName)}`);
+    if (!fullName.split('.').every((part) => namePattern.test(part))) {
+      this.#violation ??= `at ${outer.path}: invalid namespace ${excerpt(namespace)}: ${nameRule}`;
+    }
+    if (primitives.some((primitive) => primitive === fullName)) reject(outer, `${fullName} is a primitive type`);
+    if (this.#defined.has(fullName)) {
+      return this.#isInlining ? this.#lookUp(fullName, outer) : reject(outer, `the type ${fullName} is defined twice`);
+    }
+    this.#defined.add(fullName);
+    this.#definitions.set(fullName, { ...json, name, namespace });
     const scope = { namespace, path: name, depth: outer.depth };
     const aliases = aliasesOf(json, scope).map((alias) => qualify(alias, namespace));
     const names = { name, fullName, aliases };
@@ -236,8 +265,7 @@ function abbreviate(fullName: string, namespace: string): string {
 }
 
 function checkName(name: unknown, scope: Scope, description: string): asserts name is string {
-  if (typeof name === 'string' && /^[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name)) return;
-  reject(scope, `invalid ${description}: use letters, digits and underscores, and do not start with a digit`);
+  if (typeof name !== 'string' || !namePattern.test(name)) reject(scope, `invalid ${description}: ${nameRule}`);
 }
 
 function reject({ path }: Scope, problem: string): never {

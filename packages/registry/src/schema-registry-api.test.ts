@@ -1,0 +1,100 @@
+/** Checks that costly requests share the event loop. The tests count work instead of measuring time. */
+import { Scheduler } from '@tidelog/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { change, encodeRecord, type Change, type ResolvedReference } from './core/records.ts';
+import { RegistryState } from './core/registry-state.ts';
+import { record, startRegistry, tenant, type Caller, type TestRegistry } from './testing/test-registry.ts';
+
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index + 1);
+
+function schema(id: number, references: readonly ResolvedReference[] = []): Change {
+  const hashes = { fingerprint: String(id), normalizedFingerprint: String(id), guid: String(id) };
+  return change(['schema', id], { ...hashes, content: { type: 'AVRO', text: '"int"', references } });
+}
+
+async function withRecords(changes: readonly Change[]): Promise<TestRegistry> {
+  const registry = startRegistry();
+  for (const next of changes) registry.topic.records.push(encodeRecord(next, ''));
+  await registry.call('GET /config');
+  onTestFinished(() => void vi.restoreAllMocks());
+  return registry;
+}
+
+/** Makes each call of a method take a millisecond. Returns the highest number of calls in one event loop iteration. */
+function slowDown<Name extends string>(
+  { world }: TestRegistry,
+  target: Record<Name, (...args: never[]) => unknown>,
+  name: Name,
+): () => number {
+  const { clock } = world;
+  const [original, monotonic] = [target[name], clock.monotonic.bind(clock)];
+  let [spent, calls, highest] = [0, 0, 0];
+  vi.spyOn(clock, 'monotonic').mockImplementation(() => monotonic() + spent);
+  const yieldNow = Scheduler.prototype.yield.bind(Scheduler.of(world));
+  vi.spyOn(Scheduler.of(world), 'yield').mockImplementation(() => yieldNow().then(() => void (calls = 0)));
+  vi.spyOn(target as Record<string, () => unknown>, name as string).mockImplementation(function (
+    this: unknown,
+    ...args
+  ) {
+    spent++;
+    highest = Math.max(highest, ++calls);
+    return Reflect.apply(original, this, args);
+  });
+  return () => highest;
+}
+
+const sharedId = [schema(1), ...range(50).map((n) => change(['version', `s${n}`, 1], { id: 1, deleted: false }))];
+
+test('lists are built one at a time, so that their memory is bounded', async () => {
+  const registry = await withRecords(sharedId);
+  const order: string[] = [];
+  const callerOf = (name: string): Caller => {
+    const onTopic = (): boolean => (order.push(name), registry.world.advance(1), true);
+    return { principal: name, permissions: { onTopic, altersCluster: () => false } };
+  };
+  await Promise.all(['a', 'b'].map((name) => registry.call('GET /schemas', '', callerOf(name))));
+  expect(order.join('')).toBe('a'.repeat(50) + 'b'.repeat(50));
+});
+
+test('concurrent lookups yield between their responses', async () => {
+  const registry = await withRecords(sharedId);
+  const highest = slowDown(registry, JSON, 'stringify');
+  await Promise.all(range(50).map(() => registry.call('GET /subjects/s1/versions/1')));
+  expect(highest()).toBeLessThan(10);
+});
+
+test('the lookup of an ID with many subjects yields', async () => {
+  const registry = await withRecords(sharedId);
+  const eve = tenant('eve');
+  const highest = slowDown(registry, eve.permissions, 'onTopic');
+  expect(await registry.call('GET /schemas/ids/1', '', eve)).toMatchObject({ error_code: 40301 });
+  expect(highest()).toBeLessThan(10);
+});
+
+test.each(['referrersOf', 'entry'] as const)(
+  'the deletion of many versions yields between calls of %s',
+  async (name) => {
+    const versions = range(50).map((n) => change(['version', 's', n], { id: 1, deleted: false }));
+    const registry = await withRecords([schema(1), ...versions]);
+    const highest = slowDown(registry, RegistryState.prototype, name);
+    expect(await registry.call('DELETE /subjects/s')).toEqual(range(50));
+    expect(highest()).toBeLessThan(10);
+  },
+);
+
+test("a deletion does not search the referrers of the ID's other versions", async () => {
+  const references = [{ name: 'C', subject: 'other', version: 1, id: 1 }];
+  const versions = range(50).map((n) => change(['version', 's', n], { id: 1, deleted: false }));
+  const { call } = await withRecords([schema(1), ...versions, ...range(50).map((n) => schema(n + 1, references))]);
+  const lookups = vi.spyOn(RegistryState.prototype, 'schema');
+  expect(await call('DELETE /subjects/s')).toEqual(range(50));
+  expect(lookups.mock.calls.length).toBeLessThan(50);
+});
+
+test('a reference does not copy the versions of its subject', async () => {
+  const { call } = await withRecords(sharedId);
+  const copies = vi.spyOn(RegistryState.prototype, 'versions');
+  const references = range(50).map((n) => ({ name: `r${n}`, subject: 's1', version: n % 2 === 0 ? 1 : -1 }));
+  expect(await call('POST /subjects/t/versions', { ...record('R'), references })).toMatchObject({ id: 2 });
+  expect(copies).not.toHaveBeenCalledWith('s1', expect.anything());
+});
