@@ -1,3 +1,4 @@
+import { request } from 'node:https';
 import { Kafka } from '@tidelog/client';
 import { must, silentLogger, testCa, testClient, testNode } from '@tidelog/core';
 import { schemaRegistryTopic, schemaRegistryTopicConfigs } from '@tidelog/metadata';
@@ -19,6 +20,7 @@ const kafkaOf = (username: string): Kafka =>
 const basic = (pair: string) => ({ ca: testCa, auth: pair });
 const statusOf = async (line: string, options: Parameters<typeof send>[2]) => (await send(url, line, options)).status;
 const allow = { permission: 'ALLOW', resourceType: 'TOPIC' } as const;
+const pollOptions = { timeout: 60_000, interval: 10 };
 
 beforeAll(async () => {
   url = `https://127.0.0.1:${must((await freePorts(1))[0])}`;
@@ -59,7 +61,7 @@ afterAll(async () => {
   await cluster.close();
 });
 
-test("ACLs on all topics do not allow creating, reading or configuring the registry's topic", async () => {
+test("ACLs on all topics do not allow listing, creating, reading or configuring the registry's topic", async () => {
   await using tenant = kafkaOf('tenant');
   const denied = /TOPIC_AUTHORIZATION_FAILED/;
   const squatting = { [schemaRegistryTopic]: { config: schemaRegistryTopicConfigs } };
@@ -71,9 +73,33 @@ test("ACLs on all topics do not allow creating, reading or configuring the regis
     denied,
   );
   await expect(tenant.admin.alterConfig({ topic: schemaRegistryTopic }, { 'segment.ms': 1 })).rejects.toThrow(denied);
-  expect(await tenant.admin.describeTopics([schemaRegistryTopic])).toMatchObject({
-    [schemaRegistryTopic]: { isInternal: true },
-  });
+  expect(await tenant.admin.listTopics({ internal: true })).toEqual([]);
+});
+
+test("an operator can describe and throttle the registry's topic for a reassignment, but cannot read it", async () => {
+  await admin.admin.createAcls([
+    { ...allow, resourceType: 'CLUSTER', resourceName: 'kafka-cluster', principal: 'User:tenant', operation: 'ALTER' },
+  ]);
+  await using operator = kafkaOf('tenant');
+  await expect.poll(() => operator.admin.listTopics({ internal: true }), pollOptions).toEqual([schemaRegistryTopic]);
+  await operator.admin.alterConfig({ topic: schemaRegistryTopic }, { 'leader.replication.throttled.replicas': '0:1' });
+  const reading = Array.fromAsync(operator.consumer({ topics: [schemaRegistryTopic], stopAtEnd: true }));
+  await expect(reading).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED');
+});
+
+test('a user that never finishes its requests does not block other users', async () => {
+  const body = Buffer.alloc(2 * 1024 * 1024);
+  const uploads = Array.from({ length: 33 }, () => request(url, { method: 'POST', ca: testCa, ...testClient }));
+  const statuses: unknown[] = [];
+  for (const upload of uploads) {
+    upload.on('response', ({ statusCode }) => statuses.push(statusCode));
+    upload.on('error', () => undefined).write(body);
+  }
+  // Seven bodies fit the user's share.
+  await expect.poll(() => statuses.length, pollOptions).toBeGreaterThanOrEqual(26);
+  expect(new Set(statuses)).toEqual(new Set([429]));
+  expect(await statusOf('POST /subjects/secret', { ...basic('admin:pw'), body: registration('secret') })).toBe(200);
+  for (const upload of uploads) upload.destroy();
 });
 
 test('a request needs a valid password, token or client certificate', async () => {

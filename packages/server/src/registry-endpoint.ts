@@ -17,22 +17,30 @@ import {
   type HttpEndpoint,
   type HttpListener,
 } from '@tidelog/security';
+import type { HealthMonitor } from './health/health-monitor.ts';
 import type { NodeParts } from './node-parts.ts';
 import type { RunningBroker } from './roles/broker-role.ts';
 import { accessOptionsOf, type ConsoleOptions } from './roles/console.ts';
 import { SchemaRegistryRole } from './roles/schema-registry.ts';
 
 const listenerName = 'schema.registry.listeners';
-/** The total size of the bodies of all requests in progress. */
-const maxBufferedBytes = 64 * 1024 * 1024;
+/** The size of all requests in progress, and one principal's share of it. */
+const [maxBufferedBytes, maxPrincipalBytes] = [64 * 1024 * 1024, 16 * 1024 * 1024];
+/** What a request takes besides its body. It outlives its connection, so the connection limit does not bound it. */
+const requestOverheadBytes = 8 * 1024;
 /** Excludes the types that a browser can send to another site without a CORS preflight. */
 const acceptedContentType = /^application\/([\w.]+\+json|json|octet-stream)\s*(;|$)/i;
 
-/** Starts the registry. If its listener cannot be opened, the broker logs the reason and keeps running. */
+interface RegistryOptions extends ConsoleOptions {
+  readonly endpoint: HttpEndpoint;
+  readonly health: HealthMonitor;
+}
+
+/** Starts the registry. If its listener cannot be opened, the broker reports a health finding and keeps running. */
 export async function startSchemaRegistry(
   parts: NodeParts,
   broker: RunningBroker,
-  { endpoint, adminToken, unreadResponses }: ConsoleOptions & { readonly endpoint: HttpEndpoint },
+  { endpoint, adminToken, unreadResponses, health }: RegistryOptions,
 ): Promise<SchemaRegistryRole> {
   const { logger, killSignal } = parts;
   const registry = new SchemaRegistryRole(parts, broker);
@@ -61,7 +69,9 @@ export async function startSchemaRegistry(
     server.on('error', (err) => logger.warn({ err }, 'the schema registry cannot accept a connection'));
   } catch (error) {
     const reason = listenFailure(error, listenerName);
-    logger.error({ err: error }, `cannot serve the schema registry on ${addressText(listener)}: ${reason}`);
+    const problem = `cannot serve the schema registry on ${addressText(listener)}: ${reason}`;
+    logger.error({ err: error }, problem);
+    health.onListenerFailed(`Broker ${parts.config.nodeId} ${problem}.`);
   }
   return registry;
 }
@@ -73,6 +83,7 @@ class RequestHandler {
   readonly #allowedHosts: readonly string[];
   readonly #log: PerClientLog;
   readonly #responses: Counter;
+  readonly #bytesByPrincipal = new Map<string, number>();
   #bufferedBytes = 0;
 
   constructor(
@@ -133,31 +144,41 @@ class RequestHandler {
         : failure(401, 'Authentication failed: send a valid SASL user name and password, token or client certificate');
     }
     const maxBytes = await this.#registry.maxRequestBytes();
+    const { principal } = caller;
     const chunks: Buffer[] = [];
     let bytes = 0;
     try {
+      let overload = this.#charge(principal, requestOverheadBytes);
+      if (overload !== undefined) return overload;
       for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
         chunks.push(chunk);
         bytes += chunk.length;
-        this.#bufferedBytes += chunk.length;
+        overload = this.#charge(principal, chunk.length);
         if (bytes > maxBytes) return failure(413, `The request body exceeds the limit of ${maxBytes} bytes`);
-        if (this.#bufferedBytes > maxBufferedBytes)
-          return failure(503, 'Too many requests are in progress. Retry later');
+        if (overload !== undefined) return overload;
       }
       const { 'content-type': type = 'application/json' } = headers;
       if (bytes > 0 && !acceptedContentType.test(type)) {
         return failure(415, `Unsupported Content-Type ${type}: expected application/vnd.schemaregistry.v1+json`);
       }
       const body = Buffer.concat(chunks.splice(0)).toString();
-      return await this.#registry.handle(
-        { method, url, body },
-        { principal: caller.principal, remoteAddress, listenerName },
-      );
+      return await this.#registry.handle({ method, url, body }, { principal, remoteAddress, listenerName });
     } finally {
-      this.#bufferedBytes -= bytes;
+      this.#charge(principal, -bytes - requestOverheadBytes);
       // Discards the rest of a rejected body, so that the client receives the response instead of a reset.
       request.resume();
     }
+  }
+
+  /** Adds to the size of the requests in progress. Returns a response if they now exceed a limit. */
+  #charge(principal: string, bytes: number): RegistryResponse | undefined {
+    const own = (this.#bytesByPrincipal.get(principal) ?? 0) + bytes;
+    if (own > 0) this.#bytesByPrincipal.set(principal, own);
+    else this.#bytesByPrincipal.delete(principal);
+    this.#bufferedBytes += bytes;
+    if (own > maxPrincipalBytes) return failure(429, `${principal} has too many requests in progress. Retry later`);
+    if (this.#bufferedBytes <= maxBufferedBytes) return undefined;
+    return failure(503, 'Too many requests are in progress. Retry later');
   }
 
   async #authenticate({ headers, socket }: IncomingMessage): Promise<{ principal: string } | AuthenticationFailure> {

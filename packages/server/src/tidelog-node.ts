@@ -133,7 +133,7 @@ export class TidelogNode {
       reserve.onReady();
       const isLowOnSpace = parts.store.directories().some(({ freeSpace }) => freeSpace !== 'normal');
       if (reserve.hasFoundDiskFull || isLowOnSpace) broker?.broker.checkRetentionNow();
-      const registry = await startRegistry(parts, broker, { adminToken, unreadResponses });
+      const registry = await startRegistry(parts, broker, { adminToken, unreadResponses, health });
       logger.info({ nodeId: config.nodeId, clusterId: parts.realClusterId }, 'ready');
       const openHttp = (): void => {
         http.open();
@@ -162,7 +162,7 @@ export class TidelogNode {
 async function startRegistry(
   parts: NodeParts,
   broker: RunningBroker | undefined,
-  options: ConsoleOptions,
+  options: ConsoleOptions & { readonly health: HealthMonitor },
 ): Promise<SchemaRegistryRole | undefined> {
   const { registryListener: endpoint } = parts.config;
   if (broker === undefined || endpoint === undefined) return undefined;

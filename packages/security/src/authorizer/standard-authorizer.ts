@@ -34,6 +34,16 @@ export interface StandardAuthorizerOptions {
   readonly allowEveryoneIfNoAclFound: boolean;
 }
 
+/**
+ * The cluster permission that an operator needs for the registry's topic, in addition to a topic ACL. Reassignments
+ * describe and throttle the topic. It is hidden from other clients, whose pattern subscriptions would fail to read it.
+ */
+const registryOperatorPermissions: Partial<Record<Operation, Operation>> = {
+  DESCRIBE: 'DESCRIBE',
+  DESCRIBE_CONFIGS: 'DESCRIBE',
+  ALTER_CONFIGS: 'ALTER',
+};
+
 export class StandardAuthorizer implements Authorizer, MetadataPublisher {
   readonly name = 'authorizer';
   readonly allowsAll = false;
@@ -64,10 +74,12 @@ export class StandardAuthorizer implements Authorizer, MetadataPublisher {
     resource: Resource,
     purpose: Purpose = 'access',
   ): boolean {
-    // The registry's topic has every tenant's schemas, so it belongs to the nodes. Topic ACLs can only make it visible.
+    // The registry's topic has every tenant's schemas, so it belongs to the nodes.
     if (resource.name === schemaRegistryTopic && resource.type === 'TOPIC') {
-      if (!operation.startsWith('DESCRIBE')) return this.authorize(context, 'CLUSTER_ACTION', clusterResource, purpose);
+      const onCluster = registryOperatorPermissions[operation];
+      if (onCluster === undefined) return this.authorize(context, 'CLUSTER_ACTION', clusterResource, purpose);
       if (this.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter')) return true;
+      if (!this.authorize(context, onCluster, clusterResource, purpose)) return false;
     }
     const { principal, remoteAddress } = context;
     const isSuperUser = this.#superUsers.has(principal);

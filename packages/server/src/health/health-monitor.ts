@@ -59,6 +59,7 @@ export class HealthMonitor {
   readonly #settled = new SettledOffset();
   readonly #writeTests = new Map<string, WriteTest>();
   readonly #limits: LimitMonitor;
+  readonly #listenerProblems: Summarized['metadata']['addressProblems'][number][] = [];
   #role: BrokerRole | undefined;
   #summarized: (Summarized & { readonly image: MetadataImage }) | undefined;
   #inFlight: Promise<NodeReport> | undefined;
@@ -129,6 +130,12 @@ export class HealthMonitor {
     this.#readyAt = this.#parts.world.clock.monotonic();
   }
 
+  /** Reports a listener that this node runs without, because it could not be opened. */
+  onListenerFailed(problem: string): void {
+    const { nodeId } = this.#parts.config;
+    this.#listenerProblems.push({ nodeId, problem, remedy: `Then restart node ${nodeId}.` });
+  }
+
   report(): Promise<NodeReport> {
     const { clock } = this.#parts.world;
     const latest = this.#latest;
@@ -183,6 +190,7 @@ export class HealthMonitor {
       role === undefined ? noBrokerObservation : await scheduler.run(role.observer.observePartitions(reassignments));
     const remote = await scheduler.run(observeRemoteStorage(this.#parts, role?.broker));
     const limits = await scheduler.run(this.#limits.observe());
+    const addressProblems = [...metadata.addressProblems, ...this.#listenerProblems];
     const { isLeaderConfirmed, leaderId } = raft.state();
     const healingTimeoutMs = config.settings.current['self.healing.timeout.ms'];
     // The controller allows a broker the same time to apply a metadata record.
@@ -210,7 +218,7 @@ export class HealthMonitor {
       stallMs: this.#stallMs,
       brokerState: role?.broker.state,
       leaderId: isLeaderConfirmed ? leaderId : -1,
-      metadata: { ...metadata, offset: loader.image.offset, settledOffset },
+      metadata: { ...metadata, addressProblems, offset: loader.image.offset, settledOffset },
       recentLog: this.#log.entries(),
     };
   }

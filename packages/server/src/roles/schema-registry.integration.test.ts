@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { Kafka, routeTo } from '@tidelog/client';
 import { Chunks, must, silentLogger } from '@tidelog/core';
 import { schemaRegistryTopic } from '@tidelog/metadata';
@@ -78,6 +80,18 @@ describe.concurrent('three brokers', () => {
     expect(await register(url, 'last')).toBeGreaterThan(lost + 10_000);
     expect((await send(url, 'GET /subjects')).body).toEqual(['kept-value', 'last-value', 'next-value']);
   });
+});
+
+test('a broker that cannot open the listener keeps running, and reports a health finding', async () => {
+  const [port, httpPort] = await freePorts(2);
+  await using squatter = createServer().listen(port, '127.0.0.1');
+  await once(squatter, 'listening');
+  const url = `http://127.0.0.1:${httpPort}`;
+  const settings = { 'schema.registry.listeners': `http://127.0.0.1:${port}`, 'http.listeners': url };
+  await using _ = await createCluster({ settings: { ...settings, 'health.stall.ms': 6000 } });
+  const readiness = async (): Promise<unknown> => await (await fetch(`${url}/readyz`)).json();
+  const warning = expect.stringContaining('Broker 1 cannot serve the schema registry');
+  await expect.poll(readiness, pollOptions).toEqual({ status: 'ready', warnings: expect.arrayContaining([warning]) });
 });
 
 describe('one broker', () => {

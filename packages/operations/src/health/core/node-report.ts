@@ -148,7 +148,7 @@ export interface MetadataSummary {
   readonly emptyBrokers?: readonly number[] | undefined;
   /** The values of `checkedSettings`. */
   readonly settings: Readonly<Record<string, number>>;
-  /** Problems with the advertised addresses of the listeners for clients. */
+  /** Problems with the addresses of the listeners for clients. */
   readonly addressProblems: readonly { readonly nodeId: number; readonly problem: string; readonly remedy: string }[];
 }
 
