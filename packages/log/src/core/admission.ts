@@ -69,7 +69,7 @@ export function reject(error: ErrorCode, detail: string, recordErrors = noRecord
  */
 const maxBytesAtAnyLevel = 64 * 1024;
 const maxBytesAtDefaultLevel = 1024 * 1024;
-const maxRecompressedBytes = 4 * 1024 * 1024;
+const maxRecompressedBytes = 2 * 1024 * 1024;
 
 /** Above the default of max.message.bytes, so that ordinary batches are validated in one step. */
 const maxBytesInOneStep = 2 * 1024 * 1024;

@@ -250,6 +250,6 @@ test('max.message.bytes does not raise the limit on the decompressed size of a b
 test("a batch that is too large to recompress keeps the producer's codec", async () => {
   const fixture = await LogFixture.open({ config: { compressionType: 'gzip' } });
   const log = fixture.log();
-  for (const mebibytes of [3, 5]) await fixture.put(log, ['x'.repeat(mebibytes << 20)], { codec: 'zstd' });
+  for (const kibibytes of [2000, 2100]) await fixture.put(log, ['x'.repeat(kibibytes << 10)], { codec: 'zstd' });
   expect(Array.from(batchesOf(await stored(fixture, log)), ({ header }) => header.codec)).toEqual(['gzip', 'zstd']);
 });

@@ -218,7 +218,7 @@ function bulkyBytes(random: SeededRandom): Buffer {
 
 /** Returns a valid batch that expands to one large value, many empty headers or many small records. */
 function bomb(random: SeededRandom): Buffer {
-  const size = pick(random, [60_000, mebibyte - 100, 4 * mebibyte - 100, 32 * mebibyte - 100, 100 * mebibyte]);
+  const size = pick(random, [60_000, mebibyte - 100, 2 * mebibyte - 100, 32 * mebibyte - 100, 100 * mebibyte]);
   const style = random.below(4);
   const recordCount = style === 0 ? Math.floor(Math.min(size, 32 * mebibyte) / 12) : 1;
   const payload = Buffer.alloc(size + 64);
