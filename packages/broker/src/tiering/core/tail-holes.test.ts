@@ -46,3 +46,13 @@ test.for([
   const lost = { from, to: 16, content, lastTail: { baseOffset, markers } };
   expect(transactionAfter(lost, { gaps: [gap] }, transaction)).toBe(state);
 });
+
+test.for([
+  { offsets: [13], state: 'open' },
+  { offsets: [13, 15], state: 'aborted' },
+])('a transaction that begins in a lost tail does not get the outcome of its predecessor: %o', ({ offsets, state }) => {
+  const markers = offsets.map((offset, index) => ({ producerId: 7, offset, isCommit: index === 0 }));
+  const content = new BucketError('notFound', 'tails/1/m1', 'a tail is missing');
+  const lost = { from: 12, to: 16, content, lastTail: { baseOffset: 12, markers } };
+  expect(transactionAfter(lost, { gaps: [] }, { producerId: 7, firstOffset: 14 })).toBe(state);
+});

@@ -31,15 +31,17 @@ export function splitAtHoles(piece: TailPiece, lostEnds: readonly number[] | und
 }
 
 /**
- * Returns what the backup knows about a transaction that is open at the start of the lost offsets. It is `open` if it
- * continues after them, and `unknown` if they may have its marker.
+ * Returns what the backup knows about a transaction that is open where the log reaches the lost offsets. It is `open`
+ * if it continues after them, and `unknown` if they may have its marker.
  */
 export function transactionAfter(
   { from, to, lastTail }: TailPiece | Hole,
   { gaps: [gap] }: Pick<CheckpointEntry, 'gaps'>,
   { producerId, firstOffset }: { readonly producerId: number; readonly firstOffset: number },
 ): 'open' | 'committed' | 'aborted' | 'unknown' {
-  const marker = lastTail?.markers.find((one) => one.producerId === producerId && one.offset >= from);
+  // A log that has the first of the lost offsets can have ended an earlier transaction of the producer among them.
+  const openFrom = Math.max(from, firstOffset);
+  const marker = lastTail?.markers.find((one) => one.producerId === producerId && one.offset >= openFrom);
   // A hole extends beyond its lost segment if compaction has removed the first batches of the next one.
   const lostEnd = Math.max(from, ...(gap?.ends.filter((end) => end <= (marker?.offset ?? to)) ?? []));
   const isContinuing = gap?.continuing.some(
