@@ -89,3 +89,18 @@ test('the loss of the end of a segment is a torn write', async () => {
   const { tier, logEndOffset, offline } = await fixture.kill();
   expect([logEndOffset, tier.lostRange, offline]).toEqual([6, undefined, undefined]);
 });
+
+test('a crash while a log is set aside does not leave its empty last segment as the log', async () => {
+  for (let allowed = 0, isDone = false; !isDone; allowed++) {
+    const fixture = await fill(false);
+    const { world } = fixture;
+    await world.run(fixture.log().truncateTo(12));
+    let changes = 0;
+    world.disk.fault = (operation) => (operation === 'name' && ++changes > allowed ? 'EIO' : undefined);
+    await world.run(fixture.log().truncateFullyAndStartAt(0, { setsAside: true }));
+    isDone = changes <= allowed;
+    world.disk.fault = undefined;
+    const { tier, logStartOffset } = await fixture.kill();
+    expect([logStartOffset, tier.lostRange]).toEqual([0, undefined]);
+  }
+});

@@ -48,8 +48,9 @@ export function setSegmentsAside(
   segments: readonly Segment[],
 ): void {
   const { world, logger } = state.context;
-  const files = segments.filter(({ sizeInBytes }) => sizeInBytes > 0).map(({ path }) => path);
-  if (files.length === 0) return removeSegments(state, segments, 0);
+  if (segments.every(({ sizeInBytes }) => sizeInBytes === 0)) return removeSegments(state, segments, 0);
+  // An empty segment moves in its turn too. If a crash left only that file, the log would start at its former end.
+  const files = segments.map(({ path }) => path);
   const directory = state.directory.path;
   const path = `${directory}/${strayDirectoryName(state.identity, randomUuid(world.random))}`;
   state.files.commit(async () => {
