@@ -3,6 +3,7 @@
  * whether to respond with it or to keep waiting.
  */
 import { Chunks } from '@tidelog/core';
+import type { LostRange } from '@tidelog/log';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { ReadBound } from '../replication/replica.ts';
@@ -87,7 +88,7 @@ export class PartitionReader {
     const preferred = this.#preferredReadReplica(replica, position.fetchOffset);
     if (preferred !== undefined) return { ...empty(partition, replica), preferredReadReplica: preferred };
     const bound = this.#bound;
-    const before = empty(partition, replica);
+    const before = empty(partition, replica, this.#logStartOffsetFor(position.fetchOffset, replica));
     if (replica.endOf(bound) <= position.fetchOffset) return this.#withAborted(before, replica);
     const isLimited = limits.maxBytes <= 0 && !limits.minOneBatch;
     if (isLimited || this.#isThrottled(replica)) return this.#withAborted({ ...before, hasUnsentData: true }, replica);
@@ -171,6 +172,8 @@ export class PartitionReader {
     const { fetchOffset, lastFetchedEpoch } = partition.position;
     const { log } = replica;
     if (log === undefined) return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
+    if (!this.isFollower && recoverableLosses(replica).some(({ from, to }) => from <= fetchOffset && fetchOffset < to))
+      return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
     if (fetchOffset < log.logStartOffset) return outOfRange(partition, replica);
     if (this.isFollower && fetchOffset < log.localLogStartOffset) {
       return { ...failed(partition, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE), logStartOffset: log.logStartOffset };
@@ -185,6 +188,13 @@ export class PartitionReader {
       }
     }
     return fetchOffset > log.logEndOffset ? outOfRange(partition, replica) : undefined;
+  }
+
+  /** The loss of a first segment advances the log start offset, but a follower must not delete its copy. */
+  #logStartOffsetFor(fetchOffset: number, replica: Replica): number {
+    const { logStartOffset } = replica;
+    if (!this.isFollower || fetchOffset <= logStartOffset) return logStartOffset;
+    return recoverableLosses(replica).find(({ to }) => to === logStartOffset)?.from ?? logStartOffset;
   }
 
   #recordFollowerFetch(partition: FetchPartition, replica: Replica): void {
@@ -249,6 +259,12 @@ function maySkipGaps({ partition }: PartitionResult, { log, highWatermark }: Rep
   return fetchOffset < highWatermark && log !== undefined && fetchOffset >= log.resumableFrom;
 }
 
+/** Returns the lost segments that another replica may have. A tiered log is rebuilt before it leads instead. */
+function recoverableLosses({ log, core }: Replica): readonly LostRange[] {
+  if (log === undefined || log.config.remoteStorageEnable || core.assignment?.replicas.length === 1) return [];
+  return log.tier.lostSegments.filter(({ to }) => to >= log.logStartOffset);
+}
+
 /** Returns the offset after the last batch whose header is in `records`, even if that batch is incomplete. */
 function endOffsetOf(records: Chunks): number {
   let end = 0;
@@ -260,14 +276,14 @@ function endOffsetOf(records: Chunks): number {
   }
 }
 
-function empty(partition: FetchPartition, replica: Replica): PartitionResult {
+function empty(partition: FetchPartition, replica: Replica, logStartOffset = replica.logStartOffset): PartitionResult {
   return {
     partition,
     changesAtRead: partition.changes,
     errorCode: ErrorCode.NONE,
     highWatermark: replica.highWatermark,
     lastStableOffset: replica.lastStableOffset,
-    logStartOffset: replica.logStartOffset,
+    logStartOffset,
     records: Chunks.empty,
     hasUnsentData: false,
     isFromDisk: false,

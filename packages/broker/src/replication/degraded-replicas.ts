@@ -46,6 +46,8 @@ export class DegradedReplicas {
     const { log, localId } = replica;
     if (log?.tier.lostRange === undefined || isr.every((id) => id === localId)) return false;
     log.tier.reportLoss();
+    // A leader may not have applied this ISR yet, and then `onDegraded` has taken it for the last member.
+    this.#report(replica);
     return leader === localId && replica.role !== 'leader';
   }
 

@@ -51,7 +51,8 @@ export async function loadLog({ log, snapshots, configuredVoters, committedOffse
   if (lost !== undefined) {
     throw new Error(
       `the metadata log has lost the segment with the offsets ${lost.from} to ${lost.to - 1}, and no snapshot covers ` +
-        'them. Remove this replica from the voter set, if it is a voter, and reformat it',
+        `them. Put the segment back and delete ${log.path}/lost-segment.*, or remove this replica from the voter ` +
+        'set, if it is a voter, and reformat it',
     );
   }
   const voterSets: At<VoterSet>[] = [{ offset: -1, value: configuredVoters }];

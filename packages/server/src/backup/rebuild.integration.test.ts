@@ -1,7 +1,9 @@
 import { dirname } from 'node:path';
-import { BucketError, must, type Disk } from '@tidelog/core';
+import { BucketError, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/core';
+import { ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
+import { BrokerObserver } from '../health/broker-observer.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
@@ -222,6 +224,34 @@ test.each([0, 1])('a follower without tiering replicates its lost segment %i aga
   await cluster.kafka.admin.alterPartitionReassignments({ orders: { 0: [2] } });
   await eventually(() => replica().role).toBe('leader');
   expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+});
+
+test.each([0, 1])('a sole in-sync replica without tiering does not skip its lost segment %i', async (index) => {
+  await using cluster = await startUntiered();
+  await cluster.produce('orders', numbers(0, 14));
+  const { path } = must(logOf(cluster).segments()[index]);
+  await cluster.stop(2);
+  await cluster.stop(1);
+  cluster.disk(1).remove(path);
+  await cluster.start(1);
+  await eventually(() => cluster.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('leader');
+  const partitions = [{ partition: 0, fetchOffset: 4 * index, partitionMaxBytes: 1000 }];
+  const topics = [{ topicId: logOf(cluster).topicId, partitions }];
+  const { responses } = await cluster.send(Fetch, { maxWaitMs: 0, minBytes: 0, topics });
+  expect(responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  await cluster.start(2);
+  await eventually(() => cluster.partition('orders')?.leader).toBe(2);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+});
+
+test('the only replica of a partition without tiering skips its lost segment and reports it', async () => {
+  await using cluster = await start({ ...keptOnDisk, 'remote.storage.enable': 'false' });
+  await cluster.produce('orders', numbers(0, 14));
+  await loseSegment(cluster);
+  expect(await cluster.consume('orders')).toEqual([...numbers(0, 4), ...numbers(8, 14)]);
+  const observer = new BrokerObserver(must(cluster.node().broker).broker, createNodeWorld().clock, 1000);
+  const { corruptReplicas } = await Scheduler.of(createNodeWorld()).run(observer.observePartitions([]));
+  expect(corruptReplicas).toEqual(['orders-0']);
 });
 
 test('a follower without tiering sets the only copy of lost records aside', async () => {

@@ -169,15 +169,16 @@ export class BackedUpCluster implements AsyncDisposable {
 
   /** Returns the error message, which is empty after a success. */
   async promote({ isForced = false } = {}): Promise<string> {
-    return (await this.#send(PromoteCluster, { isForced })).errorMessage;
+    return (await this.send(PromoteCluster, { isForced })).errorMessage;
   }
 
   /** Returns the error message, which is empty after a success. */
   async restoreTopic(name: string, options: Partial<RequestInputOf<typeof RestoreTopic>> = {}): Promise<string> {
-    return (await this.#send(RestoreTopic, { name, newName: name, configs: [], ...options })).errorMessage;
+    return (await this.send(RestoreTopic, { name, newName: name, configs: [], ...options })).errorMessage;
   }
 
-  async #send<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
+  /** Sends a request to node 1. */
+  async send<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
     const connection = new Connection({
       world: createNodeWorld(),
       logger: silentLogger,

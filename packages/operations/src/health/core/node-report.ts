@@ -26,7 +26,7 @@ export interface NodeReport {
   readonly directories: readonly DirectoryReport[];
   /** Absent if the node can read and write its metadata log and Raft state. */
   readonly metadataDisk?: MetadataDiskFault | undefined;
-  /** The names of local replicas whose log is corrupt or cannot be opened although its directory is online. */
+  /** The local replicas whose log is corrupt, has lost a segment, or cannot be opened in an online directory. */
   readonly corruptReplicas: readonly string[];
   readonly reassignments: readonly ReassignmentReport[];
   /** The lower of the broker's leader and follower replication throttles in bytes per second, if one is set. */
