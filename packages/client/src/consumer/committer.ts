@@ -28,7 +28,7 @@ export interface Committed {
  * expiring. If a group has no members, the broker deletes each offset once offsets.retention.minutes (default 7 days)
  * have passed since its last commit.
  */
-const repeatMs: Millis = 600_000;
+export const recommitIntervalMs: Millis = 600_000;
 
 export class Committer {
   readonly #options: CommitterOptions;
@@ -88,7 +88,7 @@ export class Committer {
   #mayExpire(buffer: PartitionBuffer): boolean {
     const { cluster, member } = this.#options;
     const committedAt = this.#committedAt.get(buffer) ?? -Infinity;
-    return member().memberId === '' && cluster.world.clock.monotonic() - committedAt >= repeatMs;
+    return member().memberId === '' && cluster.world.clock.monotonic() - committedAt >= recommitIntervalMs;
   }
 
   async #commit(wanted: readonly Committed[], former: ConsumerGroupMetadata): Promise<KafkaError | undefined> {

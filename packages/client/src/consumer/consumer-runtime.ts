@@ -118,7 +118,7 @@ export class ConsumerRuntime {
       minFetchBytes: options.minFetchBytes,
       maxFetchWaitMs: options.maxFetchWaitMs,
       partitionFetchBytes: options.partitionFetchBytes,
-      onLost: (buffer) => this.positions.reset(buffer),
+      onLost: (buffer) => this.#onOutOfRange(buffer),
       onMoved: (buffer) => this.positions.check(buffer),
       onFetched: () => {
         this.slice.restart();
@@ -393,6 +393,13 @@ export class ConsumerRuntime {
     if (this.options.stopAtEnd === true) await Promise.all(missing.map((name) => this.#cluster.topicMetadata(name)));
     else if (missing.length > 0)
       logger.warn({ topics: missing }, 'subscribed topics do not exist; waiting for them to be created');
+  }
+
+  #onOutOfRange(buffer: PartitionBuffer): void {
+    if (this.options.outOfRange !== 'error') return this.positions.reset(buffer);
+    const text = `Offset ${buffer.position} of ${buffer.name} is out of range, so unread records may have been deleted`;
+    const advice = "Reset the group's offsets, or set outOfRange to 'reset', to continue without them";
+    this.#fail(new KafkaError('OFFSET_OUT_OF_RANGE', `${text}. ${advice}`));
   }
 
   #refreshed(): void {

@@ -111,8 +111,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * @throws {KafkaError} `INVALID_RECORD` if a record is invalid and no callback or dead-letter topic handles it;
    *   `INVALID_ARGUMENT` if the consumer is already being read; `CLOSED` if the client was closed before the first
    *   read; `UNKNOWN_TOPIC_OR_PARTITION` for a missing topic, unless a group member can wait for it; or an error that
-   *   stops the consumer, such as `TOPIC_AUTHORIZATION_FAILED`, `GROUP_AUTHORIZATION_FAILED`, `FENCED_INSTANCE_ID` or
-   *   `CORRUPT_MESSAGE`.
+   *   stops the consumer, such as `TOPIC_AUTHORIZATION_FAILED`, `GROUP_AUTHORIZATION_FAILED`, `FENCED_INSTANCE_ID`,
+   *   `CORRUPT_MESSAGE` or, with the `outOfRange` option, `OFFSET_OUT_OF_RANGE`.
    * @example
    * ```ts
    * await consumer.run(async ({ value }) => await save(value), { concurrency: 8, orderBy: 'key', retry: 3 });
@@ -247,7 +247,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   /**
    * Runs an exactly-once loop with key-value state for each partition. The state's changes are written to a changelog
    * topic in the batch's transaction. A newly assigned partition delivers messages once its state has been restored
-   * from that topic. {@link seek} and {@link subscribe} are rejected during the loop.
+   * from that topic. {@link seek}, {@link commit} and {@link subscribe} are rejected during the loop.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` unless the consumer has exactly one topic, and the changelog has the same
    *   partition count and cleanup.policy=compact; `STATE_TOO_LARGE` above `maxBytes`; `STATE_LOST` if the changelog
@@ -299,7 +299,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const { group: groupId } = this.#runtime.options;
     if (groupId === undefined)
       throw new KafkaError('INVALID_ARGUMENT', 'transform() requires a consumer with the group option');
-    const stores = state && new StateStores(this.#cluster, this.#runtime, state, maxBytes);
+    const stores = state && new StateStores(this.#cluster, this.#runtime, { changelog: state, maxBytes, producer });
     const common = { cluster: this.#cluster, runtime: this.#runtime, groupId, producer, stores };
     this.#stores = stores;
     try {
@@ -365,6 +365,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   async commit(
     target?: Message<unknown, unknown> | MessageBatch<Message<unknown, unknown>> | readonly OffsetToCommit[],
   ): Promise<void> {
+    this.#checkStateless('commit');
     if (target === undefined) return await this.#runtime.commit();
     if (isList(target)) {
       // A message has the fields of an `OffsetToCommit`, but its offset could be past an unprocessed message.
@@ -518,6 +519,10 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       if (this.#runtime.failure !== undefined) throw this.#runtime.failure;
       if (this.#runtime.isEnded || signal?.aborted === true) return undefined;
       this.#stores?.update();
+      if (this.#stores?.isRecommitDue === true) {
+        await this.#stores.recommit();
+        continue;
+      }
       const lease = collector.take((buffer) => this.#stores?.isReady(buffer) ?? true);
       if (lease !== undefined || this.#runtime.isDone) return lease;
       await buffers.filled.wait();

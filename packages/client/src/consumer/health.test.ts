@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
-import { healthOf } from './health.ts';
+import { blockedPartitions, healthOf } from './health.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 
 const fine = {
@@ -42,4 +42,16 @@ test('reports an unresponsive coordinator and stalled fetches, but not paused pa
   });
   const failed = healthOf({ ...fine, failure: new Error('not authorized'), group });
   expect(failed.problems).toEqual(['The consumer has stopped: not authorized']);
+});
+
+test('a partition is blocked only while its last stable offset stays at one value below the high watermark', () => {
+  const buffer = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
+  const fetchAt = (now: number, lastStableOffset: number, highWatermark: number): string[] => {
+    buffer.fetch.onEndOffset(lastStableOffset, highWatermark);
+    buffer.fetch.onResponse(now);
+    return blockedPartitions([buffer], now);
+  };
+  expect([fetchAt(0, 1, 1), fetchAt(20_000, 1, 2), fetchAt(40_000, 2, 3), fetchAt(50_000, 2, 4)].flat()).toEqual([]);
+  expect(fetchAt(51_000, 2, 5)).toEqual(['An open transaction at offset 2 has blocked orders-0 for 11 s']);
+  expect(fetchAt(52_000, 5, 5)).toEqual([]);
 });

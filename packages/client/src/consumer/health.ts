@@ -58,3 +58,12 @@ export function healthOf(inputs: HealthInputs): ConsumerHealth {
   }
   return { isHealthy: problems.length === 0, problems };
 }
+
+/** Returns one message for each partition whose last stable offset is held back by an open transaction. */
+export function blockedPartitions(buffers: readonly PartitionBuffer[], now: Millis): string[] {
+  return buffers.flatMap(({ name, fetch: { endOffset, blockedSince = now } }) => {
+    if (now - blockedSince <= unresponsiveAfterMs) return [];
+    const seconds = Math.round((now - blockedSince) / 1000);
+    return `An open transaction at offset ${endOffset} has blocked ${name} for ${seconds} s`;
+  });
+}

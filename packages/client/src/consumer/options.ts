@@ -46,6 +46,13 @@ export interface ConsumerOptions<Choice = TopicSelector> {
    */
   readonly from?: StartPosition | ((topic: string) => StartPosition) | undefined;
   /**
+   * What happens if a position is out of range, for example because retention has deleted unread records. `'reset'`
+   * logs a warning and continues at `from`. `'error'` stops the consumer with `OFFSET_OUT_OF_RANGE`, like
+   * auto.offset.reset=none, but a partition without a committed offset still starts at `from`.
+   * @defaultValue `'reset'`
+   */
+  readonly outOfRange?: 'reset' | 'error' | undefined;
+  /**
    * Assigns partitions manually, with one list for all topics or one per topic. Unlisted topics are read in full. If
    * `group` is set, the consumer only stores offsets in it and does not join; the group must have no members.
    */
@@ -165,6 +172,7 @@ const optionNames: OptionNames<ConsumerOptions> = {
   allowNoTopics: true,
   group: true,
   from: true,
+  outOfRange: true,
   partitions: true,
   stopAtEnd: true,
   isolation: true,
@@ -195,6 +203,7 @@ export function checkConsumerOptions(options: ConsumerOptions): void {
   checkOptions('consumer', options, optionNames);
   checkTopics(options.topics, { mayBeEmpty: options.allowNoTopics === true });
   checkChoice('isolation', options.isolation, ['read_committed', 'read_uncommitted']);
+  checkChoice('outOfRange', options.outOfRange, ['reset', 'error']);
   checkChoice('commit', options.commit, ['processed', 'manual']);
   checkChoice('protocol', options.protocol, ['auto', 'consumer', 'classic']);
   checkAtLeast('processingTimeoutMs', options.processingTimeoutMs, 1);

@@ -6,10 +6,12 @@
  * Whenever the position is looked up again, as after a reassignment or a commit with an unknown outcome, the store is
  * discarded and restored again.
  */
-import { must, type Uuid } from '@tidelog/core';
+import { must, type Millis, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';
+import type { Producer } from '../producer/producer.ts';
 import { createIfMissing, topicConfig, type AnyTypedTopic } from '../table/compacted-topic.ts';
+import { recommitIntervalMs } from './committer.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 import { stateLost, StateStore } from './state-store.ts';
@@ -17,20 +19,28 @@ import { stateLost, StateStore } from './state-store.ts';
 /** Each restore has its own connection and fetch buffer. */
 const maxConcurrentRestores = 8;
 
+export interface StateStoresOptions {
+  readonly changelog: AnyTypedTopic;
+  readonly maxBytes: number;
+  readonly producer: Producer;
+}
+
 export class StateStores {
   readonly #cluster: Cluster;
   readonly #runtime: ConsumerRuntime;
   readonly #input: string;
   readonly #changelog: AnyTypedTopic;
   readonly #maxBytes: number;
+  readonly #producer: Producer;
   readonly #stores = new Map<PartitionBuffer, StateStore>();
   /** The IDs of the input and the changelog. Empty until `open` has succeeded. */
   readonly #topicIds = new Map<string, Uuid>();
   /** The commit that the last failed restore of each partition did not match. */
   readonly #mismatched = new WeakMap<PartitionBuffer, string>();
+  #recommittedAt: Millis;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(cluster: Cluster, runtime: ConsumerRuntime, changelog: AnyTypedTopic, maxBytes: number) {
+  constructor(cluster: Cluster, runtime: ConsumerRuntime, { changelog, maxBytes, producer }: StateStoresOptions) {
     const input = runtime.onlyTopic;
     if (input === undefined || input === changelog.name) {
       const text = 'transform() with state requires exactly one input topic, which is not a pattern or the changelog';
@@ -41,12 +51,18 @@ export class StateStores {
     this.#input = input;
     this.#changelog = changelog;
     this.#maxBytes = maxBytes;
+    this.#producer = producer;
+    this.#recommittedAt = cluster.world.clock.monotonic();
   }
 
   get problems(): string[] {
     if (this.#topicIds.size === 0) return [`Looking up ${this.#input} and its changelog ${this.#changelog.name}`];
     const waiting = this.#runtime.buffers.all.filter((buffer) => !this.isReady(buffer));
     return waiting.map(({ name }) => `Restoring the state of ${name} from ${this.#changelog.name}`);
+  }
+
+  get isRecommitDue(): boolean {
+    return this.#cluster.world.clock.monotonic() - this.#recommittedAt >= recommitIntervalMs;
   }
 
   /** Creates and validates the changelog topic. Does nothing once it has succeeded. */
@@ -105,6 +121,32 @@ export class StateStores {
       }
       void this.#restore(buffer);
     }
+  }
+
+  /**
+   * Commits the positions again, so that the offset of an idle partition neither expires nor stays before a transaction
+   * marker that retention deletes. Call it between transactions. It uses a transaction too, because a delayed
+   * OffsetCommit request could overwrite the offset of a later batch.
+   */
+  async recommit(): Promise<void> {
+    const runtime = this.#runtime;
+    this.#recommittedAt = this.#cluster.world.clock.monotonic();
+    const committed = await this.#producer.transaction(async (transaction) => {
+      const owned = runtime.buffers.all.filter((one) => this.isReady(one) && !one.isRevoked && one.commits.offset >= 0);
+      const offsets = owned.map(({ partition, committable, positionEpoch: leaderEpoch, commits }) => {
+        return {
+          topic: this.#input,
+          partition,
+          offset: must(committable),
+          leaderEpoch,
+          metadata: commits.metadata,
+          commits,
+        };
+      });
+      await transaction.commitOffsets(must(runtime.options.group), offsets, runtime.groupMetadata);
+      return offsets;
+    });
+    for (const { commits, offset, metadata } of committed) commits.onCommittedInTransaction(offset, metadata);
   }
 
   /** True if the partition's records may be delivered. */

@@ -1,4 +1,4 @@
-import { silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   double,
@@ -42,7 +42,11 @@ async function counting(name: string, partitions = 1) {
     return Object.fromEntries(table);
   };
   const worker = (id = 'worker', options: Partial<Omit<ConsumerOptions, 'topics'>> = {}) => {
-    const kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, retryBackoffMs: 10 });
+    const world = createNodeWorld();
+    let skippedMs = 0;
+    const clock = { monotonic: () => world.clock.monotonic() + skippedMs, wall: () => world.clock.wall() };
+    const common = { brokers: shared.servers.bootstrap, logger: silentLogger, retryBackoffMs: 10 };
+    const kafka = new Kafka({ ...common, world: { ...world, clock } });
     onTestFinished(() => kafka.close());
     const consumer = kafka.consumer({ group: name, topics: [input], maxFetchWaitMs: 50, ...options });
     const producer = kafka.producer({ transactionalId: `${name}-${id}` });
@@ -55,7 +59,7 @@ async function counting(name: string, partitions = 1) {
         },
         { state: changelog, ...more },
       );
-    return { kafka, consumer, producer, run };
+    return { kafka, consumer, producer, run, skipTime: (ms: number) => (skippedMs += ms) };
   };
   /** Runs a new worker until it has processed the input. */
   const drain = async (...args: Parameters<ReturnType<typeof worker>['run']>): Promise<void> => {
@@ -305,6 +309,74 @@ describe('restoring', () => {
     expect(await counts()).toEqual({ a: 2 });
   });
 
+  test('unprocessed input that was deleted is skipped, or is an error with the outOfRange option', async () => {
+    const { send, counts, worker, drain } = await counting('outrun');
+    await send('a');
+    await drain();
+    await send('bc');
+    await shared.kafka.admin.deleteRecords({ outrun: { 0: 2 } });
+    const { kafka, run } = worker('worker', { partitions: [0], stopAtEnd: true, outOfRange: 'error' });
+    await expect(run()).rejects.toMatchObject({ code: 'OFFSET_OUT_OF_RANGE' });
+    await kafka.close();
+    await drain();
+    expect(await counts()).toEqual({ a: 1, c: 1 });
+  });
+
+  test('the position of an idle partition is committed again, with its metadata', async () => {
+    const { input, send, counts, worker, drain } = await counting('idle');
+    const { admin } = shared.kafka;
+    const committed = async () => (await admin.listConsumerGroupOffsets(['idle']))['idle']?.['idle']?.[0];
+    const source = shared.kafka.producer({ transactionalId: 'idle-source' });
+    await source.transaction((transaction) => transaction.send(input, { key: 'a', value: '' }));
+    const { kafka, consumer, run, skipTime } = worker('worker', { partitions: [0] });
+    const running = run();
+    await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 2, committed: 1 }]));
+    await eventually(async () => expect(await committed()).toMatchObject({ offset: 1 }));
+    const metadata = (await committed())?.metadata;
+    skipTime(600_000);
+    await eventually(async () => expect(await committed()).toMatchObject({ offset: 2, metadata }));
+    await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 2 }]));
+    await consumer.close();
+    await running;
+    await kafka.close();
+    await send('a');
+    await drain();
+    expect(await counts()).toEqual({ a: 2 });
+  });
+
+  test('aborted batches, batches without changes and compaction do not make the state look lost', async () => {
+    const { changelog, send, counts, worker, drain } = await counting('ordinary');
+    const config = { ...compact, 'max.compaction.lag.ms': 1000, 'delete.retention.ms': 60_000 };
+    await shared.kafka.admin.createTopics({ [changelog.name]: { config } });
+    const abortAfterWriting = async (): Promise<void> => {
+      const { kafka, run } = worker();
+      await using _ = kafka;
+      const request = kafka.cluster.request.bind(kafka.cluster);
+      vi.spyOn(kafka.cluster, 'request').mockImplementation((target, api, body, options) =>
+        api.name === 'TxnOffsetCommit' ? Promise.reject(new Error('crash')) : request(target, api, body, options),
+      );
+      await expect(run()).rejects.toThrow('crash');
+    };
+    const compactChangelog = async (): Promise<void> => {
+      for (let round = 0; round < 4 && !isApacheKafka(shared); round++)
+        await shared.servers.clock.advance({ minutes: 2 });
+    };
+    await send('ab');
+    await abortAfterWriting();
+    await drain();
+    await send('b');
+    await abortAfterWriting();
+    await compactChangelog();
+    await drain((state) => state.set('b', 1));
+    await send('b');
+    await drain((state) => state.delete('b'));
+    await compactChangelog();
+    if (!isApacheKafka(shared)) expect(await shared.servers.records(changelog.name)).toHaveLength(1);
+    await send('a');
+    await drain();
+    expect(await counts()).toEqual({ a: 2 });
+  });
+
   test.for(['input', 'changelog'] as const)('a running worker fails if its %s is recreated', async (which) => {
     const job = await counting(`recreated-${which}`);
     await job.send('a');
@@ -367,7 +439,7 @@ describe('bad input', () => {
     await expect(using('expiring')).rejects.toThrow('cleanup.policy=compact,delete, expected compact');
   });
 
-  test('several inputs, an asynchronous serde, seek and subscribe are rejected', async () => {
+  test('several inputs, an asynchronous serde, seek, commit and subscribe are rejected', async () => {
     const { changelog, send, worker } = await counting('rejected');
     await send('a');
     const { kafka, consumer, producer, run } = worker();
@@ -378,6 +450,7 @@ describe('bad input', () => {
     const value = { ...double, serialize: async () => Buffer.alloc(8) };
     await expect(run(undefined, { state: { ...changelog, value } })).rejects.toThrow('synchronous serde');
     await expect(run(() => consumer.seek('rejected', 0, 0))).rejects.toThrow('Cannot call seek()');
+    await expect(run(() => consumer.commit())).rejects.toThrow('Cannot call commit()');
     await expect(run(() => consumer.subscribe([]))).rejects.toThrow('Cannot call subscribe()');
   });
 });

@@ -3,7 +3,7 @@
  * offset reset. A reader instead ends with `Discontinuity` as soon as the records that it has applied may no longer add
  * up to the topic's contents, and its owner starts again with a new reader and an empty map.
  */
-import { must, type Millis, type Uuid } from '@tidelog/core';
+import { must, PeriodicTask, type Millis, type Uuid } from '@tidelog/core';
 import type { BatchRecord } from '@tidelog/protocol';
 import { ItemsFailedError } from '../admin/items.ts';
 import { listOffsets } from '../admin/offsets.ts';
@@ -11,6 +11,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { untilAborted } from '../cluster/retry-deadline.ts';
 import { ConsumerRuntime } from '../consumer/consumer-runtime.ts';
 import { Interrupted } from '../consumer/handler-calls.ts';
+import { blockedPartitions } from '../consumer/health.ts';
 import { reportTo } from '../consumer/message-batch.ts';
 import type { InvalidMessageHandler, Message, RecordSource } from '../consumer/message.ts';
 import type { RecordLease } from '../consumer/partition-buffer.ts';
@@ -30,7 +31,7 @@ export interface LogReaderOptions {
   readonly slice: TimeSlice;
   readonly onInvalid?: InvalidMessageHandler | undefined;
   /** Receives each record that has a key. `message` is undefined if `onInvalid` has accepted the record. */
-  readonly apply: (record: BatchRecord, message: Message<unknown, unknown> | undefined) => void;
+  readonly apply: (record: BatchRecord, message: Message<unknown, unknown> | undefined, partition: number) => void;
   /** The reader that this one replaces. */
   readonly previous: LogReader | undefined;
 }
@@ -49,6 +50,8 @@ interface End extends Write {
 const recordsAtOnce = 500;
 /** A load that is faster than this is not compared with delete.retention.ms, which saves a request. */
 const fastLoadMs: Millis = 1000;
+/** How often a table looks for added partitions. No fetch response reveals them. */
+const partitionCheckMs: Millis = 30_000;
 const defaultDeleteRetentionMs: Millis = 86_400_000;
 
 export class LogReader {
@@ -82,7 +85,8 @@ export class LogReader {
   }
 
   get problems(): readonly string[] {
-    const { problems } = this.#runtime.health;
+    const { health, buffers } = this.#runtime;
+    const problems = [...health.problems, ...blockedPartitions(buffers.all, this.#cluster.world.clock.monotonic())];
     return this.#invalid === undefined ? problems : [...problems, `Waiting for onInvalid to accept ${this.#invalid}`];
   }
 
@@ -116,8 +120,19 @@ export class LogReader {
   }
 
   /** Applies new records after `load`. Rejects when the reader stops. */
-  follow(): Promise<void> {
-    return this.#readUntil(() => false);
+  async follow(): Promise<void> {
+    const { world, metadata, logger } = this.#cluster;
+    const partitionCheck = new PeriodicTask(world, {
+      intervalMs: partitionCheckMs,
+      run: () => metadata.refresh([this.#options.topic.name]),
+      onError: (error) => logger.debug({ err: error }, 'cannot check for added partitions; retrying'),
+    });
+    partitionCheck.start(partitionCheckMs);
+    try {
+      await this.#readUntil(() => false);
+    } finally {
+      partitionCheck.stop();
+    }
   }
 
   /** Waits until `follow` has applied one write, or by default all writes that have been acknowledged. */
@@ -179,7 +194,7 @@ export class LogReader {
       }
       this.#check();
       if (lease.isStale) return;
-      records.forEach((record, index) => record.keyLength < 0 || apply(record, messages[index]));
+      records.forEach((record, index) => record.keyLength < 0 || apply(record, messages[index], source.partition));
       lease.markProcessed();
       this.#onApplied();
     } finally {

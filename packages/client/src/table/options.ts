@@ -52,7 +52,7 @@ export interface TableHealth {
   readonly isHealthy: boolean;
   /**
    * One message per problem: a fatal error, a reload, a missing topic, a deserializer that fails or hangs, a
-   * pending `onInvalid` call, or 10 seconds without a broker response.
+   * pending `onInvalid` call, 10 seconds without a broker response, or a transaction that has been open for that long.
    */
   readonly problems: readonly string[];
   /** The offsets that the table has not read as of the last fetch, including those after an open transaction. */

@@ -1,6 +1,6 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { createCluster } from '@tidelog/testing';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { bytes, double, json, Kafka, string, topic, type KafkaOptions, type TableChange } from '../index.ts';
 import { holdRequests } from '../testing/held-requests.ts';
 import { eventually, isApacheKafka } from '../testing/share-groups.ts';
@@ -94,6 +94,53 @@ describe('reading and writing', () => {
     expect(table.position(0)?.offset).toBe(6);
   });
 
+  test.for([
+    ['metadataMaxAgeMs', 50, 30_000],
+    ['30 seconds', 3_600_000, 50],
+  ] as const)('a table finds added partitions within %s', async ([, metadataMaxAgeMs, thirtySeconds]) => {
+    const name = `discovered-${metadataMaxAgeMs}`;
+    const world = createNodeWorld();
+    const after = world.timers.after.bind(world.timers);
+    vi.spyOn(world.timers, 'after').mockImplementation((ms, ...rest) =>
+      after(ms === 30_000 ? thirtySeconds : ms, ...rest),
+    );
+    await using kafka = client({ world, metadataMaxAgeMs, requestTimeoutMs: 40_000 });
+    const table = await kafka.table(await create(name));
+    await shared.kafka.admin.createPartitions({ [name]: 2 });
+    await write(name, { a: 1 }, 1);
+    await eventually(() => expect(table.get('a')).toBe(1));
+  });
+
+  test('the latest record of a key wins, whichever partition is read first', async () => {
+    const moved = numbers('moved');
+    await using kafka = client();
+    await kafka.admin.createTopics({ moved: { partitions: 2 } });
+    const producer = kafka.producer();
+    const start = Date.now();
+    for (const [from, to] of [
+      [0, 1],
+      [1, 0],
+    ]) {
+      const send = (key: string, value: Buffer | null, partition: number | undefined, ms: number) =>
+        producer.send('moved', { key: `${key} ${from}`, value, partition, timestamp: start + ms });
+      const [older, newer] = [Buffer.alloc(8, 1), Buffer.alloc(8)];
+      await Promise.all([
+        ...['set again', 'replaced', 'deleted'].map((key) => send(key, older, from, 0)),
+        send('set again', null, from, 1),
+        send('set again', newer, to, 1),
+        send('replaced', newer, to, 1),
+        send('deleted', null, to, 1),
+      ]);
+    }
+    const expected = { 'set again 0': 0, 'set again 1': 0, 'replaced 0': 0, 'replaced 1': 0 };
+    const table = await kafka.table(moved);
+    expect(Object.fromEntries(table)).toEqual(expected);
+    await producer.send('moved', { key: 'replaced 0', value: null, partition: 0, timestamp: start });
+    await producer.send('moved', { key: 'replaced 1', value: null, partition: 0, timestamp: start });
+    await table.sync();
+    expect([table.get('replaced 0'), table.get('replaced 1')]).toEqual([0, undefined]);
+  });
+
   test('during an outage, get returns the last values and sync times out', async () => {
     await using kafka = client();
     const table = await kafka.table(await create('outage', { a: 1 }));
@@ -120,14 +167,21 @@ describe('reading and writing', () => {
     await expect(table.set('a', 1, { timeoutMs: 500 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
   });
 
-  test('the lag includes the acknowledged records that follow an open transaction', async () => {
-    await using table = await shared.kafka.table(await create('delayed'));
+  test('the records after an open transaction count as lag, and as a problem after 10 seconds', async () => {
+    const world = createNodeWorld();
+    let skippedMs = 0;
+    const clock = { monotonic: () => world.clock.monotonic() + skippedMs, wall: () => world.clock.wall() };
+    await using kafka = client({ world: { ...world, clock } });
+    const table = await kafka.table(await create('delayed'));
     const transaction = await openTransaction('delayed');
     await write('delayed', { acknowledged: 1 });
     await eventually(() => expect(table.health().lag).toBe(2));
+    skippedMs = 11_000;
+    const problem = expect.stringContaining('An open transaction at offset 0 has blocked delayed-0');
+    await eventually(() => expect(table.health()).toEqual({ isHealthy: false, problems: [problem], lag: 2 }));
     await transaction.abort();
     await table.sync();
-    expect(table.health().lag).toBe(0);
+    expect(table.health()).toEqual({ isHealthy: true, problems: [], lag: 0 });
   });
 
   test('closing the client rejects a pending load and a pending sync', async () => {
@@ -348,6 +402,9 @@ describe('bad input', () => {
     await table.set('a', 2);
     const tooLarge = { code: 'STATE_TOO_LARGE', message: expect.stringContaining('411 bytes, but maxBytes is 274') };
     await expect(table.set('c', 1)).rejects.toMatchObject(tooLarge);
+    await create('deletions');
+    await write('deletions', { a: null, b: null, c: 1 });
+    expect((await kafka.table(numbers('deletions'), { maxBytes: 1 + 8 + 128 })).size).toBe(1);
   });
 
   test('a null key, an asynchronous key serde and an untyped topic are rejected', async () => {

@@ -14,7 +14,8 @@ import type { TypedTopic } from '../serde/topic.ts';
 import { checkTypedTopic, createIfMissing, keyId, recordId, tooLarge } from './compacted-topic.ts';
 import { Condition } from './condition.ts';
 import { EntryMap } from './core/entry-map.ts';
-import { Discontinuity, LogReader, type Write } from './log-reader.ts';
+import { replaces, type RecordVersion } from './core/record-order.ts';
+import { Discontinuity, LogReader, type LogReaderOptions, type Write } from './log-reader.ts';
 import {
   callOptionNames,
   defaultMaxBytes,
@@ -26,11 +27,9 @@ import {
   type TablePosition,
 } from './options.ts';
 
-interface Entry<Key, Value> {
+interface Entry<Key, Value> extends RecordVersion {
   readonly key: Key;
   readonly value: Value;
-  readonly partition: number;
-  readonly valueBytes: number;
 }
 
 /**
@@ -59,6 +58,8 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   readonly #listeners = new Set<(change: TableChange<Key, Value>) => unknown>();
   readonly #stopped = new AbortController();
   #entries = newEntries<Key, Value>();
+  /** The deletions that a running load has read. They hide older values in partitions that it reads later. */
+  #deletions: EntryMap<RecordVersion> | undefined;
   #reader: LogReader | undefined;
   /** The reader whose records `#entries` holds. It differs from `#reader` during a reload. */
   #loaded: LogReader | undefined;
@@ -216,12 +217,14 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     for (;;) {
       this.#stopped.signal.throwIfAborted();
       const entries = newEntries<Key, Value>();
-      const apply = (record: BatchRecord, message: unknown): void =>
-        this.#apply(entries, record, message as Message<Key, Value> | undefined);
+      this.#deletions = newDeletions();
+      const apply: LogReaderOptions['apply'] = (record, message, partition) =>
+        this.#apply(entries, record, message as Message<Key, Value> | undefined, partition);
       const reader: LogReader = new LogReader(this.#cluster, { ...common, apply, previous: this.#reader });
       this.#reader = reader;
       try {
         await reader.load();
+        this.#deletions = undefined;
         await this.#replaceEntries(entries);
         this.#loaded = reader;
         this.#settled.notifyAll();
@@ -237,9 +240,14 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     }
   }
 
-  #apply(entries: EntryMap<Entry<Key, Value>>, record: BatchRecord, message: Message<Key, Value> | undefined): void {
+  #apply(
+    entries: EntryMap<Entry<Key, Value>>,
+    record: BatchRecord,
+    message: Message<Key, Value> | undefined,
+    partition: number,
+  ): void {
     const { maxBytes = defaultMaxBytes } = this.#options;
-    const { valueLength: valueBytes } = record;
+    const { valueLength: valueBytes, timestamp } = record;
     const id = recordId(record);
     // Keep one string if the key equals its ID, as an ASCII key does.
     const key = (message?.key === id ? id : message?.key) as Key;
@@ -247,13 +255,20 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     const entry =
       message === undefined || valueBytes < 0
         ? undefined
-        : { key, value: message.value, partition: message.partition, valueBytes };
+        : { key, value: message.value, partition, timestamp, valueBytes };
+    const version = entry ?? { partition, timestamp, valueBytes: -1 };
+    // Writing first and undoing the rare outdated record saves a lookup for every other record.
     const previous = entries.put(id, entry);
-    if (entries.bytes > maxBytes) throw tooLarge(`Table ${this.#topic.name}`, entries.bytes, maxBytes);
-    if (previous !== undefined && message !== undefined && previous.partition !== message.partition) {
-      const fields = { topic: message.topic, partitions: [previous.partition, message.partition] };
-      this.#log.write('warn', 'key', fields, 'a key is in two partitions, so its value depends on the read order');
+    if (previous !== undefined && previous.partition !== partition) {
+      const fields = { topic: this.#topic.name, partitions: [previous.partition, partition] };
+      this.#log.write('warn', 'key', fields, 'a key is in two partitions; the record with the later timestamp wins');
     }
+    const current = previous ?? this.#deletions?.get(id);
+    if (current !== undefined && !replaces(version, current)) return void entries.put(id, previous);
+    if (entries.bytes > maxBytes) throw tooLarge(`Table ${this.#topic.name}`, entries.bytes, maxBytes);
+    if (entry === undefined) this.#deletions?.put(id, version);
+    // A topic with many tombstones must stay loadable, so the deletions use only the space that the entries leave.
+    if (entries.bytes + (this.#deletions?.bytes ?? 0) > maxBytes) this.#deletions = newDeletions();
     if (entries === this.#entries) this.#emit(entry, previous);
   }
 
@@ -341,6 +356,10 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
 
 function newEntries<Key, Value>(): EntryMap<Entry<Key, Value>> {
   return new EntryMap(({ valueBytes }) => valueBytes);
+}
+
+function newDeletions(): EntryMap<RecordVersion> {
+  return new EntryMap(() => 0);
 }
 
 /** Gives a serde its own copy of the bytes. A result that refers to them would otherwise retain the fetch response. */

@@ -10,6 +10,7 @@ export class FetchState {
   #lastServed = 0;
   #backoffUntil: Millis = 0;
   #lastResponseAt: Millis;
+  #blockedSince: Millis | undefined;
 
   constructor(now: Millis) {
     this.#lastResponseAt = now;
@@ -53,11 +54,17 @@ export class FetchState {
     return this.#lastResponseAt;
   }
 
+  /** Since when an open transaction has kept the end offset at its current value. Undefined if none does. */
+  get blockedSince(): Millis | undefined {
+    return this.#blockedSince;
+  }
+
   isBackingOff(now: Millis): boolean {
     return this.#backoffUntil > now;
   }
 
   onEndOffset(offset: number, highWatermark = offset): void {
+    if (offset !== this.#endOffset || offset >= highWatermark) this.#blockedSince = undefined;
     this.#endOffset = offset;
     this.#highWatermark = highWatermark;
   }
@@ -82,7 +89,9 @@ export class FetchState {
    * a response.
    */
   onResponse(now: Millis): void {
-    if (this.#endOffset !== undefined && !this.isBackingOff(now)) this.#lastResponseAt = now;
+    if (this.#endOffset === undefined || this.isBackingOff(now)) return;
+    this.#lastResponseAt = now;
+    if (this.#endOffset < this.#highWatermark) this.#blockedSince ??= now;
   }
 
   onValidated(leaderEpoch: number): void {
