@@ -59,7 +59,7 @@ export function healthOf(inputs: HealthInputs): ConsumerHealth {
   return { isHealthy: problems.length === 0, problems };
 }
 
-/** Returns one message for each partition whose last stable offset is held back by an open transaction. */
+/** Returns one message for each partition whose last stable offset is blocked by an open transaction. */
 export function blockedPartitions(buffers: readonly PartitionBuffer[], now: Millis): string[] {
   return buffers.flatMap(({ name, fetch: { endOffset, blockedSince = now } }) => {
     if (now - blockedSince <= unresponsiveAfterMs) return [];

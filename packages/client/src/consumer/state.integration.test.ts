@@ -357,9 +357,17 @@ describe('restoring', () => {
       );
       await expect(run()).rejects.toThrow('crash');
     };
+    const roller = shared.kafka.producer({ transactionalId: 'ordinary-roller' });
     const compactChangelog = async (): Promise<void> => {
-      for (let round = 0; round < 4 && !isApacheKafka(shared); round++)
+      for (let round = 0; round < 4 && !isApacheKafka(shared); round++) {
         await shared.servers.clock.advance({ minutes: 2 });
+        // Only an append rolls the active segment.
+        const aborted = roller.transaction(async (transaction) => {
+          await transaction.send(changelog, { key: 'a', value: 0, timestamp: shared.servers.clock.now() });
+          throw new Error('abort');
+        });
+        await expect(aborted).rejects.toThrow('abort');
+      }
     };
     await send('ab');
     await abortAfterWriting();
