@@ -123,7 +123,12 @@ function* appendAll(
       const isLarge = config !== undefined && records !== null && header !== undefined && isLargeBatch(header, config);
       const decompressedBefore = decompressed.bytes;
       const validated = isLarge
-        ? yield* validateInTurn(deps, { topic: name ?? '', partition: index }, { records, header, decompressed }, context)
+        ? yield* validateInTurn(
+            deps,
+            { topic: name ?? '', partition: index },
+            { records, header, decompressed },
+            context,
+          )
         : undefined;
       if (isLarge && validated === undefined && context.closed) return [];
       const response = pending.add(index);
@@ -132,7 +137,8 @@ function* appendAll(
       else if (nameOf(deps, topic, context.apiVersion) === undefined) reject(response, ErrorCode.UNKNOWN_TOPIC_ID);
       else append(deps, { state, response, topic: name ?? '', records, header, decompressed, validated, admission });
       // A corrupt batch is charged with the whole limit, but a higher limit would not help it.
-      const isCorrupt = validated?.error === ErrorCode.CORRUPT_MESSAGE || response.errorCode === ErrorCode.CORRUPT_MESSAGE;
+      const isCorrupt =
+        validated?.error === ErrorCode.CORRUPT_MESSAGE || response.errorCode === ErrorCode.CORRUPT_MESSAGE;
       if (decompressed.bytes > decompressedBefore && !isCorrupt)
         recordDecompressed(deps, { topic: name ?? '', partition: index }, decompressed.bytes - decompressedBefore);
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);

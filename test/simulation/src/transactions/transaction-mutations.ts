@@ -8,7 +8,7 @@ import { TransactionsCore } from '@tidelog/coordinator';
 import { ErrorCode } from '@tidelog/protocol';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 
-interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'despite' | 'apply' | 'manualOnly'> {
+interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'despite' | 'apply' | 'long' | 'manualOnly'> {
   /** The names of the faults to inject. */
   readonly under: readonly string[];
 }
