@@ -8,6 +8,7 @@ import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { ReadBound } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
+import { lostBeyondBackup } from '../tiering/core/download-plan.ts';
 import type { FetchPartition } from './fetch-partition.ts';
 import { isOnlyRemote, type RemoteReads, type TieredOutcome } from './remote-reads.ts';
 
@@ -260,9 +261,11 @@ function maySkipGaps({ partition }: PartitionResult, { log, highWatermark }: Rep
 }
 
 /** Returns the lost segments that another replica may have. A tiered log is rebuilt before it leads instead. */
-function recoverableLosses({ log, core }: Replica): readonly LostRange[] {
-  if (log === undefined || log.config.remoteStorageEnable || core.assignment?.replicas.length === 1) return [];
-  return log.tier.lostSegments.filter(({ to }) => to >= log.logStartOffset);
+function recoverableLosses({ log, core, role }: Replica): readonly LostRange[] {
+  if (log === undefined || core.assignment?.replicas.length === 1) return [];
+  if (!log.config.remoteStorageEnable) return log.tier.lostSegments.filter(({ to }) => to >= log.logStartOffset);
+  // The loss of the first local segment shows only as a gap after the remote end.
+  return role === 'leader' ? [] : log.tier.lostSegments.concat(lostBeyondBackup(log, undefined) ?? []);
 }
 
 /** Returns the offset after the last batch whose header is in `records`, even if that batch is incomplete. */

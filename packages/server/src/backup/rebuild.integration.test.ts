@@ -203,6 +203,39 @@ test.each([false, true])('a rebuild keeps the copy of a corrupt object (lost tai
   await eventually(() => cluster.strayRecords(1)).toBe(losesTail ? 4 : 10);
 });
 
+/** Returns the error code of a consumer's fetch from node 1. */
+async function fetchError(cluster: BackedUpCluster, fetchOffset: number): Promise<number | undefined> {
+  const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1000 }];
+  const topics = [{ topicId: logOf(cluster).topicId, partitions }];
+  const { responses } = await cluster.send(Fetch, { maxWaitMs: 0, minBytes: 0, topics });
+  return responses[0]?.partitions[0]?.errorCode;
+}
+
+test.each([
+  { name: 'between two others', config: keptOnDisk, localStart: 0 },
+  { name: 'at the remote end', config: smallSegments, localStart: 4 },
+])('a consumer that fetches from a follower does not skip a lost segment $name', async ({ config, localStart }) => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  cluster.voters = [2];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config } });
+  await cluster.produce('orders', numbers(0, 6));
+  await eventually(() => [remoteEndOf(cluster), logOf(cluster).localLogStartOffset]).toEqual([4, localStart]);
+  denyWrites(cluster, /\.segment$/);
+  await cluster.produce('orders', numbers(6, 14));
+  const { path } = must(logOf(cluster).segments()[localStart === 0 ? 1 : 0]);
+  const replicas = () => must(cluster.node().broker).broker.replicas;
+  // Prolongs the time before the controller allows the follower to replace its log.
+  using _delay = vi.spyOn(Object.getPrototypeOf(replicas().degraded), 'shouldReplace').mockReturnValue(false);
+  await cluster.stop(1);
+  cluster.disk(1).remove(path);
+  await cluster.start(1);
+  await eventually(() => replicas().get('orders', 0)?.role).toBe('follower');
+  expect(await fetchError(cluster, 4)).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  expect(await fetchError(cluster, 0)).toBe(ErrorCode.NONE);
+  expect(await fetchError(cluster, 8)).toBe(ErrorCode.NONE);
+});
+
 /** Starts two brokers with a replica of `orders` each, which is neither tiered nor backed up. */
 async function startUntiered(): Promise<BackedUpCluster> {
   const cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
@@ -235,10 +268,7 @@ test.each([0, 1])('a sole in-sync replica without tiering does not skip its lost
   cluster.disk(1).remove(path);
   await cluster.start(1);
   await eventually(() => cluster.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('leader');
-  const partitions = [{ partition: 0, fetchOffset: 4 * index, partitionMaxBytes: 1000 }];
-  const topics = [{ topicId: logOf(cluster).topicId, partitions }];
-  const { responses } = await cluster.send(Fetch, { maxWaitMs: 0, minBytes: 0, topics });
-  expect(responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  expect(await fetchError(cluster, 4 * index)).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   await cluster.start(2);
   await eventually(() => cluster.partition('orders')?.leader).toBe(2);
   expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
