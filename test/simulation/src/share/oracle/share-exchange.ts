@@ -32,7 +32,8 @@ interface RecordEvent {
 }
 
 export interface Acknowledgement extends RecordEvent {
-  readonly type: (typeof acknowledgeTypes)[number];
+  /** A `return` is the release of a record that the application never received. It does not count as a delivery. */
+  readonly type: (typeof acknowledgeTypes)[number] | 'return';
 }
 
 export interface Delivery extends RecordEvent {
@@ -140,9 +141,10 @@ export class ShareExchanges implements RequestListener {
     for (const { topicId, partitions } of topics) {
       const topic = this.#nameOf(topicId);
       for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
-        for (const { firstOffset, lastOffset, acknowledgeTypes: codes } of acknowledgementBatches) {
+        for (const { firstOffset, lastOffset, acknowledgeTypes: codes, isUndelivered } of acknowledgementBatches) {
           for (let offset = firstOffset; offset <= lastOffset; offset++) {
-            const type = must(acknowledgeTypes[must(codes[codes.length === 1 ? 0 : offset - firstOffset])]);
+            const sent = must(acknowledgeTypes[must(codes[codes.length === 1 ? 0 : offset - firstOffset])]);
+            const type = sent === 'release' && isUndelivered ? 'return' : sent;
             yield { topic, partition, offset, key: recordKey(topic, partition, offset), type };
           }
         }
