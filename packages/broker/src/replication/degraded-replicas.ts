@@ -44,7 +44,8 @@ export class DegradedReplicas {
    */
   reportLostSegments(replica: Replica, { isr, leader }: PartitionImage): boolean {
     const { log, localId } = replica;
-    if (log?.tier.lostRange === undefined || isr.every((id) => id === localId)) return false;
+    if (log === undefined || (log.tier.lostRange === undefined && !log.tier.hasLostStart)) return false;
+    if (isr.every((id) => id === localId)) return false;
     log.tier.reportLoss();
     // A leader may not have applied this ISR yet, and then `onDegraded` has taken it for the last member.
     this.#report(replica);

@@ -165,6 +165,14 @@ export class LogTier {
     this.#state.tier.cleanOnlyBefore(time);
   }
 
+  /** True if the first local segment file has disappeared, and the remote log does not have all of its records. */
+  get hasLostStart(): boolean {
+    const { offsets, segments, tier } = this.#state;
+    return (
+      Math.max(tier.markedStart ?? Infinity, offsets.start, this.remote?.endOffset ?? 0) < segments.first.baseOffset
+    );
+  }
+
   /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */
   reportLoss(): void {
     const { path, status } = this.#state;

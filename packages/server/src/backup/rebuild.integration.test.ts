@@ -234,6 +234,8 @@ test.each([
   expect(await fetchError(cluster, 4)).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   expect(await fetchError(cluster, 0)).toBe(ErrorCode.NONE);
   expect(await fetchError(cluster, 8)).toBe(ErrorCode.NONE);
+  expect(logOf(cluster).corruption?.message).toContain('has lost committed records');
+  await eventually(() => replicas().image.topics.get('orders')?.partitions.get(0)?.isr).toEqual([2]);
 });
 
 /** Starts two brokers with a replica of `orders` each, which is neither tiered nor backed up. */
