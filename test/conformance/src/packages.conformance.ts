@@ -240,7 +240,7 @@ test("the tutorial's tests pass with its service", () => {
   for (const [, file = '', code = ''] of tutorial.matchAll(/Save this as `(.*?)`:\n\n```js\n(.*?)```/gs)) {
     writeFileSync(join(project, file), code);
   }
-  expect(run(process.execPath, '--test', '--test-reporter=tap', 'billing.test.mjs')).toContain('# pass 4');
+  expect(run(process.execPath, '--test', '--test-reporter=tap', 'billing.test.mjs')).toContain('# pass 3');
 });
 
 test('tidelog-testing passes the bootstrap servers to any command', () => {

@@ -36,7 +36,6 @@ export const shareMutations: readonly Mutation[] = [
   }),
   shareMutation({
     name: 'a share-partition confirms acknowledgements without persisting them',
-    long: true,
     breaks: ['finished record delivered again'],
     despite: ['delivery by a deposed leader'],
     under: ['kill', 'isolation'],

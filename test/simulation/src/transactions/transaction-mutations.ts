@@ -91,7 +91,6 @@ const failedCommitApplied = transactionMutation({
 
 const fencedWithoutCause = transactionMutation({
   name: 'the coordinator fences a producer that has no successor',
-  long: true,
   breaks: ['producer fenced without a successor'],
   despite: ['delayed InitProducerId'],
   under: ['delayed requests', 'lost responses'],
