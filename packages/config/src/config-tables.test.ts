@@ -31,6 +31,7 @@ const own = new Set([
   'admin.schema.registry.basic.auth.user.info',
   'admin.schema.registry.bearer.auth.token',
   'admin.token',
+  'schema.registry.listeners',
   'health.stall.ms',
   'remote.fetch.cache.bytes',
   'remote.segment.max.age.ms',

@@ -125,7 +125,8 @@ const differences = `## Deliberate differences
 - **A broker that loses its heartbeat connection** can be [fenced sooner](operations.md#failure-detection) than
   \`broker.session.timeout.ms\`.
 - **ShareFetch** counts only locked records against \`share.partition.max.record.locks\`, never exceeds that limit, and
-  never acquires transaction markers. See [Share groups](design/share-groups.md).
+  never acquires transaction markers. A release does not count as a delivery if @tidelog/client reports that the
+  application never received the record. See [Share groups](design/share-groups.md).
 - **Group IDs, transactional IDs and other names** have [length limits](configuration.md#name-lengths), mostly 1,024
   bytes.
 - **A share group with a dead-letter topic** requires [\`Write\` on that topic](security.md#dead-letter-topics) from its
@@ -159,8 +160,9 @@ These differences are outside the recorded exchanges:
 - **\`metadata\` and \`ruleSet\` are stored and returned unchanged.** A version does not inherit them from its
   predecessor, and the registry runs no rules. The GUID of such a schema can differ from Confluent's, so an import
   accepts a \`guid\`.
-- **An import validates its schema, and cannot give a hard-deleted ID to another schema.** Old records may still
-  carry that ID.
+- **An import validates its schema.** It accepts an Avro schema with an invalid default value or namespace, as older
+  registries did. Clients can look up and use such a schema, but cannot add it as a new version.
+- **An import cannot give a hard-deleted ID to another schema.** Old records may still carry that ID.
 - **A schema cannot be deleted permanently while a soft-deleted schema refers to it**, because the soft-deleted
   schema can still be read by its ID.
 - **Subjects use the ACLs of topics**, and sizes have [limits](design/schema-registry.md#limits).`;
