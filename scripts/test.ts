@@ -43,6 +43,14 @@ const conformanceSteps: readonly Step[] = [
   { ...project('simulation', '--maxWorkers=1'), background: true, nice: 5 },
 ];
 
+/** The slowest integration tests. They run with `npm run conformance -- --all`, to keep CI below 15 minutes. */
+const slowIntegrationFiles = [
+  'packages/cli/src/doctor/health-model.integration.test.ts',
+  'packages/console/src/admin/request-quotas.integration.test.ts',
+  'packages/server/src/backup/lost-transactions.integration.test.ts',
+  'packages/server/src/backup/partial-loss.integration.test.ts',
+];
+
 async function runSteps(steps: readonly Step[]): Promise<Results> {
   const results: Promise<Results>[] = [];
   for (const step of steps) {
@@ -62,9 +70,10 @@ const [suite, ...args] = process.argv.slice(2);
 if (suite === 'test' && args.length === 0) {
   // The integration tests often wait, so they run while the simulator can use the idle time. The unit tests are
   // CPU-bound, and keep every core busy after the background steps have ended.
-  const tests = ['integration', 'unit'].map((name) => ({ ...project(name, '--maxWorkers=100%'), nice: 5 }));
+  const options = ['--maxWorkers=100%', ...slowIntegrationFiles.map((file) => `--exclude=${file}`)];
+  const tests = ['integration', 'unit'].map((name) => ({ ...project(name, ...options), nice: 5 }));
   const results = await runSteps([...conformanceSteps, ...staticSteps([]), ...tests]);
-  console.log('\nNot part of this run: the long scenarios and the long mutations (npm run conformance -- --all).');
+  console.log('\nNot part of this run: the long scenarios and the slowest tests (npm run conformance -- --all).');
   finish(results);
 } else if (suite === 'check' && args.map(fromRoot).every((path) => existsSync(path))) {
   finish(await runSteps(checkSteps(args.map(fromRoot))));
@@ -72,7 +81,8 @@ if (suite === 'test' && args.length === 0) {
   finish(await runSteps(conformanceSteps));
 } else if (suite === 'conformance' && args.join() === '--all') {
   process.env['TIDELOG_CONFORMANCE'] = 'all';
-  finish(combine([await runSteps(conformanceSteps), await runStep(project('long'))]));
+  const slowSteps = [project('integration', ...slowIntegrationFiles), project('long')];
+  finish(combine([await runSteps(conformanceSteps), await runSteps(slowSteps)]));
 } else if (args.includes('--help') || args.includes('-h')) {
   console.log(help);
 } else {

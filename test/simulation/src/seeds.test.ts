@@ -18,8 +18,11 @@ test('a seed with all features produces the same trace twice', async () => {
   expect((await runSeed(options)).traceHash).toBe(first.traceHash);
 });
 
-test.each([3, 4, 6])('replication violates no invariant in a run of full length (seed %i)', async (seed) => {
-  const settings = { ...withoutOptionalFeatures, connectionFaults: true, lossesByPartition: true };
-  const { violation, state } = await runSeed({ seed, settings });
-  expect(violation, state).toBeUndefined();
-});
+test.each(isAll ? [3, 4, 6] : [3])(
+  'replication violates no invariant in a run of full length (seed %i)',
+  async (seed) => {
+    const settings = { ...withoutOptionalFeatures, connectionFaults: true, lossesByPartition: true };
+    const { violation, state } = await runSeed({ seed, settings });
+    expect(violation, state).toBeUndefined();
+  },
+);
