@@ -56,6 +56,7 @@ export {
 } from './records/batch-builder.ts';
 export { codecId, codecOf, type Codec } from './records/codec.ts';
 export { compress, compressAsync, decompress, decompressAsync } from './records/compression.ts';
+export { isTooLarge } from './records/compression-errors.ts';
 export { readControlMessage, type QuorumMessage, type QuorumRecordName } from './records/control-messages.ts';
 export {
   buildControlBatch,
@@ -102,6 +103,7 @@ export {
 export {
   validateRecords,
   validateRecordsInSteps,
+  validateRecordsUpTo,
   type RecordError,
   type Decompressed,
   type RecordErrors,

@@ -1,5 +1,5 @@
 import { Chunks, must, SeededRandom } from '@tidelog/core';
-import { defaultLogConfig, isLargeBatch, Semaphore, validateLargeBatch, type LogConfig } from '@tidelog/log';
+import { defaultLogConfig, Semaphore, validateLargeBatch, validateSmallBatch, type LogConfig } from '@tidelog/log';
 import { buildBatch, ErrorCode, Produce, readBatchHeader, type Codec } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { produce } from '../testing/client.ts';
@@ -70,7 +70,7 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])('a large %s batch is validate
   const validate = (records: Chunks, overrides: Partial<LogConfig> = {}, used = 0) => {
     const [header, config] = [must(readBatchHeader(records)), { ...defaultLogConfig, ...log, ...overrides }];
     const decompressed = { bytes: used, maxBytes: 10_000_000 };
-    expect(isLargeBatch(header, config)).toBe(true);
+    expect(validateSmallBatch(records, header, { config, decompressed, wallNow: timestamp })).toBeUndefined();
     const steps = validateLargeBatch(records, header, { config, decompressed, wallNow: timestamp });
     return runAll(steps).then(([result, count]) => ({ ...result, count, charged: decompressed.bytes - used }));
   };
@@ -88,6 +88,44 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])('a large %s batch is validate
   expect(await validate(records, {}, 5e6)).toMatchObject({ error: ErrorCode.KAFKA_STORAGE_ERROR });
   const corrupt = records.toBuffer().fill(0xff, 61, 100);
   expect(await validate(Chunks.of(corrupt))).toMatchObject({ error: ErrorCode.CORRUPT_MESSAGE });
+});
+
+test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])(
+  'Produce yields while it validates a small %s batch that expands to a large one',
+  async (codec) => {
+    const cluster = await TestCluster.start({ brokers: 1 });
+    onTestFinished(() => cluster.stop());
+    cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
+    const broker = cluster.broker(1);
+    const batchOf = (length: number): Chunks => {
+      const record = { key: null, value: Buffer.alloc(100_000), timestamp };
+      return Chunks.of(buildBatch({ records: Array.from({ length }, () => record), codec }));
+    };
+    const [small, expanding] = [batchOf(10), batchOf(30)];
+    await produce(broker, { topicId, records: small });
+    const pending = [small, expanding].map((records) => produce(broker, { topicId, records }));
+    expect(broker.replicas.get('events', 0)?.log?.nextOffset).toBe(20);
+    expect(await Promise.all(pending)).toMatchObject([{ baseOffset: 10 }, { baseOffset: 20 }]);
+  },
+);
+
+test('the headers of one record are scanned in steps, with the same result as in one step', async () => {
+  const header = { key: Buffer.alloc(0), value: null };
+  const record = { key: null, value: null, timestamp };
+  const crowded = { ...record, headers: Array.from({ length: 600_000 }, () => header) };
+  const valid = buildBatch({ records: [record, crowded, record] });
+  const withByte = (byte: number): Buffer => Buffer.from(valid).fill(byte, 1_000_000, 1_000_001);
+  const options = { config: defaultLogConfig, wallNow: timestamp };
+  const outcomes = [];
+  for (const bytes of [valid, withByte(3), withByte(4)]) {
+    const records = Chunks.of(bytes);
+    const batchHeader = must(readBatchHeader(records));
+    const [result, steps] = await runAll(validateLargeBatch(records, batchHeader, options));
+    expect(result).toEqual(validateSmallBatch(records, batchHeader, options));
+    expect(steps).toBeGreaterThan(4);
+    outcomes.push(result.recordErrors[0]?.batchIndex);
+  }
+  expect(outcomes).toEqual([undefined, 1, 1]);
 });
 
 test('Produce appends a large compressed batch, and reports an invalid record in another', async () => {

@@ -11,7 +11,7 @@
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
 import type { Chunks, PeakUsage, RateLimitedLog, TopicPartition, World } from '@tidelog/core';
-import { isLargeBatch, validateLargeBatch, type Semaphore } from '@tidelog/log';
+import { mayBeLargeBatch, validateLargeBatch, validateSmallBatch, type Semaphore } from '@tidelog/log';
 import { handler, noResponse, RejectedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
 import {
   ErrorCode,
@@ -120,17 +120,15 @@ function* appendAll(
     const partitionResponses: PartitionResponse[] = [];
     for (const { index, records, header } of topic.batches) {
       const config = error === ErrorCode.NONE ? deps.replicas.get(name ?? '', index)?.log?.config : undefined;
-      const isLarge = config !== undefined && records !== null && header !== undefined && isLargeBatch(header, config);
       const decompressedBefore = decompressed.bytes;
-      const validated = isLarge
-        ? yield* validateInTurn(
-            deps,
-            { topic: name ?? '', partition: index },
-            { records, header, decompressed },
-            context,
-          )
-        : undefined;
-      if (isLarge && validated === undefined && context.closed) return [];
+      let validated: RecordErrors | undefined;
+      if (config !== undefined && records !== null && header !== undefined && mayBeLargeBatch(header, config)) {
+        const batch = { records, header, decompressed };
+        validated =
+          validateSmallBatch(records, header, { config, decompressed, wallNow: deps.world.clock.wall() }) ??
+          (yield* validateInTurn(deps, { topic: name ?? '', partition: index }, batch, context));
+        if (validated === undefined && context.closed) return [];
+      }
       const response = pending.add(index);
       if (error !== ErrorCode.NONE) reject(response, error);
       // The topic may have been deleted while this generator was paused, and its name may now belong to a new topic.

@@ -9,6 +9,7 @@ import {
   codecId,
   compress,
   ErrorCode,
+  isTooLarge,
   patchBatch,
   patchTimestamps,
   ProtocolError,
@@ -21,6 +22,7 @@ import {
   validateClientHeader,
   validateRecords,
   validateRecordsInSteps,
+  validateRecordsUpTo,
   verifyCrc,
   writeBatchHeader,
   type BatchHeader,
@@ -28,7 +30,7 @@ import {
   type RecordErrors,
   type ValidationOptions,
 } from '@tidelog/protocol';
-import { maxStoredPayloadBytes, type LogConfig } from './log-config.ts';
+import type { LogConfig } from './log-config.ts';
 import type { AppendOptions, RecordError, Rejected } from './outcomes.ts';
 import type { TransactionMarker } from './producer-entry.ts';
 
@@ -88,19 +90,34 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
   const errors = options.validated ?? validateRecords(records, header, validationOf(config, options));
   if (errors.error !== ErrorCode.NONE) return reject(errors.error, errors.detail, errors.recordErrors);
   const stamped = stampTime(records, header, config, options, errors.maxTimestamp);
-  return fits(recompressed(stamped, config), config);
+  return recompressed(stamped, config);
 }
 
 /** Returns true if scanning the records of the batch in one step could block the event loop. */
-export function isLargeBatch(header: BatchHeader, config: LogConfig): boolean {
-  return header.sizeInBytes > maxBytesInOneStep && header.sizeInBytes <= config.maxMessageBytes;
+export function mayBeLargeBatch({ sizeInBytes, codec }: BatchHeader, config: LogConfig): boolean {
+  return (sizeInBytes > maxBytesInOneStep || codec !== 'none') && sizeInBytes <= config.maxMessageBytes;
 }
 
-/** Validates the records of a large batch in short steps. The caller passes the result to the append as `validated`. */
+type BatchValidation = Pick<AppendOptions, 'wallNow' | 'decompressed'> & { readonly config: LogConfig };
+
+/**
+ * Validates the records of a batch in one step. Returns undefined if they are too large for that, before or after
+ * decompression. The caller passes the result to the append as `validated`.
+ */
+export function validateSmallBatch(
+  records: Chunks,
+  header: BatchHeader,
+  options: BatchValidation,
+): RecordErrors | undefined {
+  if (header.sizeInBytes > maxBytesInOneStep) return undefined;
+  return validateRecordsUpTo(records, header, validationOf(options.config, options), maxBytesInOneStep);
+}
+
+/** Like `validateSmallBatch`, but for a batch of any size, in short steps. */
 export function validateLargeBatch(
   records: Chunks,
   header: BatchHeader,
-  options: Pick<AppendOptions, 'wallNow' | 'decompressed'> & { readonly config: LogConfig },
+  options: BatchValidation,
 ): Generator<undefined, RecordErrors, undefined> {
   return validateRecordsInSteps(records, header, validationOf(options.config, options));
 }
@@ -135,7 +152,7 @@ export function checkCoordinatorBatch(
     );
   }
   const stamped = stampTime(records, header, config, options, header.maxTimestamp);
-  return options.isVerbatim === true ? stamped : fits(recompressed(stamped, config), config);
+  return options.isVerbatim === true ? stamped : recompressed(stamped, config);
 }
 
 function stampTime(
@@ -156,17 +173,23 @@ function stampTime(
   return { kind: 'checked', records, header: patched, logAppendTimeMs: byAppendTime ? time : -1 };
 }
 
-/** Recompresses the batch if the topic's codec differs from the producer's. Control batches are unchanged. */
-function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch {
+/**
+ * Recompresses the batch if the topic's codec differs from the producer's, and checks the size of the result. Control
+ * batches are unchanged.
+ */
+function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch | Rejected {
   const { header, records } = batch;
-  if (config.compressionType === 'producer' || header.isControl) return batch;
+  if (config.compressionType === 'producer' || header.isControl) return fits(batch, config);
   const codec: Codec = config.compressionType === 'uncompressed' ? 'none' : config.compressionType;
-  if (header.codec === codec) return batch;
-  if (header.codec === 'none' && header.sizeInBytes - batchHeaderLength > maxRecompressedBytes) return batch;
+  if (header.codec === codec) return fits(batch, config);
   // Copy the records as bytes instead of decoding them, because as objects they could take a hundred times as much
   // memory.
-  const payload = recordsPayload(records, header, maxStoredPayloadBytes(config));
-  if (codec !== 'none' && payload.length > maxRecompressedBytes) return batch;
+  const payload = payloadUpTo(batch, codec === 'none' ? config.maxMessageBytes : maxRecompressedBytes);
+  if (payload === undefined && codec !== 'none') return fits(batch, config);
+  if (payload === undefined) {
+    const detail = `the decompressed batch exceeds max.message.bytes (${config.maxMessageBytes})`;
+    return reject(ErrorCode.MESSAGE_TOO_LARGE, `${detail}, and compression.type is uncompressed`);
+  }
   const compressed = compress(codec, payload, levelFor(codec, payload.length, config.compressionLevel));
   const bytes = Buffer.concat([records.contiguous(0, batchHeaderLength), compressed]);
   const { baseOffset, partitionLeaderEpoch, lastOffsetDelta, baseTimestamp, maxTimestamp, recordCount } = header;
@@ -184,7 +207,18 @@ function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch {
     attributes: (header.attributes & ~7) | codecId(codec),
   });
   const rebuilt = Chunks.of(bytes);
-  return { ...batch, records: rebuilt, header: readBatchHeader(rebuilt, 0) ?? header };
+  return fits({ ...batch, records: rebuilt, header: readBatchHeader(rebuilt, 0) ?? header }, config);
+}
+
+/** Returns the decompressed records, or undefined if they exceed `maxBytes`. */
+function payloadUpTo({ records, header }: CheckedBatch, maxBytes: number): Buffer | undefined {
+  if (header.codec === 'none' && header.sizeInBytes - batchHeaderLength > maxBytes) return undefined;
+  try {
+    return recordsPayload(records, header, maxBytes);
+  } catch (error) {
+    if (isTooLarge(error)) return undefined;
+    throw error;
+  }
 }
 
 /** Returns the compression level for a payload of this size. Undefined stands for the codec's default. */

@@ -30,7 +30,7 @@ export interface AppendOptions {
   readonly isVerbatim?: boolean;
   /** The header of a client batch, if the caller has already parsed it. */
   readonly header?: BatchHeader | undefined;
-  /** The result of `validateLargeBatch`. If it is set, the log does not scan the records again. */
+  /** The result of `validateSmallBatch` or `validateLargeBatch`. If it is set, the log does not scan the records. */
   readonly validated?: RecordErrors | undefined;
   /** Shared by all appends of one request, to limit their total decompressed size. */
   readonly decompressed?: Decompressed;

@@ -13,6 +13,11 @@ export function tooLarge(codec: string, maxOutputLength: number): ProtocolError 
   );
 }
 
+/** Returns true if decompression failed because its output exceeds the limit. */
+export function isTooLarge(error: unknown): boolean {
+  return error instanceof ProtocolError && error.code === ErrorCode.INVALID_RECORD;
+}
+
 /** Converts an error from a compression library to a ProtocolError. */
 export function codecError(codec: string, error: unknown, maxOutputLength: number): ProtocolError {
   if (error instanceof ProtocolError) return error;

@@ -28,6 +28,8 @@ const minMatch = 4;
 const maxBlocks = 65_536;
 /** Above this length, a native copy is faster than a byte loop. */
 const nativeCopy = 40;
+/** Above this length, repeated native copies are faster than a byte loop, even if the first ones are short. */
+const longMatch = 512;
 
 interface Block {
   readonly start: number;
@@ -187,7 +189,7 @@ function repeat(out: Buffer, to: number, distance: number, length: number): numb
       out.fill(out[from] as number, to, stop);
       return stop;
     }
-    if (distance >= nativeCopy) {
+    if (distance >= nativeCopy || length > longMatch) {
       // Each copy doubles the length of the repeated pattern, so the next copy can be twice as long.
       for (let run = distance; at < stop; run += run) {
         const n = Math.min(run, stop - at);

@@ -29,6 +29,7 @@ const tooLong = 0x4000;
 const tooLongOrNegative = 0x4001;
 /** The zigzag encoding of -1, the length of a null key or value. */
 const nullLength = 1;
+const malformedHeaders = 'malformed headers in a record';
 
 export interface RecordWalk extends VarintCursor {
   /** The number of records scanned so far, which is also the expected offset delta of the next record. */
@@ -48,6 +49,17 @@ export interface RecordWalk extends VarintCursor {
    */
   at: number;
   skipped: number;
+  /** The headers of a record that has more than this many are not scanned with it, but left in `deferredHeaders`. */
+  maxHeaders: number;
+  deferredHeaders: DeferredHeaders | undefined;
+}
+
+interface DeferredHeaders {
+  readonly bytes: Buffer;
+  readonly start: number;
+  readonly end: number;
+  readonly count: number;
+  readonly recordIndex: number;
 }
 
 export function newRecordWalk(recordCount: number): RecordWalk {
@@ -61,6 +73,8 @@ export function newRecordWalk(recordCount: number): RecordWalk {
     failure: undefined,
     at: 0,
     skipped: 0,
+    maxHeaders: Infinity,
+    deferredHeaders: undefined,
   };
 }
 
@@ -69,13 +83,35 @@ export function walkRecords(bytes: Chunks, start: number, walk: RecordWalk): voi
   walkSome(new PieceCursor(bytes, start), walk, bytes.byteLength);
 }
 
-/** Like `walkRecords`, but yields after about `stepBytes`. A single record is always scanned in one step. */
+/** Like `walkRecords`, but yields after about `stepBytes`. */
 export function* walkRecordsInSteps(
   cursor: PieceCursor,
   walk: RecordWalk,
   stepBytes: number,
 ): Generator<undefined, void, undefined> {
-  while (!walkSome(cursor, walk, stepBytes)) yield;
+  // A record with more headers is larger than a step, so it is always the last record of its step.
+  walk.maxHeaders = Math.ceil(stepBytes / minHeaderLength);
+  for (;;) {
+    const isDone = walkSome(cursor, walk, stepBytes);
+    if (walk.deferredHeaders !== undefined) yield* walkDeferredHeaders(walk, walk.deferredHeaders);
+    if (isDone || walk.failure !== undefined) return;
+    yield;
+  }
+}
+
+/** Scans the headers of one record in steps. A compressed batch of a few kilobytes can hold millions of them. */
+function* walkDeferredHeaders(walk: RecordWalk, headers: DeferredHeaders): Generator<undefined, void, undefined> {
+  const { bytes, start, end, count, recordIndex } = headers;
+  walk.deferredHeaders = undefined;
+  walk.at = start;
+  let isValid = true;
+  for (let left = count; left > 0 && isValid; left -= walk.maxHeaders) {
+    yield;
+    isValid = skipHeaders(bytes, walk, end, Math.min(left, walk.maxHeaders));
+  }
+  if (isValid && walk.at === end) return;
+  walk.index = recordIndex;
+  walk.failure = isValid ? trailingBytes(end - walk.at) : malformedHeaders;
 }
 
 /** Scans about `maxBytes`. Returns true if the scan is complete or has failed. */
@@ -197,13 +233,21 @@ function walkRecord(bytes: Buffer, start: number, end: number, walk: RecordWalk)
   if (!skipField(bytes, walk, recordEnd, true)) return fail(walk, 'invalid key length in a record', start);
   const keyIsNull = walk.skipped === -1;
   if (!skipField(bytes, walk, recordEnd, true)) return fail(walk, 'invalid value length in a record', start);
-  if (!skipHeaders(bytes, walk, recordEnd)) return fail(walk, 'malformed headers in a record', start);
-  if (walk.at !== recordEnd) return fail(walk, `${recordEnd - walk.at} unexpected bytes at the end of a record`, start);
+  const count = readVarint(bytes, walk, recordEnd);
+  if (count < 0 || count * minHeaderLength > recordEnd - walk.at) return fail(walk, malformedHeaders, start);
+  if (count > walk.maxHeaders)
+    walk.deferredHeaders = { bytes, start: walk.at, end: recordEnd, count, recordIndex: walk.index };
+  else if (!skipHeaders(bytes, walk, recordEnd, count)) return fail(walk, malformedHeaders, start);
+  else if (walk.at !== recordEnd) return fail(walk, trailingBytes(recordEnd - walk.at), start);
   if (keyIsNull) walk.sawNullKey = true;
   if (Number.isNaN(timestampDelta)) walk.sawUnsafeTimestamp = true;
   if (timestampDelta < walk.minTimestampDelta) walk.minTimestampDelta = timestampDelta;
   if (timestampDelta > walk.maxTimestampDelta) walk.maxTimestampDelta = timestampDelta;
   return recordEnd;
+}
+
+function trailingBytes(count: number): string {
+  return `${count} unexpected bytes at the end of a record`;
 }
 
 function wrongLength(length: number): string | undefined {
@@ -216,12 +260,10 @@ function fail(walk: RecordWalk, failure: string, start: number): number {
   return start;
 }
 
-function skipHeaders(bytes: Buffer, walk: RecordWalk, end: number): boolean {
-  const count = readVarint(bytes, walk, end);
-  if (count < 0 || count * minHeaderLength > end - walk.at) return false;
+function skipHeaders(bytes: Buffer, walk: RecordWalk, end: number, count: number): boolean {
   let { at } = walk;
   for (let i = 0; i < count; i++) {
-    // The fast path, for one-byte lengths. A compressed batch can hold millions of such headers.
+    // The fast path, for one-byte lengths.
     const key = at < end ? (bytes[at] as number) : 0x80;
     const valueAt = at + 1 + (key >>> 1);
     const value = (key & 0x81) === 0 && valueAt < end ? (bytes[valueAt] as number) : 0x80;

@@ -5,9 +5,10 @@
  * One invalid record rejects the whole batch. Up to 1,000 invalid records are reported by index (KIP-467).
  * INVALID_TIMESTAMP takes precedence over INVALID_RECORD.
  */
-import { Chunks, runSteps } from '@tidelog/core';
+import { Chunks, must, runSteps } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
+import { isTooLarge } from './compression-errors.ts';
 import { decompressInSteps, decompressShared } from './compression.ts';
 import { hasLinkedBlocks } from './lz4-frame.ts';
 import { PieceCursor } from './piece-cursor.ts';
@@ -68,6 +69,19 @@ const noErrors: readonly RecordError[] = [];
 
 /** Validates the records of one batch. `batch` must contain exactly that batch. */
 export function validateRecords(batch: Chunks, header: BatchHeader, options: ValidationOptions): RecordErrors {
+  return must(validateRecordsUpTo(batch, header, options, Infinity));
+}
+
+/**
+ * Like `validateRecords`, but returns undefined if the records decompress to more than `maxStepBytes`. The request's
+ * budget is then unchanged, and the caller continues with `validateRecordsInSteps`.
+ */
+export function validateRecordsUpTo(
+  batch: Chunks,
+  header: BatchHeader,
+  options: ValidationOptions,
+  maxStepBytes: number,
+): RecordErrors | undefined {
   const wrong = checkHeader(batch, header);
   if (wrong !== undefined) return wrong;
   if ((header.attributes & 7) === 0) return validatePayload(batch, batchHeaderLength, header, options);
@@ -75,8 +89,9 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
   if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
   let payload: Buffer;
   try {
-    payload = recordsPayload(batch, header, allowed, decompressShared);
+    payload = recordsPayload(batch, header, Math.min(allowed, maxStepBytes), decompressShared);
   } catch (error) {
+    if (maxStepBytes < allowed && isTooLarge(error)) return undefined;
     return onDecompressionFailed(error, header, options);
   }
   return (
@@ -122,7 +137,7 @@ function onDecompressionFailed(error: unknown, header: BatchHeader, options: Val
   if (!(error instanceof ProtocolError)) throw error;
   const allowed = allowedBytes(options);
   if (options.decompressed !== undefined) options.decompressed.bytes += allowed;
-  if (error.code !== ErrorCode.INVALID_RECORD) return rejected(error.code, error.detail);
+  if (!isTooLarge(error)) return rejected(error.code, error.detail);
   if (allowed < options.maxBytes) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
   // The Java producer splits a batch and retries after MESSAGE_TOO_LARGE, but fails its records after INVALID_RECORD.
   const code = header.recordCount > 1 ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.INVALID_RECORD;
