@@ -227,6 +227,7 @@ export class BrokerFetcher {
     const result = applyFetched(followed, data, {
       sendToLeader: (up) => this.#connection.send(up.api, up.request),
       wallNow: world.clock.wall(),
+      logger: this.#deps.logger,
       remoteStorage: this.#deps.remoteStorage,
     });
     const applied = (as: ApplyResult): void => this.submit({ type: 'applied', followed, result: as });

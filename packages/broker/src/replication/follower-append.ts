@@ -2,7 +2,7 @@
  * Applies one partition of a fetch response to the follower's log, either by appending or by truncating. Only complete
  * batches whose leader epoch is not newer than the request's epoch are appended (KAFKA-18723).
  */
-import type { Chunks, Millis } from '@tidelog/core';
+import type { Chunks, Logger, Millis } from '@tidelog/core';
 import { hasOffsetGap, type PartitionLog } from '@tidelog/log';
 import {
   batchHeaderLength,
@@ -43,6 +43,7 @@ type SendToLeader = (call: {
 export interface ApplyContext {
   readonly sendToLeader: SendToLeader;
   readonly wallNow: Millis;
+  readonly logger: Logger;
   readonly remoteStorage?: RemoteStorage | undefined;
 }
 
@@ -52,14 +53,14 @@ const maxOptionalRestarts = 8;
 export function applyFetched(
   followed: Followed,
   data: FetchedPartitionData,
-  { sendToLeader, wallNow, remoteStorage }: ApplyContext,
+  { sendToLeader, wallNow, logger, remoteStorage }: ApplyContext,
 ): FetchedResult {
   const { replica } = followed;
   const { log } = replica;
   if (log === undefined || replica.leaderEpoch !== followed.leaderEpoch) return { kind: 'idle' };
   const pointer = log.tier.remote;
   if (remoteStorage !== undefined && pointer !== undefined && skipsToRemoteEnd(followed, log, data.errorCode)) {
-    const done = restartAtRemoteEnd(log, { ...remoteStorage, pointer, unless: () => followed.removed });
+    const done = restartAtRemoteEnd(log, { ...remoteStorage, logger, pointer, unless: () => followed.removed });
     return { kind: 'repairing', done };
   }
   if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)

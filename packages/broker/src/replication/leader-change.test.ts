@@ -1,5 +1,5 @@
 /** Tests that work and state from one leader epoch have no effect in the next one. */
-import { must } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/core';
 import { ErrorCode, Fetch, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
 import { afterEach, expect, test, vi } from 'vitest';
 import { fetch, produce, until } from '../testing/client.ts';
@@ -174,7 +174,11 @@ test('a follower does not append a batch of a leader epoch that it has not valid
   const response = await fetch(cluster.broker(1), { topicId, offset: 1 });
   const records = batchOf(['x'], { baseOffset: 1, partitionLeaderEpoch: 1 });
   const sendToLeader = (): Promise<never> => Promise.reject(new Error('unexpected request'));
-  applyFetched(new FollowedPartition(replicaOn(2)), { ...response, records }, { sendToLeader, wallNow: 0 });
+  applyFetched(
+    new FollowedPartition(replicaOn(2)),
+    { ...response, records },
+    { sendToLeader, wallNow: 0, logger: silentLogger },
+  );
   expect(replicaOn(2).nextOffset).toBe(1);
 });
 

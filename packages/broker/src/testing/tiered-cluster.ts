@@ -4,7 +4,7 @@ import { type TestSettings } from '@tidelog/config/testing';
 import { BucketError, Chunks, must, createNodeWorld, type Timers } from '@tidelog/core';
 import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import { initialRemotePointer, remoteStorageFeature, type PartitionImage, type RemotePointer } from '@tidelog/metadata';
-import { batchesOf, buildBatch, ErrorCode, recordsOf, type BatchInput } from '@tidelog/protocol';
+import { batchesOf, buildBatch, ErrorCode, readBatchHeader, recordsOf, type BatchInput } from '@tidelog/protocol';
 import {
   ReliableBucket,
   Manifests,
@@ -114,9 +114,11 @@ export class TieredCluster {
   async append(batch: Buffer): Promise<void> {
     await this.#settled();
     const { leader } = this.partition;
+    const { producerId, producerEpoch, baseSequence } = must(readBatchHeader(Chunks.of(batch)));
     const verificationGuard = this.log(leader).startVerification({
-      ...producer,
-      baseSequence: 0,
+      producerId,
+      producerEpoch,
+      baseSequence,
       supportsEpochBump: false,
     });
     const target = { topic: 't', partition: 0, records: Chunks.of(batch), verificationGuard, timeoutMs: 20_000 };

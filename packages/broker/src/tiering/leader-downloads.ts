@@ -58,7 +58,7 @@ import {
 import { splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
 import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
-import { RestoredLog, type RecordStamp } from './restored-log.ts';
+import { GapTooSmallError, RestoredLog, type RecordStamp } from './restored-log.ts';
 import { expectsCheckpoints, type RemoteStorage } from './tiering-deps.ts';
 
 export interface LeaderDownloadsDeps extends LostTransactionsDeps {
@@ -131,7 +131,11 @@ export class LeaderDownloads {
       // A log that has lost its end continues at the end of the backup, so it leaves no gap.
       if (lost !== undefined && !plan.hasLostEnd) this.#logLoss(replica, lost);
       // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
-      const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch);
+      const restored = new RestoredLog(
+        log,
+        () => replica.isClosed || replica.leaderEpoch > leaderEpoch,
+        this.#deps.logger,
+      );
       const isResumed = log.tier.hasLostEnd;
       this.#waiting.set(replica, { replica, restored, leaderEpoch, isResumed, plan, outcomes: [] });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
@@ -342,7 +346,8 @@ export class LeaderDownloads {
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
     // An object can be corrupt where the check has not read it.
     const setsAside = lostOffsetsOf(log) !== undefined;
-    if (await restartAtRemoteEnd(log, { ...this.#deps.storage, pointer, unless: isCanceled, setsAside }))
+    const { storage, logger } = this.#deps;
+    if (await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))
       download.plan = { ...download.plan, kind: 'append' };
   }
 
@@ -380,6 +385,11 @@ export class LeaderDownloads {
       if (to <= log.nextOffset) continue;
       if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
       const outcomes = await this.#outcomesAfter(download, entry, piece);
+      await restored.skipTo(
+        to,
+        to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
+        (producerId) => outcomes.get(producerId),
+      );
       const aborted = [...outcomes].flatMap(([producerId, isCommit]) => (isCommit === false ? producerId : []));
       logger.error(
         {
@@ -391,11 +401,6 @@ export class LeaderDownloads {
           aborted,
         },
         'skipping lost records, and aborting the transactions whose abort markers may be among them',
-      );
-      await restored.skipTo(
-        to,
-        to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
-        (producerId) => outcomes.get(producerId),
       );
     }
     await restored.merge(Chunks.join(batches));
@@ -511,6 +516,8 @@ function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: numb
 function adviceFor(error: unknown): string {
   if (error instanceof UnknownOutcomeError)
     return 'Set remote.skip.corrupt=true to abort the transaction in this partition, even though it may have committed';
+  if (error instanceof GapTooSmallError)
+    return 'Put a lost object back, or restore to a time before the gap (docs/backup.md#a-gap-is-too-small)';
   if (error instanceof NoUploadsError) {
     return (
       'Resume the backup ("tidelog remote promote" or remote.log.copy.disable=false) if it is stopped, ' +

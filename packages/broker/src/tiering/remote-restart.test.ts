@@ -1,7 +1,10 @@
+import { must, silentLogger } from '@tidelog/core';
 import { buildEndTxnMarker, ErrorCode } from '@tidelog/protocol';
+import { Manifests } from '@tidelog/remote';
 import { afterEach, expect, test, vi } from 'vitest';
 import { fetch, until } from '../testing/client.ts';
 import { producer, TieredCluster, topicId } from '../testing/tiered-cluster.ts';
+import { restartAtRemoteEnd } from './remote-restart.ts';
 
 let cluster: TieredCluster;
 afterEach(() => cluster.nodes.stop());
@@ -129,4 +132,85 @@ test('a new replica also accepts an offset gap if a transaction is open at the r
   await cluster.change({ replicas: [1, 2] });
   await inSync(2);
   expect(await cluster.localRecords(2)).toMatch(/b=2 c=1$/);
+});
+
+/** Restarts broker 2 without its first segment and without the marker file that would reveal the loss. */
+async function loseStart(): Promise<void> {
+  const log = cluster.log(2);
+  const { path } = must(log.segments()[0]);
+  const stopped = await cluster.nodes.stopBroker(2);
+  const { disk } = stopped.world;
+  disk.remove(path);
+  disk.remove(`${log.path}/${must(disk.list(log.path).find((name) => name.startsWith('local-start.')))}`);
+  await cluster.nodes.startBroker(2, stopped);
+  await until(() => cluster.nodes.isSettled, 'the log to open');
+}
+
+test.each([
+  { name: 'before the first upload', uploaded: 0, localStart: 0, topic: {} },
+  { name: 'at the remote end', uploaded: 1, localStart: 1, topic: { 'local.retention.bytes': 0 } },
+  { name: 'of a compacted log', uploaded: 1, localStart: 0, topic: { 'cleanup.policy': 'compact' } },
+])(
+  'a follower reports a lost first segment $name without its start marker',
+  async ({ uploaded, localStart, topic }) => {
+    cluster = await TieredCluster.start({ replicas: [1, 2], topic });
+    if (uploaded === 0) cluster.failRequests();
+    await cluster.put('a=1 b=1');
+    await cluster.uploadedTo(uploaded);
+    await until(() => cluster.log(2).localLogStartOffset === localStart, 'the local deletion');
+    cluster.failRequests();
+    await cluster.put('c=1 d=1');
+    using reportLoss = vi.spyOn(Object.getPrototypeOf(cluster.log(2).tier), 'reportLoss');
+    await loseStart();
+    expect(reportLoss).toHaveBeenCalled();
+  },
+);
+
+test('a follower that has lost an uploaded first segment and its start marker stays healthy', async () => {
+  cluster = await TieredCluster.start({ replicas: [1, 2] });
+  await cluster.put('a=1 b=1 c=1');
+  await cluster.uploadedTo(2);
+  using reportLoss = vi.spyOn(Object.getPrototypeOf(cluster.log(2).tier), 'reportLoss');
+  await loseStart();
+  expect(reportLoss).not.toHaveBeenCalled();
+});
+
+/**
+ * Writes a compacted log with one segment for each step, and lets an empty replica download it without one segment.
+ * A step is a producer ID and a key, `commit` or `abort`. Returns the first offsets of the aborted transactions.
+ */
+async function downloadWithout(lostOffset: number, steps: readonly (readonly [number, string])[]) {
+  cluster = await TieredCluster.start({ replicas: [1], topic: { 'cleanup.policy': 'compact' } });
+  const log = cluster.log(1);
+  const sequences = new Map<number, number>();
+  for (const [producerId, step] of steps) {
+    const batch = { producerId, producerEpoch: 0, baseSequence: sequences.get(producerId) ?? 0 };
+    if (step === 'commit' || step === 'abort') {
+      const marker = { ...batch, coordinatorEpoch: 0, committed: step === 'commit', timestamp: 1 };
+      await cluster.append(buildEndTxnMarker(marker));
+      continue;
+    }
+    await cluster.put(`${step}=1`, { ...batch, isTransactional: true });
+    sequences.set(producerId, batch.baseSequence + 1);
+  }
+  await cluster.put('end=1');
+  await cluster.uploadedTo(steps.length);
+  cluster.ownership.generation = undefined;
+  const { bucket, pointer } = cluster;
+  bucket.objects.delete(must((await cluster.objects())[lostOffset]).key);
+  const storage = { bucket, manifests: new Manifests(bucket), logger: silentLogger, skipsCorrupt: () => true };
+  await restartAtRemoteEnd(log, { ...storage, pointer });
+  return {
+    aborted: log.abortedTransactions({ from: 0, to: steps.length }).map(({ firstOffset }) => firstOffset),
+    open: log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0),
+  };
+}
+
+test.each([
+  { name: 'ends in the next segment', between: [] },
+  { name: 'outlasts the next segment', between: [[8, 'c']] },
+] as const)('a commit in a lost segment is kept if another transaction $name', async ({ between }) => {
+  const later = between.length === 0 ? [[8, 'c'] as const] : [];
+  const steps = [[7, 'a'], [8, 'b'], [8, 'commit'], ...between, [7, 'commit'], ...later, [8, 'abort']] as const;
+  expect(await downloadWithout(2, steps)).toEqual({ aborted: [between.length === 0 ? 4 : 3], open: [] });
 });

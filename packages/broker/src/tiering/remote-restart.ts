@@ -1,6 +1,7 @@
 /** Restarts a log at the end of its remote log, for a new replica, after an unclean election and in a restore. */
-import { BucketError } from '@tidelog/core';
-import { decodeProducerSnapshot, type LostRange, type PartitionLog, type RemoteLog } from '@tidelog/log';
+import { BucketError, type Bucket, type Logger } from '@tidelog/core';
+import { decodeProducerSnapshot, readMarker, type LostRange, type PartitionLog, type RemoteLog } from '@tidelog/log';
+import { batchesOf } from '@tidelog/protocol';
 import {
   batchesFrom,
   objectFault,
@@ -14,6 +15,7 @@ import { RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
 
 export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests' | 'skipsCorrupt'> {
+  readonly logger: Logger;
   /** The committed remote log. */
   readonly pointer: RemoteLog;
   /** Called before each change to the log. Returning true cancels the restart. */
@@ -60,7 +62,7 @@ async function resume(log: PartitionLog, restart: Required<RemoteRestart>): Prom
 async function download(log: PartitionLog, restart: Required<RemoteRestart>): Promise<boolean> {
   const { bucket, manifests, pointer, unless } = restart;
   const { startOffset, endOffset, lastEpoch } = pointer;
-  const restored = new RestoredLog(log, unless);
+  const restored = new RestoredLog(log, unless, restart.logger);
   // Load the manifest first, so that the local records stay while the bucket is down.
   const manifest = startOffset < endOffset ? await orSkip(restart, () => manifests.load(pointer.manifest)) : undefined;
   const segments =
@@ -68,7 +70,7 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
   if (restored.isCanceled()) return false;
   await log.truncateFullyAndStartAt(startOffset, restart);
   let lastRead: RemoteSegment | undefined;
-  for (const segment of segments ?? []) {
+  for (const [index, segment] of (segments ?? []).entries()) {
     const isRead = await orSkip(restart, async () => {
       for await (const chunk of readSegment(bucket, segment, { from: startOffset })) {
         await restored.append(batchesFrom(chunk, startOffset));
@@ -81,9 +83,15 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
     if (isRead === true) continue;
     // A segment is uploaded only when its transactions have ended, and its footer lists all that were aborted.
     const aborted = lastRead === undefined ? [] : (await readFooter(bucket, lastRead)).aborted;
-    await restored.skipTo(segment.nextOffset, epoch, (id) =>
-      hasCommitted(id, aborted, { from: log.nextOffset, to: segment.nextOffset }),
-    );
+    const lost = { from: log.nextOffset, to: segment.nextOffset };
+    const open = new Map(restored.openTransactions.map((one) => [one.producerId, one.currentTxnStartOffset]));
+    // If the gap is too small for all markers, the next segment shows which transactions need none.
+    const next = open.size > lost.to - lost.from ? segments?.[index + 1] : undefined;
+    const continuing = next && (await orSkip(restart, () => findContinuing(bucket, next, open)));
+    await restored.skipTo(lost.to, epoch, (id) => {
+      const isCommit = hasCommitted(id, aborted, lost);
+      return isCommit === true && continuing?.has(id) === true ? undefined : isCommit;
+    });
   }
   await restored.padTo(endOffset, lastEpoch);
   if (startOffset < endOffset) await log.flush();
@@ -97,6 +105,27 @@ function hasCommitted(producerId: number, aborted: readonly AbortedRange[], lost
   );
   if (abort === undefined) return true;
   return abort.lastOffset < lost.to ? false : undefined;
+}
+
+/** Returns the producers whose first marker in the segment is a commit, or whose transaction spans the segment. */
+async function findContinuing(
+  bucket: Bucket,
+  segment: RemoteSegment,
+  firstOffsets: ReadonlyMap<number, number>,
+): Promise<Set<number>> {
+  const unended = new Set(firstOffsets.keys());
+  const continuing = new Set<number>();
+  for await (const chunk of readSegment(bucket, segment)) {
+    for (const { header, position } of batchesOf(chunk)) {
+      const type = readMarker(chunk, position, header)?.type;
+      if (type !== undefined && unended.delete(header.producerId) && type === 'commit')
+        continuing.add(header.producerId);
+    }
+  }
+  const producers = decodeProducerSnapshot(await readProducerSnapshot(bucket, segment)) ?? [];
+  for (const { producerId, currentTxnFirstOffset } of producers)
+    if (currentTxnFirstOffset === firstOffsets.get(producerId)) continuing.add(producerId);
+  return continuing;
 }
 
 /** Returns undefined if an object is missing or corrupt and remote.skip.corrupt is set. */

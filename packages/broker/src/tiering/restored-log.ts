@@ -1,6 +1,6 @@
 /** Rebuilds the log of one partition from a backup, while its replica neither leads nor follows. */
 import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator';
-import { Chunks, type Millis } from '@tidelog/core';
+import { Chunks, type Logger, type Millis } from '@tidelog/core';
 import type { PartitionLog, ProducerState } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
 
@@ -13,13 +13,18 @@ export interface RecordStamp {
   readonly timestamp: Millis;
 }
 
+/** A gap has fewer offsets than the abort markers that it needs. */
+export class GapTooSmallError extends Error {}
+
 /** Once `isCanceled` returns true, the methods no longer change the log. */
 export class RestoredLog {
   readonly log: PartitionLog;
   readonly isCanceled: () => boolean;
+  readonly #logger: Logger;
 
-  constructor(log: PartitionLog, unless: () => boolean) {
+  constructor(log: PartitionLog, unless: () => boolean, logger: Logger) {
     this.log = log;
+    this.#logger = logger;
     this.isCanceled = () => unless() || log.offline !== undefined;
   }
 
@@ -59,14 +64,39 @@ export class RestoredLog {
   /**
    * Continues after lost records. The gap may hide markers, so its first offsets end the open transactions. A
    * transaction stays open if `hasCommitted` returns undefined.
+   *
+   * A transaction whose marker does not fit would get the outcome of its producer's next one. That can only hide a
+   * committed transaction, which is logged. It could make an aborted one visible, so this throws GapTooSmallError.
    */
   async skipTo(
     offset: number,
     partitionLeaderEpoch: number,
     hasCommitted: (producerId: number) => boolean | undefined,
   ): Promise<void> {
-    await this.endTransactions(hasCommitted, { partitionLeaderEpoch, timestamp: -1 }, offset);
+    const { topic, partition, nextOffset: from } = this.log;
+    const ending = (isCommit: boolean) =>
+      this.openTransactions.filter((one) => hasCommitted(one.producerId) === isCommit);
+    const aborted = ending(false).map(({ producerId }) => producerId);
+    const spareOffsets = Math.max(0, offset - from) - aborted.length;
+    if (spareOffsets < 0) {
+      throw new GapTooSmallError(
+        `cannot abort the transactions of the producers ${aborted.join(', ')}: each needs an offset for its marker, ` +
+          `but only the offsets ${from} to ${offset - 1} are lost`,
+      );
+    }
+    const transactions = ending(true)
+      .slice(spareOffsets)
+      .map(({ producerId, currentTxnStartOffset: firstOffset }) => ({ producerId, firstOffset }));
+    const leftOpen = new Set(transactions.map(({ producerId }) => producerId));
+    const stamp = { partitionLeaderEpoch, timestamp: -1 };
+    await this.endTransactions((id) => (leftOpen.has(id) ? undefined : hasCommitted(id)), stamp);
     await this.padTo(offset, partitionLeaderEpoch);
+    if (transactions.length === 0) return;
+    this.#logger.error(
+      { topic, partition, from, to: offset, transactions },
+      'the lost offsets are too few for the markers of these committed transactions, so they may appear aborted. ' +
+        'Read their records with isolation.level=read_uncommitted',
+    );
   }
 
   /** Extends the log to `offset` with an empty batch, so that the offsets of absent records are not used again. */
@@ -83,7 +113,6 @@ export class RestoredLog {
   async endTransactions(
     hasCommitted: (producerId: number, firstOffset: number) => boolean | undefined,
     stamp: RecordStamp,
-    below: number = Infinity,
   ): Promise<void> {
     const { nextOffset } = this.log;
     const markers = this.openTransactions
@@ -91,9 +120,7 @@ export class RestoredLog {
         const committed = hasCommitted(producer.producerId, producer.currentTxnStartOffset);
         return committed === undefined ? [] : { ...producer, committed };
       })
-      // Abort markers come first, in case the offsets below `below` do not suffice.
-      .sort((a, b) => Number(a.committed) - Number(b.committed) || a.producerId - b.producerId)
-      .slice(0, Math.max(0, below - nextOffset))
+      .sort((a, b) => a.producerId - b.producerId)
       .map((marker, index) => Chunks.of(buildEndTxnMarker({ ...marker, ...stamp, baseOffset: nextOffset + index })));
     await this.append(Chunks.join(markers));
   }

@@ -172,6 +172,8 @@ function loadSegments(
   const lost = { from: Math.max(logStartOffset, state.tier.markedStart ?? Infinity), to: firstBase };
   // Below a remote marker, the pointer shows whether the records are lost.
   if (lost.from < lost.to && state.tier.marker === undefined) onSegmentLost(state, lost);
+  if ((state.tier.markedStart ?? state.tier.marker) === undefined && logStartOffset < firstBase)
+    state.tier.setUnexplainedStart(firstBase);
   if (segments.length === 0) {
     // The first write creates the file, so that a restart before then notices the loss again.
     segments.push(state.newSegment(firstBase));

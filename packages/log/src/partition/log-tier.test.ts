@@ -97,7 +97,8 @@ test.each(['EIO', 'ENOSPC'] as const)('retention that fails with %s at any step 
     hasFailed = left < 0;
     world.disk.fault = undefined;
     const reopened = await fixture.kill();
-    expect(reopened.tier.lostRange).toBeUndefined();
+    reopened.tier.setRemote({ ...remote, startOffset: 3 });
+    expect([reopened.tier.lostRange, reopened.tier.hasLostStart]).toEqual([undefined, false]);
     if (!hasFailed) expect(reopened.segments()[0]?.baseOffset).toBe(3);
   }
 });
@@ -262,4 +263,28 @@ test('a log that moves to another directory keeps its start marker and its lost 
   await fixture.store.moves.request(log, '/b');
   await fixture.world.run(moved);
   expect(fixture.world.disk.list('/b/t-0')).toEqual(expect.arrayContaining(['local-start.0', 'lost-segment.2-3']));
+});
+
+test('retention before tiering was enabled is not a lost start, even after a crash', async () => {
+  const { fixture, log } = await open({ config: { remoteStorageEnable: false, retentionBytes: 0 } });
+  await fixture.world.run(fixture.store.checkpoint());
+  log.updateHighWatermark(5);
+  await fixture.world.run(log.runRetention());
+  const reopened = await fixture.kill();
+  for (const remoteStorageEnable of [false, true]) reopened.reconfigure({ ...log.config, remoteStorageEnable });
+  expect([reopened.logStartOffset, reopened.tier.hasLostStart]).toEqual([5, false]);
+});
+
+test.each([
+  { lost: 0, deleted: 1, left: undefined },
+  { lost: 2, deleted: 3, left: undefined },
+  { lost: 2, deleted: 2, left: { from: 2, to: 3 } },
+])('lost records that are deleted are no longer a loss in a log without tiering: %o', async (deletion) => {
+  const { fixture, log } = await open({ config: { remoteStorageEnable: false } });
+  await fixture.world.run(fixture.store.checkpoint());
+  removeSegmentFiles(fixture, log, deletion.lost);
+  const reopened = await fixture.kill();
+  reopened.incrementLogStartOffset(deletion.deleted, 'DeleteRecords');
+  expect(reopened.tier.lostRange).toEqual(deletion.left);
+  expect((await fixture.restart()).tier.lostRange).toEqual(deletion.left);
 });

@@ -165,12 +165,15 @@ export class LogTier {
     this.#state.tier.cleanOnlyBefore(time);
   }
 
-  /** True if the first local segment file has disappeared, and the remote log does not have all of its records. */
+  /**
+   * True if records before the first local one are missing, although they were neither deleted nor, if the log may rely
+   * on remote storage, uploaded. It needs no start marker, but `setRemote` must have been called.
+   */
   get hasLostStart(): boolean {
-    const { offsets, segments, tier } = this.#state;
-    return (
-      Math.max(tier.markedStart ?? Infinity, offsets.start, this.remote?.endOffset ?? 0) < segments.first.baseOffset
-    );
+    const { config, offsets, tier } = this.#state;
+    const { startOffset = 0, endOffset = 0 } = this.remote ?? {};
+    if (Math.max(offsets.start, endOffset) < offsets.localStart) return true;
+    return (config.keepsWholeLog ? startOffset : endOffset) < tier.unexplainedStart;
   }
 
   /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */

@@ -346,7 +346,10 @@ export class PartitionLog {
   /** Advances the log start offset, for DeleteRecords or to follow the leader. Returns false if it did not change. */
   incrementLogStartOffset(offset: number, reason: string): boolean {
     const state = this.#state;
-    if (offset <= state.offsets.start || offset > state.offsets.highWatermark) return false;
+    if (offset > state.offsets.highWatermark) return false;
+    // Followers keep their copy of lost records until the loss is forgotten. A tiered log is rebuilt instead.
+    if (!state.config.remoteStorageEnable) state.tier.clearLostRange(offset);
+    if (offset <= state.offsets.start) return false;
     advanceStart(state, offset);
     state.context.logger.debug({ log: state.name, logStartOffset: offset, reason }, 'incremented the log start offset');
     return true;

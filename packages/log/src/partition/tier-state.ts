@@ -36,6 +36,7 @@ export class TierState {
   #hasUnverifiedEpochs = false;
   #pinnedFrom = Infinity;
   #markedStart: number | undefined;
+  #unexplainedStart = 0;
   /** One range for each marker file. */
   #lostRanges: LostRange[] = [];
   #gap: LostRange | undefined;
@@ -94,6 +95,18 @@ export class TierState {
     return this.#markedStart;
   }
 
+  /**
+   * The base offset of a first segment that startup has found above the checkpointed log start offset, without a marker
+   * file. Otherwise 0. The cause is a loss or a crash during retention, and only the remote log shows which.
+   */
+  get unexplainedStart(): number {
+    return this.#unexplainedStart;
+  }
+
+  setUnexplainedStart(offset: number): void {
+    this.#unexplainedStart = offset;
+  }
+
   /** Creates the start marker, unless it exists or the disk is full. */
   markStart(): void {
     const { config, files, identity, offsets, path, segments } = this.#log;
@@ -111,6 +124,7 @@ export class TierState {
   unmarkStart(): void {
     if (this.#markedStart !== undefined) this.#removeFile(startMarkerName(this.#markedStart));
     this.#markedStart = undefined;
+    this.#unexplainedStart = 0;
   }
 
   /** See `LogTier.lostRange`. */
@@ -139,8 +153,13 @@ export class TierState {
     this.#hasLed = true;
   }
 
-  clearLostRange(): void {
-    for (const lost of this.#lostRanges.splice(0)) this.#removeFile(lostSegmentMarkerName(lost));
+  /** Forgets the losses below the offset. */
+  clearLostRange(below: number = Infinity): void {
+    for (const lost of this.#lostRanges.filter(({ from }) => from < below)) {
+      this.#lostRanges = this.#lostRanges.filter((other) => other !== lost);
+      if (below < lost.to) this.onSegmentLost({ from: below, to: lost.to });
+      this.#removeFile(lostSegmentMarkerName(lost));
+    }
   }
 
   setGap(gap: LostRange | undefined): void {
