@@ -25,12 +25,27 @@ test.each<Partial<NewTopic>>([
 
 const start = Date.UTC(2027, 0, 1);
 
-test('each unclean election raises the floor, even if the previous leader had not finished its recovery', () => {
-  const harness = new CoreHarness();
-  harness.bringUp([1]);
-  harness.createTopic(schemaRegistryTopic, { configs: schemaRegistryTopicConfigs, replicationFactor: 1 });
+function withRegistryOn(brokerIds: readonly number[], { elr }: { readonly elr: number }): CoreHarness {
+  const harness = new CoreHarness({ bootstrapFeatures: new Map([['eligible.leader.replicas.version', elr]]) });
+  harness.bringUp(brokerIds);
+  const replicationFactor = brokerIds.length;
+  harness.createTopic(schemaRegistryTopic, { configs: schemaRegistryTopicConfigs, replicationFactor });
   const apply = harness.apply.bind(harness);
   harness.apply = (records) => apply(withSchemaIdFloor(harness.state.image, records, start));
+  return harness;
+}
+
+test('without ELR, an election among running in-sync replicas keeps the floor', () => {
+  const harness = withRegistryOn([1, 2], { elr: 0 });
+  const { leader } = harness.partition(schemaRegistryTopic);
+  harness.expireSessions(leader);
+  expect(harness.partition(schemaRegistryTopic).leader).toBe(3 - leader);
+  expect(harness.state.image.schemaIdFloor).toBe(0);
+});
+
+// With ELR, the second election happens before the previous leader has finished its recovery.
+test.each([0, 1])('each crash of the last replica raises the floor, at ELR level %d', (elr) => {
+  const harness = withRegistryOn([1], { elr });
   const floorAfterCrash = (): number => {
     harness.expireSessions(1);
     harness.bringUp([1]);

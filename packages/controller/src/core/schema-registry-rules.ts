@@ -56,18 +56,21 @@ export function raiseSchemaIdFloor(image: MetadataImage, wallNow: number, rollba
   return { type: 'schemaIdFloor', floor: Math.max(image.schemaIdFloor + minSkippedIds, Math.floor(byTime)) };
 }
 
-/** Returns the batch, extended by a higher floor if it contains an unclean election for the registry's topic. */
+/** Returns the batch, extended by a higher floor if it elects a leader that may lack records of the registry. */
 export function withSchemaIdFloor(
   image: MetadataImage,
   records: readonly MetadataRecord[],
   wallNow: number,
 ): readonly MetadataRecord[] {
   const topic = image.topics.get(schemaRegistryTopic);
-  // A record omits an unchanged state. A leader accepts writes while it is recovering, so its successor can lose them.
-  const isUnclean = (record: MetadataRecord): boolean => {
+  const mayLoseRecords = (record: MetadataRecord): boolean => {
     if (record.type !== 'partitionChange' || record.topicId !== topic?.id) return false;
-    const { leader, leaderRecoveryState } = changedPartition(must(topic.partitions.get(0)), record);
-    return leader !== noLeader && leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+    const previous = must(topic.partitions.get(0));
+    const { leader, leaderRecoveryState } = changedPartition(previous, record);
+    // Without ELR, the last replica stays in the ISR while it is offline, whatever happens to its log meanwhile.
+    const isUnverified = previous.leader === noLeader && previous.isr.length > 0;
+    // A leader accepts writes while it is recovering, so its successor can lose them.
+    return leader !== noLeader && (isUnverified || leaderRecoveryState === LeaderRecoveryState.RECOVERING);
   };
-  return records.some(isUnclean) ? [...records, raiseSchemaIdFloor(image, wallNow)] : records;
+  return records.some(mayLoseRecords) ? [...records, raiseSchemaIdFloor(image, wallNow)] : records;
 }
