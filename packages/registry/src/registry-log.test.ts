@@ -104,7 +104,7 @@ test('a write whose outcome was compacted away gets 503 and is not repeated', as
 });
 
 test('a write that loses a race is checked against the winner', async () => {
-  const { call, faults, topic, api } = await withTwoVersions();
+  const { call, faults, topic } = await withTwoVersions();
   const withDefault = (type: string, value: unknown): object => record('R', { name: 'b', type, default: value });
   faults.onAppend = async (commit) => {
     delete faults.onAppend;
@@ -112,7 +112,6 @@ test('a write that loses a race is checked against the winner', async () => {
     return commit();
   };
   expect(await call('POST /subjects/s/versions', withDefault('int', 0))).toMatchObject({ error_code: 40901 });
-  expect(api.stats().conflicts).toBe(1);
 });
 
 test('a write that always conflicts gets 503', async () => {

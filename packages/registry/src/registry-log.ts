@@ -38,7 +38,6 @@ export class RegistryLog {
   #appliedRecords = 0;
   /** The applied records other than commit records. */
   #appliedChanges = 0;
-  #conflicts = 0;
   #isClosed = false;
 
   constructor(store: RegistryStore, world: RegistryWorld, logger: Logger) {
@@ -56,11 +55,6 @@ export class RegistryLog {
       const commit = this.state.lastCommit;
       if (commit !== undefined && commit.offset === this.#doubt?.offset) this.#doubt.winner = commit.token;
     });
-  }
-
-  /** The number of appends that the leader has rejected because the log had changed. */
-  get conflicts(): number {
-    return this.#conflicts;
   }
 
   /**
@@ -84,9 +78,10 @@ export class RegistryLog {
   }
 
   /** Calls `propose` on the current state and appends its records. It starts again if another writer was faster. */
-  write<Result>(ticket: Ticket, propose: () => Promise<Proposal<Result>>): Promise<Result> {
+  write<Result>(ticket: Ticket, propose: (isOverdue: () => boolean) => Promise<Proposal<Result>>): Promise<Result> {
     const deadline = this.#world.clock.monotonic() + writeTimeoutMs;
-    return this.#writes.run(ticket, () => this.#write(propose, deadline));
+    const isOverdue = (): boolean => this.#world.clock.monotonic() >= deadline;
+    return this.#writes.run(ticket, () => this.#write(() => propose(isOverdue), isOverdue));
   }
 
   /**
@@ -108,13 +103,13 @@ export class RegistryLog {
     await this.write({ principal: '', bytes: 0 }, () => Promise.resolve({ result: undefined, records: [] }));
   }
 
-  async #write<Result>(propose: () => Promise<Proposal<Result>>, deadline: Millis): Promise<Result> {
-    const { clock, random } = this.#world;
+  async #write<Result>(propose: () => Promise<Proposal<Result>>, isOverdue: () => boolean): Promise<Result> {
+    const { random } = this.#world;
     /** The results of the appends at `#doubt.offset` that may have been committed, by token. */
     const unresolved = new Map<string | undefined, Result>();
     let problem = 'other writes took too long';
     let decided: { readonly inputs: string; readonly proposal: PromiseSettledResult<Proposal<Result>> } | undefined;
-    for (let attempt = 0; clock.monotonic() < deadline && !this.#isClosed; attempt++) {
+    for (let attempt = 0; !isOverdue() && !this.#isClosed; attempt++) {
       if (attempt > 0) await sleep(this.#world, backoffMs(attempt, backoff, random));
       const offset = await this.sync().catch((error: unknown) => void (problem = errorMessage(error)));
       if (offset === undefined) continue;
@@ -143,7 +138,6 @@ export class RegistryLog {
       if (unresolved.size === 0) this.#doubt = { offset };
       try {
         if (await this.#store.append([...records, commit], offset)) return result;
-        this.#conflicts++;
       } catch (error) {
         problem = errorMessage(error);
         unresolved.set(token, result);

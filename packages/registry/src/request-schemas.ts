@@ -1,7 +1,7 @@
 import type { Scheduler } from '@tidelog/core';
 import type { ApiRequest } from './core/api-request.ts';
 import { maxComparedBytes } from './core/limits.ts';
-import { checkSchemaSize, metadataProperty, resolveReference, schemaOf } from './core/queries.ts';
+import { checkSchemaSize, metadataProperties, resolveReference, schemaOf } from './core/queries.ts';
 import { sourceBytes, sourceOf } from './core/queries.ts';
 import type { LiveSchema, SchemaContent, Version } from './core/records.ts';
 import { fail } from './core/registry-error.ts';
@@ -13,6 +13,8 @@ import type { SchemaThread, SchemaWorker } from './formats/schema-thread.ts';
 
 /** The value of the `format` parameter that selects a type's alternative text. */
 const alternativeFormats: Partial<Record<SchemaType, string>> = { AVRO: 'resolved', PROTOBUF: 'serialized' };
+
+const writeQueueTicket: Ticket = { principal: '', bytes: 0 };
 
 interface Dependencies {
   readonly request: ApiRequest;
@@ -26,9 +28,18 @@ interface Dependencies {
 export class RequestSchemas {
   readonly #deps: Dependencies;
   readonly #results = new Map<string, unknown>();
+  #isWriteOverdue: (() => boolean) | undefined;
 
   constructor(dependencies: Dependencies) {
     this.#deps = dependencies;
+  }
+
+  /**
+   * Call it when the request holds the write queue. All other writes then wait for its jobs, so these bypass the other
+   * jobs of its principal, and end when `isOverdue` returns true.
+   */
+  onWriteStarted(isOverdue: () => boolean): void {
+    this.#isWriteOverdue = isOverdue;
   }
 
   /** Parses the schema in the request's body. */
@@ -66,12 +77,13 @@ export class RequestSchemas {
     const [isBackward, isForward] = [!level.startsWith('FORWARD'), !level.startsWith('BACKWARD')];
     const options = { isBackward, isForward, isLenient: compatibilityPolicy === 'LENIENT' };
     const candidate = this.#sourceOf(content);
-    const ownGroup = group && metadataProperty(content, group);
+    const groupOf = (schema: SchemaContent): unknown => group && metadataProperties(schema, [group])[0];
+    const ownGroup = groupOf(content);
     let bytes = 0;
     for (const version of versions.toReversed()) {
       if (scheduler.mustYield) await scheduler.yield();
       const old = schemaOf(state, version);
-      if (group && metadataProperty(old.content, group) !== ownGroup) continue;
+      if (groupOf(old.content) !== ownGroup) continue;
       const previousName = `version ${version.version}`;
       if (old.content.type !== content.type) {
         return [`SCHEMA_TYPE_CHANGED: the new schema is ${content.type}, but ${previousName} is ${old.content.type}`];
@@ -100,7 +112,11 @@ export class RequestSchemas {
     job: (worker: SchemaWorker) => Promise<JobResult<Value>>,
   ): Promise<Value> {
     const key = JSON.stringify(inputs);
-    if (!this.#results.has(key)) this.#results.set(key, await this.#deps.thread.run(this.#deps.ticket, type, job));
+    if (!this.#results.has(key)) {
+      if (this.#isWriteOverdue?.() === true) fail('UNAVAILABLE', 'the subject changed during the check; retry');
+      const ticket = this.#isWriteOverdue === undefined ? this.#deps.ticket : writeQueueTicket;
+      this.#results.set(key, await this.#deps.thread.run(ticket, type, job));
+    }
     return this.#results.get(key) as Value;
   }
 }

@@ -220,7 +220,7 @@ describe('lists and deletion', () => {
     expect(await call('GET /subjects/:.:a%2F2/versions/latest/schema')).toEqual(JSON.parse(record('R').schema));
     expect(await call('GET /schemas/ids/1/schema')).toEqual(JSON.parse(record('R').schema));
     expect(await call('GET /')).toEqual({});
-    expect(api.stats()).toMatchObject({ subjects: 4, schemas: { AVRO: 2, JSON: 0 }, registrations: 5, conflicts: 0 });
+    expect(api.stats()).toMatchObject({ subjects: 4, schemas: { AVRO: 2, JSON: 0 } });
   });
 
   test('a version is soft deleted first, and its ID stays readable until the hard deletion', async () => {

@@ -4,7 +4,7 @@ import { schemaTypes, type ApiRequest } from './core/api-request.ts';
 import { configure, deleteSubject, deleteVersion, register, setMode } from './core/decisions.ts';
 import { excerpt } from './core/json.ts';
 import { maxResponseBytes } from './core/limits.ts';
-import { contractOf, findVersion, metadataProperty } from './core/queries.ts';
+import { contractOf, findVersion, metadataProperties } from './core/queries.ts';
 import { requireVersion, requireVersions, schemaOf } from './core/queries.ts';
 import { change, globalScope, type Change, type Config, type LiveSchema, type Version } from './core/records.ts';
 import { fail } from './core/registry-error.ts';
@@ -254,9 +254,8 @@ async function getByMetadata(context: Context): Promise<Reply> {
   const { request, state, scheduler } = context;
   const [keys, values] = [request.query.getAll('key'), request.query.getAll('value')];
   for (const version of requireVersions(state, request.subject, request.flag('deleted')).reverse()) {
-    const { content } = schemaOf(state, version);
-    const isMatch = keys.every((key, index) => metadataProperty(content, key) === values[index]);
-    if (isMatch) return versionReply(context, version);
+    const actual = metadataProperties(schemaOf(state, version).content, keys);
+    if (actual.every((value, index) => value === values[index])) return versionReply(context, version);
     if (scheduler.mustYield) await scheduler.yield();
   }
   return fail('SCHEMA_NOT_FOUND', `Schema not found: no version of subject '${request.subject}' has this metadata`);

@@ -3,7 +3,15 @@ import { Scheduler } from '@tidelog/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { change, encodeRecord, type Change, type ResolvedReference } from './core/records.ts';
 import { RegistryState } from './core/registry-state.ts';
-import { record, startRegistry, tenant, type Caller, type TestRegistry } from './testing/test-registry.ts';
+import type { SchemaWorker } from './formats/schema-thread.ts';
+import {
+  inlineWorker,
+  record,
+  startRegistry,
+  tenant,
+  type Caller,
+  type TestRegistry,
+} from './testing/test-registry.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index + 1);
 
@@ -97,4 +105,92 @@ test('a reference does not copy the versions of its subject', async () => {
   const references = range(50).map((n) => ({ name: `r${n}`, subject: 's1', version: n % 2 === 0 ? 1 : -1 }));
   expect(await call('POST /subjects/t/versions', { ...record('R'), references })).toMatchObject({ id: 2 });
   expect(copies).not.toHaveBeenCalledWith('s1', expect.anything());
+});
+
+test('requests that share a confirmation do not all resume in one iteration', async () => {
+  const registry = await withRecords(sharedId);
+  const highest = slowDown(registry, RegistryState.prototype, 'version');
+  await Promise.all(range(50).map(() => registry.call('GET /subjects/s1/versions/2')));
+  expect(highest()).toBeLessThan(10);
+});
+
+test("a search by metadata parses a version's metadata once, however many keys it has", async () => {
+  const { call } = await withRecords([]);
+  await call('POST /subjects/s/versions', { ...record('R'), metadata: { properties: { owner: 'a' } } });
+  const parse = vi.spyOn(JSON, 'parse');
+  expect(await call(`GET /subjects/s/metadata?${'key=owner&value=a&'.repeat(100)}`)).toMatchObject({ version: 1 });
+  expect(parse.mock.calls.length).toBeLessThan(10);
+});
+
+test('the size check stops at the first reference above the limit', async () => {
+  const { call } = await withRecords([]);
+  const large = record('Large', { name: 'a', type: 'int', doc: 'x'.repeat(600_000) });
+  await call('POST /subjects/large/versions', large);
+  const references = range(100).map((n) => ({ name: `r${n}`, subject: 'large', version: 1 }));
+  const byteLength = vi.spyOn(Buffer, 'byteLength');
+  expect(await call('POST /subjects/s/versions', { ...record('R'), references })).toMatchObject({ error_code: 42201 });
+  expect(byteLength.mock.calls.filter(([text]) => text === large.schema)).toHaveLength(2);
+});
+
+test('the deletion of a subject does not shift its versions', async () => {
+  const versions = range(50).map((n) => change(['version', 's', n], { id: 1, deleted: false }));
+  const { call } = await withRecords([schema(1), ...versions]);
+  const { splice } = Array.prototype;
+  let shifted = 0;
+  vi.spyOn(Array.prototype, 'splice').mockImplementation(function (this: unknown[], start, removed, ...added) {
+    if (removed !== added.length) shifted += this.length - start;
+    return splice.call(this, start, removed, ...added) as unknown[];
+  });
+  await call('DELETE /subjects/s');
+  expect(await call('DELETE /subjects/s?permanent=true')).toEqual(range(50));
+  expect(shifted).toBeLessThan(200);
+});
+
+/**
+ * Starts a registration by `eve` that loses a race against new versions, and so needs the worker while it holds the
+ * write queue. `onRace` runs just before it decides again.
+ */
+async function loseRace(versions: number, onRace: (registry: TestRegistry) => void, onJob: () => void) {
+  let isRacing = false;
+  const call: SchemaWorker['call'] = async (name, ...args) => {
+    await new Promise(setImmediate);
+    if (isRacing && name !== 'load') onJob();
+    return await inlineWorker.call(name, ...args);
+  };
+  const registry = startRegistry({ worker: { ...inlineWorker, call } });
+  await registry.call('PUT /config', { compatibility: 'FULL_TRANSITIVE' });
+  registry.faults.onAppend = async (commit) => {
+    delete registry.faults.onAppend;
+    const other = startRegistry({ topic: registry.topic });
+    for (const n of range(versions)) {
+      await other.call('POST /subjects/s/versions', record('R', { name: `f${n}`, type: 'int', default: 0 }));
+    }
+    isRacing = true;
+    onRace(registry);
+    return commit();
+  };
+  return (await registry.call('POST /subjects/s/versions', record('R'), tenant('eve', '*'))) as unknown;
+}
+
+test("a write does not hold the write queue while its principal's other schemas are checked", async () => {
+  const checks: Promise<unknown>[] = [];
+  const flood = ({ call }: TestRegistry): void => {
+    const check = (): Promise<unknown> =>
+      call('POST /compatibility/subjects/t/versions', record('T'), tenant('eve', '*'));
+    checks.push(...range(50).map(check));
+  };
+  let jobs = 0;
+  expect(await loseRace(2, flood, () => jobs++)).toMatchObject({ version: 3 });
+  expect(jobs).toBeLessThan(10);
+  await Promise.all(checks);
+});
+
+test('a write with slow comparisons releases the write queue at its deadline', async () => {
+  let world: TestRegistry['world'] | undefined;
+  const response = await loseRace(
+    5,
+    (registry) => (world = registry.world),
+    () => world?.advance(9000),
+  );
+  expect(response).toMatchObject({ error_code: 50301 });
 });

@@ -33,10 +33,6 @@ export interface RegistryStats {
   /** The size of all records. Writes other than deletions fail when they would exceed `maxBytes`. */
   readonly bytes: number;
   readonly maxBytes: number;
-  /** The versions that this broker has added since its start. */
-  readonly registrations: number;
-  /** The appends of this broker that were retried because another write came first. */
-  readonly conflicts: number;
 }
 
 /** Confluent's Schema Registry REST API as a function from request to response. See docs/design/schema-registry.md. */
@@ -47,7 +43,6 @@ export class SchemaRegistryApi {
   /** A list can take 16 MiB while it is being built, so only one is built at a time. */
   readonly #lists = new FairQueue();
   readonly #writeRates = new LRUCache<string, TokenBucket>({ max: 1000 });
-  #registrations = 0;
 
   /** Subscribes to the store. */
   constructor(options: SchemaRegistryApiOptions) {
@@ -70,10 +65,9 @@ export class SchemaRegistryApi {
   }
 
   stats(): RegistryStats {
-    const { state, conflicts } = this.#log;
+    const { state } = this.#log;
     const counts = { subjects: state.subjects.length, schemas: { ...state.schemaCounts } };
-    const sizes = { bytes: state.bytes(), maxBytes: maxRegistryBytes };
-    return { ...counts, ...sizes, registrations: this.#registrations, conflicts };
+    return { ...counts, bytes: state.bytes(), maxBytes: maxRegistryBytes };
   }
 
   /** Stops the worker. Requests that need the store or the worker then get status 503. The store stays open. */
@@ -121,10 +115,13 @@ export class SchemaRegistryApi {
   /** The first run is outside the write queue, so that the worker's jobs do not delay other writes. */
   async #execute(route: Route, context: Context, ticket: Ticket, writer: Writer): Promise<string> {
     if (route.kind === 'list') return (await this.#lists.run(ticket, async () => await route.handle(context))).body;
+    // Thousands of requests can resume together after a sync or a confirmation.
+    if (context.scheduler.mustYield) await context.scheduler.yield();
     const first = await route.handle(context);
     if (!first.changes?.length) return first.body;
     let isCharged = !writer.hasQuota || writer.isDeleting;
-    const reply = await this.#log.write(ticket, async () => {
+    const reply = await this.#log.write(ticket, async (isOverdue) => {
+      context.schemas.onWriteStarted(isOverdue);
       const result = await route.handle(context);
       if (!result.changes?.length) return { result };
       const records = await context.scheduler.run(encodeBatch(context.state, result.changes, writer));
@@ -132,7 +129,6 @@ export class SchemaRegistryApi {
       isCharged = true;
       return { result, records };
     });
-    if (route.operation === 'WRITE' && reply.changes?.length) this.#registrations++;
     // Lookups by ID do not sync, and the client expects them to show its write. The write has succeeded in any case.
     await this.#log.sync().catch(() => undefined);
     return reply.body;

@@ -9,9 +9,19 @@ import {
   type KafkaOptions,
   type Table,
 } from '@tidelog/client';
-import { Chunks, errorMessage, RateLimitedLog, sleep, type Logger, type Millis, type World } from '@tidelog/core';
+import {
+  Chunks,
+  errorMessage,
+  RateLimitedLog,
+  Scheduler,
+  sleep,
+  type Logger,
+  type Millis,
+  type World,
+} from '@tidelog/core';
 import { schemaRegistryTopic } from '@tidelog/metadata';
 import { buildBatch, ConditionalAppend } from '@tidelog/protocol';
+import { maxRegistryBytes } from './core/limits.ts';
 import type { RegistryRecord, RegistryStore } from './registry-store.ts';
 
 export interface TopicStoreOptions extends Pick<KafkaOptions, 'brokers' | 'clientId' | 'security'> {
@@ -36,7 +46,7 @@ export class TopicStore implements RegistryStore {
   #listener: (record: RegistryRecord) => void = () => undefined;
   #table: Table<string, string> | undefined;
   #isOpen = false;
-  #problem = 'it is still loading. If that persists, check its replicas with "tidelog doctor"';
+  #problem = 'it is still loading. If that persists, see docs/troubleshooting.md#schema-registry-unavailable';
 
   constructor(options: TopicStoreOptions) {
     const { idFloor: _, ...client } = options;
@@ -96,21 +106,19 @@ export class TopicStore implements RegistryStore {
     const position = this.#table?.position(0);
     if (position?.offset !== expectedOffset) return false;
     const timestamp = world.clock.wall();
-    const batch = buildBatch({
-      records: records.map(({ key, value }) => ({
-        key: Buffer.from(key),
-        value: value === null ? null : Buffer.from(value),
-        timestamp,
-      })),
-    });
-    const request = {
+    const condition = {
       topicId: position.topicId,
       expectedOffset,
       lastEpoch: expectedOffset === 0 ? -1 : position.leaderEpoch,
       schemaIdFloor: idFloor(),
-      timeoutMs,
-      records: Chunks.of(batch),
     };
+    const scheduler = Scheduler.of(world);
+    const encoded = [];
+    for (const { key, value } of records) {
+      encoded.push({ key: Buffer.from(key), value: value === null ? null : Buffer.from(value), timestamp });
+      if (scheduler.mustYield) await scheduler.yield();
+    }
+    const request = { ...condition, timeoutMs, records: Chunks.of(buildBatch({ records: encoded })) };
     try {
       // A retry would conflict with its own first attempt, and so report a committed write as rejected.
       const response = await cluster.requestOnce(leader, ConditionalAppend, request);
@@ -135,6 +143,7 @@ export class TopicStore implements RegistryStore {
 
   async #open(): Promise<void> {
     const { signal } = this.#closed;
+    const scheduler = Scheduler.of(this.#options.world);
     const onChange = ({ key, value }: { key: string; value: string | undefined }): void =>
       this.#emit(key, value ?? null);
     const onInvalid = (err: unknown): void =>
@@ -146,11 +155,15 @@ export class TopicStore implements RegistryStore {
         const table = await this.#kafka.table(registryTopic, {
           onChange,
           onInvalid,
-          maxBytes: Infinity,
+          // The entries always fit. The limit bounds the tombstones that the table remembers while it loads.
+          maxBytes: 2 * maxRegistryBytes,
           timeoutMs: Infinity,
           signal,
         });
-        for (const key of this.#keys) if (!table.has(key)) this.#emit(key, null);
+        for (const key of this.#keys) {
+          if (!table.has(key)) this.#emit(key, null);
+          if (scheduler.mustYield) await scheduler.yield();
+        }
         this.#table = table;
         return;
       } catch (error) {

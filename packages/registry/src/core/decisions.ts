@@ -174,7 +174,8 @@ function* deleteVersions(
     const name = `version ${version.version} of subject '${subject}'`;
     fail('REFERENCE_EXISTS', `schema ${referrer} refers to ${name}; delete the versions of that schema first`);
   }
-  const changes = versions.map(({ id, version }) => {
+  // Removing the newest version first spares the state from shifting all the others.
+  const changes = (isPermanent ? versions.toReversed() : versions).map(({ id, version }) => {
     return change(['version', subject, version], isPermanent ? undefined : { id, deleted: true });
   });
   for (const id of isPermanent ? new Set(versions.map((version) => version.id)) : []) {

@@ -78,18 +78,23 @@ export function sourceBytes({ text, references }: SchemaSource): number {
   return references.reduce((sum, reference) => sum + Buffer.byteLength(reference.text), Buffer.byteLength(text));
 }
 
+/** Stops counting at the limit, because a small request can refer to 100 MiB of text. */
 export function checkSchemaSize(source: SchemaSource): void {
-  const bytes = sourceBytes(source);
-  if (bytes <= maxSchemaBytes) return;
-  fail('INVALID_SCHEMA', `the schema and its references have ${bytes} bytes; the limit is ${maxSchemaBytes}`);
+  let bytes = 0;
+  for (const { text } of [source, ...source.references]) {
+    bytes += Buffer.byteLength(text);
+    if (bytes <= maxSchemaBytes) continue;
+    const size = `at least ${bytes} bytes`;
+    fail('INVALID_SCHEMA', `the schema and its references have ${size}; the limit is ${maxSchemaBytes}`);
+  }
 }
 
 export function contractOf({ contract = '{}' }: SchemaContent): { metadata?: unknown; ruleSet?: unknown } {
   return JSON.parse(contract) as object;
 }
 
-/** Returns the value of a property in `metadata.properties`. */
-export function metadataProperty(content: SchemaContent, name: string): unknown {
+/** Returns the values of the named properties in `metadata.properties`. Each call parses up to 2 MiB. */
+export function metadataProperties(content: SchemaContent, names: readonly string[]): unknown[] {
   const { properties } = Object(contractOf(content).metadata) as { properties?: unknown };
-  return Object.getOwnPropertyDescriptor(Object(properties), name)?.value;
+  return names.map((name) => Object.getOwnPropertyDescriptor(Object(properties), name)?.value as unknown);
 }

@@ -58,6 +58,7 @@ export class RegistryState {
       this.#highestId = Math.max(this.#highestId, this.#lastCommit?.highestId ?? 0);
       return;
     }
+    if (key[0] === 'version') this.#setVersion(key[1], key[2], envelope?.data as Values['version'] | undefined);
     const previous = this.#entries.get(record.key);
     if (previous !== undefined) this.#index(key, previous, false);
     this.#entries.delete(record.key);
@@ -155,7 +156,6 @@ export class RegistryState {
     const ownerBytes = this.bytes(owner) + growth;
     update(this.#bytesByOwner, owner, ownerBytes, ownerBytes > 0);
     if (key[0] === 'schema') this.#indexSchema(key[1], data as Schema, isPresent);
-    else if (key[0] === 'version') this.#indexVersion(key[1], key[2], data as Values['version'], isPresent);
     else if (key[0] === 'config') update(this.#configs, key[1], data as Config, isPresent);
     else if (key[0] === 'mode') update(this.#modes, key[1], data as Mode, isPresent);
   }
@@ -170,18 +170,19 @@ export class RegistryState {
     for (const target of schema.content.references) this.#referrersByVersion.update(versionKey(target), id, isPresent);
   }
 
-  #indexVersion(subject: string, number: number, { id, deleted }: Values['version'], isPresent: boolean): void {
-    this.#highestId = Math.max(this.#highestId, id);
+  /** Replaces a version in place, because a removal and an insertion would each shift all later versions. */
+  #setVersion(subject: string, number: number, data: Values['version'] | undefined): void {
     const versions = this.#versions.get(subject) ?? [];
     const subjectIndex = sortedIndex(this.#subjects, (name) => name < subject);
     const index = sortedIndex(versions, ({ version }) => version < number);
-    const version = isPresent ? { subject, version: number, id, deleted } : (versions[index] as Version);
+    const added = data === undefined ? [] : [{ subject, version: number, id: data.id, deleted: data.deleted }];
     if (versions.length === 0) this.#subjects.splice(subjectIndex, 0, subject);
-    if (isPresent) versions.splice(index, 0, version);
-    else versions.splice(index, 1);
+    const removed = versions.splice(index, Number(versions[index]?.version === number), ...added);
     if (versions.length === 0) this.#subjects.splice(subjectIndex, 1);
     update(this.#versions, subject, versions, versions.length > 0);
-    this.#versionsById.update(id, version, isPresent);
+    for (const version of removed) this.#versionsById.update(version.id, version, false);
+    for (const version of added) this.#versionsById.update(version.id, version, true);
+    this.#highestId = Math.max(this.#highestId, data?.id ?? 0);
   }
 }
 
