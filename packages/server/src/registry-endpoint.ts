@@ -104,7 +104,7 @@ class RequestHandler {
     this.#log = new PerClientLog(world, logger);
     const help = 'Responses of the schema registry.';
     this.#responses = metrics.counter({ name: 'tidelog_schema_registry_requests_total', help, labels: ['status'] });
-    for (const status of ['200', '503']) this.#responses.add(0, { status });
+    for (const status of ['200', '500', '503']) this.#responses.add(0, { status });
     const { host, tls } = listener;
     if (this.#authenticator.methods.includes('password') && tls === undefined && !isLoopback(host)) {
       logger.warn({ host }, `the schema registry receives passwords unencrypted: use https:// in ${listenerName}`);

@@ -173,6 +173,18 @@ export const alertScenarios: readonly Scenario[] = [
     alerts: [{ alert: 'TidelogSchemaRegistryUnavailable', labels: { instance: 'a' }, from: 10, until: 26 }],
   },
   {
+    name: 'a broker without requests cannot load the schema registry, and another returns a single status 500',
+    series: {
+      'tidelog_schema_registry_in_sync{instance="a"}': '1x4 0x19 1x35',
+      'tidelog_schema_registry_in_sync{instance="b"}': '1x4 0x1 1x53',
+      'tidelog_schema_registry_requests_total{instance="b",status="500"}': '0x4 1x55',
+    },
+    alerts: [
+      { alert: 'TidelogSchemaRegistryUnavailable', labels: { instance: 'a' }, from: 10, until: 25 },
+      { alert: 'TidelogSchemaRegistryErrors', labels: { instance: 'b' }, from: 5, until: 15 },
+    ],
+  },
+  {
     name: 'a broker is overloaded',
     series: {
       'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{instance="a"}': '0.5x4 0.05x24 0.5x30',

@@ -558,13 +558,22 @@ groups:
           description: Identify the producers of these partitions and resend their recent records if possible.
           runbook_url: docs/troubleshooting.md#unclean-leader-election
       - alert: TidelogSchemaRegistryUnavailable
-        expr: sum by (kafka_cluster, instance) (rate(tidelog_schema_registry_requests_total{job="tidelog",status="503"}[2m])) > 0
+        expr: >-
+          sum by (kafka_cluster, instance) (rate(tidelog_schema_registry_requests_total{job="tidelog",status="503"}[2m])) > 0
+          or min by (kafka_cluster, instance) (tidelog_schema_registry_in_sync{job="tidelog"}) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The schema registry on {{ $labels.instance }} has been returning status 503 for 5 minutes'
+          summary: 'The schema registry on {{ $labels.instance }} has been unavailable for 5 minutes'
           description: Clients cannot use new schemas. Check the replicas of __schema_registry with "tidelog doctor".
           runbook_url: docs/troubleshooting.md#schema-registry-unavailable
+      - alert: TidelogSchemaRegistryErrors
+        expr: sum by (kafka_cluster, instance) (increase(tidelog_schema_registry_requests_total{job="tidelog",status="500"}[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'The schema registry on {{ $labels.instance }} has returned status 500'
+          description: It has lost a schema, or has an internal error. The response or the broker log gives the cause.
+          runbook_url: docs/troubleshooting.md#schema-registry-errors
       - alert: TidelogBrokerBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="tidelog"} < 0.1
         for: 10m

@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { Kafka, routeTo } from '@tidelog/client';
-import { Chunks, must, silentLogger } from '@tidelog/core';
+import { Chunks, createNodeWorld, must, Scheduler, silentLogger } from '@tidelog/core';
 import { schemaRegistryTopic } from '@tidelog/metadata';
 import { buildBatch, ConditionalAppend, ErrorCode, type RequestInputOf } from '@tidelog/protocol';
+import { TopicStore } from '@tidelog/registry';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { register, registration, send } from '../testing/registry-requests.ts';
 
 const pollOptions = { timeout: 60_000, interval: 10 };
@@ -190,10 +191,39 @@ describe('one broker', () => {
     expect((await scrape()).match(/^tidelog_schema_registry_(requests|subjects|schemas).*/gm)?.sort()).toEqual([
       'tidelog_schema_registry_requests_total{status="200"} 0',
       'tidelog_schema_registry_requests_total{status="404"} 1',
+      'tidelog_schema_registry_requests_total{status="500"} 0',
       'tidelog_schema_registry_requests_total{status="503"} 0',
       'tidelog_schema_registry_schemas 3',
       'tidelog_schema_registry_subjects 3',
     ]);
+    // The health model warns about every limit that has this gauge.
+    expect(await scrape()).toContain('tidelog_state_schema_registry_max_bytes 67108864');
     expect(await (await fetch(`${metricsUrl}/readyz`)).json()).toEqual({ status: 'ready' });
+  });
+
+  test('the store yields while it loads and while it encodes a large batch, and bounds its table', async () => {
+    const real = createNodeWorld();
+    let [spent, steps, highest] = [0, 0, 0];
+    const world = { ...real, clock: { wall: Date.now, monotonic: () => real.clock.monotonic() + spent } };
+    const scheduler = Scheduler.of(world);
+    const yieldNow = scheduler.yield.bind(scheduler);
+    onTestFinished(() => void vi.restoreAllMocks());
+    vi.spyOn(scheduler, 'yield').mockImplementation(() => yieldNow().then(() => void (steps = 0)));
+    const slowly = <Value>(value: Value): Value => (spent++, (highest = Math.max(highest, ++steps)), value);
+    const records = Array.from({ length: 50 }, (_, index) => ({
+      key: `["test",${index}]`,
+      get value(): string {
+        return slowly('{"owner":""}');
+      },
+    }));
+    const table = vi.spyOn(Kafka.prototype, 'table');
+    for (const batch of [records, records.slice(0, 1)]) {
+      const store = new TopicStore({ world, logger: silentLogger, brokers: cluster.bootstrap, idFloor: () => 2 ** 31 });
+      onTestFinished(() => store.close());
+      expect(await store.append(batch, await store.sync())).toBe(true);
+      vi.spyOn(Object.getPrototypeOf(await table.mock.results[0]?.value), 'has').mockImplementation(() => slowly(true));
+    }
+    expect(highest).toBeLessThan(20);
+    expect(table.mock.lastCall?.[1]?.maxBytes).toBeLessThan(Infinity);
   });
 });

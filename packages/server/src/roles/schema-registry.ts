@@ -2,7 +2,7 @@
  * Hosts the schema registry on a broker. The registry's code is loaded with the first request, or as soon as its topic
  * exists, so that the broker knows the schema IDs before an outage.
  */
-import { addressText, must } from '@tidelog/core';
+import { addressText, must, registerLimit } from '@tidelog/core';
 import { schemaRegistryTopic } from '@tidelog/metadata';
 import type { RegistryRequest, RegistryResponse, SchemaRegistryApi, TopicStore } from '@tidelog/registry';
 import { clusterResource, type AuthorizationContext } from '@tidelog/security';
@@ -108,11 +108,17 @@ export class SchemaRegistryRole {
       in_sync: ['Whether this broker has loaded the registry and follows its topic.', () => Number(store.isInSync)],
       subjects: ['Subjects in the schema registry.', () => api.stats().subjects],
       schemas: ['Schemas in the schema registry.', () => Object.values(api.stats().schemas).reduce((a, b) => a + b)],
-      bytes: ['Size of the schema registry, in bytes.', () => api.stats().bytes],
     } as const;
     for (const [suffix, [help, read]] of Object.entries(gauges)) {
       metrics.gaugeOf({ name: `tidelog_schema_registry_${suffix}`, help }, read);
     }
+    registerLimit(metrics, {
+      kind: 'schema_registry',
+      unit: 'bytes',
+      setting: "the schema registry's fixed capacity",
+      max: () => api.stats().maxBytes,
+      measure: () => api.stats().bytes,
+    });
     return { api, store, maxRequestBytes };
   }
 
