@@ -27,7 +27,7 @@ import { Links, TestNode } from '@tidelog/testing/internal';
 import { expect } from 'vitest';
 import { nodeConfigOf } from '../config/node-config.ts';
 import { recoverQuorum } from '../recovery/quorum-recovery.ts';
-import { findStrays } from '../recovery/stray-adoption.ts';
+import { adoptStray, findStrays, type AdoptedLog } from '../recovery/stray-adoption.ts';
 import { restoreCluster, type RestoreOptions, type RestoreReport } from '../restore/restore-cluster.ts';
 import type { TidelogNode } from '../tidelog-node.ts';
 
@@ -163,6 +163,15 @@ export class BackedUpCluster implements AsyncDisposable {
     const world = { ...createNodeWorld(), disk: this.disk(1) };
     const config = nodeConfigOf(toProperties(this.#settingsOf(1)));
     await recoverQuorum({ world, config, keptVoters: [], isRestored: true });
+  }
+
+  /** Runs `tidelog storage adopt` on node 1. */
+  adopt(path: string, topic: string): Promise<AdoptedLog> {
+    const world = { ...createNodeWorld(), disk: this.disk(1) };
+    return adoptStray({ world, config: nodeConfigOf(toProperties(this.#settingsOf(1))) }, path, {
+      topic,
+      partition: 0,
+    });
   }
 
   /** Waits until every running node owns the prefix and knows of a consistent checkpoint that began after this call. */
