@@ -155,7 +155,7 @@ async function loseRace(versions: number, onRace: (registry: TestRegistry) => vo
   const call: SchemaWorker['call'] = async (name, ...args) => {
     await new Promise(setImmediate);
     if (isRacing && name !== 'load') onJob();
-    return await inlineWorker.call(name, ...args);
+    return (await inlineWorker.call(name, ...args)) as never;
   };
   const registry = startRegistry({ worker: { ...inlineWorker, call } });
   await registry.call('PUT /config', { compatibility: 'FULL_TRANSITIVE' });
