@@ -1,6 +1,6 @@
 import { Chunks, StateLimit } from '@tidelog/core';
 import { ProducerLimit } from '@tidelog/log';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { buildBatch, ErrorCode, InitProducerId, Produce, DeleteRecords } from '@tidelog/protocol';
 import { fetch, listOffset, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
@@ -118,6 +118,69 @@ test('a rejection by max.producer.ids does not mask the sequence gap of another 
   onTestFinished(() => void delete producerRules.limit);
   expect(await errorOf(9002, 0)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
   expect(await errorOf(9001, 5)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+});
+
+describe('after a batch of a new producer is rejected with a retriable error (KAFKA-15591)', () => {
+  const { NONE, NOT_ENOUGH_REPLICAS, NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
+
+  function newTopic(letter: string, version: number) {
+    const { producerRules } = broker.store;
+    producerRules.limit = new ProducerLimit(new StateLimit({ max: () => Infinity, measure: () => 0 }));
+    onTestFinished(() => void delete producerRules.limit);
+    const topic = { name: `new-${letter}`, topicId: `${letter.repeat(21)}Q` };
+    const send = async (baseSequence: number, connectionId = 1): Promise<number | undefined> => {
+      const records = batchOf(['i'], { producerId: 9003, producerEpoch: 0, baseSequence });
+      const topicData = [{ ...topic, partitionData: [{ index: 0, records }] }];
+      const request = { acks: -1, timeoutMs: 5000, topicData };
+      const { responses } = await broker.request(Produce, request, { version, connectionId });
+      return responses[0]?.partitionResponses[0]?.errorCode;
+    };
+    return { ...topic, send, create: () => cluster.controller.createTopic({ ...topic, replicas: [[1]] }) };
+  }
+
+  test.each([
+    { letter: 'a', version: 12, error: UNKNOWN_TOPIC_OR_PARTITION },
+    { letter: 'b', version: 13, error: UNKNOWN_TOPIC_ID },
+  ])(
+    'the next batch does not overtake it in a new topic with Produce v$version',
+    async ({ letter, version, error }) => {
+      const { send, create } = newTopic(letter, version);
+      expect(await send(0)).toBe(error);
+      create();
+      expect([await send(1), await send(0), await send(1)]).toEqual([NOT_ENOUGH_REPLICAS, NONE, NONE]);
+    },
+  );
+
+  test('the next batch does not overtake it on a new leader', async () => {
+    const { send, create, topicId: id } = newTopic('c', 13);
+    create();
+    cluster.controller.elect(id, 0, { leader: -1 });
+    expect(await send(0)).toBe(NOT_LEADER_OR_FOLLOWER);
+    cluster.controller.elect(id, 0, { leader: 1 });
+    expect([await send(1), await send(0), await send(1)]).toEqual([NOT_ENOUGH_REPLICAS, NONE, NONE]);
+  });
+
+  test('an unknown topic ID, which cannot be authorized, does not block another connection', async () => {
+    const { send, create } = newTopic('d', 13);
+    expect(await send(0, 2)).toBe(UNKNOWN_TOPIC_ID);
+    create();
+    expect(await send(7)).toBe(NONE);
+  });
+
+  test('a producer that has retried it continues in a recreated topic', async () => {
+    const { send, create, name, topicId: id } = newTopic('e', 12);
+    const errors = [await send(0)];
+    create();
+    errors.push(await send(0));
+    cluster.controller.elect(id, 0, { leader: -1 });
+    errors.push(await send(1));
+    cluster.controller.elect(id, 0, { leader: 1 });
+    errors.push(await send(1));
+    cluster.controller.commit({ type: 'removeTopic', topicId: id });
+    cluster.controller.createTopic({ name, topicId: `${'f'.repeat(21)}Q`, replicas: [[1]] });
+    errors.push(await send(2));
+    expect(errors).toEqual([UNKNOWN_TOPIC_OR_PARTITION, NONE, NOT_LEADER_OR_FOLLOWER, NONE, NONE]);
+  });
 });
 
 test('producer IDs are unique across ID blocks', async () => {

@@ -11,7 +11,7 @@
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
 import type { Chunks, PeakUsage, RateLimitedLog, TopicPartition, World } from '@tidelog/core';
-import { mayBeLargeBatch, validateLargeBatch, validateSmallBatch, type Semaphore } from '@tidelog/log';
+import { mayBeLargeBatch, validateLargeBatch, validateSmallBatch, type LogStore, type Semaphore } from '@tidelog/log';
 import { handler, noResponse, RejectedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
 import {
   ErrorCode,
@@ -33,6 +33,7 @@ import type { TopicMetrics } from '../topic-metrics.ts';
 import { PendingProduce, type PartitionResponse } from './pending-produce.ts';
 import { admitTransaction, type ProduceAdmission } from './produce-admission.ts';
 import { producedTopics, type ProducedTopic } from './produced-topics.ts';
+import { rememberRejection } from './rejected-batches.ts';
 
 /** The rejections that a retry cannot fix, so that the operator must change the producer or the topic. */
 const loggedRejections: ReadonlySet<number> = new Set([
@@ -44,6 +45,7 @@ const loggedRejections: ReadonlySet<number> = new Set([
 
 export interface ProduceDeps {
   readonly world: Pick<World, 'clock'>;
+  readonly store: Pick<LogStore, 'producerRules'>;
   readonly replicas: Replicas;
   readonly queues: QueueManager;
   readonly settings: Settings;
@@ -140,6 +142,7 @@ function* appendAll(
       if (decompressed.bytes > decompressedBefore && !isCorrupt)
         recordDecompressed(deps, { topic: name ?? '', partition: index }, decompressed.bytes - decompressedBefore);
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
+      if (response.errorCode !== ErrorCode.NONE) rememberRejection(deps, { name, topic, header, response }, context);
       partitionResponses.push(response);
       yield undefined;
     }
@@ -303,6 +306,7 @@ function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
   const outcome = deps.queues.append(replica, records, {
     acks,
     origin: 'client',
+    connectionId: context.connectionId,
     header,
     decompressed,
     validated,

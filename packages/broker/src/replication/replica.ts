@@ -43,6 +43,7 @@ export interface ReplicaAppend {
   readonly transactionVersion?: number;
   readonly isVerbatim?: boolean;
   readonly header?: BatchHeader | undefined;
+  readonly connectionId?: number;
   readonly decompressed?: Decompressed;
   readonly validated?: RecordErrors | undefined;
   /** Notified once, when the required acks arrive or the append fails. Not notified for acks=0 or a rejected append. */

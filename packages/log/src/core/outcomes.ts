@@ -30,6 +30,8 @@ export interface AppendOptions {
   readonly isVerbatim?: boolean;
   /** The header of a client batch, if the caller has already parsed it. */
   readonly header?: BatchHeader | undefined;
+  /** The connection on which a client batch arrived. */
+  readonly connectionId?: number;
   /** The result of `validateSmallBatch` or `validateLargeBatch`. If it is set, the log does not scan the records. */
   readonly validated?: RecordErrors | undefined;
   /** Shared by all appends of one request, to limit their total decompressed size. */
@@ -73,7 +75,7 @@ export interface Rejected {
   readonly error: ErrorCode;
   readonly detail: string;
   readonly recordErrors: readonly RecordError[];
-  /** True if max.producer.ids rejected the batch. The log gives the producer's following batches the same error. */
+  /** True if `ProducerLimit` rejected the batch. The log gives the producer's following batches the same error. */
   readonly isOverProducerLimit?: boolean;
 }
 

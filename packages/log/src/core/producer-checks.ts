@@ -1,7 +1,7 @@
 /**
  * Validates batches of idempotent and transactional producers. The caller first checks for duplicates. This module then
  * checks the producer epoch, the transaction verification (KIP-890) and the sequence number, in that order. An unknown
- * or expired producer may start with any sequence number.
+ * or expired producer may start with any sequence number, unless it would overtake a rejected batch (`ProducerLimit`).
  *
  * The log never returns UNKNOWN_PRODUCER_ID. It also never returns DUPLICATE_SEQUENCE_NUMBER, because clients treat
  * that error as an acknowledgment, and a batch with an old sequence number may have been rejected and never stored.

@@ -90,6 +90,31 @@ test.each([
   expect(rejectedOf(rejectedOf(fleet, first), first).length).toBe(0);
 });
 
+function reporting() {
+  const limit = new ProducerLimit(new StateLimit({ max: () => 0, measure: () => 0 }));
+  const log = { name: 't-0', producers: { size: 0 } };
+  const header = must(readBatchHeader(batch(['v'], { producerId: 0, producerEpoch: 0, baseSequence: 0 }), 0));
+  const at = (baseSequence: number, producerId = 0) => Object.assign(header, { baseSequence, producerId });
+  return { limit, log, at };
+}
+
+test('a reported rejection expires 30 seconds after its own last retry, whatever the later batches do', () => {
+  const { limit, log, at } = reporting();
+  limit.onRejected(log.name, at(0), 0);
+  limit.onRejected(log.name, at(0), 20_000);
+  limit.onRejected(log.name, at(1), 40_000);
+  const errors = [49_000, 50_000].map((now) => limit.checkOrder(log, at(1), now)?.error);
+  expect(errors).toEqual([ErrorCode.NOT_ENOUGH_REPLICAS, undefined]);
+});
+
+test('a flood of reported rejections is bounded and blocks no other producer', () => {
+  const { limit, log, at } = reporting();
+  const fleet = Array.from({ length: 25_000 }, (_, id) => id);
+  for (const id of fleet) limit.onRejected(log.name, at(0, id), 0);
+  for (const id of fleet.slice(0, 100)) limit.admit(log, at(0, 30_000 + id), 0);
+  expect(fleet.filter((id) => limit.checkOrder(log, at(1, id), 0) !== undefined).length).toBe(10_000);
+});
+
 test('eviction keeps producers with a recent batch, an uncommitted batch or an open transaction', async () => {
   const { log, produce, evict } = await limited(10);
   await produce(1);

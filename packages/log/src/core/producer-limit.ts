@@ -4,8 +4,11 @@
  *
  * The last tenth of the limit is reserved for partitions with few producers, so that an application that floods its own
  * topics with producer IDs does not lock out the others.
+ *
+ * An unknown producer may start at any sequence number, so its second batch could overtake a first one that was rejected
+ * with a retriable error (KAFKA-15591). This class prevents that, both for the limit and for the broker's other errors.
  */
-import type { Millis, StateLimit } from '@tidelog/core';
+import type { Millis, StateLimit, Uuid } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import { reject } from './admission.ts';
 import type { Rejected } from './outcomes.ts';
@@ -16,6 +19,8 @@ const expiryIntervalMs: Millis = 1000;
 const rememberedMax = 20_000;
 /** Each log may exceed `rememberedMax` by this many batches, so that a flood on one log cannot block another. */
 const rememberedPerLog = 16;
+/** The capacity for `onRejected`. Any client can use it up, so it must leave capacity for the limit's rejections. */
+const reportedMax = rememberedMax / 2;
 /** A partition with at least this many producers may use only `crowdedShare` of the limit. */
 const crowdedProducers = 100;
 const crowdedShare = 0.9;
@@ -39,12 +44,11 @@ interface RejectedBatch {
 
 export class ProducerLimit {
   readonly #limit: StateLimit;
-  /**
-   * The first rejected batch of each producer in each partition. An unknown producer may start at any sequence number,
-   * so a later batch would overtake the rejected one if capacity became available between the two.
-   */
+  /** The first rejected batch of each producer in each partition, ordered by the time of the rejection. */
   readonly #rejected = new Map<string, RejectedBatch>();
   readonly #logs = new WeakMap<LimitedLog, LogRejections>();
+  /** Counts the batches of `onRejected`, whose logs may not exist. */
+  readonly #reported: LogRejections = { remembered: 0, overflowedAt: -Infinity };
   #expiredAt: Millis = -Infinity;
 
   constructor(limit: StateLimit) {
@@ -53,28 +57,47 @@ export class ProducerLimit {
 
   /** Admits the first batch of a producer in the log, or returns a retriable error. */
   admit(log: LimitedLog, header: BatchHeader, now: Millis): Rejected | undefined {
-    this.#forget(keyOf(log, header));
+    this.#forget(keyOf(log.name, header));
     const share = log.producers.size < crowdedProducers ? 1 : crowdedShare;
     return this.#limit.admit(1, now, share) ? undefined : this.#reject(log, header, now);
   }
 
   /**
-   * Returns the same retriable error for a batch that may follow one that `admit` rejected. After an overflow, that is
-   * any batch with a sequence above 0, unless it is a retry: a producer retries its earliest batch first.
+   * Records that the broker has rejected a batch of an unknown producer with a retriable error. `name` is the log's name
+   * or an `aliasOf` it. Later batches do not renew the entry, so it expires if the producer abandons the rejected batch.
    */
-  checkOrder(log: LimitedLog, header: BatchHeader, now: Millis): Rejected | undefined {
+  onRejected(name: string, header: BatchHeader, now: Millis): void {
     this.#expire(now);
-    const first = this.#rejected.get(keyOf(log, header));
-    if (first !== undefined) return first.baseSequence < header.baseSequence ? overLimit(header) : undefined;
+    const key = keyOf(name, header);
+    if (this.#overtakes(name, header)) return;
+    const ofLog = this.#rejected.get(key)?.ofLog ?? this.#reported;
+    this.#forget(key);
+    if (ofLog === this.#reported && ofLog.remembered >= reportedMax) return;
+    this.#rejected.set(key, { baseSequence: header.baseSequence, at: now, ofLog });
+    ofLog.remembered++;
+  }
+
+  /**
+   * Returns a retriable error for a batch that may follow a rejected one. After an overflow, that is any batch with a
+   * sequence above 0, unless it is a retry: a producer retries its earliest batch first.
+   */
+  checkOrder(log: LimitedLog, header: BatchHeader, now: Millis, alias = log.name): Rejected | undefined {
+    this.#expire(now);
+    if (this.#overtakes(log.name, header) || this.#overtakes(alias, header)) return overtaking(header);
+    if (this.#rejected.has(keyOf(log.name, header))) return undefined;
     const hasOverflowed = now - (this.#logs.get(log)?.overflowedAt ?? -Infinity) < inFlightWindowMs;
     return hasOverflowed && header.baseSequence > 0 ? this.#reject(log, header, now) : undefined;
+  }
+
+  #overtakes(name: string, header: BatchHeader): boolean {
+    return (this.#rejected.get(keyOf(name, header))?.baseSequence ?? Infinity) < header.baseSequence;
   }
 
   #reject(log: LimitedLog, header: BatchHeader, now: Millis): Rejected {
     const ofLog = this.#logs.get(log) ?? { remembered: 0, overflowedAt: -Infinity };
     this.#logs.set(log, ofLog);
     if (this.#rejected.size < rememberedMax || ofLog.remembered < rememberedPerLog) {
-      this.#rejected.set(keyOf(log, header), { baseSequence: header.baseSequence, at: now, ofLog });
+      this.#rejected.set(keyOf(log.name, header), { baseSequence: header.baseSequence, at: now, ofLog });
       ofLog.remembered++;
     } else ofLog.overflowedAt = now;
     return overLimit(header);
@@ -97,14 +120,30 @@ export class ProducerLimit {
   }
 }
 
-function keyOf(log: LimitedLog, { producerId, producerEpoch }: BatchHeader): string {
-  return `${log.name}/${producerId}/${producerEpoch}`;
+/**
+ * Names a partition whose topic ID the broker cannot resolve yet. The broker cannot authorize such a batch, so the name
+ * is valid on one connection only, and a client cannot use it to block another client's producer.
+ */
+export function aliasOf(connectionId: number, { topicId, partition }: { topicId: Uuid; partition: number }): string {
+  return `${connectionId}/${topicId}/${partition}`;
+}
+
+function keyOf(name: string, { producerId, producerEpoch }: BatchHeader): string {
+  return `${name}/${producerId}/${producerEpoch}`;
+}
+
+function overtaking({ producerId, baseSequence }: BatchHeader): Rejected {
+  return retryLater(`producer ${producerId} must retry an earlier, rejected batch before sequence ${baseSequence}`);
 }
 
 function overLimit({ producerId }: BatchHeader): Rejected {
-  const detail =
+  return retryLater(
     `producer ${producerId} is new to this partition, and the broker has reached max.producer.ids. Raise ` +
-    'it, or reuse producer instances instead of creating new ones';
+      'it, or reuse producer instances instead of creating new ones',
+  );
+}
+
+function retryLater(detail: string): Rejected {
   // Every producer retries this error, whereas librdkafka fails the batch on THROTTLING_QUOTA_EXCEEDED.
   return { ...reject(ErrorCode.NOT_ENOUGH_REPLICAS, detail), isOverProducerLimit: true };
 }

@@ -16,6 +16,7 @@ import {
 } from '../core/admission.ts';
 import type { AppendOptions, AppendOutcome, Rejected } from '../core/outcomes.ts';
 import type { TransactionMarker } from '../core/producer-entry.ts';
+import { aliasOf } from '../core/producer-limit.ts';
 import type { EndedTransaction } from '../core/producers.ts';
 import { canPostponeRoll, shouldRoll, type Incoming } from '../core/roll.ts';
 import type { LogState } from './log-state.ts';
@@ -115,8 +116,9 @@ export class LogAppender {
     }
     const isNew = options.origin === 'client' && !producers.has(header.producerId);
     const limit = isNew ? context.producerRules.limit : undefined;
-    // This precedes the sequence check, which would report the gap that the limit has caused.
-    const overtaking = limit?.checkOrder(this.#state, header, context.world.clock.monotonic());
+    // This precedes the sequence check, which would report the gap that an earlier rejection has caused.
+    const alias = limit && aliasOf(options.connectionId ?? -1, this.#state.identity);
+    const overtaking = limit?.checkOrder(this.#state, header, context.world.clock.monotonic(), alias);
     if (overtaking !== undefined) return overtaking;
     const wrong = producers.check(header, {
       origin: options.origin,

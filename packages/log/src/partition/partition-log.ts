@@ -238,6 +238,10 @@ export class PartitionLog {
     return this.#state.producers.duplicateOf(header, this.#state.tier.inheritedBelow) !== undefined;
   }
 
+  hasProducer(producerId: number): boolean {
+    return this.#state.producers.has(producerId);
+  }
+
   /** The number of producers in the producer state. */
   get producerCount(): number {
     return this.#state.producers.size;
