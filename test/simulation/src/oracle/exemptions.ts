@@ -43,6 +43,8 @@ export const exemptions = [
   // A deposed leader that has not learned of its successor delivers a record that was acknowledged there. Acquiring a
   // record needs no write, so nothing fences the delivery, as in Kafka.
   'delivery by a deposed leader',
+  // A closing share consumer releases a record that its application never received. That delivery is not counted.
+  'release of an undelivered record',
   // An offset or a tombstone expires too early or too late, by no more than the error of the nodes' wall clocks.
   'expiry by a wrong clock',
 ] as const;

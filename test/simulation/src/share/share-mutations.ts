@@ -1,7 +1,8 @@
 /** Share group bugs that are injected on purpose (mutations), at least one for each invariant. */
 import { DeliveryPolicy, QueueCore, SharePartitionCore, StateChanges } from '@tidelog/broker';
+import { Cluster } from '@tidelog/client';
 import { DeliveryState } from '@tidelog/coordinator';
-import { JobOutcome } from '@tidelog/protocol';
+import { JobOutcome, ShareAcknowledge, type Api, type RequestInputOf } from '@tidelog/protocol';
 import { faultsNamed, together, wrap, type Mutation } from '../mutating.ts';
 
 interface ShareBug extends Omit<Mutation, 'faults' | 'settings'> {
@@ -12,6 +13,12 @@ interface ShareBug extends Omit<Mutation, 'faults' | 'settings'> {
 function shareMutation({ under, ...rest }: ShareBug): Mutation {
   const settings = { brokers: 3, partitions: 1, shareGroups: true };
   return { ...rest, faults: faultsNamed(...under), settings: (others) => ({ ...others, ...settings }) };
+}
+
+/** The leader ignores the mark on acknowledgements other than releases. */
+function markUndelivered({ topics }: RequestInputOf<typeof ShareAcknowledge>): void {
+  const batches = topics.flatMap(({ partitions }) => partitions.flatMap((one) => one.acknowledgementBatches));
+  for (const batch of batches) Object.assign(batch, { isUndelivered: true });
 }
 
 export const shareMutations: readonly Mutation[] = [
@@ -54,6 +61,20 @@ export const shareMutations: readonly Mutation[] = [
       wrap(DeliveryPolicy.prototype, 'isExhausted', (original) => {
         return function isExhausted(this: DeliveryPolicy, deliveryCount) {
           return original.call(this, deliveryCount - 1);
+        };
+      }),
+  }),
+  shareMutation({
+    name: 'a share consumer marks every release as undelivered',
+    breaks: ['delivered record released as undelivered'],
+    despite: ['release of an undelivered record'],
+    under: [],
+    faultMs: 8000,
+    apply: () =>
+      wrap(Cluster.prototype, 'requestOnce', (original) => {
+        return function requestOnce(this: Cluster, target, api, request, options) {
+          if ((api as Api) === ShareAcknowledge) markUndelivered(request as RequestInputOf<typeof ShareAcknowledge>);
+          return original.bind(this)(target, api, request, options);
         };
       }),
   }),

@@ -17,6 +17,7 @@ import { checkTasks } from './oracle/finished-tasks.ts';
 import { JobHistory } from './oracle/job-history.ts';
 import { LockWatch } from './oracle/lock-watch.ts';
 import { ShareExchanges } from './oracle/share-exchange.ts';
+import { UndeliveredRecords } from './oracle/undelivered-records.ts';
 import { watchWorkerLocks } from './oracle/worker-locks.ts';
 import {
   deadTasksTopic,
@@ -41,7 +42,7 @@ export class ShareWorkload {
   readonly #random: SeededRandom;
   readonly #deliveries: DeliveryHistory;
   readonly #jobs: JobHistory;
-  readonly #exchanges: ShareExchanges;
+  readonly #locks = new LockWatch();
   readonly #operator: Application;
   readonly #producers: Slot[];
   readonly #slots: Slot[];
@@ -60,7 +61,6 @@ export class ShareWorkload {
     this.#random = random;
     this.#deliveries = new DeliveryHistory(cluster);
     this.#jobs = new JobHistory(cluster);
-    this.#exchanges = new ShareExchanges(cluster, [tasksTopic], [new LockWatch(), this.#deliveries]);
     this.#operator = new Application({
       cluster,
       random: random.fork(),
@@ -80,8 +80,8 @@ export class ShareWorkload {
     ];
     this.#slots = [
       ...this.#producers,
-      ...Array.from({ length: consumers }, (_, i) => this.#slot(`share consumer${i}`, consumeTasks)),
-      ...Array.from({ length: workers }, (_, i) => this.#slot(`worker${i}`, (one) => runJobs(one, this.#jobs))),
+      ...Array.from({ length: consumers }, (_, i) => this.#slot(`share consumer${i}`, (one) => this.#consume(one))),
+      ...Array.from({ length: workers }, (_, i) => this.#slot(`worker${i}`, (one) => this.#work(one))),
     ];
   }
 
@@ -214,18 +214,25 @@ export class ShareWorkload {
     return () => isDone;
   }
 
+  #consume(application: Application): Promise<void> {
+    const undelivered = new UndeliveredRecords(this.#cluster);
+    const observers = [this.#locks, undelivered, this.#deliveries];
+    application.requestListener = new ShareExchanges(this.#cluster, [tasksTopic], observers);
+    return consumeTasks(application, undelivered);
+  }
+
+  #work(application: Application): Promise<void> {
+    application.requestListener = watchWorkerLocks(this.#cluster, (nodeId) => this.#jobs.onFetch(nodeId));
+    return runJobs(application, this.#jobs);
+  }
+
   #slot(name: string, program: (application: Application) => Promise<void>): Slot {
     return new Slot({
       cluster: this.#cluster,
       random: this.#random.fork(),
       name,
       nextNumber: () => this.#applications++,
-      program: (application) => {
-        application.requestListener = name.startsWith('worker')
-          ? watchWorkerLocks(this.#cluster, (nodeId) => this.#jobs.onFetch(nodeId))
-          : this.#exchanges;
-        return program(application);
-      },
+      program,
     });
   }
 }

@@ -2,6 +2,7 @@
 import type { Producer, ShareMessage, Transaction } from '@tidelog/client';
 import type { Application } from '../workload/application.ts';
 import { abortedPrefix } from './oracle/delivery-history.ts';
+import type { UndeliveredRecords } from './oracle/undelivered-records.ts';
 import { lockDurationMs, tasksGroup, tasksTopic } from './share-settings.ts';
 
 export interface LoadOptions {
@@ -53,9 +54,10 @@ export async function inTransaction(
 }
 
 /** Accepts, releases, rejects and renews records at random, and sometimes outlasts a lock. */
-export async function consumeTasks(application: Application): Promise<void> {
+export async function consumeTasks(application: Application, undelivered: UndeliveredRecords): Promise<void> {
   const { kafka, random } = application;
   const handle = async (message: ShareMessage): Promise<void> => {
+    undelivered.onReceived(message);
     const draw = random.next();
     await application.sleep(draw < 0.06 ? 2 * lockDurationMs * random.next() : 200 * random.next() ** 3);
     if (draw < 0.03) void message.renew();

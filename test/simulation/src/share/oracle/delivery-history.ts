@@ -56,6 +56,7 @@ export class DeliveryHistory implements ShareObserver {
   onCompleted(exchange: ShareExchange): void {
     const { node, incarnation, memberId } = exchange;
     for (const { topic, partition, key, type } of exchange.confirmed) {
+      // `UndeliveredRecords` checks that a return is justified.
       if (type === 'renew' || type === 'return') continue;
       const { confirmations, deliveryCounts } = this.#historyOf(key);
       const isRunning = node.incarnation === incarnation && node.node !== undefined;
