@@ -5,8 +5,9 @@
  * The last tenth of the limit is reserved for partitions with few producers, so that an application that floods its own
  * topics with producer IDs does not lock out the others.
  *
- * An unknown producer may start at any sequence number, so its second batch could overtake a first one that was rejected
- * with a retriable error (KAFKA-15591). This class prevents that, both for the limit and for the broker's other errors.
+ * An unknown producer may start at any sequence number, so its second batch could overtake a first one that was
+ * rejected with a retriable error (KAFKA-15591). This class prevents that, both for the limit and for the broker's
+ * other errors.
  */
 import type { Millis, StateLimit, Uuid } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
@@ -63,8 +64,9 @@ export class ProducerLimit {
   }
 
   /**
-   * Records that the broker has rejected a batch of an unknown producer with a retriable error. `name` is the log's name
-   * or an `aliasOf` it. Later batches do not renew the entry, so it expires if the producer abandons the rejected batch.
+   * Records that the broker has rejected a batch of an unknown producer with a retriable error. `name` is the log's
+   * name or an `aliasOf` it. Later batches do not renew the entry, so it expires if the producer abandons the rejected
+   * batch.
    */
   onRejected(name: string, header: BatchHeader, now: Millis): void {
     this.#expire(now);
