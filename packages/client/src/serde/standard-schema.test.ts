@@ -26,6 +26,15 @@ test('an asynchronous schema rejects an invalid value', async () => {
   await expect(serde.serialize(-1, context)).rejects.toThrow('does not match the schema');
 });
 
+test('an asynchronous check that rejects is a temporary failure, and leaves no rejection unhandled', async () => {
+  const outage = new Error('the service is down');
+  let calls = 0;
+  const serde = json(z.object({ user: z.string().refine(() => (calls++, Promise.reject(outage))) }));
+  await expect(serde.deserialize(Buffer.from('{"user":"ann"}'), context)).rejects.toBe(outage);
+  // Each further call would return a promise that nothing awaits.
+  expect(calls).toBe(1);
+});
+
 test('a validator may return the promises of another realm', async () => {
   const foreign = runInNewContext('Promise') as PromiseConstructor;
   const validate = () => foreign.resolve({ issues: [{ message: 'too small' }] });

@@ -24,14 +24,52 @@ export function isStandardSchema<T>(value: StandardSchema<T, unknown> | object):
   return '~standard' in value;
 }
 
+/** The members that every Zod 4 schema has. */
+interface ZodSchema<T> {
+  readonly _zod: { run(input: ZodPayload<unknown>, context: object): ZodPayload<T> | Promise<ZodPayload<T>> };
+  safeParseAsync(value: unknown): Promise<{ readonly data?: T; readonly error?: { readonly issues: Issue[] } }>;
+}
+
+interface ZodPayload<T> {
+  readonly value: T;
+  readonly issues: readonly unknown[];
+}
+
+type Validate<T> = (value: unknown) => T | Promise<T>;
+
 /** Returns a function that returns the schema's output, or throws an InvalidRecordError with the issues as `cause`. */
-export function validatorOf<T>(schema: StandardSchema<T, unknown>): (value: unknown) => T | Promise<T> {
+export function validatorOf<T>(schema: StandardSchema<T, unknown>): Validate<T> {
   const standard = schema['~standard'];
-  return (value) => {
+  const validate: Validate<T> = (value) => {
     const result = adoptThenable(standard.validate(value));
     if (!(result instanceof Promise)) return outputOf(result);
     return result.then(outputOf, (error: unknown) => {
       throw isThrownSynchronously(schema, value, error) ? invalidRecord(error) : error;
+    });
+  };
+  const zod = schema as Partial<ZodSchema<T>>;
+  const isZod = typeof zod._zod?.run === 'function' && zod.safeParseAsync !== undefined;
+  return isZod ? zodValidator(zod as ZodSchema<T>, validate) : validate;
+}
+
+/**
+ * Zod's `validate` first tries a run that must be synchronous, and abandons the promise of an asynchronous check. If
+ * that promise rejects, the process ends. A run without that constraint keeps the promise, and is still synchronous if
+ * no check returns one. Its issues have no messages yet, so a value that fails is validated again.
+ */
+function zodValidator<T>(schema: ZodSchema<T>, validate: Validate<T>): Validate<T> {
+  return (value) => {
+    let run;
+    try {
+      run = schema._zod.run({ value, issues: [] }, {});
+    } catch {
+      return validate(value);
+    }
+    if (!(run instanceof Promise)) return run.issues.length === 0 ? run.value : validate(value);
+    return run.then(async ({ value: output, issues }) => {
+      if (issues.length === 0) return output;
+      const { data, error } = await schema.safeParseAsync(value);
+      return outputOf(error ?? { value: data as T });
     });
   };
 }
