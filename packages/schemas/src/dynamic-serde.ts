@@ -3,7 +3,7 @@ import type { Serde } from '@tidelog/client/serde';
 import { avroCodec } from './avro/avro-format.ts';
 import { andThen, cached } from './cache.ts';
 import { jsonCodec } from './json/json-format.ts';
-import { protobufCodec } from './protobuf/protobuf-format.ts';
+import { protobufCodec } from './protobuf/protobuf-codec.ts';
 import { fetchReferences, type RegistryClient } from './registry-client.ts';
 import type { Schema } from './resources.ts';
 import { subjectOf, type SerdeOptions } from './typed-serde.ts';
@@ -19,7 +19,8 @@ export interface DynamicSerdeOptions {
   /** The ID of the schema to write with, instead of the subject's latest. */
   readonly id?: number | undefined;
   /**
-   * For Protobuf, the name of the message to write, with or without its package.
+   * For Protobuf, the name of the message to write, with or without its package. If given, it is also the type to read
+   * a record as if the record's message indexes are ambiguous.
    * @defaultValue the schema's first message
    */
   readonly message?: string | undefined;

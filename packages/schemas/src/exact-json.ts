@@ -1,4 +1,5 @@
 /** JSON in which 64-bit integers keep their value. */
+import { inspect } from 'node:util';
 
 /** Source text access, which TypeScript's library does not declare yet. */
 const json = JSON as unknown as {
@@ -22,11 +23,15 @@ export function parseExactJson(text: string): unknown {
   });
 }
 
-/** Like `JSON.stringify`, but writes a `bigint` as an integer. */
+/** Like `JSON.stringify`, but writes a `bigint` as an integer, and rejects what it would write as null or empty. */
 export function stringifyExactJson(root: unknown): string {
   return JSON.stringify(root, function (this: Record<string, unknown>, key, value: unknown) {
     // The holder has the value from before `toJSON`, which some applications define for bigints.
     const original = this[key];
-    return typeof original === 'bigint' ? json.rawJSON(String(original)) : value;
+    if (typeof original === 'bigint') return json.rawJSON(String(original));
+    const isCollection = typeof value === 'object' && value !== null && Symbol.iterator in value;
+    if (typeof value === 'number' ? !Number.isFinite(value) : isCollection && !Array.isArray(value))
+      throw new TypeError(`Invalid ${key || 'value'}: JSON cannot represent ${inspect(value, { depth: -1 })}`);
+    return Object.is(value, -0) ? json.rawJSON('-0') : value;
   });
 }

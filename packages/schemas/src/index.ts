@@ -4,6 +4,7 @@ export type { DynamicSerdeOptions } from './dynamic-serde.ts';
 export { parseExactJson } from './exact-json.ts';
 export type { JsonValidator } from './json/json-format.ts';
 export type { ProtobufInput, ProtobufSchema } from './protobuf/inference.ts';
+export type { ProtobufSerdeOptions } from './protobuf/protobuf-format.ts';
 export type {
   CompatibilityLevel,
   CompatibilityResult,

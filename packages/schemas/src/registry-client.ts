@@ -48,9 +48,16 @@ export class RegistryClient {
   }
 
   /** Lists the subjects, or those that start with `prefix`. */
-  listSubjects({ deleted, prefix }: ListOptions & { readonly prefix?: string | undefined } = {}): Promise<string[]> {
-    const query = { deleted, subjectPrefix: prefix };
-    return this.#transport.send({ method: 'GET', path: ['subjects'], query, expects: Array.isArray });
+  async listSubjects(options: ListOptions & { readonly prefix?: string | undefined } = {}): Promise<string[]> {
+    const subjects = new Set<string>();
+    // Confluent's registry truncates the list without saying so. Other registries ignore the offset.
+    for (;;) {
+      const { size } = subjects;
+      const query = { deleted: options.deleted, subjectPrefix: options.prefix, offset: size > 0 && String(size) };
+      const request = { method: 'GET', path: ['subjects'], query, expects: Array.isArray } as const;
+      for (const subject of await this.#transport.send<string[]>(request)) subjects.add(subject);
+      if (subjects.size === size) return [...subjects];
+    }
   }
 
   /** Lists the versions of a subject. Fails with error code 40401 if the subject does not exist. */

@@ -112,6 +112,16 @@ describe('the REST client', () => {
     expect(await registry.getConfig()).toMatchObject({ compatibility: 'BACKWARD' });
   });
 
+  test('lists all subjects of a registry that limits the length of a list', async () => {
+    const subjects = ['a', 'b', 'c'];
+    const limited = await startProxy((response) => {
+      const offset = Number(URL.parse(response.req.url ?? '', 'http://any')?.searchParams.get('offset'));
+      response.end(JSON.stringify(subjects.slice(offset, offset + 2)));
+    });
+    const withoutPages = await startProxy(respond(200, JSON.stringify(subjects)));
+    for (const proxy of [limited, withoutPages]) expect(await proxy.registry.listSubjects()).toEqual(subjects);
+  });
+
   test('fails over to the next URL, and stays there', async () => {
     const down = await startProxy(outages["a proxy's 404"]);
     const client = new SchemaRegistry({ url: `${down.url},${cluster.schemaRegistryUrl}`, retries: 0 });
@@ -198,6 +208,15 @@ describe('serdes', () => {
       for (const invalid of [Buffer.of(), Buffer.from('plain'), ...unknownIds, other, malformed])
         await expect(decode(serdeOf(registry), invalid)).rejects.toThrow(InvalidRecordError);
     });
+  });
+
+  test('an error that a validator marks as retriable does not make the record invalid', async () => {
+    const error = Object.assign(new Error('the allow list is still loading'), { retriable: true });
+    const validate = () => {
+      throw error;
+    };
+    const serde = registry.json({ '~standard': { ...z.int()['~standard'], validate } });
+    await expect(decode(serde, await encode(registry.json(z.int()), 'retriable', 1))).rejects.toBe(error);
   });
 
   test('concurrent records share one request', async () => {

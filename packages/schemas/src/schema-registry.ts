@@ -4,7 +4,7 @@ import type { AvroInput, AvroSchema, AvroValue } from './avro/inference.ts';
 import { dynamicSerde, type DynamicSerdeOptions } from './dynamic-serde.ts';
 import { jsonFormat, type JsonValidator } from './json/json-format.ts';
 import type { ProtobufInput, ProtobufSchema } from './protobuf/inference.ts';
-import { protobufFormat } from './protobuf/protobuf-format.ts';
+import { protobufFormat, type ProtobufSerdeOptions } from './protobuf/protobuf-format.ts';
 import { RegistryClient } from './registry-client.ts';
 import { typedSerde, type SerdeOptions } from './typed-serde.ts';
 
@@ -36,7 +36,10 @@ export class SchemaRegistry extends RegistryClient {
    * Creates a Protobuf serde from a message schema that protobuf-es 2 has generated. It registers each imported file
    * under its import path, unless `references` names that file. A record of another message type is invalid.
    */
-  protobuf<Shape>(schema: ProtobufSchema<Shape>, options: SerdeOptions = {}): Serde<Shape, ProtobufInput<Shape>> {
+  protobuf<Shape>(
+    schema: ProtobufSchema<Shape>,
+    options: ProtobufSerdeOptions = {},
+  ): Serde<Shape, ProtobufInput<Shape>> {
     return typedSerde(this, protobufFormat(this, schema, options), options) as Serde<never, unknown>;
   }
 

@@ -1,5 +1,5 @@
 /** The Confluent wire format: a zero byte, the schema ID as a big-endian int32, and the payload. */
-import { errorMessage, InvalidRecordError, present, type Serde } from '@tidelog/client/serde';
+import { errorMessage, InvalidRecordError, isInvalidRecord, present, type Serde } from '@tidelog/client/serde';
 import { andThen, cached, type MaybePromise } from './cache.ts';
 import type { RegistryClient } from './registry-client.ts';
 import type { Schema } from './resources.ts';
@@ -47,6 +47,7 @@ export function deserializer<T>(
       try {
         return decode(bytes.subarray(prefixBytes));
       } catch (cause) {
+        if (!isInvalidRecord(cause, 'thrown')) throw cause;
         const text = `Cannot decode the ${context.part} with schema ${id}: ${errorMessage(cause)}`;
         throw new InvalidRecordError(text, { cause });
       }

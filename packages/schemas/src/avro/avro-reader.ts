@@ -1,7 +1,11 @@
 /** Reads Avro with the specification's schema resolution. */
-import { fail, primitiveReaders, readBytes, readInt, readString, type Cursor as ByteCursor } from './avro-binary.ts';
-import { isWrapped, type AvroType, type Representation } from './avro-types.ts';
+import { fail, primitiveReaders, readBytes, readInt, readString, withLength } from './avro-binary.ts';
+import type { Cursor as ByteCursor } from './avro-binary.ts';
+import { excerpt, isWrapped, type AvroType, type Representation } from './avro-types.ts';
 import { encodeDefault } from './avro-writer.ts';
+
+// The console decodes records with this module, too.
+export { parseAvro, type AvroType } from './avro-types.ts';
 
 interface Cursor extends ByteCursor {
   /** How many more array items, map entries and fields the payload may contain. */
@@ -21,11 +25,19 @@ const promotions = new Map([
   ['bytes', ['string']],
 ]);
 
-/** Returns a function that decodes a payload. It throws only for a payload that contains something unreadable. */
-export function avroReader(reader: AvroType, writer: AvroType, as: Representation): (payload: Buffer) => unknown {
+/** Returns the function that converts the values of a primitive, enum or fixed type. Unions are then not wrapped. */
+export type CustomRepresentation = (type: AvroType) => (value: never) => unknown;
+
+/**
+ * Returns a function that decodes a payload of at most `budget` items and fields. It throws only for a payload that
+ * contains something unreadable.
+ */
+export function avroReader(reader: AvroType, writer: AvroType, as: Representation | CustomRepresentation) {
   const read = new Resolver(as).resolve(reader, writer);
-  return (bytes) => {
-    const cursor = { bytes, offset: 0, budget: baseBudget + budgetPerByte * bytes.length };
+  return (payload: Buffer, budget = baseBudget + budgetPerByte * payload.length): unknown => {
+    // Confluent's serializers omit the length of a top-level `bytes` value.
+    const bytes = writer.typeName === 'bytes' ? Buffer.concat(withLength(payload)) : payload;
+    const cursor = { bytes, offset: 0, budget };
     const value = read(cursor);
     if (cursor.offset < bytes.length) throw new Error(`${bytes.length - cursor.offset} bytes follow the value`);
     return value;
@@ -33,12 +45,12 @@ export function avroReader(reader: AvroType, writer: AvroType, as: Representatio
 }
 
 class Resolver {
-  readonly #as: Representation;
+  readonly #as: Representation | CustomRepresentation;
   /** The readers of records, by the reader's and the writer's type. Records can be recursive. */
   readonly #records = new Map<AvroType, Map<AvroType, Read>>();
   #skipper: Resolver | undefined;
 
-  constructor(as: Representation) {
+  constructor(as: Representation | CustomRepresentation) {
     this.#as = as;
   }
 
@@ -58,9 +70,11 @@ class Resolver {
       const readValue = this.resolve(reader.element, writer.element);
       return (cursor) => readBlocks(cursor, {}, (map) => setOwn(map, readString(cursor), readValue(cursor)));
     }
+    const [from, to] = [unitOf(writer), unitOf(reader)];
+    if (from !== undefined && to !== undefined && from !== to) return () => fail(`cannot read ${from} as ${to}`);
     // A string and bytes have the same encoding, so the reader's type decides which one to read.
     const read = leafReaderOf(reader.typeName === 'string' || reader.typeName === 'bytes' ? reader : writer);
-    const convert = converterOf(reader, this.#as);
+    const convert = typeof this.#as === 'function' ? this.#as(reader) : converterOf(reader, this.#as);
     return (cursor) => convert(read(cursor) as never);
   }
 
@@ -75,7 +89,7 @@ class Resolver {
     const branch = candidates.find(({ branchName }) => branchName === writer.branchName) ?? candidates[0];
     if (branch === undefined) return () => fail(`the reader's union has no branch for ${writer.branchName}`);
     const read = this.resolve(branch, writer);
-    if (branch.typeName === 'null' || !isWrapped(union, this.#as)) return read;
+    if (branch.typeName === 'null' || typeof this.#as === 'function' || !isWrapped(union, this.#as)) return read;
     return (cursor) => ({ [branch.branchName]: read(cursor) });
   }
 
@@ -121,6 +135,13 @@ function matches(reader: AvroType, writer: AvroType): boolean {
   const unqualified = (name = ''): string => name.slice(name.lastIndexOf('.') + 1);
   const names = [reader.name, ...reader.aliases].map((name) => unqualified(name));
   return reader.size === writer.size && names.includes(unqualified(writer.name));
+}
+
+/** Compatibility checks ignore logical types, but a number that is read in another unit is another value. */
+function unitOf({ logicalType, scale }: AvroType): string | undefined {
+  if (typeof logicalType !== 'string') return undefined;
+  if (logicalType === 'decimal') return `a decimal of scale ${excerpt(scale)}`;
+  return /^(?:local-)?(date|time(?:stamp)?-(?:millis|micros|nanos))$/.exec(logicalType)?.[1];
 }
 
 /** Returns the conversion from the writer's primitive value to the reader's. */

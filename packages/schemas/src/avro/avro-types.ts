@@ -23,6 +23,9 @@ export interface AvroType {
   readonly symbols: readonly string[];
   readonly default?: unknown;
   readonly size?: number;
+  readonly logicalType?: unknown;
+  /** The scale of a decimal. */
+  readonly scale?: unknown;
 }
 
 export interface AvroField {
@@ -64,8 +67,9 @@ export function parseAvro(text: string, references: readonly NamedSchema[]): Avr
     if (isNamed && schema === json) return define(type === 'error' ? 'record' : type, json, namespace);
     if (isContainer && schema === json)
       return create(type, { element: parse(json[type === 'array' ? 'items' : 'values'], namespace) });
-    if (type === 'long' && json['logicalType'] === 'timestamp-millis') return create(type, { kind: 'date' });
-    if (kinds.has(type) && !isNamed && !isContainer) return create(type, {});
+    const isDate = type === 'long' && json['logicalType'] === 'timestamp-millis';
+    if (kinds.has(type) && !isNamed && !isContainer)
+      return create(type, { ...logicalTypeOf(json), ...(isDate && { kind: 'date' }) });
     return named.get(qualify(type, namespace)) ?? named.get(type) ?? reject('a defined or referenced type', type);
   }
   function define(typeName: string, json: Json, outer: string): AvroType {
@@ -75,7 +79,7 @@ export function parseAvro(text: string, references: readonly NamedSchema[]): Avr
     if (typeName === 'fixed' && !(Number.isInteger(size) && size >= 0)) reject(`the size of ${name}`, size);
     const fields: AvroField[] = [];
     const type = create(typeName, {
-      ...(typeName === 'fixed' && { size }),
+      ...(typeName === 'fixed' && { size, ...logicalTypeOf(json) }),
       ...(typeName === 'enum' && { symbols: listOf(json['symbols'], 'symbols'), default: json['default'] }),
       name,
       branchName: name,
@@ -97,6 +101,8 @@ function create(typeName: string, members: Partial<AvroType>): AvroType {
   const empty = { aliases: [], fields: [], types: [], symbols: [] };
   return { typeName, branchName: typeName, kind: kinds.get(typeName), ...empty, ...members } as AvroType;
 }
+
+const logicalTypeOf = ({ logicalType, scale }: Json) => ({ logicalType, scale: scale ?? 0 });
 
 function qualify(name: string, namespace: string): string {
   return name.includes('.') || namespace === '' ? name.replace(/^\./, '') : `${namespace}.${name}`;

@@ -8,15 +8,19 @@ type Source = Representation | 'default';
 /** The chunks of an encoded value. */
 type Chunks = Uint8Array[];
 
-export function encodeAvro(type: AvroType, value: unknown, source: Source, path = type.name ?? 'value'): Buffer {
+/** Encodes a payload. Confluent's serializers omit the length of a top-level `bytes` value. */
+export function encodeAvro(type: AvroType, value: unknown, source: Representation): Buffer {
   const chunks: Chunks = [];
-  write(chunks, type, value, source, path);
-  return Buffer.concat(chunks);
+  write(chunks, type, value, source, type.name ?? 'value');
+  return Buffer.concat(type.typeName === 'bytes' ? chunks.slice(1) : chunks);
 }
 
 /** Returns the encoding of the field's default, or undefined if it has none. */
 export function encodeDefault(field: AvroField): Buffer | undefined {
-  return field.default === undefined ? undefined : encodeAvro(field.type, field.default, 'default', field.name);
+  if (field.default === undefined) return undefined;
+  const chunks: Chunks = [];
+  write(chunks, field.type, field.default, 'default', field.name);
+  return Buffer.concat(chunks);
 }
 
 function write(chunks: Chunks, type: AvroType, value: unknown, source: Source, path: string): void {
@@ -40,16 +44,18 @@ function write(chunks: Chunks, type: AvroType, value: unknown, source: Source, p
 }
 
 function writeRecord(chunks: Chunks, type: AvroType, given: Record<string, unknown>, source: Source, path: string) {
+  let used = 0;
   for (const field of type.fields) {
     const { name } = field;
     const own = name in Object.prototype && !Object.hasOwn(given, name) ? undefined : given[name];
+    if (Object.hasOwn(given, name)) used++;
     const isDefault = own === undefined && field.default !== undefined;
     write(chunks, field.type, isDefault ? field.default : own, isDefault ? 'default' : source, `${path}.${name}`);
   }
-  if (source !== 'json') return;
-  // In hand-written JSON, a misspelled field would otherwise get its default.
+  if (source === 'default' || Object.keys(given).length === used) return;
+  // A misspelled field would otherwise be dropped, and get its default.
   const names = new Set(type.fields.map(({ name }) => name));
-  const unknown = Object.keys(given).find((key) => !names.has(key));
+  const unknown = Object.keys(given).find((key) => !names.has(key) && given[key] !== undefined);
   if (unknown !== undefined) throw new TypeError(`Invalid ${path}: ${type.branchName} has no field ${unknown}`);
 }
 

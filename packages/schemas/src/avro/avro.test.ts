@@ -1,7 +1,8 @@
 import avsc from 'avsc';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { stringifyExactJson } from '../exact-json.ts';
-import { avroCodec } from './avro-format.ts';
+import { RegistryClient } from '../registry-client.ts';
+import { avroCodec, avroFormat } from './avro-format.ts';
 import { avroReader } from './avro-reader.ts';
 import { parseAvro } from './avro-types.ts';
 import { encodeAvro } from './avro-writer.ts';
@@ -58,7 +59,7 @@ test.each<[unknown, unknown[]]>([
   ['double', [0.1, -0]],
   ['boolean', [true, false]],
   ['string', ['', 'é😀'.repeat(50)]],
-  ['bytes', [Buffer.of(0, 255)]],
+  [['bytes'], [Buffer.of(0, 255)]],
   [{ type: 'fixed', name: 'F', size: 2 }, [Buffer.of(1, 2)]],
   [{ type: 'enum', name: 'E', symbols: ['A', 'B'] }, ['B']],
   [{ type: 'map', values: { type: 'array', items: ['null', 'int'] } }, [{}, { a: [], é: [null, 1] }]],
@@ -106,6 +107,7 @@ test.each([
   ['float', 1e39],
   [{ type: 'map', values: 'int' }, new Set([1])],
   [record({ name: 'a', type: 'int', default: 0 }), new Map([['a', 1]])],
+  [record({ name: 'amount', type: 'int', default: 0 }), { amuont: 1 }],
 ])('a value that would change is rejected: %#', (schema, value) => {
   expect(() => encode(schema, value)).toThrow('Invalid');
 });
@@ -146,6 +148,20 @@ describe('schema resolution', () => {
     expect(() => resolve(writer, null, reader)).toThrow('cannot read null as Color');
   });
 
+  const decimal = (scale: number) => ({ type: 'fixed', name: 'D', size: 1, logicalType: 'decimal', scale });
+
+  test.each([
+    [{ type: 'long', logicalType: 'timestamp-micros' }, 1n, ['null', millis]],
+    [{ type: 'int', logicalType: 'date' }, 1, millis],
+    [decimal(2), Buffer.of(1), decimal(3)],
+  ])('does not read %j in another unit', (writer, value, reader) => {
+    expect(() => resolve(writer, value, reader)).toThrow('cannot read');
+  });
+
+  test('reads a local timestamp as a timestamp of the same unit', () => {
+    expect(resolve({ type: 'long', logicalType: 'local-timestamp-millis' }, 1n, millis)).toEqual(new Date(1));
+  });
+
   test('names a missing field that has no default', () => {
     expect(() => resolve(record(), {}, record({ name: 'a', type: 'int' }))).toThrow('the writer lacks the field R.a');
   });
@@ -163,7 +179,7 @@ describe('a malformed payload', () => {
     ['many fields of zero bytes', { type: 'array', items: wide }, [0x80, 0x20, 0], 'too many items'],
     ['an int of 33 bits', 'int', [0x80, 0x80, 0x80, 0x80, 0x10], 'more than 32 bits'],
     ['a long of 65 bits', 'long', [...Buffer.alloc(9, 0x80), 2], 'more than 64 bits'],
-    ['a billion bytes', 'bytes', billion, 'truncated'],
+    ['a billion bytes', 'string', billion, 'truncated'],
     ['a negative length', { type: 'array', items: 'string' }, [2, 1, 0], /./],
     ['a truncated long', 'long', [0xff], 'truncated'],
     ['trailing bytes', 'int', [2, 2], '1 bytes follow'],
@@ -198,4 +214,19 @@ test("JSON text uses Avro's JSON encoding, with exact longs", () => {
   expect(codec.decode(Buffer.from(codec.encode(text)))).toBe(text);
   expect(() => codec.encode('{"a":1}')).toThrow('Invalid R.a: expected null or { "long": ... }, got 1');
   expect(() => codec.encode(text.replace('{', '{"e":1,'))).toThrow('R has no field e');
+});
+
+test("a top-level bytes value has no length, as in Confluent's serializers", async () => {
+  const format = avroFormat(new RegistryClient('http://unused'), 'bytes', {});
+  // These bytes would also be a valid length and value.
+  const payload = Buffer.of(2, 65);
+  const read = await format.decoderOf({ schemaType: 'AVRO', schema: '{"type":"bytes"}' }, 1);
+  expect([await format.encode(payload), read(payload)]).toEqual([payload, payload]);
+  const codec = avroCodec('"bytes"', []);
+  expect(codec.encode(codec.decode(payload))).toEqual(payload);
+});
+
+test('JSON text keeps the sign of zero', () => {
+  const codec = avroCodec('"double"', []);
+  expect(codec.decode(Buffer.from(codec.encode('-0')))).toBe('-0');
 });

@@ -83,3 +83,7 @@ test.each([
   const decode = await jsonFormat(validator, {}).decoderOf({ schemaType: 'JSON', schema: '{}' }, 1);
   await expect(decode(Buffer.from(text))).rejects.toThrow(InvalidRecordError);
 });
+
+test.each([NaN, Infinity, new Map([['a', 1]]), new Set([1])])('%s is not written as null or empty', async (value) => {
+  await expect(roundTrip(z.object({ data: z.unknown() }), { data: value })).rejects.toThrow('Invalid data');
+});

@@ -7,6 +7,7 @@ import {
   type FieldDescriptorProto,
   type FileDescriptorProto,
 } from '@bufbuild/protobuf/wkt';
+import { hasWireType } from './wire-types.ts';
 
 const maxDepth = 100;
 
@@ -29,18 +30,24 @@ export function encodeIndexes(indexes: readonly number[]): Uint8Array {
   return values.reduce((writer, value) => writer.sint32(value), new BinaryWriter()).finish();
 }
 
-/**
- * Splits a payload into the names that its message type may have, the likeliest first, and the message's bytes.
- * Without a file, the names are undefined.
- */
-export function splitPayload(file: FileDescriptorProto | undefined, payload: Buffer): [string[] | undefined, Buffer] {
+/** Returns the only name among those from `splitPayload`, or the assumed one. Throws rather than guess. */
+export function selectName(names: readonly string[], assumed: string | undefined): string {
+  const name = names.find((one) => names.length === 1 || one === assumed);
+  if (name !== undefined) return name;
+  throw new TypeError(
+    `the message may be ${names.join(' or ')}, because serializers disagree on the index of a nested message next ` +
+      'to a map. Use a top-level message, or state the type with assumeType or --value-message',
+  );
+}
+
+/** Splits a payload into the names that its message type may have, and the message's bytes. */
+export function splitPayload(file: FileDescriptorProto, payload: Buffer): [string[], Buffer] {
   const reader = new BinaryReader(payload);
   try {
     const count = reader.sint32();
     if (count < 0 || count > maxDepth) throw new RangeError(`invalid index count ${count}`);
     const indexes = count === 0 ? [0] : Array.from({ length: count }, () => reader.sint32());
     const bytes = payload.subarray(reader.pos);
-    if (file === undefined) return [undefined, bytes];
     const candidates = messagesAt(file.messageType, prefixOf(file), indexes);
     if (candidates.length === 0) throw new RangeError(`no message has the indexes ${indexes.join()}`);
     const fitting = candidates.length === 1 ? [] : candidates.filter(({ message }) => declaresAll(message, bytes));
@@ -77,7 +84,7 @@ function declaresAll({ field: fields }: DescriptorProto, bytes: Buffer): boolean
   try {
     for (const reader = new BinaryReader(bytes); reader.pos < reader.len;) {
       const [number, wireType] = reader.tag();
-      if (!fields.some((field) => field.number === number && hasWireType(field, wireType))) return false;
+      if (!fields.some((field) => field.number === number && fits(field, wireType))) return false;
       reader.skip(wireType, number);
     }
     return true;
@@ -86,18 +93,12 @@ function declaresAll({ field: fields }: DescriptorProto, bytes: Buffer): boolean
   }
 }
 
-const fieldTypes: Partial<Record<WireType, readonly Type[]>> = {
-  [WireType.Varint]: [Type.INT32, Type.INT64, Type.UINT32, Type.UINT64, Type.SINT32, Type.SINT64, Type.BOOL, Type.ENUM],
-  [WireType.Bit32]: [Type.FLOAT, Type.FIXED32, Type.SFIXED32],
-  [WireType.Bit64]: [Type.DOUBLE, Type.FIXED64, Type.SFIXED64],
-  [WireType.LengthDelimited]: [Type.STRING, Type.BYTES, Type.MESSAGE],
-  [WireType.StartGroup]: [Type.GROUP, Type.MESSAGE],
-};
-
-function hasWireType(field: FieldDescriptorProto, wireType: WireType): boolean {
-  const isPacked = field.label === Label.REPEATED && wireType === WireType.LengthDelimited;
+function fits(field: FieldDescriptorProto, wireType: WireType): boolean {
   // Confluent's descriptors can lack the type of a field that has a type name.
-  return isPacked || !Object.hasOwn(field, 'type') || fieldTypes[wireType]?.includes(field.type) === true;
+  if (!Object.hasOwn(field, 'type')) return true;
+  // With editions, a feature can encode a message as a group.
+  const type = field.type === Type.MESSAGE && wireType === WireType.StartGroup ? Type.GROUP : field.type;
+  return hasWireType(type, field.label === Label.REPEATED, wireType);
 }
 
 export const isMapEntry = ({ options }: DescriptorProto): boolean => options?.mapEntry === true;

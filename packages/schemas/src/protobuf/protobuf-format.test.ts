@@ -1,10 +1,12 @@
-import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
+import { create, createFileRegistry, toBinary, type DescMessage, type MessageInitShape } from '@bufbuild/protobuf';
 import { FieldDescriptorProto_Type, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { RegistryClient } from '../registry-client.ts';
-import { file_payment, PaymentSchema } from '../testdata/payment_pb.ts';
+import { file_payment, PaymentSchema, RefundSchema } from '../testdata/payment_pb.ts';
+import type { ProtobufSchema } from './inference.ts';
 import { splitPayload } from './message-indexes.ts';
-import { protobufCodec, protobufFormat } from './protobuf-format.ts';
+import { protobufCodec } from './protobuf-codec.ts';
+import { protobufFormat } from './protobuf-format.ts';
 
 type File = MessageInitShape<typeof FileDescriptorProtoSchema>;
 
@@ -81,6 +83,88 @@ test.each([{ paidAt: new Date() }, { fees: new Map([['a', 1n]]) }])(
   'a Date or Map is not written as empty',
   (value) => {
     const format = protobufFormat(new RegistryClient('http://unused'), PaymentSchema, {});
-    expect(() => format.encode(value)).toThrow(/Invalid (paidAt|fees)/);
+    expect(() => format.encode(value)).toThrow(/Invalid Payment.(paidAt|fees)/);
   },
 );
+
+test.each([
+  [{ paid_at: { seconds: 1n } }, 'paid_at'],
+  [{ voucher: 'a' }, 'voucher'],
+  [{ method: { case: 'coupon', value: 'a' } }, 'method.case'],
+  [{ amount: { cents: 1n } }, 'amount.cents'],
+  [{ amount: create(RefundSchema) }, 'amount'],
+])('a property that the message lacks is not dropped: %#', (value, path) => {
+  const format = protobufFormat(new RegistryClient('http://unused'), PaymentSchema, {});
+  expect(() => format.encode(value)).toThrow(`Invalid Payment.${path}`);
+});
+
+/** Returns the typed decoder for records whose writer's schema the registry returns as `schema`. */
+async function decoderFor(type: ProtobufSchema<unknown>, schema: string, options = {}) {
+  const writer = { schemaType: 'PROTOBUF', schema } as const;
+  const client = Object.assign(new RegistryClient('http://unused'), { getSchema: () => Promise.resolve(writer) });
+  return await protobufFormat(client, type, options).decoderOf(writer, 1);
+}
+
+test.each([
+  ['a field', [10, 2, 8, 5]],
+  ['a nested field', [18, 4, 10, 2, 8, 5]],
+  ['a map value', [26, 4, 18, 2, 16, 5]],
+])('%s with another wire type is not misread', async (_, bytes) => {
+  const decode = await decoderFor(PaymentSchema, serialize(file_payment.proto));
+  expect(() => decode(Buffer.from([0, ...bytes]))).toThrow('wire type');
+});
+
+describe('a record whose index and fields fit two nested messages', () => {
+  const nestedType = [siblings.E, siblings.A, { ...siblings.A, name: 'B' }];
+  const file = create(FileDescriptorProtoSchema, { syntax: 'proto3', messageType: [{ name: 'M', nestedType }] });
+  const typeOf = (name: string) => createFileRegistry(file, () => undefined).getMessage(name) as DescMessage;
+  const payload = Buffer.of(4, 0, 2, 8, 1);
+
+  test.each(['M.A', 'M.B'])('is read as %s only if the caller assumes that type', async (name) => {
+    const strict = await decoderFor(typeOf(name), serialize(file));
+    expect(() => strict(payload)).toThrow('M.A or M.B');
+    const assuming = await decoderFor(typeOf(name), serialize(file), { assumeType: true });
+    expect(assuming(payload)).toEqual({ $typeName: name, a: 1 });
+  });
+
+  test('is converted to JSON only if the caller names the message', () => {
+    expect(() => protobufCodec(serialize(file), [], undefined).decode(payload)).toThrow('M.A or M.B');
+    expect(protobufCodec(serialize(file), [], 'M.B').decode(payload)).toBe('{"a":1}');
+  });
+
+  test('is not written by a serde that could not read it', () => {
+    const format = (options: object) => protobufFormat(new RegistryClient('http://unused'), typeOf('M.B'), options);
+    expect(() => format({}).encode({ a: 1 })).toThrow('assumeType');
+    expect(format({ assumeType: true }).encode({ a: 1 })).toEqual(payload);
+  });
+});
+
+test('the message type is checked even if the registry returns only source text', async () => {
+  const text = `syntax = "proto3"; package shop; // message Comment {
+    message Refund { enum E { A = 0; } string a = 1 [json_name = "}"]; message Line {} } /* } */ message Payment {}`;
+  const decode = await decoderFor(PaymentSchema, text);
+  expect(decode(Buffer.of(2, 2, 8, 1))).toMatchObject({ id: 1n });
+  expect(() => decode(Buffer.of(0, 8, 1))).toThrow('got shop.Refund');
+  expect(() => decode(Buffer.of(4, 0, 0))).toThrow('got shop.Refund.Line');
+});
+
+test('a large number in a Struct stays a number, and a 64-bit field stays exact', () => {
+  const field = [
+    { name: 'data', number: 1, type: MESSAGE, typeName: '.google.protobuf.Struct' },
+    { name: 'id', number: 2, type: MESSAGE, typeName: '.google.protobuf.Int64Value' },
+    { name: 'any', number: 3, type: MESSAGE, typeName: '.google.protobuf.Any' },
+  ];
+  const dependency = ['struct', 'wrappers', 'any'].map((name) => `google/protobuf/${name}.proto`);
+  const schema = serialize({ syntax: 'proto3', dependency, messageType: [{ name: 'A', field }] });
+  const fields = (id: string) => `"data":{"nanos":[1700000000000000000]},"id":${id}`;
+  const text = (id: string) => `{${fields(id)},"any":{${fields(id)},"@type":"type.googleapis.com/A"}}`;
+  expect(roundTrip(schema, text('9007199254740993'))).toBe(text('"9007199254740993"'));
+});
+
+test('JSON text shows the fields that the schema lacks, and such text is not written without them', () => {
+  const field = [{ name: 'child', number: 1, type: MESSAGE, typeName: '.A' }];
+  const codec = protobufCodec(serialize({ syntax: 'proto3', messageType: [{ name: 'A', field }] }), [], undefined);
+  const text = codec.decode(Buffer.of(0, 10, 3, 18, 1, 255, 72, 1, 72, 2));
+  expect(JSON.parse(text)).toEqual({ child: {}, 'child.2': '/w==', 9: [1, 2] });
+  expect(() => codec.encode(text)).toThrow('unknown');
+});

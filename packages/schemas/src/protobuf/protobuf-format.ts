@@ -1,24 +1,23 @@
-/** Protobuf: the typed format, and the codec for JSON text. */
-import {
-  clone,
-  create,
-  fromBinary,
-  fromJson,
-  toBinary,
-  toJsonString,
-  type DescFile,
-  type DescMessage,
-  type FileRegistry,
-  type JsonValue,
-} from '@bufbuild/protobuf';
+/** The typed Protobuf format. */
+import { clone, create, fromBinary, toBinary, type DescFile, type DescMessage } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema, type DescriptorProto, type FileDescriptorProto } from '@bufbuild/protobuf/wkt';
-import { parseExactJson } from '../exact-json.ts';
-import type { NamedSchema, RegistryClient } from '../registry-client.ts';
+import type { RegistryClient } from '../registry-client.ts';
 import type { Schema, SchemaReference } from '../resources.ts';
 import type { Format, SerdeOptions } from '../typed-serde.ts';
+import { outlineOf, parseDescriptor } from './descriptors.ts';
 import type { ProtobufSchema } from './inference.ts';
-import { link, wellKnownFiles } from './link.ts';
-import { encodeIndexes, indexesByName, isMapEntry, splitPayload } from './message-indexes.ts';
+import { encodeIndexes, indexesByName, isMapEntry, selectName, splitPayload } from './message-indexes.ts';
+import { checkWireTypes } from './wire-types.ts';
+
+/** The options of `registry.protobuf`. */
+export interface ProtobufSerdeOptions extends SerdeOptions {
+  /**
+   * States that the topic has only this message type. It matters only for a nested message whose parent has a `map`
+   * field: without it, the serde neither writes nor reads a record that could also be a sibling of that message.
+   * @defaultValue false
+   */
+  readonly assumeType?: boolean | undefined;
+}
 
 /** The imports that every registry has built in. */
 const builtIn = /^(google\/protobuf|google\/type|confluent)\//;
@@ -26,28 +25,35 @@ const builtIn = /^(google\/protobuf|google\/type|confluent)\//;
 export function protobufFormat(
   client: RegistryClient,
   given: ProtobufSchema<unknown>,
-  options: SerdeOptions,
+  options: ProtobufSerdeOptions,
 ): Format<unknown, unknown> {
   if (given.kind !== 'message') throw new TypeError('Expected a message schema from protobuf-es, such as OrderSchema');
   const type = given as unknown as DescMessage;
-  const indexes = encodeIndexes(indexesByName(descriptorOf(type.file)).get(type.typeName) ?? []);
+  const ownFile = descriptorOf(type.file);
+  const indexes = encodeIndexes(indexesByName(ownFile).get(type.typeName) ?? []);
+  const assumed = options.assumeType === true ? type.typeName : undefined;
   return {
     schemaType: 'PROTOBUF',
     content: () => schemaOf(type.file, new Map(options.references?.map((one) => [one.name, one]))),
     encode(value) {
-      const { $typeName = type.typeName } = Object(value) as { $typeName?: string };
-      checkPlain(value, type.name);
-      if (typeof value === 'object' && value !== null && $typeName === type.typeName)
-        return Buffer.concat([indexes, toBinary(type, create(type, value as never))]);
-      const actual = $typeName === type.typeName ? String(value) : $typeName;
-      throw new TypeError(`Invalid value: expected a message of type ${type.typeName}, got ${actual}`);
+      if (typeof value !== 'object' || value === null)
+        throw new TypeError(`Invalid value: expected a message of type ${type.typeName}, got ${String(value)}`);
+      const message = create(type, value as never);
+      checkKept(value, message, type.name);
+      const payload = Buffer.concat([indexes, toBinary(type, message)]);
+      // The producer rejects a record that a consumer would reject.
+      if (type.parent !== undefined) selectName(splitPayload(ownFile, payload)[0], assumed);
+      return payload;
     },
     async decoderOf(_, id) {
-      const file = parseDescriptor((await client.getSchema(id, { format: 'serialized' })).schema);
+      const { schema } = await client.getSchema(id, { format: 'serialized' });
+      const file = parseDescriptor(schema) ?? outlineOf(schema);
       return (payload) => {
-        const [names = [type.typeName], bytes] = splitPayload(file, payload);
-        if (names.includes(type.typeName)) return fromBinary(type, bytes);
-        throw new Error(`expected a message of type ${type.typeName}, got ${names[0]}`);
+        const [names, bytes] = splitPayload(file, payload);
+        const name = selectName(names, assumed);
+        if (name !== type.typeName) throw new Error(`expected a message of type ${type.typeName}, got ${name}`);
+        checkWireTypes(type, bytes);
+        return fromBinary(type, bytes);
       };
     },
   };
@@ -69,16 +75,24 @@ export function protobufFormat(
   }
 }
 
-/** protobuf-es reads only properties, so it would write a Date as 1970, and a Map or a Set as empty. */
-function checkPlain(value: unknown, name: string): void {
-  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return;
-  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+/**
+ * Throws unless the message that protobuf-es has created keeps everything that was given. protobuf-es copies only the
+ * properties that it knows, so it would drop a field with another name, and write a Date as 1970 and a Map as empty.
+ */
+function checkKept(given: unknown, kept: unknown, path: string): void {
+  if (given === undefined || given === null) return;
+  if (kept === undefined)
+    throw new TypeError(`Invalid ${path}: no such field. Field names are camelCase, and a oneof is { case, value }`);
+  if (typeof given !== 'object' || ArrayBuffer.isView(given) || ArrayBuffer.isView(kept)) return;
+  const tag = Object.prototype.toString.call(given).slice('[object '.length, -1);
   if (tag === 'Date' || tag === 'Map' || tag === 'Set') {
     const fix = tag === 'Date' ? '. Convert it with timestampFromDate' : '';
-    throw new TypeError(`Invalid ${name}: expected a message, a plain object or an array, got a ${tag}${fix}`);
+    throw new TypeError(`Invalid ${path}: expected a message, a plain object or an array, got a ${tag}${fix}`);
   }
-  if (Array.isArray(value)) for (const item of value) checkPlain(item, name);
-  else for (const key of Object.keys(value)) checkPlain(Reflect.get(value, key), key);
+  const [from, to] = [given, kept] as [{ $typeName?: string }, { $typeName?: string }];
+  if (from.$typeName !== undefined && from.$typeName !== to.$typeName)
+    throw new TypeError(`Invalid ${path}: expected a message of type ${to.$typeName}, got ${from.$typeName}`);
+  for (const [key, value] of Object.entries(from)) checkKept(value, Reflect.get(to, key), `${path}.${key}`);
 }
 
 /** Moves map entries behind the declared messages. Only then do the descriptor and its text have the same indexes. */
@@ -88,52 +102,4 @@ function descriptorOf(file: DescFile): FileDescriptorProto {
   const descriptor = clone(FileDescriptorProtoSchema, file.proto);
   descriptor.messageType.forEach(sort);
   return descriptor;
-}
-
-/** Returns undefined for source text, which a registry returns if it does not support `format=serialized`. */
-function parseDescriptor(schema: string): FileDescriptorProto | undefined {
-  return /[;{]/.test(schema) ? undefined : fromBinary(FileDescriptorProtoSchema, Buffer.from(schema, 'base64'));
-}
-
-export function protobufCodec(schema: string, imports: readonly NamedSchema[], message: string | undefined) {
-  const parseFiles = () =>
-    [...imports, { name: '', schema }].map(({ name, schema }) => {
-      const file = parseDescriptor(schema);
-      if (file === undefined) throw new Error('The registry does not support format=serialized for Protobuf schemas');
-      return Object.assign(file, { name });
-    });
-  const files = parseFiles();
-  const root = files.at(-1) as FileDescriptorProto;
-  const registry = link(files, wellKnownFiles());
-  let withoutWellKnown: FileRegistry | undefined;
-  const declared = indexesByName(root);
-  const names = [...declared.keys()];
-  const name = names.find((one) => message === undefined || one === message || one === `${root.package}.${message}`);
-  return {
-    encode(text: string): Uint8Array {
-      if (name === undefined) throw new TypeError(`The schema has no message ${message}. It has ${names.join(', ')}`);
-      const type = registry.getMessage(name) as DescMessage;
-      const value = fromJson(type, quoteBigints(parseExactJson(text)), { registry });
-      return Buffer.concat([encodeIndexes(declared.get(name) ?? []), toBinary(type, value)]);
-    },
-    decode(payload: Buffer): string {
-      const [[typeName = ''] = [], bytes] = splitPayload(root, payload);
-      const type = registry.getMessage(typeName) as DescMessage;
-      const value = fromBinary(type, bytes);
-      try {
-        return toJsonString(type, value, { registry, alwaysEmitImplicit: true });
-      } catch {
-        // The record is valid, but ProtoJSON has no form for one of its well-known values, such as an unknown Any.
-        const encoded = (withoutWellKnown ??= link(parseFiles(), [])).getMessage(typeName) as DescMessage;
-        return toJsonString(encoded, fromBinary(encoded, bytes), { alwaysEmitImplicit: true });
-      }
-    },
-  };
-}
-
-/** ProtoJSON accepts any number as a string, and only then does protobuf-es keep a 64-bit value exact. */
-function quoteBigints(value: unknown): JsonValue {
-  return JSON.parse(
-    JSON.stringify(value, (_, one: unknown) => (typeof one === 'bigint' ? String(one) : one)),
-  ) as JsonValue;
 }

@@ -1,0 +1,104 @@
+/** Converts between Protobuf payloads of any schema and ProtoJSON. The console uses this module, too. */
+import { fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
+import type { DescField, DescMessage, FileRegistry, JsonValue, ScalarType } from '@bufbuild/protobuf';
+import type { FileDescriptorProto } from '@bufbuild/protobuf/wkt';
+import { parseExactJson, stringifyExactJson } from '../exact-json.ts';
+import type { NamedSchema } from '../registry-client.ts';
+import { parseDescriptor } from './descriptors.ts';
+import { link, wellKnownFiles } from './link.ts';
+import { encodeIndexes, indexesByName, selectName, splitPayload } from './message-indexes.ts';
+import { checkWireTypes } from './wire-types.ts';
+
+export { ScalarType } from '@bufbuild/protobuf';
+
+interface ReadOptions {
+  readonly useProtoFieldName?: boolean;
+  /** Limits how far a small payload can expand. See `checkWireTypes`. */
+  readonly budget?: number;
+  readonly convert?: Convert;
+}
+
+/** Replaces a JSON number, string or boolean. The type is undefined for an enum, and inside a `Struct` or `Value`. */
+type Convert = (value: unknown, scalar: ScalarType | undefined) => unknown;
+
+/** `schema` and `imports` are base64 descriptors. `message` is the type to write, and to assume if in doubt. */
+export function protobufCodec(schema: string, imports: readonly NamedSchema[], message: string | undefined) {
+  const parseFiles = () =>
+    [...imports, { name: '', schema }].map(({ name, schema }) => {
+      const file = parseDescriptor(schema);
+      if (file === undefined) throw new Error('The registry does not support format=serialized for Protobuf schemas');
+      return Object.assign(file, { name });
+    });
+  const files = parseFiles();
+  const root = files.at(-1) as FileDescriptorProto;
+  const registry = link(files, wellKnownFiles());
+  let withoutWellKnown: FileRegistry | undefined;
+  const declared = indexesByName(root);
+  const names = [...declared.keys()];
+  const name = names.find((one) => message === undefined || one === message || one === `${root.package}.${message}`);
+  /** Returns ProtoJSON, with a further property for each unknown field. */
+  function read(payload: Buffer, { useProtoFieldName = false, budget, convert }: ReadOptions = {}): unknown {
+    const [candidates, bytes] = splitPayload(root, payload);
+    const typeName = selectName(candidates, message && name);
+    const type = registry.getMessage(typeName) as DescMessage;
+    const unknown = checkWireTypes(type, bytes, budget);
+    const value = fromBinary(type, bytes);
+    const options = { useProtoFieldName, alwaysEmitImplicit: true };
+    let json: unknown;
+    try {
+      json = toJson(type, value, { ...options, registry });
+    } catch {
+      // The record is valid, but ProtoJSON has no form for one of its well-known values, such as an unknown Any.
+      const encoded = (withoutWellKnown ??= link(parseFiles(), [])).getMessage(typeName) as DescMessage;
+      json = toJson(encoded, fromBinary(encoded, bytes), options);
+    }
+    if (convert !== undefined) json = convertLeaves(registry, type, json, convert);
+    for (const [path, fields] of Map.groupBy(unknown, ([path]) => path)) {
+      const values = fields.map(([, one]) => (typeof one === 'bigint' ? one : Buffer.from(one).toString('base64')));
+      Reflect.set(json as object, path, values.length === 1 ? values[0] : values);
+    }
+    return json;
+  }
+  return {
+    read,
+    decode: (payload: Buffer): string => stringifyExactJson(read(payload)),
+    encode(text: string): Uint8Array {
+      if (name === undefined) throw new TypeError(`The schema has no message ${message}. It has ${names.join(', ')}`);
+      const type = registry.getMessage(name) as DescMessage;
+      const json = convertLeaves(registry, type, parseExactJson(text), withoutBigint) as JsonValue;
+      const bytes = toBinary(type, fromJson(type, json, { registry }));
+      return Buffer.concat([encodeIndexes(declared.get(name) ?? []), bytes]);
+    },
+  };
+}
+
+/** A field accepts any number as a string, which keeps a 64-bit value exact. In a `Struct`, that would be a string. */
+const withoutBigint: Convert = (value, scalar) =>
+  typeof value === 'bigint' ? (scalar === undefined ? Number(value) : String(value)) : value;
+
+/** Returns a copy of a message's ProtoJSON in which `convert` has replaced each number, string and boolean. */
+function convertLeaves(registry: FileRegistry, root: DescMessage, json: unknown, convert: Convert): unknown {
+  const mapValues = (value: object, map: (item: unknown, key: string) => unknown): unknown =>
+    Array.isArray(value)
+      ? value.map((item) => map(item, ''))
+      : Object.fromEntries(Object.entries(value).map(([key, item]) => [key, map(item, key)]));
+  function visit(value: unknown, declared: DescMessage | undefined, field?: DescField): unknown {
+    const isFreeForm = /^google\.protobuf\.(Struct|Value|ListValue)$/.test(declared?.typeName ?? '');
+    // A wrapper such as Int64Value is written as the value of its only field.
+    if (typeof value !== 'object')
+      return convert(value, isFreeForm ? undefined : (declared?.fields[0] ?? field)?.scalar);
+    if (value === null) return null;
+    const isAny = declared?.typeName === 'google.protobuf.Any';
+    const type = isAny ? registry.getMessage(String(Reflect.get(value, '@type')).replace(/.*\//, '')) : declared;
+    return mapValues(value, (item, key) => {
+      if (isAny && key === 'value' && type?.typeName.startsWith('google.protobuf.')) return visit(item, type);
+      const inner = isFreeForm
+        ? undefined
+        : type?.fields.find(({ name, jsonName }) => key === name || key === jsonName);
+      const one = (element: unknown): unknown => visit(element, inner?.message, inner);
+      const isCollection = inner?.fieldKind === 'list' || inner?.fieldKind === 'map';
+      return isCollection && typeof item === 'object' && item !== null ? mapValues(item, one) : one(item);
+    });
+  }
+  return visit(json, root);
+}

@@ -1,0 +1,97 @@
+/** Checks the wire types of a payload. protobuf-es ignores them, so it would misread a field of another type. */
+import { ScalarType, type DescField, type DescMessage } from '@bufbuild/protobuf';
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
+import { FeatureSet_FieldPresence as Presence, FieldDescriptorProto_Type as Type } from '@bufbuild/protobuf/wkt';
+
+const fieldTypes: Partial<Record<WireType, readonly Type[]>> = {
+  [WireType.Varint]: [Type.INT32, Type.INT64, Type.UINT32, Type.UINT64, Type.SINT32, Type.SINT64, Type.BOOL, Type.ENUM],
+  [WireType.Bit32]: [Type.FLOAT, Type.FIXED32, Type.SFIXED32],
+  [WireType.Bit64]: [Type.DOUBLE, Type.FIXED64, Type.SFIXED64],
+  [WireType.LengthDelimited]: [Type.STRING, Type.BYTES, Type.MESSAGE],
+  [WireType.StartGroup]: [Type.GROUP],
+};
+
+export function hasWireType(type: Type, isRepeated: boolean, wireType: WireType): boolean {
+  const isPacked = isRepeated && type !== Type.GROUP && wireType === WireType.LengthDelimited;
+  return isPacked || fieldTypes[wireType]?.includes(type) === true;
+}
+
+/** A message or a map entry. */
+interface Layout {
+  readonly fields: Map<number, Field>;
+  /** The number of fields that have a value even if the payload omits them. */
+  readonly implicit: number;
+}
+
+interface Field {
+  readonly name: string;
+  readonly type: Type;
+  readonly isRepeated?: boolean;
+  readonly nested?: Layout | undefined;
+}
+
+const layouts = new WeakMap<DescMessage, Layout>();
+
+function layoutOf(message: DescMessage): Layout {
+  const known = layouts.get(message);
+  if (known !== undefined) return known;
+  const implicit = message.fields.filter(({ presence }) => presence === Presence.IMPLICIT).length;
+  const layout = { fields: new Map<number, Field>(), implicit };
+  layouts.set(message, layout);
+  for (const field of message.fields) layout.fields.set(field.number, fieldOf(field));
+  return layout;
+}
+
+const typeOf = (scalar: ScalarType): Type => Type[ScalarType[scalar] as keyof typeof Type];
+
+function fieldOf(field: DescField): Field {
+  const { name, scalar, message } = field;
+  const isGroup = 'delimitedEncoding' in field && field.delimitedEncoding;
+  const type = message ? (isGroup ? Type.GROUP : Type.MESSAGE) : scalar ? typeOf(scalar) : Type.ENUM;
+  const value = { name, type, isRepeated: field.fieldKind === 'list', nested: message && layoutOf(message) };
+  if (field.fieldKind !== 'map') return value;
+  const fields = new Map<number, Field>().set(1, { name: 'key', type: typeOf(field.mapKey) });
+  return { name, type: Type.MESSAGE, nested: { fields: fields.set(2, { ...value, name: 'value' }), implicit: 0 } };
+}
+
+/** A field that its message does not declare. The path ends with its number. Other wire types than varint are bytes. */
+type UnknownField = readonly [path: string, value: bigint | Uint8Array];
+
+/**
+ * Returns the unknown fields of a payload. Throws if a field has the wrong wire type, or if its implicit fields and the
+ * characters in the paths of its unknown fields exceed `budget`.
+ */
+export function checkWireTypes(type: DescMessage, bytes: Uint8Array, budget = Infinity): UnknownField[] {
+  const reader = new BinaryReader(bytes);
+  const unknown: UnknownField[] = [];
+  function spend(cost: number): void {
+    if ((budget -= cost) < 0) throw new Error(`too many fields for a payload of ${bytes.length} bytes`);
+  }
+  /** A group has no `end`, and ends with a tag instead. */
+  function check({ fields, implicit }: Layout, path: string, end: number | undefined): void {
+    spend(implicit);
+    while (reader.pos < (end ?? Infinity)) {
+      const [number, wireType] = reader.tag();
+      const field = fields.get(number);
+      if (wireType === WireType.EndGroup && end === undefined) return;
+      if (field === undefined) {
+        spend(path.length);
+        unknown.push([path + number, readUnknown(reader, number, wireType)]);
+      } else if (!hasWireType(field.type, field.isRepeated === true, wireType))
+        throw new Error(`the field ${path}${field.name} has the unexpected wire type ${wireType}`);
+      else if (field.nested === undefined) reader.skip(wireType, number);
+      else {
+        const nestedEnd = field.type === Type.GROUP ? undefined : reader.uint32() + reader.pos;
+        check(field.nested, `${path}${field.name}.`, nestedEnd);
+      }
+    }
+    if (reader.pos !== end) throw new Error('a field exceeds the length of its message');
+  }
+  check(layoutOf(type), '', bytes.length);
+  return unknown;
+}
+
+function readUnknown(reader: BinaryReader, number: number, wireType: WireType): UnknownField[1] {
+  if (wireType === WireType.Varint) return BigInt(reader.int64());
+  return wireType === WireType.LengthDelimited ? reader.bytes() : reader.skip(wireType, number);
+}
