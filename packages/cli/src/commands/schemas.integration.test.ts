@@ -129,10 +129,11 @@ test('check exits with 0 if compatible or new, 1 if incompatible, and 2 without 
 
 test("a profile's credentials go only to its own registry, unless the profile is named", async () => {
   const seen: string[] = [];
-  using spy = await proxy(
-    cluster.schemaRegistryUrl,
-    ({ headers }) => void seen.push(atob(headers.authorization?.slice(6) ?? '')),
-  );
+  using spy = await proxy(cluster.schemaRegistryUrl, ({ url, headers }) => {
+    // Only the first page of each list counts.
+    if (url === '/subjects') seen.push(atob(headers.authorization?.slice(6) ?? ''));
+    return undefined;
+  });
   const sasl = 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=ada\nsasl.password=pw\n';
   await output(
     `profile create p --bootstrap-server b:1 --command-config ${file('p', sasl)} --set schema.registry.url=${spy.url}`,
@@ -178,6 +179,15 @@ describe('produce and consume', () => {
     await output(`schemas register bill ${file('bill.proto', bill)} --reference money.proto=money`);
     await output('produce bills {"total":{"cents":5}} --value-subject bill --value-message Bill');
     expect(await output('consume bills --exit --value-schema')).toBe('{"total":{"cents":5}}\n');
+  });
+
+  test('consume does not guess between two nested messages that a record fits', async () => {
+    const nested = 'message M { map<int32, int32> m = 1; message A { int32 a = 1; } message B { int32 b = 1; } }';
+    await output(`schemas register nested-value ${file('nested.proto', `syntax = "proto3"; ${nested}`)}`);
+    await output('produce nested {"b":1} --value-message M.B');
+    const guessed = await run('consume nested --exit --value-schema');
+    expect(guessed).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('M.B or M.A') });
+    expect(await output('consume nested --exit --value-message M.B')).toBe('{"b":1}\n');
   });
 
   test('consume stops at an invalid record after printing the earlier ones, or skips it on request', async () => {
@@ -283,6 +293,19 @@ describe('copy', () => {
     await target.register('all-new', record('New', {}));
     await output(copy('all', cluster.schemaRegistryUrl, other.schemaRegistryUrl));
     expect(await byName(registry)).toEqual(await byName(target));
+  });
+
+  test('copy warns about a version or a setting that was removed from the source after an earlier copy', async () => {
+    await put(registry, 'undone', record('Undone', { id: 'int' }), { id: 540, version: 1 });
+    await put(registry, 'undone', record('Undone', {}), { id: 541, version: 2 });
+    await registry.setConfig('undone', { compatibility: 'NONE' });
+    await output(copy('undone'));
+    for (const permanent of [false, true]) await registry.deleteVersion('undone', 2, { permanent });
+    await registry.deleteConfig('undone');
+    expect(JSON.parse(await output(`${copy('undone')} --json`)).warnings).toEqual([
+      'undone version 2 exists only in the target, and is kept',
+      'the setting compatibility of subject undone exists only in the target, and is kept',
+    ]);
   });
 
   test('copy accepts an ID whose schema the target has formatted differently', async () => {

@@ -32,7 +32,11 @@ export function withEncodingOptions(command: Command): Command {
 }
 
 export function withDecodingOptions(command: Command): Command {
-  for (const part of parts) command.option(`--${part}-schema`, `decode each ${part} with its schema, as JSON`);
+  for (const part of parts) {
+    const message = new Option(`--${part}-message <name>`, `Protobuf message to assume if a ${part} fits several`);
+    command.option(`--${part}-schema`, `decode each ${part} with its schema, as JSON`);
+    command.addOption(message.implies({ [`${part}Schema`]: true }));
+  }
   return withRegistryOption(command).option('--skip-message-on-error', 'report and skip records that are invalid');
 }
 

@@ -80,7 +80,20 @@ export function planCopy(source: Contents, target: Target): CopyPlan {
     const mode = global === 'READONLY_OVERRIDE' ? global : (target.modes.get(scope) ?? global);
     if (mode?.startsWith('READONLY')) conflicts.push(`${scopeName(scope)} is in ${mode} mode in the target`);
   }
-  return { steps, conflicts, warnings: [...new Set(warnings)] };
+  return { steps, conflicts, warnings: [...new Set([...warnings, ...leftovers(source, target)])] };
+}
+
+/** A copy removes nothing, so what the source has removed since an earlier copy stays in effect in the target. */
+function leftovers(source: Contents, target: Target): string[] {
+  const names = byName(source.versions);
+  const versions = target.versions.filter((one) => source.configs.has(one.subject) && !one.deleted);
+  const settings = [...target.configs].flatMap(([scope, config = {}]) =>
+    [...copiedSettings]
+      .filter((key) => (config[key] ?? null) !== null && (source.configs.get(scope)?.[key] ?? null) === null)
+      .map((key) => `the setting ${key} of ${scopeName(scope)}`),
+  );
+  const extra = [...versions.map(nameOf).filter((name) => !names.has(name)), ...settings];
+  return extra.map((name) => `${name} exists only in the target, and is kept`);
 }
 
 /** Some registries compute a GUID instead of importing it. */
