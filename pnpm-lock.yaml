@@ -495,6 +495,9 @@ importers:
       '@tidelog/registry':
         specifier: workspace:*
         version: link:../registry
+      '@tidelog/schemas':
+        specifier: workspace:*
+        version: link:../schemas
       '@tidelog/security':
         specifier: workspace:*
         version: link:../security

@@ -29,6 +29,7 @@ export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>>
     'raft',
     'coordinator',
     'client',
+    'schemas',
     'registry',
     'operations',
   ],

@@ -57,7 +57,7 @@ test('decodes Avro, Protobuf and JSON Schema payloads, and fetches each schema o
         value: { format: 'Avro', schemaId: 1, json: '{"price":{"cents":5}}' },
       },
       { value: { format: 'JSON Schema', schemaId: 3, json: '{"a":1}' } },
-      { value: { error: 'Cannot decode with Avro schema 1: the payload ends before the value does' } },
+      { value: { error: 'Cannot decode with Avro schema 1: the payload is truncated' } },
       { value: { error: expect.stringContaining('Cannot parse Protobuf schema 4') } },
     ]);
   }

@@ -22,14 +22,14 @@ export type SchemaLookup = Schema | { readonly error: string };
 interface RegisteredSchema {
   readonly schema: string;
   readonly schemaType?: string;
-  readonly references?: readonly { readonly subject: string; readonly version: number }[] | null;
+  readonly references?: readonly { readonly name: string; readonly subject: string; readonly version: number }[] | null;
 }
 
 /** The state of one lookup, which includes the schema's references. */
 interface Download {
   readonly signal: AbortSignal;
   readonly seen: Set<string>;
-  readonly references: string[];
+  readonly references: Schema['references'][number][];
   bytes: number;
 }
 
@@ -132,17 +132,18 @@ export class SchemaRegistry {
   }
 
   async #addReferences({ references }: RegisteredSchema, download: Download): Promise<void> {
-    for (const { subject, version } of references ?? []) {
+    for (const { name, subject, version } of references ?? []) {
       // URL parsing would resolve the subjects "." and ".." to other paths.
       if (/^\.{0,2}$/.test(subject) || !Number.isInteger(version)) throw rejection(422, 'it has an invalid reference');
       const path = `subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`;
-      if (download.seen.has(path)) continue;
-      if (download.seen.add(path).size > maxReferences) {
+      // As in the serdes, the first reference with a name applies.
+      if (download.seen.has(name)) continue;
+      if (download.seen.add(name).size > maxReferences) {
         throw rejection(422, `it has more than ${maxReferences} references`);
       }
       const referenced = await this.#getSchema(path, download);
       await this.#addReferences(referenced, download);
-      download.references.push(referenced.schema);
+      download.references.push({ name, text: referenced.schema });
     }
   }
 

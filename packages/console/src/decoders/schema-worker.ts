@@ -26,7 +26,7 @@ async function decoderOf(schema: Schema): Promise<PayloadDecoder> {
     decoders.clear();
     cachedCharacters = 0;
   }
-  cachedCharacters += schema.references.reduce((sum, { length }) => sum + length, schema.text.length + 1000);
+  cachedCharacters += schema.references.reduce((sum, { text }) => sum + text.length, schema.text.length + 1000);
   decoders.set(schema.id, decoder);
   return decoder;
 }

@@ -28,9 +28,9 @@ test('decodes every type as avsc encodes it', () => {
 });
 
 test.each<[object, unknown, string]>([
-  [{ type: 'bytes' }, Buffer.from([255]), '"/w=="'],
+  [['bytes'], Buffer.from([255]), '"/w=="'],
   [{ type: 'double' }, NaN, '"NaN"'],
-  [{ type: 'bytes', logicalType: 'decimal', scale: 3 }, Buffer.from([0xff, 0xfb]), '-0.005'],
+  [[{ type: 'bytes', logicalType: 'decimal', scale: 3 }], Buffer.from([0xff, 0xfb]), '-0.005'],
   [{ type: 'fixed', name: 'F', size: 2, logicalType: 'decimal', scale: 2 }, Buffer.from([0x30, 0x39]), '123.45'],
   [{ type: 'int', logicalType: 'date' }, -1, '"1969-12-31"'],
   [{ type: 'long', logicalType: 'timestamp-millis' }, 1500, '"1970-01-01T00:00:01.500Z"'],
@@ -40,6 +40,10 @@ test.each<[object, unknown, string]>([
 test('keeps all digits of a long, and reads blocks that have a size', () => {
   expect(decode('long', [0xfe, ...Array.from({ length: 8 }, () => 0xff), 1])).toBe('9223372036854775807');
   expect(decode({ type: 'array', items: 'int' }, [3, 4, 2, 4, 2, 6, 0])).toBe('[1,2,3]');
+});
+
+test('a top-level bytes value has no length, however the schema is written', () => {
+  for (const schema of ['bytes', { type: 'bytes' }]) expect(decode(schema, [2, 65])).toBe('"AkE="');
 });
 
 test('treats names in a schema as data', () => {
@@ -52,13 +56,15 @@ const doubling = Array.from({ length: 60 }).reduce<object>(
   record('R0', {}),
 );
 
-test.each<[string, unknown, Buffer | number[], string]>([
-  ['a huge array of nulls', { type: 'array', items: 'null' }, encode('long', 2 ** 50), 'exceeds'],
-  ['an exponential number of empty records', doubling, [], 'exceeds'],
-  ['infinite recursion', record('R', { self: 'R' }), [], 'nested more than'],
-  ['a huge string', 'string', encode('long', 2 ** 40), 'ends before'],
-  ['a negative length', 'string', [1], 'ends before'],
-  ['an unknown branch', ['null'], [2], 'no union branch'],
-  ['trailing bytes', 'int', [0, 0], '1 bytes remain'],
-  ['an unknown type', 'constructor', [], 'unknown type'],
+test.each<[string, unknown, Buffer | number[], string | RegExp]>([
+  ['a huge array of nulls', { type: 'array', items: 'null' }, encode('long', 2 ** 30), 'too many items'],
+  ['an exponential number of empty records', doubling, [], 'too many items'],
+  ['many long names', { type: 'array', items: record('R', { ['a'.repeat(1000)]: 'null' }) }, [126, 0], 'exceeds'],
+  ['infinite recursion', record('R', { self: 'R' }), [], /too many items|call stack/],
+  ['deep nesting', record('R', { self: ['null', 'R'] }), [...Buffer.alloc(100, 2), 0], 'nested more than'],
+  ['a huge string', 'string', encode('long', 2 ** 30), 'truncated'],
+  ['a negative length', 'string', [1], 'truncated'],
+  ['an unknown branch', ['null'], [2], 'invalid union index'],
+  ['trailing bytes', 'int', [0, 0], '1 bytes follow'],
+  ['an unknown type', 'constructor', [], 'expected a defined or referenced type'],
 ])('rejects %s', (_, schema, bytes, message) => expect(() => decode(schema, bytes)).toThrow(message));

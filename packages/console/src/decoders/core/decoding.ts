@@ -17,7 +17,7 @@ export interface Schema {
   readonly format: 'Avro' | 'Protobuf' | 'JSON Schema';
   readonly text: string;
   /** The schemas that this one refers to, directly or indirectly. Each comes after its own references. */
-  readonly references: readonly string[];
+  readonly references: readonly { readonly name: string; readonly text: string }[];
 }
 
 /** Converts a payload without its magic byte and schema ID to JSON text. Throws if the payload is invalid. */

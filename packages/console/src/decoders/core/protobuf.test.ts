@@ -1,8 +1,9 @@
 import protobuf from 'protobufjs';
 import { expect, test } from 'vitest';
+import type { Schema } from './decoding.ts';
 import { protobufDecoder } from './protobuf.ts';
 
-const decode = (text: string, bytes: Iterable<number>, references: readonly string[] = []): string =>
+const decode = (text: string, bytes: Iterable<number>, references: Schema['references'] = []): string =>
   protobufDecoder({ text, references })(Buffer.from([...bytes]));
 
 function encode(text: string, name: string, value: object): Uint8Array {
@@ -38,15 +39,25 @@ test('selects a nested message by its indexes, and keeps all digits of a uint64'
   expect(decode(shop, [4, 2, 2, ...bytes])).toBe('{"id":18446744073709551615}');
 });
 
-test('resolves references and well-known types, and shows unknown types and fields', () => {
+test('does not mislabel a nested message whose index counts a map entry', () => {
+  const schema = (type: string) => `syntax = "proto3";
+    message M { map<int32, int32> m = 1; message A { int32 a = 1; } message B { ${type} b = 1; } }`;
+  // Confluent's Python serializer writes these indexes for M.A, and its Node serializer for M.B.
+  const payload = [4, 0, 2, 8, 1];
+  expect(decode(schema('string'), payload)).toBe('{"a":1}');
+  expect(() => decode(schema('int32'), payload)).toThrow('M.B or M.A');
+});
+
+test('resolves references and built-in types, and shows unknown fields', () => {
   const text = `syntax = "proto3"; package p;
     import "money.proto"; import "google/protobuf/timestamp.proto"; import "google/type/date.proto";
     message M { Money price = 1; google.protobuf.Timestamp at = 2; google.type.Date day = 3; int32 zero = 4; }`;
   const money = 'syntax = "proto3"; package p; message Money { int32 cents = 1; }';
-  expect(JSON.parse(decode(text, [0, 10, 2, 8, 5, 18, 2, 8, 60, 26, 1, 255, 72, 9], [money]))).toEqual({
+  const references = [{ name: 'money.proto', text: money }];
+  expect(JSON.parse(decode(text, [0, 10, 2, 8, 5, 18, 2, 8, 60, 26, 2, 24, 7, 72, 9], references))).toEqual({
     price: { cents: 5 },
-    at: '1970-01-01T00:01:00.000Z',
-    day: '/w==',
+    at: '1970-01-01T00:01:00Z',
+    day: { year: 0, month: 0, day: 7 },
     zero: 0,
     9: 9,
   });
@@ -65,8 +76,8 @@ const nested = Array.from({ length: 120 }).reduce<Uint8Array>(
 
 test.each<[string, Iterable<number>, RegExp]>([
   ['an unknown message index', [2, 10], /message index/],
-  ['a truncated field', [0, 106, 100], /out of range/],
+  ['a truncated field', [0, 106, 100], /premature EOF/],
   ['a wrong wire type', [0, 13, 0, 0, 0, 0], /wire type 5/],
-  ['deep nesting', [0, ...nested], /nested more than/],
-  ['many empty messages', [0, ...Array.from({ length: 5000 }, () => [138, 1, 0]).flat()], /exceeds/],
+  ['deep nesting', [0, ...nested], /maximum recursion depth/],
+  ['many empty messages', [0, ...Array.from({ length: 5000 }, () => [138, 1, 0]).flat()], /too many fields/],
 ])('rejects %s', (_, bytes, message) => expect(() => decode(shop, bytes)).toThrow(message));
