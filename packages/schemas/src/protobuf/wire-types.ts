@@ -54,12 +54,15 @@ function fieldOf(field: DescField): Field {
   return { name, type: Type.MESSAGE, nested: { fields: fields.set(2, { ...value, name: 'value' }), implicit: 0 } };
 }
 
+/** An unknown field takes much more memory than an implicit one. */
+const unknownFieldCost = 8;
+
 /** A field that its message does not declare. The path ends with its number. Other wire types than varint are bytes. */
 type UnknownField = readonly [path: string, value: bigint | Uint8Array];
 
 /**
- * Returns the unknown fields of a payload. Throws if a field has the wrong wire type, or if its implicit fields and the
- * characters in the paths of its unknown fields exceed `budget`.
+ * Returns the unknown fields of a payload. Throws if a field has the wrong wire type, or if its implicit and unknown
+ * fields cost more than `budget`. An implicit field costs 1.
  */
 export function checkWireTypes(type: DescMessage, bytes: Uint8Array, budget = Infinity): UnknownField[] {
   const reader = new BinaryReader(bytes);
@@ -75,7 +78,7 @@ export function checkWireTypes(type: DescMessage, bytes: Uint8Array, budget = In
       const field = fields.get(number);
       if (wireType === WireType.EndGroup && end === undefined) return;
       if (field === undefined) {
-        spend(path.length);
+        spend(unknownFieldCost + path.length);
         unknown.push([path + number, readUnknown(reader, number, wireType)]);
       } else if (!hasWireType(field.type, field.isRepeated === true, wireType))
         throw new Error(`the field ${path}${field.name} has the unexpected wire type ${wireType}`);

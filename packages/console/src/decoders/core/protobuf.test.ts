@@ -48,6 +48,12 @@ test('does not mislabel a nested message whose index counts a map entry', () => 
   expect(() => decode(schema('int32'), payload)).toThrow('M.B or M.A');
 });
 
+test("reads a map whose entry is declared, as in the text of a Python client's descriptor", () => {
+  const entry = 'message MEntry { option map_entry = true; string key = 1; int64 value = 2; }';
+  const text = `syntax = "proto3"; message M { repeated MEntry m = 1; ${entry} }`;
+  expect(decode(text, [0, 10, 2, 16, 1])).toBe('{"m":{"":1}}');
+});
+
 test('resolves references and built-in types, and shows unknown fields', () => {
   const text = `syntax = "proto3"; package p;
     import "money.proto"; import "google/protobuf/timestamp.proto"; import "google/type/date.proto";
@@ -79,5 +85,6 @@ test.each<[string, Iterable<number>, RegExp]>([
   ['a truncated field', [0, 106, 100], /premature EOF/],
   ['a wrong wire type', [0, 13, 0, 0, 0, 0], /wire type 5/],
   ['deep nesting', [0, ...nested], /maximum recursion depth/],
+  ['many unknown fields', [0, ...Buffer.alloc(1_000_000, Buffer.of(250, 1, 0)).subarray(0, -1)], /too many fields/],
   ['many empty messages', [0, ...Array.from({ length: 5000 }, () => [138, 1, 0]).flat()], /too many fields/],
 ])('rejects %s', (_, bytes, message) => expect(() => decode(shop, bytes)).toThrow(message));
