@@ -1,5 +1,5 @@
 /** The public consumer API. */
-import { sleep, type Millis } from '@tidelog/core';
+import { errorMessage, sleep, type Millis } from '@tidelog/core';
 import { checkAtLeast, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
@@ -14,7 +14,7 @@ import { ConsumerRuntime, type CommitSource, type FailedBatch } from './consumer
 import type { Assignment } from './core/assignment.ts';
 import { Interrupted } from './handler-calls.ts';
 import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
-import type { ConsumerHealth } from './health.ts';
+import { blockedPartitions, maxTransactionMs, type ConsumerHealth } from './health.ts';
 import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
 import { MessageLoop } from './message-loop.ts';
 import { ConsumerStream, type MessageStream } from './message-stream.ts';
@@ -91,6 +91,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   #isRead = false;
   /** Set while `transform` runs with state. */
   #stores: StateStores | undefined;
+  /** Not empty while `transform` cannot begin a transaction. */
+  #beginProblems: readonly string[] = [];
 
   /** Applications call `kafka.consumer()` instead. */
   constructor(cluster: Cluster, options: ConsumerOptions, onClosed: () => void) {
@@ -307,6 +309,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     } finally {
       stores?.close();
       this.#stores = undefined;
+      this.#beginProblems = [];
     }
   }
 
@@ -318,7 +321,13 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       const isLast = this.#runtime.isEnded || options.signal?.aborted === true;
       try {
         // End any transaction left open by an earlier process or attempt, so that the group's offsets are stable.
-        await producer.transaction(() => undefined);
+        await producer
+          .transaction(() => undefined)
+          .catch((error: unknown) => {
+            this.#beginProblems = [`Cannot begin a transaction: ${errorMessage(error)} (retrying)`];
+            throw error;
+          });
+        this.#beginProblems = [];
         if (!isLast) await stores?.open();
         for await (const delivery of this.#read(options, 'transaction')) {
           batch = { buffer: delivery.lease.buffer, offset: delivery.lease.buffer.committable };
@@ -466,7 +475,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
-    const problems = [...this.#runtime.health.problems, ...(this.#stores?.problems ?? [])];
+    const { health, buffers } = this.#runtime;
+    const blocked = blockedPartitions(buffers.all, maxTransactionMs);
+    const problems = [...health.problems, ...blocked, ...this.#beginProblems, ...(this.#stores?.problems ?? [])];
     return { isHealthy: problems.length === 0, problems };
   }
 

@@ -187,6 +187,8 @@ export class Fetcher {
     }
     this.#addLeaderAddresses(response);
     this.#fetches++;
+    // Read the clock first, so that even the shortest backoff after a partition error ends later.
+    const now = cluster.world.clock.monotonic();
     for (const { topic, topicId, partitions } of response.responses) {
       const name = topic === '' ? cluster.metadata.image.nameOf(topicId) : topic;
       // The topic ID is unknown, because the topic was evicted from the metadata cache. Skip its records and reset the
@@ -204,7 +206,6 @@ export class Fetcher {
         if (session.isAt(buffer)) this.#onPartitionResponse(buffer, fetched);
       }
     }
-    const now = cluster.world.clock.monotonic();
     // Record the response for every partition in the session, including those that the response omits, because an
     // omitted partition is simply up to date. The call has no effect on partitions that are backing off after an error.
     for (const buffer of buffers) buffer.fetch.onResponse(now);

@@ -49,7 +49,7 @@ test('a partition is blocked only while its last stable offset stays at one valu
   const fetchAt = (now: number, lastStableOffset: number, highWatermark: number): string[] => {
     buffer.fetch.onEndOffset(lastStableOffset, highWatermark);
     buffer.fetch.onResponse(now);
-    return blockedPartitions([buffer], now);
+    return blockedPartitions([buffer], 10_000);
   };
   expect([fetchAt(0, 1, 1), fetchAt(20_000, 1, 2), fetchAt(40_000, 2, 3), fetchAt(50_000, 2, 4)].flat()).toEqual([]);
   expect(fetchAt(51_000, 2, 5)).toEqual(['An open transaction at offset 2 has blocked orders-0 for 11 s']);

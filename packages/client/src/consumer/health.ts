@@ -11,8 +11,8 @@ export interface ConsumerHealth {
   readonly isHealthy: boolean;
   /**
    * One message per problem: a fatal error, a stuck handler, a deserializer that fails or hangs, a batch that
-   * `transform` retries, a partition whose state is being restored, a missing topic, or 10 seconds without a broker
-   * response.
+   * `transform` retries or a transaction that it cannot begin, a partition whose state is being restored, a missing
+   * topic, 10 seconds without a broker response, or an open transaction that has blocked a partition for 15 minutes.
    */
   readonly problems: readonly string[];
 }
@@ -36,6 +36,8 @@ export interface HealthInputs {
  * heartbeats within seconds.
  */
 export const unresponsiveAfterMs: Millis = 10_000;
+/** The default of transaction.max.timeout.ms. The coordinator aborts a transaction that is open for longer. */
+export const maxTransactionMs: Millis = 900_000;
 const maxReportedHandlers = 10;
 
 export function healthOf(inputs: HealthInputs): ConsumerHealth {
@@ -59,11 +61,10 @@ export function healthOf(inputs: HealthInputs): ConsumerHealth {
   return { isHealthy: problems.length === 0, problems };
 }
 
-/** Returns one message for each partition whose last stable offset is blocked by an open transaction. */
-export function blockedPartitions(buffers: readonly PartitionBuffer[], now: Millis): string[] {
-  return buffers.flatMap(({ name, fetch: { endOffset, blockedSince = now } }) => {
-    if (now - blockedSince <= unresponsiveAfterMs) return [];
-    const seconds = Math.round((now - blockedSince) / 1000);
-    return `An open transaction at offset ${endOffset} has blocked ${name} for ${seconds} s`;
+/** Returns one message for each partition whose last stable offset has been blocked for longer than `limitMs`. */
+export function blockedPartitions(buffers: readonly PartitionBuffer[], limitMs: Millis): string[] {
+  return buffers.flatMap(({ name, fetch: { endOffset, blockedMs } }) => {
+    if (blockedMs <= limitMs) return [];
+    return `An open transaction at offset ${endOffset} has blocked ${name} for ${Math.round(blockedMs / 1000)} s`;
   });
 }

@@ -215,6 +215,8 @@ export class PartitionBuffer {
 
   /** Discards the position and the buffered records. Nothing is fetched or committed until the next `seek`. */
   clearPosition(): void {
+    // The next position may be an offset that was committed before a truncation.
+    this.fetch.onValidated(-1);
     this.#source = { ...this.#source };
     this.#moveTo(undefined);
   }

@@ -81,7 +81,10 @@ export class Positions {
     this.#run().catch((error: unknown) => this.#options.onFailure(error));
   }
 
-  /** Reloads the position from the group's committed offset, but never goes below the first unprocessed offset. */
+  /**
+   * Reloads the position from the group's committed offset. It does not go below the first unprocessed offset, unless
+   * the committed offset has changed, as after a reset.
+   */
   reloadPosition(buffer: PartitionBuffer, unprocessed = buffer.committable): void {
     this.#reset.delete(buffer);
     if (unprocessed !== undefined) this.#readAt.set(buffer, unprocessed);
@@ -230,8 +233,9 @@ export class Positions {
     for (const buffer of lost) {
       this.#noteTopic(buffer.topic.name);
       const found = committed.get(buffer);
-      const readAt = this.#readAt.get(buffer);
       if (!this.#isAwaited(buffer)) continue;
+      const hasChanged = found !== undefined && found.offset >= 0 && found.offset !== buffer.commits.offset;
+      const readAt = hasChanged ? undefined : this.#readAt.get(buffer);
       if (found !== undefined && found.offset >= 0) buffer.commits.onCommitted(found.offset, found.metadata);
       if (found !== undefined && found.offset >= (readAt ?? 0)) buffer.seek(found.offset, found.leaderEpoch);
       else if (found !== undefined && readAt !== undefined) buffer.seek(readAt);

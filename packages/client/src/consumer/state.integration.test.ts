@@ -299,6 +299,51 @@ describe('restoring', () => {
     expect(await counts()).toEqual({ a: 3 });
   });
 
+  test.for(['earliest', 'latest'] as const)('a stopped worker from %s follows an offset reset', async (from) => {
+    const name = `reset-${from}`;
+    const { changelog, send, counts, worker } = await counting(name);
+    await send('aa');
+    const { run } = worker('worker', { partitions: [0], stopAtEnd: true, from });
+    await run();
+    if (from === 'earliest') await shared.kafka.admin.deleteTopics([changelog.name]);
+    await shared.kafka.admin.alterConsumerGroupOffsets(name, { [name]: { 0: 0 } });
+    await run();
+    expect(await counts()).toEqual({ a: 2 });
+  });
+
+  test('a seek between two runs skips a record, and keeps the metadata', async () => {
+    const { send, counts, worker, drain } = await counting('skipped');
+    const committed = async () => (await shared.kafka.admin.listConsumerGroupOffsets(['skipped']))['skipped'];
+    await send('a');
+    await drain();
+    await send('bc');
+    const metadata = expect.stringMatching(/^changelog:/);
+    const { consumer, run } = worker('worker', { partitions: [0], stopAtEnd: true });
+    const fail = () => expect(run(() => Promise.reject(new Error('poison')))).rejects.toThrow('poison');
+    await fail();
+    consumer.seek('skipped', 0, 2);
+    await fail();
+    expect((await committed())?.['skipped']?.[0]).toMatchObject({ offset: 2, metadata });
+    await run();
+    expect(await counts()).toEqual({ a: 1, c: 1 });
+  });
+
+  test('a second run detects a truncated input again', async ({ skip }) => {
+    skip(isApacheKafka(shared));
+    const { send, worker } = await counting('diverged');
+    await send('a');
+    await shared.servers.stop(1);
+    await shared.servers.restart(1);
+    await send('bc');
+    // An unclean election leaves such a commit: it is beyond the end of its leader epoch.
+    const commit = { topic: 'diverged', partition: 0, offset: 2, leaderEpoch: 0 };
+    const former = shared.kafka.producer({ transactionalId: 'diverged-former' });
+    await former.transaction((transaction) => transaction.commitOffsets('diverged', [commit]));
+    const { run } = worker('worker', { partitions: [0], stopAtEnd: true });
+    await expect(run()).rejects.toThrow('moved back to offset 1');
+    await expect(run()).rejects.toThrow('moved back to offset 1');
+  });
+
   test('an input that ends before the committed offset is not counted again', async () => {
     const { send, counts, worker, drain } = await counting('truncated');
     await send('aa');
@@ -398,6 +443,48 @@ describe('restoring', () => {
     await shared.kafka.admin.createTopics({ [name]: { config: compact } });
     await job.send('a');
     expect(await failed).toMatchObject({ code: 'STATE_LOST' });
+  });
+});
+
+describe('health', () => {
+  test('a transaction that blocks the input is a problem after 15 minutes', async () => {
+    const { input, worker } = await counting('hanging');
+    const { consumer, run, skipTime } = worker('worker', { partitions: [0] });
+    const running = run();
+    const fetchAfter = async (ms: number): Promise<void> => {
+      skipTime(ms);
+      await eventually(() => expect(consumer.lag()[0]?.ageMs).toBeLessThan(10_000));
+    };
+    await shared.kafka.producer({ transactionalId: 'hanging-source' }).transaction(async (transaction) => {
+      await transaction.send(input, { key: 'a', value: '' });
+      // The first response may be from before the transaction.
+      for (const ms of [60_000, 60_000, 600_000]) await fetchAfter(ms);
+      await eventually(() => expect(consumer.health().problems).toEqual([]));
+      await fetchAfter(301_000);
+      expect(consumer.health().problems).toEqual([expect.stringContaining('at offset 0 has blocked hanging-0')]);
+    });
+    await eventually(() => expect(consumer.health().problems).toEqual([]));
+    await Promise.all([consumer.close(), running]);
+  });
+
+  test('an unavailable transaction coordinator is a problem while no batch is in progress', async () => {
+    const { send, worker, reaches } = await counting('coordinator');
+    const { kafka, consumer, run, skipTime } = worker('worker', { partitions: [0] });
+    await send('a');
+    const running = run();
+    await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 1 }]));
+    const request = kafka.cluster.request.bind(kafka.cluster);
+    const outage = vi.spyOn(kafka.cluster, 'request').mockImplementation(async (target, api, body, options) => {
+      if (api.name !== 'EndTxn') return await request(target, api, body, options);
+      throw new KafkaError('TIMED_OUT', 'EndTxn timed out', { retriable: true });
+    });
+    skipTime(600_000);
+    await eventually(() => expect(consumer.health().problems.join()).toContain('Cannot begin a transaction'));
+    outage.mockRestore();
+    await send('a');
+    await reaches({ a: 2 });
+    expect(consumer.health().problems).toEqual([]);
+    await Promise.all([consumer.close(), running]);
   });
 });
 

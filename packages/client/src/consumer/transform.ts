@@ -69,7 +69,7 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     // After a seek, first commit the new position in a separate transaction. If the batch's transaction later ends
     // with an unknown outcome, the consumer reads the committed offset to learn whether it succeeded. An offset left
     // over from before the seek could be mistaken for a successful commit.
-    await producer.transaction((transaction) => commitAt(lease.from, transaction));
+    await producer.transaction((transaction) => commitAt(lease.from, transaction, store && buffer.commits.metadata));
     if (!lease.isStale) buffer.commits.onSeekCommitted();
   }
   let mayHaveCommitted = false;

@@ -11,7 +11,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { untilAborted } from '../cluster/retry-deadline.ts';
 import { ConsumerRuntime } from '../consumer/consumer-runtime.ts';
 import { Interrupted } from '../consumer/handler-calls.ts';
-import { blockedPartitions } from '../consumer/health.ts';
+import { blockedPartitions, unresponsiveAfterMs } from '../consumer/health.ts';
 import { reportTo } from '../consumer/message-batch.ts';
 import type { InvalidMessageHandler, Message, RecordSource } from '../consumer/message.ts';
 import type { RecordLease } from '../consumer/partition-buffer.ts';
@@ -86,7 +86,7 @@ export class LogReader {
 
   get problems(): readonly string[] {
     const { health, buffers } = this.#runtime;
-    const problems = [...health.problems, ...blockedPartitions(buffers.all, this.#cluster.world.clock.monotonic())];
+    const problems = [...health.problems, ...blockedPartitions(buffers.all, unresponsiveAfterMs)];
     return this.#invalid === undefined ? problems : [...problems, `Waiting for onInvalid to accept ${this.#invalid}`];
   }
 

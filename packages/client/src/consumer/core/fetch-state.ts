@@ -54,9 +54,9 @@ export class FetchState {
     return this.#lastResponseAt;
   }
 
-  /** Since when an open transaction has kept the end offset at its current value. Undefined if none does. */
-  get blockedSince(): Millis | undefined {
-    return this.#blockedSince;
+  /** How long an open transaction had kept the end offset at its current value, as of the last response. */
+  get blockedMs(): Millis {
+    return this.#lastResponseAt - (this.#blockedSince ?? this.#lastResponseAt);
   }
 
   isBackingOff(now: Millis): boolean {
@@ -113,9 +113,8 @@ export class FetchState {
     this.#backoffUntil = until;
   }
 
-  /** Discards the offsets and the epoch that belonged to a deleted topic. */
+  /** Discards the offsets that belonged to a deleted topic. */
   onTopicRecreated(): void {
-    this.#validatedEpoch = -1;
     this.#endOffset = this.#stopOffset = undefined;
   }
 }
