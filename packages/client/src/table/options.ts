@@ -55,6 +55,11 @@ export interface TableHealth {
    * pending `onInvalid` call, 10 seconds without a broker response, or a transaction that has been open for that long.
    */
   readonly problems: readonly string[];
+  /**
+   * Names the last record since the load whose key was in another partition too. The table may have an outdated value
+   * for such a key. A warning does not affect `isHealthy`, because a restart would load the same value.
+   */
+  readonly warnings: readonly string[];
   /** The offsets that the table has not read as of the last fetch, including those after an open transaction. */
   readonly lag: number;
 }

@@ -1,6 +1,7 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { createCluster } from '@tidelog/testing';
 import { describe, expect, test, vi } from 'vitest';
+import { PartitionBuffer } from '../consumer/partition-buffer.ts';
 import { bytes, double, json, Kafka, string, topic, type KafkaOptions, type TableChange } from '../index.ts';
 import { holdRequests } from '../testing/held-requests.ts';
 import { eventually, isApacheKafka } from '../testing/share-groups.ts';
@@ -77,7 +78,7 @@ describe('reading and writing', () => {
     await using later = await shared.kafka.table(prices, { create: true, onChange: (change) => initial.push(change) });
     expect([...later]).toEqual([['pizza', 11]]);
     expect(initial).toEqual([{ key: 'pizza', value: 11, previous: undefined }]);
-    expect(later.health()).toEqual({ isHealthy: true, problems: [], lag: 0 });
+    expect(later.health()).toEqual({ isHealthy: true, problems: [], warnings: [], lag: 0 });
     const { topicId } = await shared.kafka.cluster.topicMetadata('prices');
     expect(later.position(0)).toEqual({ topicId, offset: 5, leaderEpoch: 0 });
     expect((await shared.kafka.admin.describeConfig({ topic: 'prices' }))['cleanup.policy']?.value).toBe('compact');
@@ -111,34 +112,57 @@ describe('reading and writing', () => {
     await eventually(() => expect(table.get('a')).toBe(1));
   });
 
-  test('the latest record of a key wins, whichever partition is read first', async () => {
+  test('a key in two partitions has the same value in a live table and after a load, whatever the clocks', async () => {
     const moved = numbers('moved');
     await using kafka = client();
     await kafka.admin.createTopics({ moved: { partitions: 2 } });
+    const live = await kafka.table(moved);
+    const mirror = new Map<string, number | undefined>();
+    live.onChange(({ key, value }) => (value === undefined ? mirror.delete(key) : mirror.set(key, value)));
     const producer = kafka.producer();
-    const start = Date.now();
-    for (const [from, to] of [
-      [0, 1],
-      [1, 0],
-    ]) {
-      const send = (key: string, value: Buffer | null, partition: number | undefined, ms: number) =>
-        producer.send('moved', { key: `${key} ${from}`, value, partition, timestamp: start + ms });
-      const [older, newer] = [Buffer.alloc(8, 1), Buffer.alloc(8)];
-      await Promise.all([
-        ...['set again', 'replaced', 'deleted'].map((key) => send(key, older, from, 0)),
-        send('set again', null, from, 1),
-        send('set again', newer, to, 1),
-        send('replaced', newer, to, 1),
-        send('deleted', null, to, 1),
-      ]);
+    let timestamp = Date.now();
+    const send = async (key: string, value: number | null, partition: number): Promise<void> => {
+      const record = { key, partition, timestamp: timestamp-- };
+      await (value === null
+        ? producer.send('moved', { ...record, value })
+        : producer.send(moved, { ...record, value }));
+      await live.sync();
+    };
+    const expectBoth = async (expected: Record<string, number>): Promise<void> => {
+      await using loaded = await kafka.table(moved);
+      for (const entries of [live, mirror, loaded]) expect(Object.fromEntries(entries)).toEqual(expected);
+    };
+    for (const key of ['up', 'uncovered', 'set', 'deleted']) await send(key, 0, 0).then(() => send(key, 1, 1));
+    await send('down', 1, 1).then(() => send('down', 0, 0));
+    await send('uncovered', null, 1);
+    await expectBoth({ up: 1, down: 1, uncovered: 0, set: 1, deleted: 1 });
+    await live.set('set', 2);
+    await live.delete('deleted');
+    await expectBoth({ up: 1, down: 1, uncovered: 0, set: 2 });
+    await send('set', null, 1);
+    await expectBoth({ up: 1, down: 1, uncovered: 0 });
+  });
+
+  test.for([0, 1])('a value in partition %i and a tombstone in the other one cause a warning', async (partition) => {
+    const name = `split-${partition}`;
+    await using kafka = client();
+    await kafka.admin.createTopics({ [name]: { partitions: 2 } });
+    await write(name, { a: 1 }, partition);
+    const live = await kafka.table(numbers(name));
+    expect(live.health().warnings).toEqual([]);
+    await write(name, { a: null }, 1 - partition);
+    await live.sync();
+    for (const table of [live, await kafka.table(numbers(name))]) {
+      expect(table.get('a')).toBe(1);
+      expect(table.health()).toMatchObject({
+        isHealthy: true,
+        warnings: [expect.stringContaining('also in partition')],
+      });
     }
-    const expected = { 'set again 0': 0, 'set again 1': 0, 'replaced 0': 0, 'replaced 1': 0 };
-    const table = await kafka.table(moved);
-    expect(Object.fromEntries(table)).toEqual(expected);
-    await producer.send('moved', { key: 'replaced 0', value: null, partition: 0, timestamp: start });
-    await producer.send('moved', { key: 'replaced 1', value: null, partition: 0, timestamp: start });
-    await table.sync();
-    expect([table.get('replaced 0'), table.get('replaced 1')]).toEqual([0, undefined]);
+    await kafka.admin.deleteTopics([name]);
+    await create(name);
+    await live.sync();
+    expect(live.health().warnings).toEqual([]);
   });
 
   test('during an outage, get returns the last values and sync times out', async () => {
@@ -178,10 +202,44 @@ describe('reading and writing', () => {
     await eventually(() => expect(table.health().lag).toBe(2));
     skippedMs = 11_000;
     const problem = expect.stringContaining('An open transaction at offset 0 has blocked delayed-0');
-    await eventually(() => expect(table.health()).toEqual({ isHealthy: false, problems: [problem], lag: 2 }));
+    await eventually(() =>
+      expect(table.health()).toEqual({ isHealthy: false, problems: [problem], warnings: [], lag: 2 }),
+    );
     await transaction.abort();
     await table.sync();
-    expect(table.health()).toEqual({ isHealthy: true, problems: [], lag: 0 });
+    expect(table.health()).toEqual({ isHealthy: true, problems: [], warnings: [], lag: 0 });
+  });
+
+  test('an outage is not reported as an open transaction', async () => {
+    const world = createNodeWorld();
+    let skippedMs = 0;
+    const clock = { monotonic: () => world.clock.monotonic() + skippedMs, wall: () => world.clock.wall() };
+    await using kafka = client({ world: { ...world, clock } });
+    const table = await kafka.table(await create('silent'));
+    const transaction = await openTransaction('silent');
+    await eventually(() => expect(table.health().lag).toBe(1));
+    skippedMs = 11_000;
+    expect(table.health().problems).toEqual([expect.stringContaining('No fetch response')]);
+    await transaction.abort();
+  });
+
+  test('a failed fetch does not count as a response, even if its backoff is over at once', async () => {
+    const world = createNodeWorld();
+    let skippedMs = 0;
+    const clock = { monotonic: () => world.clock.monotonic() + (skippedMs += 2), wall: () => world.clock.wall() };
+    await using kafka = client({ world: { ...world, clock }, retryBackoffMs: 1 });
+    const table = await kafka.table(await create('failing'));
+    // The broker rejects a future leader epoch with a partition error.
+    using _ = vi.spyOn(PartitionBuffer.prototype, 'leaderEpoch', 'get').mockReturnValue(99);
+    const refreshes = vi.spyOn(kafka.cluster, 'refreshLeaders');
+    const retries = async (): Promise<void> => {
+      refreshes.mockClear();
+      await eventually(() => expect(refreshes.mock.calls.length).toBeGreaterThan(1));
+    };
+    await retries();
+    skippedMs += 11_000;
+    await retries();
+    expect(table.health().problems).toEqual([expect.stringContaining('No fetch response')]);
   });
 
   test('closing the client rejects a pending load and a pending sync', async () => {
@@ -405,6 +463,12 @@ describe('bad input', () => {
     await create('deletions');
     await write('deletions', { a: null, b: null, c: 1 });
     expect((await kafka.table(numbers('deletions'), { maxBytes: 1 + 8 + 128 })).size).toBe(1);
+  });
+
+  test('maxBytes counts the hidden values of a key that is in several partitions', async () => {
+    await shared.kafka.admin.createTopics({ hidden: { partitions: 2 } });
+    await Promise.all([0, 1].map((partition) => write('hidden', { a: 1 }, partition)));
+    await expect(shared.kafka.table(numbers('hidden'), { maxBytes: 1 + 8 + 128 })).rejects.toThrow('273 bytes');
   });
 
   test('a null key, an asynchronous key serde and an untyped topic are rejected', async () => {

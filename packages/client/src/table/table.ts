@@ -14,7 +14,7 @@ import type { TypedTopic } from '../serde/topic.ts';
 import { checkTypedTopic, createIfMissing, keyId, recordId, tooLarge } from './compacted-topic.ts';
 import { Condition } from './condition.ts';
 import { EntryMap } from './core/entry-map.ts';
-import { replaces, type RecordVersion } from './core/record-order.ts';
+import { valueBytesOf, withEntry, type Entry } from './core/key-values.ts';
 import { Discontinuity, LogReader, type LogReaderOptions, type Write } from './log-reader.ts';
 import {
   callOptionNames,
@@ -26,11 +26,6 @@ import {
   type TableOptions,
   type TablePosition,
 } from './options.ts';
-
-interface Entry<Key, Value> extends RecordVersion {
-  readonly key: Key;
-  readonly value: Value;
-}
 
 /**
  * The latest value of each key of a topic, held in memory like a GlobalKTable in Kafka Streams. Create one with
@@ -57,9 +52,10 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   readonly #log: RateLimitedLog;
   readonly #listeners = new Set<(change: TableChange<Key, Value>) => unknown>();
   readonly #stopped = new AbortController();
-  #entries = newEntries<Key, Value>();
-  /** The deletions that a running load has read. They hide older values in partitions that it reads later. */
-  #deletions: EntryMap<RecordVersion> | undefined;
+  #entries = new EntryMap<Entry<Key, Value>>(valueBytesOf);
+  /** The partitions of the tombstones that a running load has read. Used only to find keys in two partitions. */
+  #deletions: EntryMap<number> | undefined;
+  #warnings: readonly string[] = [];
   #reader: LogReader | undefined;
   /** The reader whose records `#entries` holds. It differs from `#reader` during a reload. */
   #loaded: LogReader | undefined;
@@ -128,19 +124,25 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
 
   /**
    * Writes a value, and resolves when the table has read the write. A null value deletes the key. An existing key is
-   * written to the partition that it was read from, so that its records stay in order.
+   * written to the partition that it was read from, so that its records stay in order. Any other partition that has a
+   * value for the key gets a tombstone.
    *
    * @throws {KafkaError} An error of `Producer.send` or {@link sync}. After `TIMED_OUT`, the write may still succeed.
    */
   async set(key: KeyInput, value: ValueInput | null, options: TableCallOptions = {}): Promise<void> {
     const id = keyId(this.#topic, key);
-    const record = { key: Buffer.from(id, 'latin1'), value, partition: this.#entries.get(id)?.partition };
+    const entry = this.#entries.get(id);
+    const record = { key: Buffer.from(id, 'latin1'), value, partition: entry?.partition };
     const topic: TypedTopic<Buffer, unknown> = { ...this.#topic, key: bytes, value: nullable(this.#topic.value) };
     await this.#within('Writing to', options, async (signal) => {
       this.#producer ??= new Producer(this.#cluster, { allowAutoTopicCreation: false });
-      const written = await this.#producer.send(topic, record, { signal });
+      const sent = this.#producer.send(topic, record, { signal });
+      const tombstones = [];
+      for (let other = entry?.hidden; other !== undefined; other = other.hidden)
+        tombstones.push(this.#producer.send(topic, { ...record, value: null, partition: other.partition }, { signal }));
+      const [written] = await Promise.all([sent, ...tombstones]);
       // The broker may report no offset for a duplicate of a record that it has written before.
-      await this.#catchUp(signal, written.offset < 0 ? undefined : written);
+      await this.#catchUp(signal, written.offset < 0 || tombstones.length > 0 ? undefined : written);
     });
   }
 
@@ -190,7 +192,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
       : [...(this.#reader?.problems ?? [])];
     if (!aborted && this.#loaded?.isStopped !== false) problems.push(`Table ${name} is reloading`);
     if (!aborted && !this.#cluster.metadata.image.topics.has(name)) problems.push(`Topic ${name} does not exist`);
-    return { isHealthy: problems.length === 0, problems, lag: this.#reader?.lag ?? 0 };
+    return { isHealthy: problems.length === 0, problems, warnings: this.#warnings, lag: this.#reader?.lag ?? 0 };
   }
 
   /** Stops reading. Pending and later writes and syncs reject with `CLOSED`, and reads return the last values. */
@@ -216,8 +218,9 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     const common = { topic, slice: this.#slice, onInvalid: this.#options.onInvalid };
     for (;;) {
       this.#stopped.signal.throwIfAborted();
-      const entries = newEntries<Key, Value>();
-      this.#deletions = newDeletions();
+      const entries = new EntryMap<Entry<Key, Value>>(valueBytesOf);
+      this.#deletions = new EntryMap(() => 0);
+      this.#warnings = [];
       const apply: LogReaderOptions['apply'] = (record, message, partition) =>
         this.#apply(entries, record, message as Message<Key, Value> | undefined, partition);
       const reader: LogReader = new LogReader(this.#cluster, { ...common, apply, previous: this.#reader });
@@ -247,29 +250,29 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     partition: number,
   ): void {
     const { maxBytes = defaultMaxBytes } = this.#options;
-    const { valueLength: valueBytes, timestamp } = record;
+    const { valueLength: valueBytes } = record;
     const id = recordId(record);
     // Keep one string if the key equals its ID, as an ASCII key does.
     const key = (message?.key === id ? id : message?.key) as Key;
     // An invalid value deletes its key, because compaction will remove the older value too.
-    const entry =
-      message === undefined || valueBytes < 0
-        ? undefined
-        : { key, value: message.value, partition, timestamp, valueBytes };
-    const version = entry ?? { partition, timestamp, valueBytes: -1 };
-    // Writing first and undoing the rare outdated record saves a lookup for every other record.
-    const previous = entries.put(id, entry);
-    if (previous !== undefined && previous.partition !== partition) {
-      const fields = { topic: this.#topic.name, partitions: [previous.partition, partition] };
-      this.#log.write('warn', 'key', fields, 'a key is in two partitions; the record with the later timestamp wins');
+    const next =
+      message === undefined || valueBytes < 0 ? undefined : { key, value: message.value, partition, valueBytes };
+    // Writing first and correcting the rare key in two partitions saves a lookup for every other record.
+    const previous = entries.put(id, next);
+    const entry = withEntry(previous, partition, next);
+    if (entry !== next) entries.put(id, entry);
+    const other = previous?.partition ?? this.#deletions?.get(id) ?? partition;
+    if (other !== partition) {
+      const at = `offset ${record.offset} of ${this.#topic.name}-${partition}`;
+      this.#warnings = [`The key at ${at} is also in partition ${other}, so the table's value for it may be outdated`];
+      this.#log.write('warn', 'key', { record: at, other }, 'a key is in two partitions; the higher partition wins');
     }
-    const current = previous ?? this.#deletions?.get(id);
-    if (current !== undefined && !replaces(version, current)) return void entries.put(id, previous);
     if (entries.bytes > maxBytes) throw tooLarge(`Table ${this.#topic.name}`, entries.bytes, maxBytes);
-    if (entry === undefined) this.#deletions?.put(id, version);
+    if (next === undefined) this.#deletions?.put(id, partition);
     // A topic with many tombstones must stay loadable, so the deletions use only the space that the entries leave.
-    if (entries.bytes + (this.#deletions?.bytes ?? 0) > maxBytes) this.#deletions = newDeletions();
-    if (entries === this.#entries) this.#emit(entry, previous);
+    if (entries.bytes + (this.#deletions?.bytes ?? 0) > maxBytes) this.#deletions = new EntryMap(() => 0);
+    const isVisible = next === undefined ? partition === previous?.partition : partition === entry?.partition;
+    if (entries === this.#entries && isVisible) this.#emit(entry, previous);
   }
 
   async #replaceEntries(entries: EntryMap<Entry<Key, Value>>): Promise<void> {
@@ -352,14 +355,6 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     this.#settled.notifyAll();
     await this.#reader?.stop(reason);
   }
-}
-
-function newEntries<Key, Value>(): EntryMap<Entry<Key, Value>> {
-  return new EntryMap(({ valueBytes }) => valueBytes);
-}
-
-function newDeletions(): EntryMap<RecordVersion> {
-  return new EntryMap(() => 0);
 }
 
 /** Gives a serde its own copy of the bytes. A result that refers to them would otherwise retain the fetch response. */
