@@ -166,6 +166,15 @@ test.each([
   },
 );
 
+test('the last in-sync replica records the loss of its first segment without its start marker', async () => {
+  cluster = await TieredCluster.start({ replicas: [2] });
+  cluster.failRequests();
+  await cluster.put('a=1 b=1 c=1');
+  await loseStart();
+  expect(cluster.log(2).tier.lostRange).toEqual({ from: 0, to: 1 });
+  expect(cluster.replica(2).role).not.toBe('leader');
+});
+
 test('a follower that has lost an uploaded first segment and its start marker stays healthy', async () => {
   cluster = await TieredCluster.start({ replicas: [1, 2] });
   await cluster.put('a=1 b=1 c=1');

@@ -173,7 +173,7 @@ function loadSegments(
   // Below a remote marker, the pointer shows whether the records are lost.
   if (lost.from < lost.to && state.tier.marker === undefined) onSegmentLost(state, lost);
   if ((state.tier.markedStart ?? state.tier.marker) === undefined && logStartOffset < firstBase)
-    state.tier.setUnexplainedStart(firstBase);
+    state.tier.setUnexplained({ from: logStartOffset, to: firstBase });
   if (segments.length === 0) {
     // The first write creates the file, so that a restart before then notices the loss again.
     segments.push(state.newSegment(firstBase));
@@ -274,7 +274,7 @@ function* findGaps(segments: readonly Segment[], localStart: number): Generator<
   }
 }
 
-function onSegmentLost({ context, name, tier }: LogState, { from, to }: LostRange): void {
+export function onSegmentLost({ context, name, tier }: LogState, { from, to }: LostRange): void {
   context.logger.error({ log: name }, `${name} has lost the segment with the offsets ${from} to ${to - 1}`);
   tier.onSegmentLost({ from, to });
 }

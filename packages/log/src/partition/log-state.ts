@@ -156,8 +156,6 @@ export class LogState {
   configure(config: LogConfig): void {
     this.#config = config;
     this.#isConfigured = true;
-    // Without tiering, retention advances the log start offset without a commit, so the checkpoint can lag.
-    if (!config.remoteStorageEnable) this.tier.setUnexplainedStart(0);
     // A log that is being created or loaded has no segments yet, and marks its start later.
     if (this.segments.all.length > 0 && this.status.isOnline) this.tier.markStart();
   }

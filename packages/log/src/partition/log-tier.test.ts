@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { appendBatch, noBatches } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import { offsetName } from '../core/segment-names.ts';
-import { LogFixture, type FixtureOptions } from '../testing/log-fixture.ts';
+import { LogFixture, topicId, type FixtureOptions } from '../testing/log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
 
 const remote: RemoteLog = { manifest: 'm', startOffset: 0, endOffset: 4, lastEpoch: 1, sizeInBytes: 1, incarnation: 0 };
@@ -265,14 +265,48 @@ test('a log that moves to another directory keeps its start marker and its lost 
   expect(fixture.world.disk.list('/b/t-0')).toEqual(expect.arrayContaining(['local-start.0', 'lost-segment.2-3']));
 });
 
-test('retention before tiering was enabled is not a lost start, even after a crash', async () => {
+test('retention is not a loss if the broker crashes and tiering is enabled before it restarts', async () => {
   const { fixture, log } = await open({ config: { remoteStorageEnable: false, retentionBytes: 0 } });
   await fixture.world.run(fixture.store.checkpoint());
   log.updateHighWatermark(5);
   await fixture.world.run(log.runRetention());
+  Object.assign(fixture.config, { remoteStorageEnable: true });
   const reopened = await fixture.kill();
-  for (const remoteStorageEnable of [false, true]) reopened.reconfigure({ ...log.config, remoteStorageEnable });
-  expect([reopened.logStartOffset, reopened.tier.hasLostStart]).toEqual([5, false]);
+  reopened.tier.setRemote(undefined);
+  expect([reopened.logStartOffset, reopened.tier.lostRange, reopened.tier.hasLostStart]).toEqual([5, undefined, false]);
+});
+
+/** Reopens a log without its start marker and its first segment, which a crash during retention can also cause. */
+async function openWithoutStart(topic: string, overrides: FixtureOptions['config']) {
+  const fixture = await LogFixture.open({ config: { ...config, ...overrides } });
+  const get = (): PartitionLog => fixture.store.create({ topic, topicId, partition: 0, config: fixture.config });
+  const log = get();
+  for (let offset = 0; offset < 3; offset++) await fixture.put(log, ['x']);
+  await fixture.world.run(log.flush());
+  await fixture.world.run(fixture.store.checkpoint());
+  removeSegmentFiles(fixture, log, 0);
+  fixture.world.disk.remove(`${log.path}/local-start.0`);
+  await fixture.kill();
+  return { fixture, get };
+}
+
+test.each([
+  { topic: 't', overrides: {}, lost: { from: 0, to: 1 } },
+  { topic: 't', overrides: { remoteStorageEnable: false }, lost: undefined },
+  { topic: '__share_group_state', overrides: { keepsWholeLog: true }, lost: undefined },
+])('a late start without a marker is recorded as a loss if only the pointer can move it: %o', async (one) => {
+  const { fixture, get } = await openWithoutStart(one.topic, one.overrides);
+  get().tier.setRemote(undefined);
+  expect([get().tier.lostRange, get().tier.hasLostStart]).toEqual([one.lost, false]);
+  await fixture.restart();
+  expect(get().tier.lostRange).toEqual(one.lost);
+});
+
+test('a start that the pointer has explained does not become a loss when the remote log is discarded', async () => {
+  const { tier } = (await openWithoutStart('t', { keepsWholeLog: true })).get();
+  tier.setRemote({ ...remote, startOffset: 1, endOffset: 2 });
+  tier.setRemote({ ...remote, manifest: '', endOffset: 0, incarnation: 1 });
+  expect([tier.lostRange, tier.hasLostStart]).toEqual([undefined, false]);
 });
 
 test.each([

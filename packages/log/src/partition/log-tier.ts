@@ -9,6 +9,7 @@ import type { OpenTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
 import { CorruptLogError } from '../shared/log-offline-error.ts';
+import { onSegmentLost } from './log-loader.ts';
 import { advanceStart, rollAtEnd } from './log-retention.ts';
 import type { LogState, UploadLag } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
@@ -165,15 +166,10 @@ export class LogTier {
     this.#state.tier.cleanOnlyBefore(time);
   }
 
-  /**
-   * True if records before the first local one are missing, although they were neither deleted nor, if the log may rely
-   * on remote storage, uploaded. It needs no start marker, but `setRemote` must have been called.
-   */
+  /** True if records between the remote end and the first local record are missing. Call `setRemote` first. */
   get hasLostStart(): boolean {
-    const { config, offsets, tier } = this.#state;
-    const { startOffset = 0, endOffset = 0 } = this.remote ?? {};
-    if (Math.max(offsets.start, endOffset) < offsets.localStart) return true;
-    return (config.keepsWholeLog ? startOffset : endOffset) < tier.unexplainedStart;
+    const { start, localStart } = this.#state.offsets;
+    return Math.max(start, this.remote?.endOffset ?? 0) < localStart;
   }
 
   /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */
@@ -210,6 +206,8 @@ export class LogTier {
     const state = this.#state;
     const { offsets, tier } = state;
     tier.onCommitted(remote);
+    const lost = tier.takeLostStart();
+    if (lost !== undefined) onSegmentLost(state, lost);
     if (tier.marker !== undefined && tier.marker !== remote?.incarnation) {
       // The remote log was discarded, so only the local records remain.
       tier.setMarker(undefined);

@@ -36,7 +36,7 @@ export class TierState {
   #hasUnverifiedEpochs = false;
   #pinnedFrom = Infinity;
   #markedStart: number | undefined;
-  #unexplainedStart = 0;
+  #unexplained: LostRange | undefined;
   /** One range for each marker file. */
   #lostRanges: LostRange[] = [];
   #gap: LostRange | undefined;
@@ -96,22 +96,32 @@ export class TierState {
   }
 
   /**
-   * The base offset of a first segment that startup has found above the checkpointed log start offset, without a marker
-   * file. Otherwise 0. The cause is a loss or a crash during retention, and only the remote log shows which.
+   * Notes the offsets between the checkpointed log start offset and a first segment that has no marker file. The cause
+   * is a loss or a crash during retention, and only the remote log shows which.
    */
-  get unexplainedStart(): number {
-    return this.#unexplainedStart;
+  setUnexplained(missing: LostRange): void {
+    this.#unexplained = missing;
   }
 
-  setUnexplainedStart(offset: number): void {
-    this.#unexplainedStart = offset;
+  /** Returns the unexplained offsets that were neither deleted nor uploaded. Only the first call can return any. */
+  takeLostStart(): LostRange | undefined {
+    const { config, identity } = this.#log;
+    const missing = this.#unexplained;
+    this.#unexplained = undefined;
+    // These logs advance their start without a commit to the pointer, so nothing explains a checkpoint that lags.
+    if (missing === undefined || !config.remoteStorageEnable || identity.topic === '__share_group_state')
+      return undefined;
+    const { startOffset = 0, endOffset = 0 } = this.#remote ?? {};
+    const from = Math.max(missing.from, config.keepsWholeLog ? startOffset : endOffset);
+    return coveringRange([{ from, to: missing.to }]);
   }
 
   /** Creates the start marker, unless it exists or the disk is full. */
   markStart(): void {
     const { config, files, identity, offsets, path, segments } = this.#log;
-    // The loss of a sole segment is evident, and the metadata log compares its start with its snapshots.
-    const isNeeded = config.remoteStorageEnable || (segments.all.length > 1 && identity.topic !== '__cluster_metadata');
+    // The loss of a sole segment at offset 0 is evident, and the metadata log compares its start with its snapshots.
+    const hasRolled = segments.active.baseOffset > 0;
+    const isNeeded = config.remoteStorageEnable || (hasRolled && identity.topic !== '__cluster_metadata');
     if (!isNeeded || this.#markedStart !== undefined) return;
     this.#markedStart = Math.max(offsets.localStart, segments.first.baseOffset);
     files.attempt(files.creationOf(`${path}/${startMarkerName(this.#markedStart)}`));
@@ -124,7 +134,7 @@ export class TierState {
   unmarkStart(): void {
     if (this.#markedStart !== undefined) this.#removeFile(startMarkerName(this.#markedStart));
     this.#markedStart = undefined;
-    this.#unexplainedStart = 0;
+    this.#unexplained = undefined;
   }
 
   /** See `LogTier.lostRange`. */
