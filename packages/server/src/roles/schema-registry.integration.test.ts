@@ -113,8 +113,21 @@ describe('one broker', () => {
     await cluster.close();
   });
 
-  test('the first request creates the topic, and a client cannot take its name before', async () => {
+  const scrape = async (): Promise<string> => await (await fetch(`${metricsUrl}/metrics`)).text();
+
+  test('a failed load is retried, and a registry without a topic is not reported as out of sync', async () => {
+    onTestFinished(() => void vi.restoreAllMocks());
+    vi.spyOn(TopicStore.prototype, 'subscribe').mockImplementationOnce(() => must(undefined));
+    expect((await send(url, 'GET /')).status).toBe(503);
+    expect((await send(url, 'GET /')).status).toBe(200);
+    expect(await scrape()).not.toContain('tidelog_schema_registry_in_sync 0');
+  });
+
+  test('a client cannot take the name of the topic, and the broker loads it as soon as it exists', async () => {
     await expect(kafka.admin.createTopics({ [schemaRegistryTopic]: {} })).rejects.toThrow('cleanup.policy=compact');
+    // Another broker's request would create the topic like this.
+    await kafka.cluster.topicMetadata(schemaRegistryTopic, { create: true });
+    await expect.poll(scrape, pollOptions).toContain('tidelog_schema_registry_in_sync 1');
     expect(await send(url, 'GET /subjects')).toEqual({ status: 200, body: [] });
     expect(await send(url, 'GET /schemas/ids/1')).toMatchObject({ status: 404, body: { error_code: 40403 } });
     expect(await register(url, 'orders')).toBe(1);
@@ -185,7 +198,6 @@ describe('one broker', () => {
 
   test('a restarted broker loads the registry without a request, and reports its metrics', async () => {
     await cluster.restart(1);
-    const scrape = async (): Promise<string> => await (await fetch(`${metricsUrl}/metrics`)).text();
     await expect.poll(scrape, pollOptions).toContain('tidelog_schema_registry_in_sync 1');
     await send(url, 'GET /unknown');
     expect((await scrape()).match(/^tidelog_schema_registry_(requests|subjects|schemas).*/gm)?.sort()).toEqual([

@@ -2,7 +2,7 @@
  * Hosts the schema registry on a broker. The registry's code is loaded with the first request, or as soon as its topic
  * exists, so that the broker knows the schema IDs before an outage.
  */
-import { addressText, must, registerLimit } from '@tidelog/core';
+import { addressText, must, RateLimitedLog, registerLimit } from '@tidelog/core';
 import { schemaRegistryTopic } from '@tidelog/metadata';
 import type { RegistryRequest, RegistryResponse, SchemaRegistryApi, TopicStore } from '@tidelog/registry';
 import { clusterResource, type AuthorizationContext } from '@tidelog/security';
@@ -20,22 +20,21 @@ export class SchemaRegistryRole {
   readonly #parts: NodeParts;
   readonly #listeners: RunningBroker['listeners'];
   #loading: Promise<Loaded> | undefined;
+  #isFollowing = false;
   #isClosed = false;
 
   constructor(parts: NodeParts, { listeners }: RunningBroker) {
     this.#parts = parts;
     this.#listeners = listeners;
-    const { loader, logger, killSignal } = parts;
+    const { world, loader, logger, killSignal } = parts;
+    const log = new RateLimitedLog(world, logger);
     const onError = (err: unknown): void => {
-      if (!this.#isClosed) logger.error({ err }, 'cannot load the schema registry');
+      if (!this.#isClosed) log.write('error', 'load', { err }, 'cannot load the schema registry');
     };
     loader.addPublisher({
       name: 'schema-registry',
       onMetadata: ({ topics }) => {
-        if (this.#loading === undefined && !this.#isClosed && topics.get(schemaRegistryTopic) !== undefined)
-          this.#load()
-            .then(({ store }) => store.open())
-            .catch(onError);
+        if (!this.#isFollowing && topics.get(schemaRegistryTopic) !== undefined) this.#follow().catch(onError);
       },
     });
     parts.onStop(() => this.#close());
@@ -84,9 +83,23 @@ export class SchemaRegistryRole {
     return { status: 404, body: JSON.stringify({ message: 'not found, because the schema registry is empty' }) };
   }
 
+  /** Starts to read the topic. A request such as `GET /` loads the registry's code without doing so. */
+  async #follow(): Promise<void> {
+    const { store } = await this.#load();
+    if (this.#isFollowing) return;
+    this.#isFollowing = true;
+    store.open();
+    const help = 'Whether this broker has loaded the registry and follows its topic.';
+    this.#parts.metrics.gaugeOf({ name: 'tidelog_schema_registry_in_sync', help }, () => Number(store.isInSync));
+  }
+
+  /** After a failure, the next call retries. */
   #load(): Promise<Loaded> {
     if (this.#isClosed) return Promise.reject(new Error('the broker is shutting down'));
-    return (this.#loading ??= this.#create());
+    return (this.#loading ??= this.#create().catch((error: unknown) => {
+      this.#loading = undefined;
+      throw error;
+    }));
   }
 
   async #create(): Promise<Loaded> {
@@ -105,7 +118,6 @@ export class SchemaRegistryRole {
     });
     const api = new SchemaRegistryApi({ store, world, logger });
     const gauges = {
-      in_sync: ['Whether this broker has loaded the registry and follows its topic.', () => Number(store.isInSync)],
       subjects: ['Subjects in the schema registry.', () => api.stats().subjects],
       schemas: ['Schemas in the schema registry.', () => Object.values(api.stats().schemas).reduce((a, b) => a + b)],
     } as const;
@@ -124,7 +136,7 @@ export class SchemaRegistryRole {
 
   async #close(): Promise<void> {
     this.#isClosed = true;
-    const loaded = await this.#loading;
+    const loaded = await this.#loading?.catch(() => undefined);
     await Promise.all([loaded?.store.close(), loaded?.api.close()]);
   }
 }
