@@ -1,49 +1,70 @@
 /** Follows "Corrupt schema registry" in docs/troubleshooting.md, for an only replica without a backup. */
-import { must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/core';
 import { schemaRegistryTopic } from '@tidelog/metadata';
+import { ConditionalAppend } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';
 import { register, send } from '../testing/registry-requests.ts';
 
-// A corrupt replica keeps leading, and a truncated one goes offline.
+// A truncated replica goes offline, and the others keep leading.
 test.each([
   { fault: 'corrupt', lost: 'middle' },
   { fault: 'truncated', lost: 'last' },
-])('the repair of a $fault log keeps the other schemas and reuses no ID', async ({ fault, lost }) => {
-  const url = `http://127.0.0.1:${(await freePorts(1))[0]}`;
-  const withoutRegistry = { 'remote.storage.url': undefined };
-  const withRegistry = { ...withoutRegistry, 'schema.registry.listeners': url };
-  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 1, withRegistry);
-  await cluster.start();
-  const names = ['first', 'middle', 'last'];
-  for (const name of names) await register(url, name);
-  const replica = () => cluster.node().broker?.broker.replicas.get(schemaRegistryTopic, 0);
-  const { path } = must(replica()?.log);
-  await cluster.stop(1);
-  const disk = cluster.disk(1);
-  const segment = `${path}/00000000000000000000.log`;
-  const bytes = Buffer.from(disk.readFile(segment));
-  const at = bytes.indexOf(lost);
-  disk.replaceFile(segment, fault === 'corrupt' ? bytes.fill(0, at, at + 1) : bytes.subarray(0, at));
-  await cluster.start();
-  await eventually(() => cluster.lines.some((line) => JSON.stringify(line).includes('is corrupt'))).toBe(true);
-  await cluster.stop(1);
+  { fault: 'missing', lost: 'first' },
+  { fault: 'missing', lost: 'middle' },
+])(
+  'the repair of a log whose $lost batch is $fault keeps the other schemas and reuses no ID',
+  async ({ fault, lost }) => {
+    const url = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+    const withoutRegistry = { 'remote.storage.url': undefined };
+    const withRegistry = { ...withoutRegistry, 'schema.registry.listeners': url };
+    await using cluster = await BackedUpCluster.create(new MemoryBucket(), 1, withRegistry);
+    await cluster.start();
+    const names = ['first', 'middle', 'last'];
+    const replica = () => cluster.node().broker?.broker.replicas.get(schemaRegistryTopic, 0);
+    const segments = new Map<string, string>();
+    for (const name of names) {
+      if (fault === 'missing') replica()?.log?.tier.rollIfOld(-1);
+      segments.set(name, String(fault === 'missing' ? (replica()?.nextOffset ?? 0) : 0).padStart(20, '0'));
+      await register(url, name);
+    }
+    const { path } = must(replica()?.log);
+    await cluster.stop(1);
+    const disk = cluster.disk(1);
+    const segment = `${path}/${segments.get(lost)}.log`;
+    const bytes = Buffer.from(disk.readFile(segment));
+    const at = bytes.indexOf(lost);
+    if (fault === 'missing') disk.remove(segment);
+    else disk.replaceFile(segment, fault === 'corrupt' ? bytes.fill(0, at, at + 1) : bytes.subarray(0, at));
+    await cluster.start();
+    await eventually(() =>
+      cluster.lines.some((line) => JSON.stringify(line).match(/is corrupt|has lost the segment/)),
+    ).toBe(true);
+    if (fault === 'missing') {
+      // Without an append, the registry cannot confirm a 404. It would return 503 only after its write timeout.
+      await eventually(async () => (await send(url, 'GET /schemas/ids/3')).status).toBe(200);
+      const condition = { topicId: must(replica()).topicId, expectedOffset: 9, lastEpoch: -1, schemaIdFloor: 0 };
+      const request = { ...condition, timeoutMs: 1000, records: Chunks.of(Buffer.alloc(0)) };
+      expect((await cluster.send(ConditionalAppend, request)).errorMessage).toContain('has lost a segment');
+    }
+    await cluster.stop(1);
 
-  disk.rename(path, `${path}.corrupt-stray`);
-  cluster.settings = withoutRegistry;
-  await cluster.start();
-  await eventually(() => replica()?.role === 'leader' && replica()?.log !== undefined).toBe(true);
-  await cluster.stop(1);
-  await cluster.adopt(`${path}.corrupt-stray`, schemaRegistryTopic);
-  cluster.settings = withRegistry;
-  await cluster.start();
+    disk.rename(path, `${path}.corrupt-stray`);
+    cluster.settings = withoutRegistry;
+    await cluster.start();
+    await eventually(() => replica()?.role === 'leader' && replica()?.log !== undefined).toBe(true);
+    await cluster.stop(1);
+    await cluster.adopt(`${path}.corrupt-stray`, schemaRegistryTopic);
+    cluster.settings = withRegistry;
+    await cluster.start();
 
-  const kept = names.filter((name) => name !== lost);
-  expect((await send(url, 'GET /subjects')).body).toEqual(kept.map((name) => `${name}-value`).sort());
-  expect(await register(url, 'next')).toBeGreaterThan(10_000);
-  const id = names.indexOf(lost) + 1;
-  await send(url, `PUT /mode/${lost}-value`, { body: '{"mode":"IMPORT"}' });
-  expect(await register(url, lost, { id, version: 1 })).toBe(id);
-});
+    const kept = names.filter((name) => name !== lost);
+    expect((await send(url, 'GET /subjects')).body).toEqual(kept.map((name) => `${name}-value`).sort());
+    expect(await register(url, 'next')).toBeGreaterThan(10_000);
+    const id = names.indexOf(lost) + 1;
+    await send(url, `PUT /mode/${lost}-value`, { body: '{"mode":"IMPORT"}' });
+    expect(await register(url, lost, { id, version: 1 })).toBe(id);
+  },
+);
