@@ -20,7 +20,7 @@ export interface RegistryRequest {
   /** The principal's name, such as `User:alice`. */
   readonly principal: string;
   readonly permissions: Permissions;
-  /** Reports something as missing without the append that proves it. For callers that only display the response. */
+  /** Omits the append that proves that the state is current. For callers that only display the response. */
   readonly skipsConfirmation?: boolean;
 }
 

@@ -1,8 +1,9 @@
 import { SeededRandom, silentLogger, sleep } from '@tidelog/core';
 import { expect, test } from 'vitest';
+import type { SchemaWorker } from './formats/schema-thread.ts';
 import { RegistryLog } from './registry-log.ts';
 import { MemoryStore, MemoryTopic } from './testing/memory-store.ts';
-import { record, startRegistry, TestWorld, type TestRegistry } from './testing/test-registry.ts';
+import { inlineWorker, record, startRegistry, TestWorld, type TestRegistry } from './testing/test-registry.ts';
 
 const unavailable = { error_code: 50301, message: expect.any(String) };
 const lose = (): never => {
@@ -39,6 +40,40 @@ test('an isolated former leader does not claim that something is missing', async
   await sleep(stale.world, 1000);
   stale.faults.isIsolated = false;
   expect(await pending).toMatchObject(record('T'));
+});
+
+test('an isolated former leader returns no list or compatibility verdict, but serves the versions that it has', async () => {
+  const { call, faults, topic } = await withTwoVersions();
+  faults.isIsolated = true;
+  const current = startRegistry({ topic });
+  await current.call('POST /subjects/s/versions', record('R', { name: 'b', type: 'int', default: 0 }));
+  const [compatible, incompatible] = [record('R', 'b'), record('R', { name: 'b', type: 'string', default: '' })];
+  for (const body of [compatible, incompatible]) {
+    expect(await call('POST /compatibility/subjects/s/versions', body)).toEqual(unavailable);
+    expect(await call('POST /subjects/s/versions', body)).toEqual(unavailable);
+  }
+  expect(await call('GET /subjects/s/versions')).toEqual(unavailable);
+  expect(await call('GET /subjects/s/versions/2')).toMatchObject({ id: 2 });
+  expect(await call('POST /subjects/s/versions', record('R'))).toMatchObject({ id: 2 });
+  faults.isIsolated = false;
+  expect(await call('POST /compatibility/subjects/s/versions', incompatible)).toEqual({ is_compatible: false });
+  expect(await call('POST /subjects/s/versions', compatible)).toMatchObject({ version: 4 });
+});
+
+test('a version that is deleted during a check is not reported as lost', async () => {
+  let onCompare: (() => Promise<void>) | undefined;
+  const run: SchemaWorker['call'] = async (name, ...args) => {
+    if (name === 'compare') await onCompare?.();
+    return (await inlineWorker.call(name, ...args)) as never;
+  };
+  const { topic } = await withTwoVersions();
+  const { call } = startRegistry({ topic, worker: { ...inlineWorker, call: run } });
+  await call('PUT /config', { compatibility: 'BACKWARD_TRANSITIVE' });
+  onCompare = async () => {
+    for (const query of ['', '?permanent=true']) await call(`DELETE /subjects/s/versions/1${query}`);
+  };
+  const body = record('R', { name: 'b', type: 'int', default: 0 });
+  expect(await call('POST /compatibility/subjects/s/versions', body)).toEqual(unavailable);
 });
 
 test('requests for missing IDs share a confirmation, and confirmations are rate limited', async () => {

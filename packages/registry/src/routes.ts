@@ -1,7 +1,7 @@
 /** The routes of Confluent's Schema Registry REST API. A handler may run several times, so it has no side effects. */
 import type { Scheduler } from '@tidelog/core';
 import { schemaTypes, type ApiRequest } from './core/api-request.ts';
-import { configure, deleteSubject, deleteVersion, register, setMode } from './core/decisions.ts';
+import { configure, deleteSubject, deleteVersion, purgeDeleted, register, setMode } from './core/decisions.ts';
 import { excerpt } from './core/json.ts';
 import { maxResponseBytes } from './core/limits.ts';
 import { contractOf, findVersion, metadataProperties } from './core/queries.ts';
@@ -34,8 +34,11 @@ export interface Route {
   /** The operation that the principal needs on the subject in the path. */
   readonly operation: RegistryOperation;
   readonly handle: Handler;
-  /** A successful `immutable` response cannot be wrong, so it needs no sync and is available during an outage. */
-  readonly kind?: 'immutable' | 'list';
+  /**
+   * A successful `immutable` response cannot be wrong, so it needs no sync and is available during an outage. A `list`
+   * or a `verdict` claims that no further version exists, so it needs a confirmation.
+   */
+  readonly kind?: 'immutable' | 'list' | 'verdict';
 }
 
 /** In `path`, `:name` is a variable segment, and brackets enclose an optional part. */
@@ -61,6 +64,7 @@ const routes: readonly Route[] = [
   listing('GET /schemas/ids/:id/subjects', (context) => listUses(context, false)),
   listing('GET /schemas/ids/:id/versions', (context) => listUses(context, true)),
   listing('GET /schemas', listSchemas),
+  route('DELETE /schemas/deleted', purge, 'DELETE'),
   listing('GET /subjects', listSubjects),
   route('POST /subjects/:subject', lookUp),
   route('DELETE /subjects/:subject', removeSubject, 'DELETE'),
@@ -71,7 +75,7 @@ const routes: readonly Route[] = [
   route('DELETE /subjects/:subject/versions/:version', removeVersion, 'DELETE'),
   route('GET /subjects/:subject/versions/:version/schema', (context) => bareSchema(context, versionInPath(context))),
   listing('GET /subjects/:subject/versions/:version/referencedby', listReferrers),
-  route('POST /compatibility/subjects/:subject/versions[/:version]', checkCompatibility),
+  { ...route('POST /compatibility/subjects/:subject/versions[/:version]', checkCompatibility), kind: 'verdict' },
   route('GET /config[/:subject]', (context) => json(configOf(context))),
   route('PUT /config[/:subject]', putConfig, 'ALTER_CONFIGS'),
   route('DELETE /config[/:subject]', removeConfig, 'ALTER_CONFIGS'),
@@ -311,6 +315,11 @@ async function removeSubject({ request, state, scheduler }: Context): Promise<Re
 async function removeVersion({ request, state, scheduler }: Context): Promise<Reply> {
   const { subject, version } = request;
   const { result, changes } = await scheduler.run(deleteVersion(state, subject, version, request.flag('permanent')));
+  return json(result, changes);
+}
+
+async function purge({ state, scheduler }: Context): Promise<Reply> {
+  const { result, changes } = await scheduler.run(purgeDeleted(state));
   return json(result, changes);
 }
 

@@ -194,3 +194,26 @@ test('a write with slow comparisons releases the write queue at its deadline', a
   );
   expect(response).toMatchObject({ error_code: 50301 });
 });
+
+test('a purge frees the capacity of hard-deleted IDs, and none of them is assigned again', async () => {
+  const hashes = (id: number) => ({ fingerprint: String(id), normalizedFingerprint: String(id), guid: String(id) });
+  const deleted = range(10_001).map((n) => change(['schema', n + 2], hashes(n + 2)));
+  const versions = [1, 2].map((id) => change(['version', `s${id}`, 1], { id, deleted: true }));
+  const { call, api, topic } = await withRecords([schema(1), ...versions, ...deleted]);
+  expect(await call('DELETE /schemas/deleted', '', tenant('eve', '*'))).toMatchObject({ error_code: 40301 });
+  expect(await call('DELETE /schemas/deleted')).toEqual({ purged: 10_000, remaining: 1 });
+  expect(await call('DELETE /schemas/deleted')).toEqual({ purged: 1, remaining: 0 });
+  expect(api.stats().bytes).toBeLessThan(5000);
+
+  topic.compact();
+  const restarted = startRegistry({ topic });
+  expect(await restarted.call('GET /schemas/ids/1')).toMatchObject({ schema: '"int"' });
+  expect(await restarted.call('POST /subjects/t/versions', record('T'))).toMatchObject({ id: 10_004 });
+  await restarted.call('PUT /mode?force=true', { mode: 'IMPORT' });
+  const importAs = (id: number): Promise<unknown> =>
+    restarted.call('POST /subjects/s2/versions', { ...record('R'), id });
+  for (const id of [3, 10_003])
+    expect(await importAs(id)).toMatchObject({ message: expect.stringContaining('purged') });
+  // The schema with ID 2 is lost, so its import is a repair.
+  for (const id of [2, 10_005]) expect(await importAs(id)).toMatchObject({ id });
+});

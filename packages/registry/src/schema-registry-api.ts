@@ -103,13 +103,16 @@ export class SchemaRegistryApi {
       }
     }
     await this.#log.sync();
-    try {
-      return await this.#execute(route, context, ticket, writer);
-    } catch (error) {
-      if (!(error instanceof RegistryError && error.assertsAbsence) || raw.skipsConfirmation) throw error;
-      await this.#log.confirm();
-      return await this.#execute(route, context, ticket, writer);
+    if (raw.skipsConfirmation) return await this.#execute(route, context, ticket, writer);
+    if (route.kind !== 'list' && route.kind !== 'verdict') {
+      try {
+        return await this.#execute(route, context, ticket, writer);
+      } catch (error) {
+        if (!(error instanceof RegistryError && error.needsConfirmation)) throw error;
+      }
     }
+    await this.#log.confirm();
+    return await this.#execute(route, context, ticket, writer);
   }
 
   /** The first run is outside the write queue, so that the worker's jobs do not delay other writes. */

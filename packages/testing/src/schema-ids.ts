@@ -48,7 +48,7 @@ export class SchemaIds {
   #keep(records: Request['records']): void {
     for (const { key, value } of recordsOf(records)) {
       const id = Number(/^\["schema",(\d+)]$/.exec(String(key))?.[1] ?? -1);
-      if (id >= 0) this.#records.set(id, { key: String(key), value: String(value) });
+      if (id >= 0 && value !== null) this.#records.set(id, { key: String(key), value: String(value) });
       this.#highest = Math.max(this.#highest, id);
     }
   }

@@ -163,6 +163,8 @@ These differences are outside the recorded exchanges:
 - **An import validates its schema.** It accepts an Avro schema with an invalid default value or namespace, as older
   registries did. Clients can look up and use such a schema, but cannot add it as a new version.
 - **An import cannot give a hard-deleted ID to another schema.** Old records may still carry that ID.
+  \`DELETE /schemas/deleted\`, which [frees the capacity](schema-registry.md#freeing-capacity) of such IDs,
+  exists only in Tidelog.
 - **A schema cannot be deleted permanently while a soft-deleted schema refers to it**, because the soft-deleted
   schema can still be read by its ID.
 - **Subjects use the ACLs of topics**, and sizes have [limits](design/schema-registry.md#limits).`;

@@ -1,7 +1,7 @@
 /** Decides what a write changes. Changes are ordered so that every prefix of them leaves a consistent state. */
 import type { RegistryRecord } from '../registry-store.ts';
 import { maxBatchBytes, maxInt32, maxPrincipalBytes, maxRegistryBytes } from './limits.ts';
-import { maxVersionsPerSubject, recordBytes } from './limits.ts';
+import { maxPurgedIds, maxVersionsPerSubject, recordBytes } from './limits.ts';
 import { findVersion, requireVersion, requireVersions } from './queries.ts';
 import { change, encodeKey, encodeRecord, globalScope } from './records.ts';
 import type { Change, Config, LiveSchema, Mode, Version } from './records.ts';
@@ -75,6 +75,10 @@ function checkImport(state: RegistryState, id: number, { subject, schema, guid }
   const bound = state.schema(id);
   if (bound !== undefined && bound.fingerprint !== schema.fingerprint) {
     fail('NOT_PERMITTED', `ID ${id} belongs to a different schema, and an ID is never reassigned`);
+  }
+  // A version that still uses the ID shows that the schema was lost, not purged.
+  if (bound === undefined && id <= state.highestPurgedId && state.usesOf(id).size === 0) {
+    fail('NOT_PERMITTED', `ID ${id} may belong to a purged schema; only IDs above ${state.highestPurgedId} are free`);
   }
   if (bound !== undefined && guid !== undefined && guid !== bound.guid) {
     fail('NOT_PERMITTED', `ID ${id} has GUID ${bound.guid}, but the request has ${guid}`);
@@ -186,6 +190,20 @@ function* deleteVersions(
   return changes;
 }
 
+/** Removes the records of hard-deleted IDs. An import can no longer be checked against them, so it must avoid them. */
+export function* purgeDeleted(state: RegistryState): Task<Decision<{ purged: number; remaining: number }>> {
+  checkWritable(state, globalScope);
+  const ids: number[] = [];
+  for (const [id, { content }] of state.schemas()) {
+    if (content === undefined) ids.push(id);
+    yield;
+  }
+  const purged = ids.splice(0, maxPurgedIds);
+  const changes = purged.map((id) => change(['schema', id], undefined));
+  if (purged.length > 0) changes.unshift(change(['purged'], Math.max(state.highestPurgedId, ...purged)));
+  return { result: { purged: purged.length, remaining: ids.length }, changes };
+}
+
 /** Merges settings into a subject's configuration, or removes the configuration. */
 export function configure(state: RegistryState, subject: string, settings: Config | undefined): Change[] {
   checkWritable(state, subject);
@@ -238,7 +256,8 @@ export function* encodeBatch(state: RegistryState, changes: readonly Change[], w
   }
   const check = (user: string, used: number, added: number, limit: number): void => {
     if (isDeleting || added <= 0 || used + added <= limit) return;
-    fail('NOT_PERMITTED', `${user} would use ${used + added} bytes; the limit is ${limit}. Delete schemas permanently`);
+    const fix = 'Delete schemas permanently, or purge deleted ones (docs/schema-registry.md#freeing-capacity)';
+    fail('NOT_PERMITTED', `${user} would use ${used + added} bytes; the limit is ${limit}. ${fix}`);
   };
   check('the registry', state.bytes(), growth, maxRegistryBytes);
   if (hasQuota) check(principal, state.bytes(principal), ownGrowth, maxPrincipalBytes);

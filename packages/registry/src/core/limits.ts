@@ -20,6 +20,8 @@ export const maxRegistryBytes = 64 * mebibyte;
 /** The share of {@link maxRegistryBytes} for each principal that lacks ALTER on the cluster. */
 export const maxPrincipalBytes = 16 * mebibyte;
 export const maxBatchBytes = 8 * mebibyte;
+/** The IDs that one request purges. Their tombstones fit into {@link maxBatchBytes}. */
+export const maxPurgedIds = 10_000;
 
 /** Returns the size of a record, including an estimate for its objects and index entries in memory. */
 export function recordBytes(key: string, value: string | null): number {

@@ -23,10 +23,13 @@ export function requireVersion(
   return fail('VERSION_NOT_FOUND', `Version ${number} not found in subject '${subject}'.`);
 }
 
-/** Returns the schema of a version or a reference. It is missing only if the topic has lost a record. */
+/** Returns the schema of a version or a reference. It is missing only after a concurrent deletion or a lost record. */
 export function schemaOf(state: RegistryState, { id, subject, version }: Omit<Version, 'deleted'>): LiveSchema {
   const schema = state.schema(id);
   if (schema?.content !== undefined) return schema as LiveSchema;
+  if (schema !== undefined && state.version(subject, version, true)?.id !== id) {
+    fail('UNAVAILABLE', `version ${version} of subject '${subject}' was deleted during the request; retry`);
+  }
   return fail('INTERNAL', `schema ${id} of subject '${subject}', version ${version}, is lost; import it again`);
 }
 

@@ -24,7 +24,7 @@ export interface SchemaContent {
   readonly contract?: string | undefined;
 }
 
-/** A schema's record is never removed. Hard deletion removes only the content, so that the ID stays bound. */
+/** Hard deletion removes only the content, so that the ID stays bound. Only a purge removes the record. */
 export interface Schema {
   /** The SHA-256 hash of the content. */
   readonly fingerprint: string;
@@ -84,13 +84,15 @@ export interface Values {
   config: Config;
   mode: Mode;
   commit: Commit;
+  /** The highest ID whose record was purged. */
+  purged: number;
 }
 
 export type Key =
   | readonly [kind: 'schema', id: number]
   | readonly [kind: 'version', subject: string, version: number]
   | readonly [kind: 'config' | 'mode', subject: string]
-  | readonly [kind: 'commit'];
+  | readonly [kind: 'commit' | 'purged'];
 
 /** The new value of a key, or undefined to remove the key. */
 export interface Change {

@@ -44,9 +44,10 @@ export class RegistryError extends Error {
     this.status = Number(String(this.code).slice(0, 3));
   }
 
-  /** True if the error claims that something does not exist, which stale state cannot prove. */
-  get assertsAbsence(): boolean {
-    return this.kind === 'REFERENCE_NOT_FOUND' || (this.status === 404 && this.kind !== 'UNKNOWN_PATH');
+  /** True if the error claims that something is missing or incompatible, which stale state cannot prove. */
+  get needsConfirmation(): boolean {
+    if (this.status === 404) return this.kind !== 'UNKNOWN_PATH';
+    return this.kind === 'REFERENCE_NOT_FOUND' || this.kind === 'INCOMPATIBLE_SCHEMA';
   }
 }
 

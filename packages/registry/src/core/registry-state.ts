@@ -47,6 +47,7 @@ export class RegistryState {
   readonly #schemaCounts: Record<SchemaType, number> = { AVRO: 0, JSON: 0, PROTOBUF: 0 };
   #bytes = 0;
   #highestId = 0;
+  #highestPurgedId = 0;
   #lastCommit: Commit | undefined;
 
   /** Applies a record. Kinds that a later release may add are ignored. */
@@ -73,6 +74,10 @@ export class RegistryState {
     return this.#highestId;
   }
 
+  get highestPurgedId(): number {
+    return this.#highestPurgedId;
+  }
+
   get lastCommit(): Commit | undefined {
     return this.#lastCommit;
   }
@@ -97,6 +102,11 @@ export class RegistryState {
 
   schema(id: number): Schema | undefined {
     return this.#schemas.get(id);
+  }
+
+  /** Returns every ID with its schema, including hard-deleted ones, in no particular order. */
+  schemas(): Iterable<[number, Schema]> {
+    return this.#schemas.entries();
   }
 
   /** Returns the IDs that have this content, in ascending order. Only an import can create more than one. */
@@ -158,6 +168,7 @@ export class RegistryState {
     if (key[0] === 'schema') this.#indexSchema(key[1], data as Schema, isPresent);
     else if (key[0] === 'config') update(this.#configs, key[1], data as Config, isPresent);
     else if (key[0] === 'mode') update(this.#modes, key[1], data as Mode, isPresent);
+    else if (key[0] === 'purged') this.#highestPurgedId = isPresent ? (data as number) : 0;
   }
 
   #indexSchema(id: number, schema: Schema, isPresent: boolean): void {
