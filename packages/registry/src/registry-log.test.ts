@@ -42,7 +42,7 @@ test('an isolated former leader does not claim that something is missing', async
   expect(await pending).toMatchObject(record('T'));
 });
 
-test('an isolated former leader returns no list or compatibility verdict, but serves the versions that it has', async () => {
+test('an isolated former leader returns no list or compatibility verdict, but serves known versions', async () => {
   const { call, faults, topic } = await withTwoVersions();
   faults.isIsolated = true;
   const current = startRegistry({ topic });
@@ -61,15 +61,14 @@ test('an isolated former leader returns no list or compatibility verdict, but se
 });
 
 test('a version that is deleted during a check is not reported as lost', async () => {
-  let onCompare: (() => Promise<void>) | undefined;
   const run: SchemaWorker['call'] = async (name, ...args) => {
-    if (name === 'compare') await onCompare?.();
+    if (name === 'compare') await deleteFirst();
     return (await inlineWorker.call(name, ...args)) as never;
   };
   const { topic } = await withTwoVersions();
   const { call } = startRegistry({ topic, worker: { ...inlineWorker, call: run } });
   await call('PUT /config', { compatibility: 'BACKWARD_TRANSITIVE' });
-  onCompare = async () => {
+  const deleteFirst = async (): Promise<void> => {
     for (const query of ['', '?permanent=true']) await call(`DELETE /subjects/s/versions/1${query}`);
   };
   const body = record('R', { name: 'b', type: 'int', default: 0 });

@@ -25,7 +25,10 @@ test('an isolated former leader serves known IDs, and never returns 404 for an I
   cluster.partition([1], [2, 3]);
   const unknown = await register(connected, 'unknown');
   expect((await fetch(`${isolated}/schemas/ids/${known}`)).status).toBe(200);
-  expect((await fetch(`${isolated}/schemas/ids/${unknown}`)).status).toBe(503);
+  const responses = await Promise.all(
+    [`schemas/ids/${unknown}`, 'subjects'].map((path) => fetch(`${isolated}/${path}`)),
+  );
+  expect(responses.map(({ status }) => status)).toEqual([503, 503]);
   cluster.heal();
   expect((await retrying(`${isolated}/schemas/ids/${unknown}`)).status).toBe(200);
 });
