@@ -35,6 +35,24 @@ test('an asynchronous check that rejects is a temporary failure, and leaves no r
   expect(calls).toBe(1);
 });
 
+test.each<[string, unknown]>([
+  ['is absent', undefined],
+  ['throws', () => expect.unreachable()],
+  ['returns nothing', () => undefined],
+  ['returns its value under another name', () => ({ output: 1, issues: [] })],
+  ['resolves to another shape', () => Promise.resolve({ ok: true })],
+])("a Zod schema still validates if Zod's internal function %s", async (_, run) => {
+  const schema = z.number();
+  const changed = {
+    '~standard': schema['~standard'],
+    safeParseAsync: (value: unknown) => schema.safeParseAsync(value),
+  };
+  const serde = json(Object.assign(changed, { _zod: { version: schema._zod.version, run } }));
+  const read = async (text: string) => await serde.deserialize(Buffer.from(text), context);
+  expect(await read('1')).toBe(1);
+  await expect(read('"1"')).rejects.toThrow('does not match the schema');
+});
+
 test('a validator may return the promises of another realm', async () => {
   const foreign = runInNewContext('Promise') as PromiseConstructor;
   const validate = () => foreign.resolve({ issues: [{ message: 'too small' }] });

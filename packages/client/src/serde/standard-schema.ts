@@ -24,15 +24,10 @@ export function isStandardSchema<T>(value: StandardSchema<T, unknown> | object):
   return '~standard' in value;
 }
 
-/** The members that every Zod 4 schema has. */
+/** The members of a Zod 4 schema. `_zod` is internal, so its result has no trusted type. */
 interface ZodSchema<T> {
-  readonly _zod: { run(input: ZodPayload<unknown>, context: object): ZodPayload<T> | Promise<ZodPayload<T>> };
+  readonly _zod: { readonly version?: { readonly major?: number }; run(input: object, context: object): unknown };
   safeParseAsync(value: unknown): Promise<{ readonly data?: T; readonly error?: { readonly issues: Issue[] } }>;
-}
-
-interface ZodPayload<T> {
-  readonly value: T;
-  readonly issues: readonly unknown[];
 }
 
 type Validate<T> = (value: unknown) => T | Promise<T>;
@@ -48,16 +43,19 @@ export function validatorOf<T>(schema: StandardSchema<T, unknown>): Validate<T> 
     });
   };
   const zod = schema as Partial<ZodSchema<T>>;
-  const isZod = typeof zod._zod?.run === 'function' && zod.safeParseAsync !== undefined;
+  const isZod = zod._zod?.version?.major === 4 && zod.safeParseAsync !== undefined;
   return isZod ? zodValidator(zod as ZodSchema<T>, validate) : validate;
 }
 
 /**
  * Zod's `validate` first tries a run that must be synchronous, and abandons the promise of an asynchronous check. If
  * that promise rejects, the process ends. A run without that constraint keeps the promise, and is still synchronous if
- * no check returns one. Its issues have no messages yet, so a value that fails is validated again.
+ * no check returns one. No public function of Zod does both. Only a success of that internal run is used: after any
+ * other result, a public function decides.
  */
 function zodValidator<T>(schema: ZodSchema<T>, validate: Validate<T>): Validate<T> {
+  const isSuccess = (run: unknown): run is { readonly value: T } =>
+    (run as { readonly issues?: unknown[] } | undefined)?.issues?.length === 0 && 'value' in (run as object);
   return (value) => {
     let run;
     try {
@@ -65,9 +63,9 @@ function zodValidator<T>(schema: ZodSchema<T>, validate: Validate<T>): Validate<
     } catch {
       return validate(value);
     }
-    if (!(run instanceof Promise)) return run.issues.length === 0 ? run.value : validate(value);
-    return run.then(async ({ value: output, issues }) => {
-      if (issues.length === 0) return output;
+    if (!(run instanceof Promise)) return isSuccess(run) ? run.value : validate(value);
+    return run.then(async (result: unknown) => {
+      if (isSuccess(result)) return result.value;
       const { data, error } = await schema.safeParseAsync(value);
       return outputOf(error ?? { value: data as T });
     });
