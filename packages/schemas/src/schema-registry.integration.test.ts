@@ -246,6 +246,20 @@ describe('serdes', () => {
     await expect(decode(registry.protobuf(RefundSchema), bytes)).rejects.toThrow('shop.Refund, got shop.Payment.Card');
   });
 
+  test('the registry and the serdes both use the first reference with a name', async () => {
+    const amount = { name: 'amount', type: 'int' };
+    await registry.register('cost', recordOf('Cost', amount));
+    await registry.register('cost', recordOf('Cost', amount, { name: 'tax', type: 'int', default: 0 }));
+    const cost = (version: number) => ({ name: 'Cost', subject: 'cost', version });
+    await registry.register('line', { ...recordOf('Line', { name: 'cost', type: 'Cost' }), references: [cost(2)] });
+    const references = [cost(1), { name: 'Line', subject: 'line', version: 1 }];
+    const bill = recordOf('Bill', { name: 'total', type: 'Cost' });
+    const bytes = await encode(registry.avro(bill.schema, { references }), 'bills', { total: { amount: 1 } });
+    const url = `${cluster.schemaRegistryUrl}/schemas/ids/${bytes.readInt32BE(1)}?format=resolved`;
+    const resolved = (await (await fetch(url)).json()) as Schema;
+    expect(await decode(registry.avro(resolved.schema), bytes)).toEqual({ total: { amount: 1 } });
+  });
+
   test('an Avro reader resolves an older schema with references', async () => {
     await registry.register('address', recordOf('geo.Address', { name: 'zip', type: 'long' }));
     const references = [{ name: 'geo.Address', subject: 'address', version: 1 }];

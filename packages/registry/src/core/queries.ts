@@ -61,9 +61,9 @@ export function sourceOf(
   const references: { name: string; text: string }[] = [];
   const visit = (reference: ResolvedReference): void => {
     authorize(reference.subject);
-    const key = `${reference.id} ${reference.name}`;
-    if (visited.has(key)) return;
-    if (visited.add(key).size > maxReferences) {
+    // As in Confluent's registry and in the serdes, the first reference with a name applies.
+    if (visited.has(reference.name)) return;
+    if (visited.add(reference.name).size > maxReferences) {
       fail('INVALID_SCHEMA', `the schema has more than ${maxReferences} direct and indirect references`);
     }
     const target = schemaOf(state, reference).content;
