@@ -1,5 +1,6 @@
 /** JSON in which 64-bit integers keep their value. */
 import { inspect } from 'node:util';
+import { isOpaque } from './opaque.ts';
 
 /** Source text access, which TypeScript's library does not declare yet. */
 const json = JSON as unknown as {
@@ -29,8 +30,7 @@ export function stringifyExactJson(root: unknown): string {
     // The holder has the value from before `toJSON`, which some applications define for bigints.
     const original = this[key];
     if (typeof original === 'bigint') return json.rawJSON(String(original));
-    const isCollection = typeof value === 'object' && value !== null && Symbol.iterator in value;
-    if (typeof value === 'number' ? !Number.isFinite(value) : isCollection && !Array.isArray(value))
+    if (typeof value === 'number' ? !Number.isFinite(value) : typeof value === 'object' && value && isOpaque(value))
       throw new TypeError(`Invalid ${key || 'value'}: JSON cannot represent ${inspect(value, { depth: -1 })}`);
     return Object.is(value, -0) ? json.rawJSON('-0') : value;
   });

@@ -1,4 +1,5 @@
 /** Checks a value against an Avro type and encodes it. Fills in defaults and selects union branches. */
+import { isOpaque } from '../opaque.ts';
 import { encodeFloat, encodeInt, encodeLong, withLength } from './avro-binary.ts';
 import { excerpt, isWrapped, kindOfValue, type AvroField, type AvroType, type Representation } from './avro-types.ts';
 
@@ -29,9 +30,7 @@ function write(chunks: Chunks, type: AvroType, value: unknown, source: Source, p
     const leaf = source === 'value' ? fromValue(type, value) : fromJson(type, value);
     return void chunks.push(...(encodeLeaf(type, leaf) ?? mismatch(type, value, source, path)));
   }
-  // A Map or a Set has no properties, so it would be written as empty.
-  if (kindOfValue(value) !== type.kind || (type.kind === 'object' && Symbol.iterator in (value as object)))
-    mismatch(type, value, source, path);
+  if (kindOfValue(value) !== type.kind || isOpaque(value as object)) mismatch(type, value, source, path);
   const given = value as Record<string, unknown>;
   if (type.typeName === 'record') return writeRecord(chunks, type, given, source, path);
   const keys = Array.isArray(value) ? [...value.keys()] : Object.keys(given);
@@ -48,14 +47,15 @@ function writeRecord(chunks: Chunks, type: AvroType, given: Record<string, unkno
   for (const field of type.fields) {
     const { name } = field;
     const own = name in Object.prototype && !Object.hasOwn(given, name) ? undefined : given[name];
-    if (Object.hasOwn(given, name)) used++;
+    if (Object.prototype.propertyIsEnumerable.call(given, name)) used++;
     const isDefault = own === undefined && field.default !== undefined;
     write(chunks, field.type, isDefault ? field.default : own, isDefault ? 'default' : source, `${path}.${name}`);
   }
-  if (source === 'default' || Object.keys(given).length === used) return;
+  const keys = Object.keys(given);
+  if (source === 'default' || keys.length === used) return;
   // A misspelled field would otherwise be dropped, and get its default.
   const names = new Set(type.fields.map(({ name }) => name));
-  const unknown = Object.keys(given).find((key) => !names.has(key) && given[key] !== undefined);
+  const unknown = keys.find((key) => !names.has(key) && given[key] !== undefined && typeof given[key] !== 'function');
   if (unknown !== undefined) throw new TypeError(`Invalid ${path}: ${type.branchName} has no field ${unknown}`);
 }
 

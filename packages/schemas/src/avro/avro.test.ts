@@ -108,8 +108,21 @@ test.each([
   [{ type: 'map', values: 'int' }, new Set([1])],
   [record({ name: 'a', type: 'int', default: 0 }), new Map([['a', 1]])],
   [record({ name: 'amount', type: 'int', default: 0 }), { amuont: 1 }],
+  [record({ name: 'message', type: 'string' }), Object.assign(new Error('not enumerable'), { code: 1 })],
+  [record({ name: 'a', type: 'int', default: 0 }), Promise.resolve({ a: 1 })],
 ])('a value that would change is rejected: %#', (schema, value) => {
   expect(() => encode(schema, value)).toThrow('Invalid');
+});
+
+test('a record may be a class instance with getters, bound methods and undefined properties', () => {
+  class Order {
+    readonly note = undefined;
+    readonly describe = () => 'an order';
+    get id(): number {
+      return 1;
+    }
+  }
+  expect(resolve(record({ name: 'id', type: 'int' }), new Order())).toEqual({ id: 1 });
 });
 
 test.each([

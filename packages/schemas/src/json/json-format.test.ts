@@ -84,6 +84,9 @@ test.each([
   await expect(decode(Buffer.from(text))).rejects.toThrow(InvalidRecordError);
 });
 
-test.each([NaN, Infinity, new Map([['a', 1]]), new Set([1])])('%s is not written as null or empty', async (value) => {
-  await expect(roundTrip(z.object({ data: z.unknown() }), { data: value })).rejects.toThrow('Invalid data');
-});
+test.each([NaN, Infinity, new Map([['a', 1]]), new Set([1]), Promise.resolve(1), new ArrayBuffer(1)])(
+  '%s is not written as null or empty',
+  async (value) => {
+    await expect(roundTrip(z.object({ data: z.unknown() }), { data: value })).rejects.toThrow('Invalid data');
+  },
+);

@@ -7,7 +7,7 @@ import type { NamedSchema } from '../registry-client.ts';
 import { parseDescriptor } from './descriptors.ts';
 import { link, wellKnownFiles } from './link.ts';
 import { encodeIndexes, indexesByName, selectName, splitPayload } from './message-indexes.ts';
-import { checkWireTypes } from './wire-types.ts';
+import { checkWireTypes, messageOfUrl } from './wire-types.ts';
 
 export { ScalarType } from '@bufbuild/protobuf';
 
@@ -41,14 +41,14 @@ export function protobufCodec(schema: string, imports: readonly NamedSchema[], m
     const [candidates, bytes] = splitPayload(root, payload);
     const typeName = selectName(candidates, message && name);
     const type = registry.getMessage(typeName) as DescMessage;
-    const unknown = checkWireTypes(type, bytes, budget);
-    const value = fromBinary(type, bytes);
     const options = { useProtoFieldName, alwaysEmitImplicit: true };
-    let json: unknown;
+    let unknown, json: unknown;
     try {
-      json = toJson(type, value, { ...options, registry });
+      unknown = checkWireTypes(type, bytes, budget, registry);
+      json = toJson(type, fromBinary(type, bytes), { ...options, registry });
     } catch {
-      // The record is valid, but ProtoJSON has no form for one of its well-known values, such as an unknown Any.
+      // The record may be valid although ProtoJSON has no form for a well-known value, such as an unreadable Any.
+      unknown = checkWireTypes(type, bytes, budget);
       const encoded = (withoutWellKnown ??= link(parseFiles(), [])).getMessage(typeName) as DescMessage;
       json = toJson(encoded, fromBinary(encoded, bytes), options);
     }
@@ -89,7 +89,7 @@ function convertLeaves(registry: FileRegistry, root: DescMessage, json: unknown,
       return convert(value, isFreeForm ? undefined : (declared?.fields[0] ?? field)?.scalar);
     if (value === null) return null;
     const isAny = declared?.typeName === 'google.protobuf.Any';
-    const type = isAny ? registry.getMessage(String(Reflect.get(value, '@type')).replace(/.*\//, '')) : declared;
+    const type = isAny ? messageOfUrl(registry, String(Reflect.get(value, '@type'))) : declared;
     return mapValues(value, (item, key) => {
       if (isAny && key === 'value' && type?.typeName.startsWith('google.protobuf.')) return visit(item, type);
       const inner = isFreeForm

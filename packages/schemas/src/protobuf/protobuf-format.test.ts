@@ -1,9 +1,14 @@
 import { create, createFileRegistry, toBinary, type DescMessage, type MessageInitShape } from '@bufbuild/protobuf';
-import { FieldDescriptorProto_Type, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
+import {
+  FieldDescriptorProto_Label,
+  FieldDescriptorProto_Type,
+  FileDescriptorProtoSchema,
+} from '@bufbuild/protobuf/wkt';
 import { describe, expect, test } from 'vitest';
 import { RegistryClient } from '../registry-client.ts';
 import { file_payment, PaymentSchema, RefundSchema } from '../testdata/payment_pb.ts';
 import type { ProtobufSchema } from './inference.ts';
+import { link, wellKnownFiles } from './link.ts';
 import { splitPayload } from './message-indexes.ts';
 import { protobufCodec } from './protobuf-codec.ts';
 import { protobufFormat } from './protobuf-format.ts';
@@ -93,9 +98,54 @@ test.each([
   [{ method: { case: 'coupon', value: 'a' } }, 'method.case'],
   [{ amount: { cents: 1n } }, 'amount.cents'],
   [{ amount: create(RefundSchema) }, 'amount'],
+  [{ ...create(PaymentSchema), voucher: 'a' }, 'voucher'],
+  [{ ...create(PaymentSchema), method: { case: 'coupon', value: 'a' } }, 'method.case'],
 ])('a property that the message lacks is not dropped: %#', (value, path) => {
   const format = protobufFormat(new RegistryClient('http://unused'), PaymentSchema, {});
   expect(() => format.encode(value)).toThrow(`Invalid Payment.${path}`);
+});
+
+describe('the values of a message', () => {
+  const { BOOL, BYTES, DOUBLE, INT64 } = FieldDescriptorProto_Type;
+  const label = FieldDescriptorProto_Label.REPEATED;
+  const field = [
+    { name: 'text', type: STRING },
+    { name: 'flag', type: BOOL },
+    { name: 'data', type: BYTES },
+    { name: 'id', type: INT64 },
+    { name: 'tags', type: STRING, label },
+    { name: 'weights', type: DOUBLE, label },
+    { name: 'child', typeName: '.A' },
+    { name: 'struct', typeName: '.google.protobuf.Struct' },
+    { name: 'maybe', typeName: '.google.protobuf.BoolValue' },
+  ].map((one, index) => ({ ...one, number: index + 1 }));
+  const dependency = ['google/protobuf/struct.proto', 'google/protobuf/wrappers.proto'];
+  const file = create(FileDescriptorProtoSchema, { syntax: 'proto3', dependency, messageType: [{ name: 'A', field }] });
+  const type = link([file], wellKnownFiles()).getMessage('A') as DescMessage;
+  const format = protobufFormat(new RegistryClient('http://unused'), type, {});
+
+  test.each<[unknown]>([
+    [Promise.resolve({ text: 'a' })],
+    [Buffer.from('encoded')],
+    [{ child: Buffer.from('encoded') }],
+    [{ text: {} }],
+    [{ flag: 'false' }],
+    [Object.create({ flag: 'false' })],
+    [{ data: new ArrayBuffer(1) }],
+    [{ tags: 'abc' }],
+    [{ tags: [undefined] }],
+    [{ weights: ['heavy'] }],
+    [{ struct: { ids: [1n] } }],
+    [{ maybe: { value: false } }],
+  ])('are not coerced: %o', (value) => expect(() => format.encode(value)).toThrow('Invalid A'));
+
+  test.each<[object]>([
+    [{ text: undefined, child: null, other: undefined, describe: () => 'bound' }],
+    [{ id: '1', data: [1], weights: Float64Array.of(0.5), maybe: false, struct: { a: [1, { b: null }] } }],
+    [{ ...create(type), text: 'a', $unknown: [{ no: 20, wireType: 0, data: Uint8Array.of(1) }] }],
+  ])('may have any form that protobuf-es writes without loss: %#', (value) => {
+    expect(format.encode(value)).toEqual(Buffer.of(0, ...toBinary(type, create(type, value as never))));
+  });
 });
 
 /** Returns the typed decoder for records whose writer's schema the registry returns as `schema`. */
@@ -167,4 +217,18 @@ test('JSON text shows the fields that the schema lacks, and such text is not wri
   const text = codec.decode(Buffer.of(0, 10, 3, 18, 1, 255, 72, 1, 72, 2));
   expect(JSON.parse(text)).toEqual({ child: {}, 'child.2': '/w==', 9: [1, 2] });
   expect(() => codec.encode(text)).toThrow('unknown');
+});
+
+test('JSON text neither drops nor misreads the fields inside an Any', () => {
+  const field = [
+    { name: 'any', number: 1, type: MESSAGE, typeName: '.google.protobuf.Any' },
+    { name: 'n', number: 2, type: INT32 },
+  ];
+  const file = { syntax: 'proto3', dependency: ['google/protobuf/any.proto'], messageType: [{ name: 'A', field }] };
+  const codec = protobufCodec(serialize(file), [], undefined);
+  const anyOf = (...value: number[]) => Buffer.of(10, 2, ...Buffer.from('/A'), 18, value.length, ...value);
+  const read = (any: Buffer) => codec.read(Buffer.of(0, 10, any.length, ...any));
+  expect(read(anyOf(72, 7))).toEqual({ any: { '@type': '/A', n: 0 }, n: 0, 'any.9': 7n });
+  const otherWireType = anyOf(18, 2, 16, 9);
+  expect(read(otherWireType)).toEqual({ any: otherWireType.toString('base64'), n: 0 });
 });

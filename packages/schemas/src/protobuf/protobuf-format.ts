@@ -4,6 +4,7 @@ import { FileDescriptorProtoSchema, type DescriptorProto, type FileDescriptorPro
 import type { RegistryClient } from '../registry-client.ts';
 import type { Schema, SchemaReference } from '../resources.ts';
 import type { Format, SerdeOptions } from '../typed-serde.ts';
+import { checkMessage } from './check-message.ts';
 import { outlineOf, parseDescriptor } from './descriptors.ts';
 import type { ProtobufSchema } from './inference.ts';
 import { encodeIndexes, indexesByName, isMapEntry, selectName, splitPayload } from './message-indexes.ts';
@@ -36,11 +37,8 @@ export function protobufFormat(
     schemaType: 'PROTOBUF',
     content: () => schemaOf(type.file, new Map(options.references?.map((one) => [one.name, one]))),
     encode(value) {
-      if (typeof value !== 'object' || value === null)
-        throw new TypeError(`Invalid value: expected a message of type ${type.typeName}, got ${String(value)}`);
-      const message = create(type, value as never);
-      checkKept(value, message, type.name);
-      const payload = Buffer.concat([indexes, toBinary(type, message)]);
+      checkMessage(type, value, type.name);
+      const payload = Buffer.concat([indexes, toBinary(type, create(type, value as never))]);
       // The producer rejects a record that a consumer would reject.
       if (type.parent !== undefined) selectName(splitPayload(ownFile, payload)[0], assumed);
       return payload;
@@ -73,26 +71,6 @@ export function protobufFormat(
     const schema = Buffer.from(toBinary(FileDescriptorProtoSchema, descriptorOf(file))).toString('base64');
     return { schemaType: 'PROTOBUF', schema, references };
   }
-}
-
-/**
- * Throws unless the message that protobuf-es has created keeps everything that was given. protobuf-es copies only the
- * properties that it knows, so it would drop a field with another name, and write a Date as 1970 and a Map as empty.
- */
-function checkKept(given: unknown, kept: unknown, path: string): void {
-  if (given === undefined || given === null) return;
-  if (kept === undefined)
-    throw new TypeError(`Invalid ${path}: no such field. Field names are camelCase, and a oneof is { case, value }`);
-  if (typeof given !== 'object' || ArrayBuffer.isView(given) || ArrayBuffer.isView(kept)) return;
-  const tag = Object.prototype.toString.call(given).slice('[object '.length, -1);
-  if (tag === 'Date' || tag === 'Map' || tag === 'Set') {
-    const fix = tag === 'Date' ? '. Convert it with timestampFromDate' : '';
-    throw new TypeError(`Invalid ${path}: expected a message, a plain object or an array, got a ${tag}${fix}`);
-  }
-  const [from, to] = [given, kept] as [{ $typeName?: string }, { $typeName?: string }];
-  if (from.$typeName !== undefined && from.$typeName !== to.$typeName)
-    throw new TypeError(`Invalid ${path}: expected a message of type ${to.$typeName}, got ${from.$typeName}`);
-  for (const [key, value] of Object.entries(from)) checkKept(value, Reflect.get(to, key), `${path}.${key}`);
 }
 
 /** Moves map entries behind the declared messages. Only then do the descriptor and its text have the same indexes. */

@@ -1,7 +1,11 @@
 /** Checks the wire types of a payload. protobuf-es ignores them, so it would misread a field of another type. */
-import { ScalarType, type DescField, type DescMessage } from '@bufbuild/protobuf';
+import { fromBinary, ScalarType, type DescField, type DescMessage, type Registry } from '@bufbuild/protobuf';
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
-import { FeatureSet_FieldPresence as Presence, FieldDescriptorProto_Type as Type } from '@bufbuild/protobuf/wkt';
+import {
+  AnySchema,
+  FeatureSet_FieldPresence as Presence,
+  FieldDescriptorProto_Type as Type,
+} from '@bufbuild/protobuf/wkt';
 
 const fieldTypes: Partial<Record<WireType, readonly Type[]>> = {
   [WireType.Varint]: [Type.INT32, Type.INT64, Type.UINT32, Type.UINT64, Type.SINT32, Type.SINT64, Type.BOOL, Type.ENUM],
@@ -19,8 +23,9 @@ export function hasWireType(type: Type, isRepeated: boolean, wireType: WireType)
 /** A message or a map entry. */
 interface Layout {
   readonly fields: Map<number, Field>;
-  /** The number of fields that have a value even if the payload omits them. */
+  /** The number of fields and oneofs that have a value even if the payload omits them. */
   readonly implicit: number;
+  readonly isAny?: boolean;
 }
 
 interface Field {
@@ -28,6 +33,8 @@ interface Field {
   readonly type: Type;
   readonly isRepeated?: boolean;
   readonly nested?: Layout | undefined;
+  /** The numbers of a closed enum. protobuf-es treats any other number as an unknown field. */
+  readonly numbers?: ReadonlySet<number>;
 }
 
 const layouts = new WeakMap<DescMessage, Layout>();
@@ -35,8 +42,9 @@ const layouts = new WeakMap<DescMessage, Layout>();
 function layoutOf(message: DescMessage): Layout {
   const known = layouts.get(message);
   if (known !== undefined) return known;
-  const implicit = message.fields.filter(({ presence }) => presence === Presence.IMPLICIT).length;
-  const layout = { fields: new Map<number, Field>(), implicit };
+  const implicit =
+    message.fields.filter(({ presence }) => presence === Presence.IMPLICIT).length + message.oneofs.length;
+  const layout = { fields: new Map<number, Field>(), implicit, isAny: message.typeName === AnySchema.typeName };
   layouts.set(message, layout);
   for (const field of message.fields) layout.fields.set(field.number, fieldOf(field));
   return layout;
@@ -49,6 +57,8 @@ function fieldOf(field: DescField): Field {
   const isGroup = 'delimitedEncoding' in field && field.delimitedEncoding;
   const type = message ? (isGroup ? Type.GROUP : Type.MESSAGE) : scalar ? typeOf(scalar) : Type.ENUM;
   const value = { name, type, isRepeated: field.fieldKind === 'list', nested: message && layoutOf(message) };
+  if (field.fieldKind === 'enum' && !field.enum.open)
+    return { ...value, numbers: new Set(field.enum.values.map(({ number }) => number)) };
   if (field.fieldKind !== 'map') return value;
   const fields = new Map<number, Field>().set(1, { name: 'key', type: typeOf(field.mapKey) });
   return { name, type: Type.MESSAGE, nested: { fields: fields.set(2, { ...value, name: 'value' }), implicit: 0 } };
@@ -62,36 +72,53 @@ type UnknownField = readonly [path: string, value: bigint | Uint8Array];
 
 /**
  * Returns the unknown fields of a payload. Throws if a field has the wrong wire type, or if its implicit and unknown
- * fields cost more than `budget`. An implicit field costs 1.
+ * fields cost more than `budget`. An implicit field costs 1. It checks the value of an Any if `registry` has its type.
  */
-export function checkWireTypes(type: DescMessage, bytes: Uint8Array, budget = Infinity): UnknownField[] {
-  const reader = new BinaryReader(bytes);
+export function checkWireTypes(
+  type: DescMessage,
+  bytes: Uint8Array,
+  budget = Infinity,
+  registry?: Registry,
+): UnknownField[] {
   const unknown: UnknownField[] = [];
   function spend(cost: number): void {
     if ((budget -= cost) < 0) throw new Error(`too many fields for a payload of ${bytes.length} bytes`);
   }
+  function addUnknown(...field: UnknownField): void {
+    spend(unknownFieldCost + field[0].length);
+    unknown.push(field);
+  }
   /** A group has no `end`, and ends with a tag instead. */
-  function check({ fields, implicit }: Layout, path: string, end: number | undefined): void {
+  function check(reader: BinaryReader, { fields, implicit }: Layout, path: string, end: number | undefined): void {
     spend(implicit);
     while (reader.pos < (end ?? Infinity)) {
       const [number, wireType] = reader.tag();
       const field = fields.get(number);
       if (wireType === WireType.EndGroup && end === undefined) return;
-      if (field === undefined) {
-        spend(unknownFieldCost + path.length);
-        unknown.push([path + number, readUnknown(reader, number, wireType)]);
-      } else if (!hasWireType(field.type, field.isRepeated === true, wireType))
+      if (field === undefined) addUnknown(path + number, readUnknown(reader, number, wireType));
+      else if (!hasWireType(field.type, field.isRepeated === true, wireType))
         throw new Error(`the field ${path}${field.name} has the unexpected wire type ${wireType}`);
-      else if (field.nested === undefined) reader.skip(wireType, number);
-      else {
+      else if (field.numbers !== undefined) {
+        const value = reader.int32();
+        if (!field.numbers.has(value)) addUnknown(path + number, BigInt(value));
+      } else if (field.nested === undefined) reader.skip(wireType, number);
+      else if (registry !== undefined && field.nested.isAny === true && field.type === Type.MESSAGE) {
+        const { typeUrl, value } = fromBinary(AnySchema, reader.bytes());
+        const packed = messageOfUrl(registry, typeUrl);
+        if (packed) check(new BinaryReader(value), layoutOf(packed), `${path}${field.name}.`, value.length);
+      } else {
         const nestedEnd = field.type === Type.GROUP ? undefined : reader.uint32() + reader.pos;
-        check(field.nested, `${path}${field.name}.`, nestedEnd);
+        check(reader, field.nested, `${path}${field.name}.`, nestedEnd);
       }
     }
     if (reader.pos !== end) throw new Error('a field exceeds the length of its message');
   }
-  check(layoutOf(type), '', bytes.length);
+  check(new BinaryReader(bytes), layoutOf(type), '', bytes.length);
   return unknown;
+}
+
+export function messageOfUrl(registry: Registry, typeUrl: string): DescMessage | undefined {
+  return registry.getMessage(typeUrl.slice(typeUrl.lastIndexOf('/') + 1));
 }
 
 function readUnknown(reader: BinaryReader, number: number, wireType: WireType): UnknownField[1] {
