@@ -51,6 +51,7 @@ test('treats names in a schema as data', () => {
   expect(decode(record(name, { [name]: 'null' }), [])).toBe(JSON.stringify({ [name]: null }));
 });
 
+const longDecimal = { type: 'fixed', name: 'D', size: 1, logicalType: 'decimal', scale: 200 };
 const doubling = Array.from({ length: 60 }).reduce<object>(
   (inner, _, level) => record(`R${level + 1}`, { a: inner, b: `R${level}` }),
   record('R0', {}),
@@ -60,6 +61,7 @@ test.each<[string, unknown, Buffer | number[], string | RegExp]>([
   ['a huge array of nulls', { type: 'array', items: 'null' }, encode('long', 2 ** 30), 'too many items'],
   ['an exponential number of empty records', doubling, [], 'too many items'],
   ['many long names', { type: 'array', items: record('R', { ['a'.repeat(1000)]: 'null' }) }, [126, 0], 'exceeds'],
+  ['long decimals before reading them all', { type: 'array', items: longDecimal }, Buffer.alloc(4000, 126), 'exceeds'],
   ['infinite recursion', record('R', { self: 'R' }), [], /too many items|call stack/],
   ['deep nesting', record('R', { self: ['null', 'R'] }), [...Buffer.alloc(100, 2), 0], 'nested more than'],
   ['a huge string', 'string', encode('long', 2 ** 30), 'truncated'],

@@ -4,7 +4,7 @@
  */
 import { avroReader, parseAvro, type AvroType } from '@tidelog/schemas/avro-reader';
 import type { PayloadDecoder, Schema } from './decoding.ts';
-import { maxCharactersFor, NumberText, printJson, shortFloat } from './json-output.ts';
+import { characterCounter, maxCharactersFor, NumberText, printJson, shortFloat } from './json-output.ts';
 
 const nanosPerUnit = new Map([
   ['int date', 86_400_000_000_000n],
@@ -16,9 +16,19 @@ const nanosPerUnit = new Map([
 export function avroDecoder({ text, references }: Pick<Schema, 'text' | 'references'>): PayloadDecoder {
   const named = references.map(({ name, text }) => ({ name, schema: text }));
   const type = parseAvro(text, named);
-  const read = avroReader(type, type, displayOf);
+  let counted: (text: string) => string;
+  const read = avroReader(type, type, (leaf) => {
+    const display = displayOf(leaf);
+    // One byte can become a long decimal or date, so the limit also applies while reading.
+    return (value) => {
+      const shown = display(value);
+      counted(shown instanceof NumberText ? shown.text : String(shown));
+      return shown;
+    };
+  });
   return (bytes) => {
     const limit = maxCharactersFor(bytes);
+    counted = characterCounter(limit);
     // Each item or field takes at least two characters.
     return printJson(read(bytes, limit / 2), limit);
   };

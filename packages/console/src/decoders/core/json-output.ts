@@ -17,12 +17,17 @@ export class NumberText {
   }
 }
 
-export function printJson(root: unknown, limit: number): string {
+/** Returns a function that passes text through, and throws once it has passed more than `limit` characters. */
+export function characterCounter(limit: number): (json: string) => string {
   let used = 0;
-  function counted(json: string): string {
+  return (json) => {
     if ((used += json.length + 1) > limit) throw new Error(`the decoded record exceeds ${limit} characters`);
     return json;
-  }
+  };
+}
+
+export function printJson(root: unknown, limit: number): string {
+  const counted = characterCounter(limit);
   function print(value: unknown, depth: number): string {
     if (value instanceof NumberText) return counted(value.text);
     if (typeof value === 'bigint') return counted(String(value));

@@ -75,6 +75,17 @@ test('decodes proto2 groups and omits absent fields', () => {
   expect(decode(text, [0, 11, 16, 1, 12, 24, 2])).toBe('{"g":{"a":1},"b":2}');
 });
 
+test('shows a number that a proto2 enum lacks', () => {
+  const text = 'enum E { A = 0; } message M { optional E known = 1; optional E other = 2; }';
+  expect(JSON.parse(decode(text, [0, 8, 0, 16, 5]))).toEqual({ known: 'A', 2: 5 });
+});
+
+test('counts the oneofs of empty messages toward the limit', () => {
+  const oneofs = Array.from({ length: 100 }, (_, at) => `oneof o${at} { int32 f${at} = ${at + 1}; }`);
+  const text = `syntax = "proto3"; message M { repeated N n = 1; } message N { ${oneofs.join(' ')} }`;
+  expect(() => decode(text, [0, ...Buffer.alloc(2000, Buffer.of(10, 0))])).toThrow('too many fields');
+});
+
 const nested = Array.from({ length: 120 }).reduce<Uint8Array>(
   (inner) => protobuf.Writer.create().uint32(138).bytes(inner).finish(),
   new Uint8Array(),
