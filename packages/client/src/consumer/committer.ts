@@ -107,11 +107,11 @@ export class Committer {
     if (offsets.length === 0) return undefined;
     const byTopic = Map.groupBy(offsets, ({ buffer }) => buffer.topic.name);
     const topics = Array.from(byTopic, ([name, of]) => {
-      const partitions = of.map(({ buffer, offset, leaderEpoch = buffer.positionEpoch, metadata = '' }) => ({
+      const partitions = of.map(({ buffer, offset, leaderEpoch = buffer.positionEpoch, metadata }) => ({
         partitionIndex: buffer.partition,
         committedOffset: offset,
         committedLeaderEpoch: leaderEpoch,
-        committedMetadata: metadata,
+        committedMetadata: metadata ?? buffer.commits.defaultMetadata ?? '',
       }));
       return { name, topicId: cluster.metadata.image.topics.get(name)?.topicId, partitions };
     });

@@ -91,8 +91,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   #isRead = false;
   /** Set while `transform` runs with state. */
   #stores: StateStores | undefined;
-  /** Not empty while `transform` cannot begin a transaction. */
-  #beginProblems: readonly string[] = [];
+  /** Why the last read has failed, or why `transform` cannot begin. The next read clears it. */
+  #readProblems: readonly string[] = [];
 
   /** Applications call `kafka.consumer()` instead. */
   constructor(cluster: Cluster, options: ConsumerOptions, onClosed: () => void) {
@@ -253,8 +253,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` unless the consumer has exactly one topic, and the changelog has the same
    *   partition count and cleanup.policy=compact; `STATE_TOO_LARGE` above `maxBytes`; `STATE_LOST` if the changelog
-   *   does not match the group's offsets, or either topic was truncated or recreated; or an error of `transform`
-   *   without state.
+   *   does not match the group's offsets, either topic was truncated or recreated, or partitions were added to the
+   *   input; or an error of `transform` without state.
    * @example
    * ```ts
    * const counts = topic('counts', { key: string, value: double });
@@ -306,10 +306,12 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     this.#stores = stores;
     try {
       await this.#transform({ ...common, handler: handler as Transform<M>['handler'] }, options);
+    } catch (error) {
+      this.#onReadFailed(error);
+      throw error;
     } finally {
       stores?.close();
       this.#stores = undefined;
-      this.#beginProblems = [];
     }
   }
 
@@ -324,10 +326,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         await producer
           .transaction(() => undefined)
           .catch((error: unknown) => {
-            this.#beginProblems = [`Cannot begin a transaction: ${errorMessage(error)} (retrying)`];
+            this.#readProblems = [`Cannot begin a transaction: ${errorMessage(error)} (retrying)`];
             throw error;
           });
-        this.#beginProblems = [];
         if (!isLast) await stores?.open();
         for await (const delivery of this.#read(options, 'transaction')) {
           batch = { buffer: delivery.lease.buffer, offset: delivery.lease.buffer.committable };
@@ -477,7 +478,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   health(): ConsumerHealth {
     const { health, buffers } = this.#runtime;
     const blocked = blockedPartitions(buffers.all, maxTransactionMs);
-    const problems = [...health.problems, ...blocked, ...this.#beginProblems, ...(this.#stores?.problems ?? [])];
+    const problems = [...health.problems, ...blocked, ...this.#readProblems, ...(this.#stores?.problems ?? [])];
     return { isHealthy: problems.length === 0, problems };
   }
 
@@ -564,15 +565,25 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     this.#runtime.commitSource = commits;
     this.#runtime.start();
     this.#isRead = true;
+    this.#readProblems = [];
   }
 
   async #readExclusively(read: () => Promise<void>): Promise<void> {
     this.#take('processed');
     try {
       await read();
+    } catch (error) {
+      this.#onReadFailed(error);
+      throw error;
     } finally {
       this.#isRead = false;
     }
+  }
+
+  /** The consumer keeps its partitions, so that the application can commit, seek or read again. */
+  #onReadFailed(error: unknown): void {
+    const text = `The consumer is not being read after an error: ${errorMessage(error)}. Read again or close it`;
+    this.#readProblems = this.#runtime.isEnded ? [] : [text];
   }
 }
 

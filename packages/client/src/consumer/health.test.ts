@@ -53,5 +53,9 @@ test('a partition is blocked only while its last stable offset stays at one valu
   };
   expect([fetchAt(0, 1, 1), fetchAt(20_000, 1, 2), fetchAt(40_000, 2, 3), fetchAt(50_000, 2, 4)].flat()).toEqual([]);
   expect(fetchAt(51_000, 2, 5)).toEqual(['An open transaction at offset 2 has blocked orders-0 for 11 s']);
+  // A paused partition sends no fetch that would notice the end of the transaction.
+  buffer.setPaused(true);
+  expect(blockedPartitions([buffer], 10_000)).toEqual([]);
+  buffer.setPaused(false);
   expect(fetchAt(52_000, 5, 5)).toEqual([]);
 });

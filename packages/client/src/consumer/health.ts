@@ -10,9 +10,10 @@ export interface ConsumerHealth {
   /** True if `problems` is empty. */
   readonly isHealthy: boolean;
   /**
-   * One message per problem: a fatal error, a stuck handler, a deserializer that fails or hangs, a batch that
-   * `transform` retries or a transaction that it cannot begin, a partition whose state is being restored, a missing
-   * topic, 10 seconds without a broker response, or an open transaction that has blocked a partition for 15 minutes.
+   * One message per problem: a fatal error, a rejected `run`, `runBatches` or `transform`, a stuck handler, a
+   * deserializer that fails or hangs, a batch that `transform` retries or a transaction that it cannot begin, a
+   * partition whose state is being restored, a missing topic, 10 seconds without a broker response, or an open
+   * transaction that has blocked a partition for 15 minutes.
    */
   readonly problems: readonly string[];
 }
@@ -63,8 +64,8 @@ export function healthOf(inputs: HealthInputs): ConsumerHealth {
 
 /** Returns one message for each partition whose last stable offset has been blocked for longer than `limitMs`. */
 export function blockedPartitions(buffers: readonly PartitionBuffer[], limitMs: Millis): string[] {
-  return buffers.flatMap(({ name, fetch: { endOffset, blockedMs } }) => {
-    if (blockedMs <= limitMs) return [];
+  return buffers.flatMap(({ name, isReadable, fetch: { endOffset, blockedMs } }) => {
+    if (!isReadable || blockedMs <= limitMs) return [];
     return `An open transaction at offset ${endOffset} has blocked ${name} for ${Math.round(blockedMs / 1000)} s`;
   });
 }

@@ -9,6 +9,7 @@ import { topic } from '../serde/topic.ts';
 import { recordId, tooLarge, type AnyTypedTopic } from '../table/compacted-topic.ts';
 import { EntryMap } from '../table/core/entry-map.ts';
 import { Discontinuity, LogReader } from '../table/log-reader.ts';
+import { changelogPrefix } from './core/commit-state.ts';
 import type { RecordSource } from './message.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 import { BatchState, type StateChanges } from './state.ts';
@@ -19,6 +20,8 @@ export interface StateStoreOptions {
   readonly slice: TimeSlice;
   readonly changelog: AnyTypedTopic;
   readonly changelogId: Uuid;
+  /** The partition count of the input and the changelog. */
+  readonly partitions: number;
   readonly maxBytes: number;
 }
 
@@ -37,6 +40,18 @@ interface EndBounds {
 }
 
 const anyEnd: EndBounds = { min: 0, max: Infinity };
+
+interface ChangelogCommit extends EndBounds {
+  readonly topicId: Uuid;
+  readonly partitions: number;
+}
+
+/** Parses the commit metadata that `StateStore.prepare` returns. Returns undefined for any other metadata. */
+export function parseCommit(metadata: string | undefined): ChangelogCommit | undefined {
+  const [, topicId, partitions, min, max] = /^changelog:(.+):(\d+):(\d+):(\d+|Infinity)$/.exec(metadata ?? '') ?? [];
+  if (topicId === undefined) return undefined;
+  return { topicId, partitions: Number(partitions), min: Number(min), max: Number(max) };
+}
 
 export function stateLost(reason: string): KafkaError {
   const advice = "Use a matching changelog, or reset the group's offsets to accept this one as it is";
@@ -61,13 +76,13 @@ export class StateStore {
   #isRestored = false;
 
   constructor({ source, commits }: PartitionBuffer, options: StateStoreOptions) {
-    const [, topicId, min, max] = /^changelog:(.+):(\d+):(\d+|Infinity)$/.exec(commits.metadata ?? '') ?? [];
+    const committed = parseCommit(commits.metadata);
     this.source = source;
     this.#options = options;
     this.#name = `${options.changelog.name}-${source.partition}`;
-    this.#committedId = topicId ?? options.changelogId;
+    this.#committedId = committed?.topicId ?? options.changelogId;
     this.#hasCommittedOffset = commits.offset >= 0;
-    this.#committedEnd = topicId === undefined ? anyEnd : { min: Number(min), max: Number(max) };
+    this.#committedEnd = committed ?? anyEnd;
   }
 
   get isRestored(): boolean {
@@ -122,7 +137,7 @@ export class StateStore {
 
   /** Writes a batch's changes to the changelog, and waits for their offsets. */
   async prepare(changes: StateChanges, transaction: Transaction, producer: Producer): Promise<PreparedChanges> {
-    const { changelog, changelogId } = this.#options;
+    const { changelog, changelogId, partitions } = this.#options;
     const { partition } = this.source;
     const sized = changes.map(([id, value]) => ({ id, value, growth: this.#entries.growthOf(id, value) }));
     this.#checkSize(sized.reduce((sum, { growth }) => sum + growth, this.#entries.bytes));
@@ -145,7 +160,7 @@ export class StateStore {
       for (const { id, value } of sized) this.#entries.put(id, value);
       this.#committedEnd = end;
     };
-    return { metadata: `changelog:${changelogId}:${end.min}:${end.max}`, onCommitted };
+    return { metadata: `${changelogPrefix}${changelogId}:${partitions}:${end.min}:${end.max}`, onCommitted };
   }
 
   #onLoaded(topicId: Uuid | undefined): void {

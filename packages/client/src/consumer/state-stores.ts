@@ -7,6 +7,7 @@
  * discarded and restored again.
  */
 import { must, type Millis, type Uuid } from '@tidelog/core';
+import { listConsumerGroupOffsets } from '../admin/group-offsets.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
@@ -14,7 +15,7 @@ import { createIfMissing, topicConfig, type AnyTypedTopic } from '../table/compa
 import { recommitIntervalMs } from './committer.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
-import { stateLost, StateStore } from './state-store.ts';
+import { parseCommit, stateLost, StateStore } from './state-store.ts';
 
 /** Each restore has its own connection and fetch buffer. */
 const maxConcurrentRestores = 8;
@@ -35,6 +36,8 @@ export class StateStores {
   readonly #stores = new Map<PartitionBuffer, StateStore>();
   /** The IDs of the input and the changelog. Empty until `open` has succeeded. */
   readonly #topicIds = new Map<string, Uuid>();
+  /** The partition count that the state was built with. */
+  #partitions = 0;
   /** The commit that the last failed restore of each partition did not match. */
   readonly #mismatched = new WeakMap<PartitionBuffer, string>();
   #recommittedAt: Millis;
@@ -79,24 +82,34 @@ export class StateStores {
       const text = `Changelog ${name} has cleanup.policy=${policy}, expected compact`;
       throw new KafkaError('INVALID_ARGUMENT', `${text}: retention would delete state. Change that setting`);
     }
+    // Check the commits of all partitions, because an added partition has none of its own.
+    const group = must(this.#runtime.options.group);
+    const commits = (await listConsumerGroupOffsets(cluster, [group], {}))[group]?.[input.name] ?? {};
+    const counts = Object.values(commits).flatMap(({ metadata }) => parseCommit(metadata)?.partitions ?? []);
+    this.#partitions = counts.find((count) => count !== input.partitions.length) ?? input.partitions.length;
     this.#topicIds.set(input.name, input.topicId).set(name, changelog.topicId);
     this.checkTopics();
     // An earlier loop of this consumer has moved past the offsets and the metadata that it looked up.
     for (const buffer of this.#runtime.buffers.all) this.#runtime.positions.reloadPosition(buffer);
   }
 
-  /** Throws if the cached metadata shows that a topic was recreated, or that the partition counts differ. */
+  /** Throws if the cached metadata shows that a topic was recreated, or that a partition count has changed. */
   checkTopics(): void {
     const [input, changelog] = Array.from(this.#topicIds, ([name, topicId]) => {
       const found = this.#cluster.metadata.topic(name);
       if (found !== undefined && found.topicId !== topicId) throw stateLost(`${name} was deleted and recreated`);
       return found;
     });
-    if (input === undefined || changelog === undefined || input.partitions.length === changelog.partitions.length)
-      return;
+    if (input === undefined) return;
+    const { length } = input.partitions;
+    const advice = "use a new changelog and reset the group's offsets";
+    if (length !== this.#partitions) {
+      const text = `Input ${input.name} has ${length} partitions, expected ${this.#partitions}`;
+      throw new KafkaError('STATE_LOST', `${text}, so keys have moved away from their state: ${advice}`);
+    }
+    if (changelog === undefined || changelog.partitions.length === length) return;
     const text = `Changelog ${changelog.name} has ${changelog.partitions.length} partitions`;
-    const expected = `expected ${input.partitions.length} like ${input.name}`;
-    throw new KafkaError('INVALID_ARGUMENT', `${text}, ${expected}: use a new changelog and reset the group's offsets`);
+    throw new KafkaError('INVALID_ARGUMENT', `${text}, expected ${length} like ${input.name}: ${advice}`);
   }
 
   /** Discards the outdated stores and starts restores. Call it between transactions. Throws if a restore failed. */
@@ -168,7 +181,7 @@ export class StateStores {
     const { buffers, positions, slice } = this.#runtime;
     const changelogId = must(this.#topicIds.get(this.#changelog.name));
     const options = { cluster: this.#cluster, slice, changelog: this.#changelog, changelogId };
-    const store = new StateStore(buffer, { ...options, maxBytes: this.#maxBytes });
+    const store = new StateStore(buffer, { ...options, partitions: this.#partitions, maxBytes: this.#maxBytes });
     const commit = `${buffer.commits.offset} ${buffer.commits.metadata}`;
     this.#stores.set(buffer, store);
     try {

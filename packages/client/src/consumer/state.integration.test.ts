@@ -299,6 +299,76 @@ describe('restoring', () => {
     expect(await counts()).toEqual({ a: 3 });
   });
 
+  test.for(['commit', 'offsets', 'run', 'transform'] as const)(
+    '%s keeps the metadata at a later offset',
+    async (way) => {
+      const name = `kept-${way}`;
+      const { input, worker } = await counting(name);
+      const committed = async () => (await shared.kafka.admin.listConsumerGroupOffsets([name]))[name]?.[name]?.[0];
+      const source = shared.kafka.producer({ transactionalId: `${name}-source` });
+      const send = () => source.transaction((transaction) => transaction.send(input, { key: 'a', value: '' }));
+      await send();
+      const { consumer, producer, run } = worker('worker', { partitions: [0] });
+      const stop = new AbortController();
+      const running = run(undefined, { signal: stop.signal });
+      await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 2, committed: 1 }]));
+      stop.abort();
+      await running;
+      await send();
+      if (way === 'commit') await consumer.commit();
+      if (way === 'offsets') await consumer.commit([{ topic: name, partition: 0, offset: 3 }]);
+      if (way === 'run') await consumer.run(() => consumer.stop());
+      if (way === 'transform') await consumer.transform(producer, () => consumer.stop());
+      await consumer.close();
+      const kept = { offset: way === 'commit' ? 2 : 3, metadata: expect.stringMatching(/^changelog:/) };
+      await eventually(async () => expect(await committed()).toMatchObject(kept));
+    },
+  );
+
+  test('partitions that are added to both the input and the changelog are rejected until a reset', async () => {
+    const { changelog, send, counts, worker, drain, reaches } = await counting('grown');
+    const { admin } = shared.kafka;
+    await send('a');
+    const { kafka, run } = worker();
+    const [entered, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const running = run((state) => state.get('b') && (entered.resolve(), resumed.promise));
+    await reaches({ a: 1 });
+    await send('b');
+    await entered.promise;
+    const grown = ['grown', changelog.name];
+    await admin.createPartitions({ grown: 2, [changelog.name]: 2 });
+    await eventually(async () => {
+      await kafka.cluster.metadata.refresh(grown);
+      expect(grown.map((name) => kafka.cluster.metadata.topic(name)?.partitions.length)).toEqual([2, 2]);
+    });
+    resumed.resolve();
+    const lost = { code: 'STATE_LOST', message: expect.stringContaining('grown has 2 partitions, expected 1') };
+    await expect(running).rejects.toMatchObject(lost);
+    await kafka.close();
+    await send('c', 1);
+    // The new partition has no committed offset that could show the change.
+    await expect(worker('new', { partitions: [1], stopAtEnd: true }).run()).rejects.toMatchObject(lost);
+    expect(await counts()).toEqual({ a: 1 });
+    await admin.alterConsumerGroupOffsets('grown', { grown: { 0: 1 } });
+    await drain();
+    expect(await counts()).toEqual({ a: 1, b: 1, c: 1 });
+  });
+
+  test('a stopped worker starts over after both topics were recreated', async () => {
+    const { changelog, send, counts, worker } = await counting('renewed');
+    await send('aa');
+    const { kafka, consumer, run } = worker('worker', { partitions: [0] });
+    const stop = new AbortController();
+    await run(() => stop.abort(), { signal: stop.signal });
+    await shared.kafka.admin.deleteTopics(['renewed', changelog.name]);
+    await shared.kafka.admin.createTopics({ renewed: { partitions: 1 } });
+    await send('b');
+    await kafka.cluster.metadata.refresh(['renewed', changelog.name]);
+    await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 0, committed: -1, lag: 1 }]));
+    await run(() => consumer.stop());
+    expect(await counts()).toEqual({ b: 1 });
+  });
+
   test.for(['earliest', 'latest'] as const)('a stopped worker from %s follows an offset reset', async (from) => {
     const name = `reset-${from}`;
     const { changelog, send, counts, worker } = await counting(name);
@@ -311,12 +381,12 @@ describe('restoring', () => {
     expect(await counts()).toEqual({ a: 2 });
   });
 
-  test('a seek between two runs skips a record, and keeps the metadata', async () => {
+  test('each seek between two runs skips a record, and keeps the metadata', async () => {
     const { send, counts, worker, drain } = await counting('skipped');
     const committed = async () => (await shared.kafka.admin.listConsumerGroupOffsets(['skipped']))['skipped'];
     await send('a');
     await drain();
-    await send('bc');
+    await send('bcd');
     const metadata = expect.stringMatching(/^changelog:/);
     const { consumer, run } = worker('worker', { partitions: [0], stopAtEnd: true });
     const fail = () => expect(run(() => Promise.reject(new Error('poison')))).rejects.toThrow('poison');
@@ -324,8 +394,9 @@ describe('restoring', () => {
     consumer.seek('skipped', 0, 2);
     await fail();
     expect((await committed())?.['skipped']?.[0]).toMatchObject({ offset: 2, metadata });
+    consumer.seek('skipped', 0, 3);
     await run();
-    expect(await counts()).toEqual({ a: 1, c: 1 });
+    expect(await counts()).toEqual({ a: 1, d: 1 });
   });
 
   test('a second run detects a truncated input again', async ({ skip }) => {
@@ -447,6 +518,19 @@ describe('restoring', () => {
 });
 
 describe('health', () => {
+  test.for(['transform', 'run', 'runBatches'] as const)('a rejected %s is a problem until the next', async (way) => {
+    const { send, worker } = await counting(`failed-${way}`);
+    await send('a');
+    const { consumer, run } = worker('worker', { stopAtEnd: true });
+    const read = (handler: () => unknown) =>
+      way === 'transform' ? run(handler) : consumer[way](handler, { retry: 0 });
+    await expect(read(() => Promise.reject(new Error('poison')))).rejects.toThrow('poison');
+    expect(consumer.health().problems).toEqual([expect.stringMatching(/not being read.*poison/)]);
+    let problems: unknown;
+    await read(() => (problems = consumer.health().problems));
+    expect([problems, consumer.health().problems]).toEqual([[], []]);
+  });
+
   test('a transaction that blocks the input is a problem after 15 minutes', async () => {
     const { input, worker } = await counting('hanging');
     const { consumer, run, skipTime } = worker('worker', { partitions: [0] });

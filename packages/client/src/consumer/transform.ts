@@ -55,7 +55,11 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
   const batch = new ReceivedBatch(call, lease, messages);
   const { topic, partition } = batch;
   const { topicId } = buffer;
-  const commitAt = async (offset: number, transaction: Transaction, metadata?: string): Promise<void> => {
+  const commitAt = async (
+    offset: number,
+    transaction: Transaction,
+    metadata = buffer.commits.defaultMetadata,
+  ): Promise<void> => {
     // Check here that the consumer still owns the partition. The coordinator's epoch check is not enough, because a
     // member that lost the partition may have rejoined with a valid epoch.
     if (!runtime.buffers.has(buffer) || buffer.topicId !== topicId) {
@@ -69,8 +73,8 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     // After a seek, first commit the new position in a separate transaction. If the batch's transaction later ends
     // with an unknown outcome, the consumer reads the committed offset to learn whether it succeeded. An offset left
     // over from before the seek could be mistaken for a successful commit.
-    await producer.transaction((transaction) => commitAt(lease.from, transaction, store && buffer.commits.metadata));
-    if (!lease.isStale) buffer.commits.onSeekCommitted();
+    await producer.transaction((transaction) => commitAt(lease.from, transaction));
+    if (!lease.isStale) buffer.commits.onSeekCommitted(lease.from);
   }
   let mayHaveCommitted = false;
   let committed: PreparedChanges | undefined;

@@ -1,6 +1,9 @@
 /** The committed offset of one partition, and how explicit commits and seeks affect the next commit. */
 import { assert } from '@tidelog/core';
 
+/** The prefix of the commit metadata that ties an offset to the changelog of a `transform` with state. */
+export const changelogPrefix = 'changelog:';
+
 export class CommitState {
   #offset = -1;
   #metadata: string | undefined;
@@ -16,6 +19,11 @@ export class CommitState {
   /** The metadata stored with the committed offset. */
   get metadata(): string | undefined {
     return this.#metadata;
+  }
+
+  /** The metadata for a commit that has none of its own. Such a commit leaves the changelog unchanged. */
+  get defaultMetadata(): string | undefined {
+    return this.#metadata?.startsWith(changelogPrefix) === true ? this.#metadata : undefined;
   }
 
   /** True if the application has called `seek` and no transaction has committed the new position yet. */
@@ -38,7 +46,7 @@ export class CommitState {
   }
 
   /** Records an offset that the coordinator has accepted or reported. It may be lower than the previous one. */
-  onCommitted(offset: number, metadata: string | undefined): void {
+  onCommitted(offset: number, metadata = this.defaultMetadata): void {
     assert(offset >= 0, 'a committed offset must not be negative');
     this.#offset = offset;
     this.#metadata = metadata;
@@ -61,12 +69,14 @@ export class CommitState {
     this.#hasUncommittedSeek = true;
   }
 
-  onSeekCommitted(): void {
+  onSeekCommitted(offset: number): void {
     assert(this.#hasUncommittedSeek, 'cannot commit a seek position: no seek is pending');
     this.#hasUncommittedSeek = false;
+    this.onCommitted(offset);
   }
 
   onTopicRecreated(): void {
     this.#offset = -1;
+    this.#metadata = undefined;
   }
 }
