@@ -56,8 +56,9 @@ export class Positions {
   /**
    * The first unprocessed offset of each partition whose position is being reloaded from the group's committed offset.
    * It is a lower bound for the new position, which prevents an offset reset if the group has no committed offset.
+   * It applies only while the group's offset is still `committed`.
    */
-  readonly #readAt = new WeakMap<PartitionBuffer, number>();
+  readonly #readAt = new WeakMap<PartitionBuffer, { readonly offset: number; readonly committed: number }>();
   /**
    * For each partition whose topic was recreated, the offset that the consumer had reached under each earlier topic ID.
    */
@@ -85,9 +86,9 @@ export class Positions {
    * Reloads the position from the group's committed offset. It does not go below the first unprocessed offset, unless
    * the committed offset has changed, as after a reset.
    */
-  reloadPosition(buffer: PartitionBuffer, unprocessed = buffer.committable): void {
+  reloadPosition(buffer: PartitionBuffer, unprocessed = buffer.committable, committed = buffer.commits.offset): void {
     this.#reset.delete(buffer);
-    if (unprocessed !== undefined) this.#readAt.set(buffer, unprocessed);
+    if (unprocessed !== undefined) this.#readAt.set(buffer, { offset: unprocessed, committed });
     buffer.clearPosition();
     this.#lostSince.add(buffer);
     this.find();
@@ -234,8 +235,9 @@ export class Positions {
       this.#noteTopic(buffer.topic.name);
       const found = committed.get(buffer);
       if (!this.#isAwaited(buffer)) continue;
-      const hasChanged = found !== undefined && found.offset >= 0 && found.offset !== buffer.commits.offset;
-      const readAt = hasChanged ? undefined : this.#readAt.get(buffer);
+      const bound = this.#readAt.get(buffer);
+      const hasChanged = found !== undefined && found.offset >= 0 && found.offset !== bound?.committed;
+      const readAt = hasChanged ? undefined : bound?.offset;
       if (found !== undefined && found.offset >= 0) buffer.commits.onCommitted(found.offset, found.metadata);
       if (found !== undefined && found.offset >= (readAt ?? 0)) buffer.seek(found.offset, found.leaderEpoch);
       else if (found !== undefined && readAt !== undefined) buffer.seek(readAt);

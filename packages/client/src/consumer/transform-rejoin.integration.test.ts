@@ -13,6 +13,7 @@ import { createCluster } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
+import { KafkaError } from '../kafka-error.ts';
 import { Kafka } from '../kafka.ts';
 import { Producer } from '../producer/producer.ts';
 import { Consumer } from './consumer.ts';
@@ -70,7 +71,7 @@ async function start(options: Partial<ConsumerOptions>) {
   const close = async (): Promise<void> => {
     for (const part of [consumer, producer, cluster, kafka, servers]) await part[Symbol.asyncDispose]();
   };
-  return { cluster, consumer, handled, write, transform, [Symbol.asyncDispose]: close };
+  return { kafka, cluster, consumer, handled, write, transform, [Symbol.asyncDispose]: close };
 }
 
 test('transform does not reprocess a batch that commits after its partition was lost and reassigned', async () => {
@@ -90,6 +91,33 @@ test('with from: latest and no committed offset, transform resumes after the in-
   await beginsAt(0);
   await copier.write();
   await expect.poll(() => copier.handled, { timeout }).toEqual(['a', 'b']);
+  await consumer.close();
+  await running;
+});
+
+test('with from: latest and an out-of-range committed offset, transform repeats an aborted batch', async () => {
+  await using copier = await start({ from: 'latest' });
+  const { kafka, cluster, consumer, handled } = copier;
+  await kafka.admin.alterConsumerGroupOffsets('copiers', { from: { 0: 99 } });
+  // Lose the commit, and delay the new buffer's offset lookup until the producer recovers from that.
+  const recovering = Promise.withResolvers<void>();
+  const request = cluster.request.bind(cluster);
+  let isLost = false;
+  vi.spyOn(cluster, 'request').mockImplementation(async (target, api, body, options) => {
+    if (isLost && ['EndTxn', 'InitProducerId'].includes(api.name)) recovering.resolve();
+    if (api.name === 'EndTxn' && !isLost) {
+      isLost = true;
+      throw new KafkaError('TIMED_OUT', 'EndTxn timed out');
+    }
+    const response = await request(target, api, body, options);
+    if (api.name === OffsetFetch.name && cluster.step === 'back') await recovering.promise;
+    return response;
+  });
+  const running = copier.transform();
+  await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(0);
+  await copier.write();
+  await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(2);
+  expect(handled).toEqual(['a', 'a', 'b']);
   await consumer.close();
   await running;
 });

@@ -107,7 +107,7 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     const isSameTopic = cluster.metadata.image.topics.get(topic)?.topicId === topicId;
     const unprocessed = isSameTopic ? lease.from : undefined;
     if (mayHaveCommitted && again !== buffer && !again.commits.hasUncommittedSeek)
-      runtime.positions.reloadPosition(again, unprocessed);
+      runtime.positions.reloadPosition(again, unprocessed, buffer.commits.offset);
   }
   runtime.buffers.get(topic, partition)?.commits.onCommittedInTransaction(end, committed?.metadata);
   lease.markProcessed();
