@@ -47,7 +47,7 @@ interface ChangelogCommit extends EndBounds {
 }
 
 /** Parses the commit metadata that `StateStore.prepare` returns. Returns undefined for any other metadata. */
-export function parseCommit(metadata: string | undefined): ChangelogCommit | undefined {
+export function parseCommit(metadata: string | null | undefined): ChangelogCommit | undefined {
   const [, topicId, partitions, min, max] = /^changelog:(.+):(\d+):(\d+):(\d+|Infinity)$/.exec(metadata ?? '') ?? [];
   if (topicId === undefined) return undefined;
   return { topicId, partitions: Number(partitions), min: Number(min), max: Number(max) };

@@ -98,7 +98,9 @@ test('with from: latest and no committed offset, transform resumes after the in-
 test('with from: latest and an out-of-range committed offset, transform repeats an aborted batch', async () => {
   await using copier = await start({ from: 'latest' });
   const { kafka, cluster, consumer, handled } = copier;
-  await kafka.admin.alterConsumerGroupOffsets('copiers', { from: { 0: 99 } });
+  await copier.write();
+  await kafka.admin.alterConsumerGroupOffsets('copiers', { from: { 0: 0 } });
+  await kafka.admin.deleteRecords({ from: { 0: 2 } });
   // Lose the commit, and delay the new buffer's offset lookup until the producer recovers from that.
   const recovering = Promise.withResolvers<void>();
   const request = cluster.request.bind(cluster);
@@ -114,9 +116,9 @@ test('with from: latest and an out-of-range committed offset, transform repeats 
     return response;
   });
   const running = copier.transform();
-  await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(0);
-  await copier.write();
   await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(2);
+  await copier.write();
+  await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(4);
   expect(handled).toEqual(['a', 'a', 'b']);
   await consumer.close();
   await running;

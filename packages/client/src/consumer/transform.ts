@@ -69,12 +69,12 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     const position = { topic, partition, offset, leaderEpoch: buffer.positionEpoch, metadata };
     await transaction.commitOffsets(groupId, [position], runtime.groupMetadata);
   };
-  if (buffer.commits.hasUncommittedSeek) {
-    // After a seek, first commit the new position in a separate transaction. If the batch's transaction later ends
-    // with an unknown outcome, the consumer reads the committed offset to learn whether it succeeded. An offset left
-    // over from before the seek could be mistaken for a successful commit.
+  if (buffer.commits.hasUncommittedSeek || lease.from < buffer.commits.offset) {
+    // After a seek or a truncation, first commit the new position in a separate transaction. If the batch's transaction
+    // later ends with an unknown outcome, the consumer reads the committed offset to learn whether it succeeded. An
+    // offset left over from before the move could be mistaken for a successful commit.
     await producer.transaction((transaction) => commitAt(lease.from, transaction));
-    if (!lease.isStale) buffer.commits.onSeekCommitted(lease.from);
+    if (!lease.isStale) buffer.commits.onPositionCommitted(lease.from);
   }
   let mayHaveCommitted = false;
   let committed: PreparedChanges | undefined;

@@ -449,21 +449,22 @@ test('transform keeps its position after a failed commit when the group has no o
   await expectIn(kafka, 'print', ['new']);
 });
 
-test('transform keeps its position after a failed commit when the group offset is out of range', async () => {
+test.for([0, 9])('transform repeats a failed batch if the group offset %i is out of range', async (offset) => {
+  const name = `expired-${offset}`;
   await using kafka = new Kafka(servers.bootstrap);
-  await kafka.admin.createTopics({ expired: {} });
-  await kafka.producer().send('expired', { value: 'old' });
-  await kafka.admin.alterConsumerGroupOffsets('expired', { expired: { 0: 0 } });
-  await kafka.admin.deleteRecords({ expired: { 0: 1 } });
+  await kafka.admin.createTopics({ [name]: {} });
+  await kafka.producer().send(name, { value: 'old' });
+  await kafka.admin.alterConsumerGroupOffsets(name, { [name]: { 0: offset } });
+  await kafka.admin.deleteRecords({ [name]: { 0: 1 } });
   await using cluster = faultyCluster();
-  await using producer = new Producer(cluster, { transactionalId: 'expired' });
-  await using consumer = kafka.consumer({ group: 'expired', topics: ['expired'], from: 'latest' });
+  await using producer = new Producer(cluster, { transactionalId: name });
+  await using consumer = kafka.consumer({ group: name, topics: [name], from: 'latest' });
   let attempts = 0;
   const running = consumer.transform(producer, () => {
     if (++attempts === 1) cluster.dropRequests = 1;
   });
   await expect.poll(() => consumer.lag()[0]?.processed).toBe(1);
-  await kafka.producer().send('expired', { value: 'new' });
+  await kafka.producer().send(name, { value: 'new' });
   await expect.poll(() => consumer.lag()[0]?.processed).toBe(2);
   await consumer.close();
   await running;

@@ -69,8 +69,7 @@ export class CommitState {
     this.#hasUncommittedSeek = true;
   }
 
-  onSeekCommitted(offset: number): void {
-    assert(this.#hasUncommittedSeek, 'cannot commit a seek position: no seek is pending');
+  onPositionCommitted(offset: number): void {
     this.#hasUncommittedSeek = false;
     this.onCommitted(offset);
   }
