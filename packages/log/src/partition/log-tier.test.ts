@@ -276,7 +276,7 @@ test('retention is not a loss if the broker crashes and tiering is enabled befor
   expect([reopened.logStartOffset, reopened.tier.lostRange, reopened.tier.hasLostStart]).toEqual([5, undefined, false]);
 });
 
-/** Reopens a log without its start marker and its first segment, which a crash during retention can also cause. */
+/** Reopens a log without its start marker and its first segment, which retention on a full disk can also cause. */
 async function openWithoutStart(topic: string, overrides: FixtureOptions['config']) {
   const fixture = await LogFixture.open({ config: { ...config, ...overrides } });
   const get = (): PartitionLog => fixture.store.create({ topic, topicId, partition: 0, config: fixture.config });
@@ -322,3 +322,31 @@ test.each([
   expect(reopened.tier.lostRange).toEqual(deletion.left);
   expect((await fixture.restart()).tier.lostRange).toEqual(deletion.left);
 });
+
+const startMoves: Record<string, (log: PartitionLog) => Promise<unknown>> = {
+  retention: (log) => (log.incrementLogStartOffset(2, 'DeleteRecords'), log.runRetention()),
+  'a restart inside the log': (log) => log.truncateFullyAndStartAt(3),
+  'a restart after the log': (log) => log.truncateFullyAndStartAt(9),
+};
+
+test.each(Object.entries(startMoves))(
+  'a crash at any step of %s is not a loss if tiering is enabled before the next startup',
+  async (_, moveStart) => {
+    for (let step = 0, hasFailed = true; hasFailed; step++) {
+      const { fixture, log } = await open({ config: { remoteStorageEnable: false } });
+      const { world } = fixture;
+      await world.run(fixture.store.checkpoint());
+      let left = step;
+      world.disk.fault = () => (left-- <= 0 ? 'EIO' : undefined);
+      await world.run(moveStart(log));
+      hasFailed = left < 0;
+      world.disk.fault = undefined;
+      Object.assign(fixture.config, { remoteStorageEnable: true });
+      const reopened = await fixture.kill();
+      reopened.tier.setRemote(undefined);
+      expect([reopened.tier.lostRange, reopened.tier.hasLostStart], `step ${step}`).toEqual([undefined, false]);
+      const markers = world.disk.list(log.path).filter((name) => name.startsWith('local-start.'));
+      expect(markers, `step ${step}`).toEqual([`local-start.${reopened.logStartOffset}`]);
+    }
+  },
+);

@@ -21,6 +21,9 @@ import {
 import type { Segment } from '../segment/segment.ts';
 import { removeFiles, type LogFiles } from './segment-files.ts';
 
+/** The offset in the start marker while the first segment is being deleted. */
+const anyStart = Number.MAX_SAFE_INTEGER;
+
 /** The parts of the log's state that TierState needs. */
 interface TierStateHost extends LogFiles {
   readonly offsets: LogOffsets;
@@ -97,7 +100,7 @@ export class TierState {
 
   /**
    * Notes the offsets between the checkpointed log start offset and a first segment that has no marker file. The cause
-   * is a loss or a crash during retention, and only the remote log shows which.
+   * is a loss or retention on a full disk, and only the remote log shows which.
    */
   setUnexplained(missing: LostRange): void {
     this.#unexplained = missing;
@@ -118,23 +121,30 @@ export class TierState {
 
   /** Creates the start marker, unless it exists or the disk is full. */
   markStart(): void {
-    const { config, files, identity, offsets, path, segments } = this.#log;
-    // The loss of a sole segment at offset 0 is evident, and the metadata log compares its start with its snapshots.
-    const hasRolled = segments.active.baseOffset > 0;
-    const isNeeded = config.remoteStorageEnable || (hasRolled && identity.topic !== '__cluster_metadata');
-    if (!isNeeded || this.#markedStart !== undefined) return;
-    this.#markedStart = Math.max(offsets.localStart, segments.first.baseOffset);
-    files.attempt(files.creationOf(`${path}/${startMarkerName(this.#markedStart)}`));
+    if (this.#markedStart !== undefined && this.#markedStart !== anyStart) return;
+    const { config, offsets, segments } = this.#log;
+    // The loss of a sole segment at offset 0 is evident.
+    const isNeeded = config.remoteStorageEnable || segments.active.baseOffset > 0;
+    this.#replaceStartMarker(isNeeded ? Math.max(offsets.localStart, segments.first.baseOffset) : undefined);
   }
 
   /**
-   * Must precede the deletion of the first segment, and `markStart` must follow it. Directory changes persist in order
-   * and a removal needs no free space, so no crash can make the deletion look like a loss.
+   * Must precede the deletion of the first segment, and `markStart` must follow it. Directory changes persist in order,
+   * so a crash in between leaves a marker that allows any start. A full disk can leave none, but never the old one.
    */
   unmarkStart(): void {
-    if (this.#markedStart !== undefined) this.#removeFile(startMarkerName(this.#markedStart));
-    this.#markedStart = undefined;
+    this.#replaceStartMarker(anyStart);
     this.#unexplained = undefined;
+  }
+
+  #replaceStartMarker(offset: number | undefined): void {
+    const { files, identity, path } = this.#log;
+    const former = this.#markedStart;
+    // The metadata log compares its start with its snapshots.
+    if (offset === former || identity.topic === '__cluster_metadata') return;
+    this.#markedStart = offset;
+    if (offset !== undefined) files.attempt(files.creationOf(`${path}/${startMarkerName(offset)}`));
+    if (former !== undefined) this.#removeFile(startMarkerName(former));
   }
 
   /** See `LogTier.lostRange`. */
@@ -206,7 +216,10 @@ export class TierState {
   loadMarkers(names: readonly string[]): void {
     assert(this.#remote === undefined, 'the remote marker must be loaded before the remote log is set');
     [this.#marker] = names.flatMap((name) => parseRemoteMarker(name) ?? []);
-    [this.#markedStart] = names.flatMap((name) => parseStartMarker(name) ?? []);
+    const starts = names.flatMap((name) => parseStartMarker(name) ?? []).sort((a, b) => a - b);
+    this.#markedStart = starts.pop();
+    // A crash during a replacement leaves two start markers.
+    for (const offset of starts) this.#removeFile(startMarkerName(offset));
     this.#lostRanges = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);
     this.#hasLostEnd = names.includes(lostEndMarkerName);
   }
