@@ -167,6 +167,18 @@ describe('after a batch of a new producer is rejected with a retriable error (KA
     expect(await send(7)).toBe(NONE);
   });
 
+  test('partition -1 of the topic "g" does not block partition 1 of the topic "g-"', async () => {
+    const { topicId: id } = newTopic('g', 12);
+    cluster.controller.createTopic({ name: 'g-', topicId: id, replicas: [[1], [1]] });
+    const send = async (name: string, index: number, baseSequence: number): Promise<number | undefined> => {
+      const records = batchOf(['i'], { producerId: 9003, producerEpoch: 0, baseSequence });
+      const request = { acks: -1, timeoutMs: 5000, topicData: [{ name, partitionData: [{ index, records }] }] };
+      const { responses } = await broker.request(Produce, request, { version: 12 });
+      return responses[0]?.partitionResponses[0]?.errorCode;
+    };
+    expect([await send('g', -1, -1), await send('g-', 1, 0)]).toEqual([UNKNOWN_TOPIC_OR_PARTITION, NONE]);
+  });
+
   test('a producer that has retried it continues in a recreated topic', async () => {
     const { send, create, name, topicId: id } = newTopic('e', 12);
     const errors = [await send(0)];

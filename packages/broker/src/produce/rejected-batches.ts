@@ -26,7 +26,8 @@ export function rememberRejection(deps: Deps, batch: RejectedBatch, { connection
   const { index: partition, errorCode } = response;
   // The header of a corrupt batch is unreliable.
   if (header?.hasProducerId !== true || !isRetriable(errorCode) || errorCode === ErrorCode.CORRUPT_MESSAGE) return;
-  if (name !== undefined && !isLegalTopicName(name)) return;
+  // Partition -1 of the topic "a" would have the log name of partition 1 of the topic "a-".
+  if (partition < 0 || (name !== undefined && !isLegalTopicName(name))) return;
   if (deps.replicas.get(name ?? '', partition)?.log?.hasProducer(header.producerId) === true) return;
   const log =
     name === undefined ? aliasOf(connectionId, { topicId: topic.topicId, partition }) : `${name}-${partition}`;

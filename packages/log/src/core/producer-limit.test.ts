@@ -107,6 +107,14 @@ test('a reported rejection expires 30 seconds after its own last retry, whatever
   expect(errors).toEqual([ErrorCode.NOT_ENOUGH_REPLICAS, undefined]);
 });
 
+test('the order of rejected batches survives a wraparound of the sequence number', () => {
+  const { limit, log, at } = reporting();
+  const sequences = [2 ** 31 - 2, 3];
+  for (const sequence of sequences) limit.onRejected(log.name, at(sequence), 0);
+  const errors = sequences.map((sequence) => limit.checkOrder(log, at(sequence), 0)?.error);
+  expect(errors).toEqual([undefined, ErrorCode.NOT_ENOUGH_REPLICAS]);
+});
+
 test('a flood of reported rejections is bounded and blocks no other producer', () => {
   const { limit, log, at } = reporting();
   const fleet = Array.from({ length: 25_000 }, (_, id) => id);

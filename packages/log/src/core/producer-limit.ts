@@ -92,7 +92,9 @@ export class ProducerLimit {
   }
 
   #overtakes(name: string, header: BatchHeader): boolean {
-    return (this.#rejected.get(keyOf(name, header))?.baseSequence ?? Infinity) < header.baseSequence;
+    const rejected = this.#rejected.get(keyOf(name, header));
+    // Sequence numbers wrap around at 2^31, so the shift takes the sign of their 31-bit difference.
+    return rejected !== undefined && (header.baseSequence - rejected.baseSequence) << 1 > 0;
   }
 
   #reject(log: LimitedLog, header: BatchHeader, now: Millis): Rejected {
