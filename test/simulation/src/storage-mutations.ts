@@ -117,7 +117,8 @@ const wrongDirectorySynced: Mutation = {
 
 /**
  * Needs a crash between two disk operations. The swap takes only a few of them, so other faults rarely leave `.swap`
- * files behind.
+ * files behind. The start marker is hidden with them. Otherwise, the broker would report a lost segment and replicate
+ * the partition again, which repairs the damage.
  */
 const swapNotCompleted: Mutation = {
   name: 'startup ignores the .swap files of an interrupted compaction',
@@ -128,7 +129,9 @@ const swapNotCompleted: Mutation = {
   apply: () =>
     wrap(MountedDisk.prototype, 'list', (original) => {
       return function list(this: MountedDisk, directory): string[] {
-        return original.call(this, directory).filter((name) => !name.endsWith('.swap'));
+        const names = original.call(this, directory);
+        const kept = names.filter((name) => !name.endsWith('.swap'));
+        return kept.length === names.length ? names : kept.filter((name) => !name.startsWith('local-start.'));
       };
     }),
 };
