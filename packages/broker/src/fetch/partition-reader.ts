@@ -4,6 +4,7 @@
  */
 import { Chunks } from '@tidelog/core';
 import type { LostRange } from '@tidelog/log';
+import { schemaRegistryTopic } from '@tidelog/metadata';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { ReadBound } from '../replication/replica.ts';
@@ -175,6 +176,7 @@ export class PartitionReader {
     if (log === undefined) return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
     if (!this.isFollower && recoverableLosses(replica).some(({ from, to }) => from <= fetchOffset && fetchOffset < to))
       return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
+    if (this.isFollower && wouldHideLoss(replica, fetchOffset)) return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
     if (fetchOffset < log.logStartOffset) return outOfRange(partition, replica);
     if (this.isFollower && fetchOffset < log.localLogStartOffset) {
       return { ...failed(partition, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE), logStartOffset: log.logStartOffset };
@@ -258,6 +260,15 @@ export class PartitionReader {
 function maySkipGaps({ partition }: PartitionResult, { log, highWatermark }: Replica): boolean {
   const { fetchOffset } = partition.position;
   return fetchOffset < highWatermark && log !== undefined && fetchOffset >= log.resumableFrom;
+}
+
+/**
+ * Returns true if a follower would copy a gap in the schema registry's log. Its copy would have no record of the loss,
+ * so it would replace the leader's log, and the registry would report the lost IDs as unknown.
+ */
+function wouldHideLoss(replica: Replica, fetchOffset: number): boolean {
+  if (replica.topic !== schemaRegistryTopic || !replica.hasLostSegment) return false;
+  return fetchOffset < (replica.log?.tier.lostRange?.to ?? Infinity);
 }
 
 /** Returns the lost segments that another replica may have. A tiered log is rebuilt before it leads instead. */

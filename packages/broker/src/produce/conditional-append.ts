@@ -24,7 +24,8 @@ export const conditionalAppend = handler(ConditionalAppend, [0, 0], async (deps:
   if (replica === undefined) return { errorCode: replicas.errorOf(schemaRegistryTopic, 0) };
   const errorCode = replica.checkEpoch(-1, { leaderOnly: true });
   if (errorCode !== ErrorCode.NONE) return { errorCode };
-  if (hasLostSegment(replica)) {
+  // Readers can skip a lost segment, so no writer has read the whole log.
+  if (replica.hasLostSegment) {
     const errorMessage = 'the log has lost a segment; see docs/troubleshooting.md#corrupt-schema-registry';
     return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage };
   }
@@ -43,11 +44,6 @@ export const conditionalAppend = handler(ConditionalAppend, [0, 0], async (deps:
   if (!pending.isDone) await pending.wait(request.timeoutMs);
   return { errorCode: result.errorCode };
 });
-
-/** Readers can skip a lost segment, so no writer has read the whole log. A tiered log is rebuilt before it leads. */
-function hasLostSegment({ log }: Replica): boolean {
-  return log?.config.remoteStorageEnable === false && (log.tier.lostRange !== undefined || log.tier.hasLostStart);
-}
 
 /** After a truncation, other records can end at the same offset. They have a later leader epoch. */
 function hasReadAll({ topicId, nextOffset, log }: Replica, request: Request): boolean {

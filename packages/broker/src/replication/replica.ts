@@ -147,6 +147,12 @@ export class Replica implements ReplicaIdentity {
     return this.#log?.offline === undefined ? this.#log : undefined;
   }
 
+  /** True if the log has lost a segment that it cannot download. A tiered log is rebuilt before it leads. */
+  get hasLostSegment(): boolean {
+    const { log } = this;
+    return log?.config.remoteStorageEnable === false && (log.tier.lostRange !== undefined || log.tier.hasLostStart);
+  }
+
   get role(): PartitionRole {
     return this.core.role;
   }

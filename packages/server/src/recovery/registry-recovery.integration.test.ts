@@ -1,7 +1,8 @@
 /** Follows "Corrupt schema registry" in docs/troubleshooting.md, for an only replica without a backup. */
+import { replicationSettings } from '@tidelog/config';
 import { Chunks, must } from '@tidelog/core';
 import { schemaRegistryTopic } from '@tidelog/metadata';
-import { ConditionalAppend } from '@tidelog/protocol';
+import { ConditionalAppend, ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
@@ -68,3 +69,34 @@ test.each([
     expect(await register(url, lost, { id, version: 1 })).toBe(id);
   },
 );
+
+test('a new replica does not copy a log that has lost a segment', async () => {
+  const [url = '', metricsUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  const common = { ...replicationSettings(1), 'remote.storage.url': undefined };
+  const listeners = { 'schema.registry.listeners': url, 'http.listeners': metricsUrl };
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { ...common, ...listeners });
+  cluster.voters = [1];
+  await cluster.start(1);
+  const log = () => cluster.node().broker?.broker.replicas.get(schemaRegistryTopic, 0)?.log;
+  for (const name of ['first', 'middle', 'last']) {
+    log()?.tier.rollIfOld(-1);
+    await register(url, name);
+  }
+  const segment = `${log()?.path}/00000000000000000000.log`;
+  await cluster.stop(1);
+  cluster.disk(1).remove(segment);
+  await cluster.start(1);
+  await eventually(async () => (await send(url, 'GET /schemas/ids/3')).status).toBe(200);
+  const metrics = await (await fetch(`${metricsUrl}/metrics`)).text();
+  expect(/^tidelog_schema_registry_in_sync (.*)/m.exec(metrics)?.[1]).toBe('0');
+
+  cluster.settings = common;
+  await cluster.start(2);
+  await cluster.kafka.admin.alterPartitionReassignments({ [schemaRegistryTopic]: { 0: [2, 1] } });
+  const topicId = must(log()).topicId;
+  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
+  const fetchAsFollower = async () =>
+    (await cluster.send(Fetch, { replicaState: { replicaId: 2 }, maxWaitMs: 0, minBytes: 0, topics })).responses[0];
+  await eventually(fetchAsFollower).toMatchObject({ partitions: [{ errorCode: ErrorCode.KAFKA_STORAGE_ERROR }] });
+  expect(cluster.partition(schemaRegistryTopic)?.isr).toEqual([1]);
+});

@@ -19,13 +19,15 @@ interface Loaded {
 export class SchemaRegistryRole {
   readonly #parts: NodeParts;
   readonly #listeners: RunningBroker['listeners'];
+  readonly #replicas: RunningBroker['broker']['replicas'];
   #loading: Promise<Loaded> | undefined;
   #isFollowing = false;
   #isClosed = false;
 
-  constructor(parts: NodeParts, { listeners }: RunningBroker) {
+  constructor(parts: NodeParts, { listeners, broker }: RunningBroker) {
     this.#parts = parts;
     this.#listeners = listeners;
+    this.#replicas = broker.replicas;
     const { world, loader, logger, killSignal } = parts;
     const log = new RateLimitedLog(world, logger);
     const onError = (err: unknown): void => {
@@ -89,8 +91,9 @@ export class SchemaRegistryRole {
     if (this.#isFollowing) return;
     this.#isFollowing = true;
     store.open();
-    const help = 'Whether this broker has loaded the registry and follows its topic.';
-    this.#parts.metrics.gaugeOf({ name: 'tidelog_schema_registry_in_sync', help }, () => Number(store.isInSync));
+    const help = 'Whether this broker has loaded the registry, follows its topic and has lost no segment of it.';
+    const isInSync = () => store.isInSync && this.#replicas.get(schemaRegistryTopic, 0)?.hasLostSegment !== true;
+    this.#parts.metrics.gaugeOf({ name: 'tidelog_schema_registry_in_sync', help }, () => Number(isInSync()));
   }
 
   /** After a failure, the next call retries. */
