@@ -217,3 +217,26 @@ test('a purge frees the capacity of hard-deleted IDs, and none of them is assign
   // The schema with ID 2 is lost, so its import is a repair.
   for (const id of [2, 10_005]) expect(await importAs(id)).toMatchObject({ id });
 });
+
+test('a purge keeps the fingerprint of an ID whose version has outlived a lost deletion', async () => {
+  const deleted = change(['schema', 1], { fingerprint: '1', normalizedFingerprint: '1', guid: '1' });
+  const { call } = await withRecords([deleted, change(['version', 's', 1], { id: 1, deleted: true })]);
+  await call('DELETE /schemas/deleted');
+  await call('PUT /mode', { mode: 'IMPORT' });
+  expect(await call('POST /subjects/t/versions', { ...record('T'), id: 1 })).toMatchObject({ error_code: 42205 });
+});
+
+test('the GUID of a purged schema is not given to the same text with another referenced schema', async () => {
+  const { call } = startRegistry();
+  const references = [{ name: 'Inner', subject: 'inner', version: 1 }];
+  const guids = new Set();
+  for (const field of ['a', 'b']) {
+    await call('POST /subjects/inner/versions', record('Inner', field));
+    await call('POST /subjects/outer/versions', { ...record('Outer', { name: 'inner', type: 'Inner' }), references });
+    guids.add(((await call('GET /subjects/outer/versions/1')) as { guid: string }).guid);
+    for (const subject of ['outer', 'inner'])
+      for (const query of ['', '?permanent=true']) await call(`DELETE /subjects/${subject}${query}`);
+    expect(await call('DELETE /schemas/deleted')).toEqual({ purged: 2, remaining: 0 });
+  }
+  expect(guids.size).toBe(2);
+});

@@ -113,11 +113,14 @@ function chooseVersion({ subject, ...request }: Registration, versions: readonly
   return number;
 }
 
-/** The usual GUID is an MD5 hash of only part of the content. If it names other content, SHA-256 takes its place. */
+/**
+ * The usual GUID is an MD5 hash of only part of the content. If it names other content, or may have named a purged
+ * schema, SHA-256 takes its place.
+ */
 function chooseGuid(state: RegistryState, { schema: { guid, fingerprint }, ...request }: Registration): string {
   const isFree = (candidate: string): boolean =>
     state.idsOfGuid(candidate).every((id) => state.schema(id)?.fingerprint === fingerprint);
-  const chosen = request.guid ?? (isFree(guid) ? guid : formatGuid(fingerprint));
+  const chosen = request.guid ?? (state.highestPurgedId === 0 && isFree(guid) ? guid : formatGuid(fingerprint));
   return isFree(chosen) ? chosen : fail('NOT_PERMITTED', `GUID ${chosen} belongs to a different schema`);
 }
 
@@ -195,7 +198,8 @@ export function* purgeDeleted(state: RegistryState): Task<Decision<{ purged: num
   checkWritable(state, globalScope);
   const ids: number[] = [];
   for (const [id, { content }] of state.schemas()) {
-    if (content === undefined) ids.push(id);
+    // A version can outlive its schema if the topic has lost a record. An import is then checked against this one.
+    if (content === undefined && state.usesOf(id).size === 0) ids.push(id);
     yield;
   }
   const purged = ids.splice(0, maxPurgedIds);
