@@ -21,7 +21,7 @@ export interface DynamicSerdeOptions {
   /**
    * For Protobuf, the name of the message to write, with or without its package. If given, it is also the type to read
    * a record as if the record's message indexes are ambiguous.
-   * @defaultValue the schema's first message
+   * @defaultValue the schema's only top-level message. If it has several, writing fails with a `TypeError`.
    */
   readonly message?: string | undefined;
 }

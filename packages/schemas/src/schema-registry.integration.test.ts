@@ -195,9 +195,10 @@ describe('serdes', () => {
     test('is interchangeable with the dynamic serde', async () => {
       const bytes = await encode(serdeOf(registry), name, value);
       expect(await decode(registry.dynamic(), bytes)).toBe(text);
-      expect(await encode(registry.dynamic(), name, text)).toEqual(bytes);
-      expect(await encode(registry.dynamic({ id: bytes.readInt32BE(1) }), 'other', text)).toEqual(bytes);
-      await expect(encode(registry.dynamic(), name, '"text"')).rejects.toThrow(/expected|cannot decode/i);
+      const message = name === 'protobuf' ? 'Payment' : undefined;
+      expect(await encode(registry.dynamic({ message }), name, text)).toEqual(bytes);
+      expect(await encode(registry.dynamic({ message, id: bytes.readInt32BE(1) }), 'other', text)).toEqual(bytes);
+      await expect(encode(registry.dynamic({ message }), name, '"text"')).rejects.toThrow(/expected|cannot decode/i);
     });
 
     test('finds a record invalid if its prefix, ID, schema type or payload is wrong', async () => {

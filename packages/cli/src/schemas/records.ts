@@ -26,7 +26,7 @@ export function withEncodingOptions(command: Command): Command {
           .argParser(wholeNumber)
           .conflicts(`${part}Subject`),
       )
-      .addOption(implying(`--${part}-message <name>`, `Protobuf message of the ${part}s (default: the first)`));
+      .addOption(implying(`--${part}-message <name>`, `Protobuf message of the ${part}s, if the schema has several`));
   }
   return withRegistryOption(command);
 }

@@ -64,6 +64,10 @@ export function protobufCodec(schema: string, imports: readonly NamedSchema[], m
     decode: (payload: Buffer): string => stringifyExactJson(read(payload)),
     encode(text: string): Uint8Array {
       if (name === undefined) throw new TypeError(`The schema has no message ${message}. It has ${names.join(', ')}`);
+      if (message === undefined && root.messageType.length > 1) {
+        const fix = 'Select one with the option message, --value-message or --key-message';
+        throw new TypeError(`The schema has several messages: ${names.join(', ')}. ${fix}`);
+      }
       const type = registry.getMessage(name) as DescMessage;
       const json = convertLeaves(registry, type, parseExactJson(text), withoutBigint) as JsonValue;
       const bytes = toBinary(type, fromJson(type, json, { registry }));

@@ -232,3 +232,9 @@ test('JSON text neither drops nor misreads the fields inside an Any', () => {
   const otherWireType = anyOf(18, 2, 16, 9);
   expect(read(otherWireType)).toEqual({ any: otherWireType.toString('base64'), n: 0 });
 });
+
+test('JSON text is not written as the first of several top-level messages unless that message is named', () => {
+  const schema = serialize({ syntax: 'proto3', messageType: [{ name: 'Created' }, { name: 'Deleted' }] });
+  expect(() => roundTrip(schema, '{}')).toThrow('Created, Deleted');
+  expect([...protobufCodec(schema, [], 'Created').encode('{}')]).toEqual([0]);
+});
