@@ -1,8 +1,19 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { Produce, type RequestInputOf } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { describe, expect, test, vi } from 'vitest';
 import { PartitionBuffer } from '../consumer/partition-buffer.ts';
-import { bytes, double, json, Kafka, string, topic, type KafkaOptions, type TableChange } from '../index.ts';
+import {
+  bytes,
+  double,
+  json,
+  Kafka,
+  KafkaError,
+  string,
+  topic,
+  type KafkaOptions,
+  type TableChange,
+} from '../index.ts';
 import { holdRequests } from '../testing/held-requests.ts';
 import { eventually, isApacheKafka } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
@@ -141,6 +152,33 @@ describe('reading and writing', () => {
     await expectBoth({ up: 1, down: 1, uncovered: 0, set: 2 });
     await send('set', null, 1);
     await expectBoth({ up: 1, down: 1, uncovered: 0 });
+  });
+
+  test('delete never uncovers a hidden value, and stays ordered before a later set', async () => {
+    await using kafka = client();
+    await kafka.admin.createTopics({ covered: { partitions: 2 } });
+    for (const partition of [0, 1]) await write('covered', { a: partition, b: partition }, partition);
+    const table = await kafka.table(numbers('covered'));
+    const changes: unknown[] = [];
+    table.onChange(({ value }) => changes.push(value));
+    const send = kafka.cluster.requestOnce.bind(kafka.cluster);
+    // Only partition 1 accepts writes.
+    const rejecting = vi.spyOn(kafka.cluster, 'requestOnce').mockImplementation(async (target, api, body, options) => {
+      if (api.name !== Produce.name) return await send(target, api, body, options);
+      const request = body as RequestInputOf<typeof Produce>;
+      const topicData = request.topicData.map((one) => ({
+        ...one,
+        partitionData: one.partitionData.filter(({ index }) => index === 1),
+      }));
+      if (topicData[0]?.partitionData.length === 1) await send(target, Produce, { ...request, topicData }, options);
+      throw new KafkaError('INVALID_RECORD', 'rejected');
+    });
+    await expect(table.delete('a')).rejects.toThrow('rejected');
+    rejecting.mockRestore();
+    await table.sync();
+    expect(table.get('a')).toBe(1);
+    await Promise.all([table.delete('b'), table.set('b', 2)]);
+    expect(changes).toEqual([undefined, 2]);
   });
 
   test.for([0, 1])('a value in partition %i and a tombstone in the other one cause a warning', async (partition) => {

@@ -55,6 +55,8 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   #entries = new EntryMap<Entry<Key, Value>>(valueBytesOf);
   /** The partitions of the tombstones that a running load has read. Used only to find keys in two partitions. */
   #deletions: EntryMap<number> | undefined;
+  /** The running deletions of hidden values, by key. Every write of that key waits, to keep the order of the calls. */
+  readonly #repairs = new Map<string, Promise<void>>();
   #warnings: readonly string[] = [];
   #reader: LogReader | undefined;
   /** The reader whose records `#entries` holds. It differs from `#reader` during a reload. */
@@ -125,7 +127,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   /**
    * Writes a value, and resolves when the table has read the write. A null value deletes the key. An existing key is
    * written to the partition that it was read from, so that its records stay in order. Any other partition that has a
-   * value for the key gets a tombstone.
+   * value for the key gets a tombstone first.
    *
    * @throws {KafkaError} An error of `Producer.send` or {@link sync}. After `TIMED_OUT`, the write may still succeed.
    */
@@ -135,14 +137,20 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     const record = { key: Buffer.from(id, 'latin1'), value, partition: entry?.partition };
     const topic: TypedTopic<Buffer, unknown> = { ...this.#topic, key: bytes, value: nullable(this.#topic.value) };
     await this.#within('Writing to', options, async (signal) => {
-      this.#producer ??= new Producer(this.#cluster, { allowAutoTopicCreation: false });
-      const sent = this.#producer.send(topic, record, { signal });
-      const tombstones = [];
-      for (let other = entry?.hidden; other !== undefined; other = other.hidden)
-        tombstones.push(this.#producer.send(topic, { ...record, value: null, partition: other.partition }, { signal }));
-      const [written] = await Promise.all([sent, ...tombstones]);
+      const producer = (this.#producer ??= new Producer(this.#cluster, { allowAutoTopicCreation: false }));
+      const repair =
+        this.#repairs.get(id) ?? (entry?.hidden && this.#deleteHidden(producer, record.key, entry, signal));
+      if (repair !== undefined) {
+        this.#repairs.set(id, repair);
+        try {
+          await repair;
+        } finally {
+          this.#repairs.delete(id);
+        }
+      }
+      const written = await producer.send(topic, record, { signal });
       // The broker may report no offset for a duplicate of a record that it has written before.
-      await this.#catchUp(signal, written.offset < 0 || tombstones.length > 0 ? undefined : written);
+      await this.#catchUp(signal, written.offset < 0 ? undefined : written);
     });
   }
 
@@ -295,6 +303,15 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     if (either === undefined || this.#stopped.signal.aborted) return;
     const change = { key: either.key, value: entry?.value, previous: previous?.value };
     for (const listener of this.#listeners) notify(this.#cluster.logger, 'onChange', () => listener(change));
+  }
+
+  /** Deletes a key's hidden values and reads the tombstones, so that deleting the visible value uncovers none. */
+  async #deleteHidden(producer: Producer, key: Buffer, entry: Entry<Key, Value>, signal: AbortSignal): Promise<void> {
+    const tombstones = [];
+    for (let other = entry.hidden; other !== undefined; other = other.hidden)
+      tombstones.push({ key, value: null, partition: other.partition });
+    await producer.send(this.#topic.name, tombstones, { signal });
+    await this.#catchUp(signal);
   }
 
   async #untilLoaded(signal: AbortSignal): Promise<LogReader> {
