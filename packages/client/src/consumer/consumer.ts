@@ -152,7 +152,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    */
   [Symbol.asyncIterator](): AsyncIterator<M, void, undefined> {
     this.#rejectPiping();
-    return new MessageLoop<M>(this.#read({ maxMessages: recordsAtOnce }, 'processed'), this.#runtime);
+    const deliveries = this.#read({ maxMessages: recordsAtOnce }, 'processed');
+    return new MessageLoop<M>(deliveries, this.#runtime, (error) => this.#onReadFailed(error));
   }
 
   /**
@@ -179,6 +180,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         messages = (await messagesOf(delivery, slice, reportTo(onInvalid, lease))) as M[];
       } catch (error) {
         if (error instanceof Interrupted) continue;
+        this.#onReadFailed(error);
         throw error;
       }
       if (lease.isStale) continue;
@@ -203,7 +205,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    */
   stream(): MessageStream<M> {
     this.#take('processed');
-    return new ConsumerStream(this.#runtime, () => (this.#isRead = false));
+    const onFailed = (error: unknown): void => this.#onReadFailed(error);
+    return new ConsumerStream(this.#runtime, () => (this.#isRead = false), onFailed);
   }
 
   #rejectPiping(): void {
@@ -238,6 +241,10 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
           buffers.rewind(lease.buffer);
         }
       }
+    } catch (error) {
+      // `transform` reports only the errors that it does not retry.
+      if (commits === 'processed') this.#onReadFailed(error);
+      throw error;
     } finally {
       signal?.removeEventListener('abort', stop);
       collector.stop();

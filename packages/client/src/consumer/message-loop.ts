@@ -18,15 +18,21 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
    */
   readonly #deliveries: AsyncGenerator<Delivery, void, undefined>;
   readonly #runtime: ConsumerRuntime;
+  readonly #onFailed: (error: unknown) => void;
   #delivery: Delivery | undefined;
   /** The index of the current record in the lease. */
   #at = 0;
   /** The result of the last `next` call, until it has settled. */
   #pending: Promise<Result<M>> | undefined;
 
-  constructor(deliveries: AsyncGenerator<Delivery, void, undefined>, runtime: ConsumerRuntime) {
+  constructor(
+    deliveries: AsyncGenerator<Delivery, void, undefined>,
+    runtime: ConsumerRuntime,
+    onFailed: (error: unknown) => void,
+  ) {
     this.#deliveries = deliveries;
     this.#runtime = runtime;
+    this.#onFailed = onFailed;
   }
 
   /**
@@ -125,6 +131,7 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
     try {
       await reportTo(this.#runtime.options.onInvalid, lease)(error, record);
     } catch (failure) {
+      this.#onFailed(failure);
       // `for await` does not call `return()` when `next()` rejects, so clean up here.
       await this.return();
       throw failure;

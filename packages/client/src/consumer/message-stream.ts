@@ -55,20 +55,25 @@ class UnacknowledgedMessage implements Work {
 export class ConsumerStream extends Readable {
   readonly #runtime: ConsumerRuntime;
   readonly #onEnd: () => void;
+  readonly #onFailed: (error: unknown) => void;
   readonly #calls = new Map<HandlerCall, UnacknowledgedMessage>();
   readonly #held: HeldRecords;
   readonly #decoder: RecordDecoder<RecordLease>;
 
-  constructor(runtime: ConsumerRuntime, onEnd: () => void) {
+  constructor(runtime: ConsumerRuntime, onEnd: () => void, onFailed: (error: unknown) => void) {
     super({ objectMode: true, highWaterMark: 0 });
     this.#runtime = runtime;
     this.#onEnd = onEnd;
+    this.#onFailed = onFailed;
     this.#held = new HeldRecords(runtime.maxBufferedBytes);
     this.#decoder = runtime.createDecoder(() => this.destroyed);
   }
 
   override _read(): void {
-    this.#pushNext().catch((error: unknown) => this.destroy(error as Error));
+    this.#pushNext().catch((error: unknown) => {
+      if (!this.destroyed) this.#onFailed(error);
+      this.destroy(error as Error);
+    });
   }
 
   override _destroy(error: Error | null, callback: (error: Error | null) => void): void {

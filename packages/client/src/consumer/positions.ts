@@ -58,7 +58,7 @@ export class Positions {
    * It is a lower bound for the new position, which prevents an offset reset if the group has no committed offset.
    * It applies only while the group's offset is still `committed`.
    */
-  readonly #readAt = new WeakMap<PartitionBuffer, { readonly offset: number; readonly committed: number }>();
+  readonly #readAt = new WeakMap<PartitionBuffer, Offset & { readonly committed: number }>();
   /**
    * For each partition whose topic was recreated, the offset that the consumer had reached under each earlier topic ID.
    */
@@ -84,11 +84,12 @@ export class Positions {
 
   /**
    * Reloads the position from the group's committed offset. It does not go below the first unprocessed offset, unless
-   * the committed offset has changed, as after a reset.
+   * the committed offset has changed, as after a reset. `former` is the buffer that has read up to `unprocessed`.
    */
-  reloadPosition(buffer: PartitionBuffer, unprocessed = buffer.committable, committed = buffer.commits.offset): void {
+  reloadPosition(buffer: PartitionBuffer, former = buffer, unprocessed = former.committable): void {
+    const bound = { leaderEpoch: former.positionEpoch, committed: former.commits.offset };
     this.#reset.delete(buffer);
-    if (unprocessed !== undefined) this.#readAt.set(buffer, { offset: unprocessed, committed });
+    if (unprocessed !== undefined) this.#readAt.set(buffer, { ...bound, offset: unprocessed });
     buffer.clearPosition();
     this.#lostSince.add(buffer);
     this.find();
@@ -237,11 +238,13 @@ export class Positions {
       if (!this.#isAwaited(buffer)) continue;
       const bound = this.#readAt.get(buffer);
       const hasChanged = found !== undefined && found.offset >= 0 && found.offset !== bound?.committed;
-      const readAt = hasChanged ? undefined : bound?.offset;
+      const readAt = hasChanged ? undefined : bound;
       if (found !== undefined && found.offset >= 0) buffer.commits.onCommitted(found.offset, found.metadata);
-      if (found !== undefined && found.offset >= (readAt ?? 0)) buffer.seek(found.offset, found.leaderEpoch);
-      else if (found !== undefined && readAt !== undefined) buffer.seek(readAt);
-      else if (found !== undefined || !toFetch.includes(buffer)) fresh.push(buffer);
+      if (found !== undefined && found.offset >= (readAt?.offset ?? 0)) buffer.seek(found.offset, found.leaderEpoch);
+      else if (found !== undefined && readAt !== undefined) {
+        buffer.seek(readAt.offset, readAt.leaderEpoch);
+        buffer.commits.onPositionReset();
+      } else if (found !== undefined || !toFetch.includes(buffer)) fresh.push(buffer);
     }
     await allOf(fresh.map((buffer) => this.#begin(buffer)));
   }
@@ -319,6 +322,7 @@ export class Positions {
     if (found === undefined || !this.#isAwaited(buffer)) return;
     this.#reset.delete(buffer);
     buffer.seek(found.offset, found.leaderEpoch);
+    if (timestamp !== earliest) buffer.commits.onPositionReset();
   }
 
   #noteTopic(name: string): void {

@@ -415,6 +415,25 @@ describe('restoring', () => {
     await expect(run()).rejects.toThrow('moved back to offset 1');
   });
 
+  test('a second run that resumes after a transaction marker keeps the leader epoch of its position', async () => {
+    const { input, worker } = await counting('marked');
+    const source = shared.kafka.producer({ transactionalId: 'marked-source' });
+    await source.transaction((transaction) => transaction.send(input, { key: 'a', value: '' }));
+    const { kafka, consumer, run } = worker('worker', { partitions: [0] });
+    for (let round = 0; round < 2; round++) {
+      const stop = new AbortController();
+      const running = run(undefined, { signal: stop.signal });
+      await eventually(() => expect([consumer.health().problems, consumer.lag()[0]?.processed]).toEqual([[], 2]));
+      stop.abort();
+      await running;
+    }
+    const request = vi.spyOn(kafka.cluster, 'request');
+    await consumer.commit();
+    // Without the epoch, the consumer could not detect a truncation below this offset.
+    const [, , body] = request.mock.calls.find(([, api]) => api.name === 'OffsetCommit') ?? [];
+    expect(body).toMatchObject({ topics: [{ partitions: [{ committedOffset: 2, committedLeaderEpoch: 0 }] }] });
+  });
+
   test('an input that ends before the committed offset is not counted again', async () => {
     const { send, counts, worker, drain } = await counting('truncated');
     await send('aa');
@@ -529,6 +548,24 @@ describe('health', () => {
     let problems: unknown;
     await read(() => (problems = consumer.health().problems));
     expect([problems, consumer.health().problems]).toEqual([[], []]);
+  });
+
+  test.for(['loop', 'batches', 'stream'] as const)('%s reports its own error, but not a break', async (way) => {
+    const name = `invalid-${way}`;
+    const { send } = await counting(name);
+    await send('1');
+    await send('{');
+    const topics = [topic(name, { key: json(), value: string })];
+    await using consumer = shared.kafka.consumer({ topics, maxFetchWaitMs: 20 });
+    const read = async (isFirstOnly: boolean): Promise<void> => {
+      const source =
+        way === 'loop' ? consumer : way === 'stream' ? consumer.stream() : consumer.batches({ maxMessages: 1 });
+      for await (const _ of source) if (isFirstOnly) break;
+    };
+    await read(true);
+    expect(consumer.health().problems).toEqual([]);
+    await expect(read(false)).rejects.toMatchObject({ code: 'INVALID_RECORD' });
+    expect(consumer.health().problems).toEqual([expect.stringContaining('not being read after an error')]);
   });
 
   test('a transaction that blocks the input is a problem after 15 minutes', async () => {

@@ -95,7 +95,7 @@ test('with from: latest and no committed offset, transform resumes after the in-
   await running;
 });
 
-test('with from: latest and an out-of-range committed offset, transform repeats an aborted batch', async () => {
+test('with from: latest and an out-of-range committed offset, an aborted position commit skips nothing', async () => {
   await using copier = await start({ from: 'latest' });
   const { kafka, cluster, consumer, handled } = copier;
   await copier.write();
@@ -119,7 +119,7 @@ test('with from: latest and an out-of-range committed offset, transform repeats 
   await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(2);
   await copier.write();
   await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(4);
-  expect(handled).toEqual(['a', 'a', 'b']);
+  expect(handled).toEqual(['a', 'b']);
   await consumer.close();
   await running;
 });

@@ -69,16 +69,16 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     const position = { topic, partition, offset, leaderEpoch: buffer.positionEpoch, metadata };
     await transaction.commitOffsets(groupId, [position], runtime.groupMetadata);
   };
-  if (buffer.commits.hasUncommittedSeek || lease.from < buffer.commits.offset) {
-    // After a seek or a truncation, first commit the new position in a separate transaction. If the batch's transaction
-    // later ends with an unknown outcome, the consumer reads the committed offset to learn whether it succeeded. An
-    // offset left over from before the move could be mistaken for a successful commit.
-    await producer.transaction((transaction) => commitAt(lease.from, transaction));
-    if (!lease.isStale) buffer.commits.onPositionCommitted(lease.from);
-  }
   let mayHaveCommitted = false;
   let committed: PreparedChanges | undefined;
   try {
+    if (buffer.commits.mustCommitPosition(lease.from)) {
+      // After a seek, a truncation or an offset reset, first commit the position in a separate transaction. If the
+      // batch's transaction then fails, the committed offset leads this consumer or the next owner back to the batch.
+      await producer.transaction((transaction) => commitAt(lease.from, transaction));
+      if (lease.isStale) return;
+      buffer.commits.onPositionCommitted(lease.from);
+    }
     committed = await producer.transaction(async (transaction) => {
       const state = store?.begin();
       try {
@@ -99,15 +99,16 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     if (mayHaveCommitted && !buffer.commits.hasUncommittedSeek) runtime.positions.reloadPosition(buffer);
     throw error;
   } finally {
-    // The consumer may have lost the partition and regained it while the offset commit was in flight. The commit can
+    // The consumer may have lost the partition and regained it while an offset commit was in flight. The commit can
     // still succeed, because the coordinator may have treated this member as the owner throughout. The partition's
-    // new buffer may then have loaded the offset from before the commit and would deliver the batch again, so reload
+    // new buffer may then have loaded the offset from before the commit and would repeat or skip the batch, so reload
     // its position. Simulation seed 25002263 found this case.
     const again = runtime.buffers.get(topic, partition) ?? buffer;
     const isSameTopic = cluster.metadata.image.topics.get(topic)?.topicId === topicId;
-    const unprocessed = isSameTopic ? lease.from : undefined;
-    if (mayHaveCommitted && again !== buffer && !again.commits.hasUncommittedSeek)
-      runtime.positions.reloadPosition(again, unprocessed, buffer.commits.offset);
+    if (again !== buffer && !again.commits.hasUncommittedSeek) {
+      if (isSameTopic) runtime.positions.reloadPosition(again, buffer, lease.from);
+      else runtime.positions.reloadPosition(again);
+    }
   }
   runtime.buffers.get(topic, partition)?.commits.onCommittedInTransaction(end, committed?.metadata);
   lease.markProcessed();

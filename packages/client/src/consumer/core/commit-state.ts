@@ -10,6 +10,7 @@ export class CommitState {
   /** The offset of the application's last explicit commit, or -1 if the position has moved since. */
   #requested = -1;
   #hasUncommittedSeek = false;
+  #hasUncommittedReset = false;
 
   /** The group's committed offset, or -1 if there is none. */
   get offset(): number {
@@ -29,6 +30,11 @@ export class CommitState {
   /** True if the application has called `seek` and no transaction has committed the new position yet. */
   get hasUncommittedSeek(): boolean {
     return this.#hasUncommittedSeek;
+  }
+
+  /** Returns true if a lookup of the committed offset might not lead back to this position. */
+  mustCommitPosition(position: number): boolean {
+    return this.#hasUncommittedSeek || this.#hasUncommittedReset || position < this.#offset;
   }
 
   /**
@@ -69,8 +75,13 @@ export class CommitState {
     this.#hasUncommittedSeek = true;
   }
 
+  /** Records a position that the partition's next owner would not find, such as the end of the log. */
+  onPositionReset(): void {
+    this.#hasUncommittedReset = true;
+  }
+
   onPositionCommitted(offset: number): void {
-    this.#hasUncommittedSeek = false;
+    this.#hasUncommittedSeek = this.#hasUncommittedReset = false;
     this.onCommitted(offset);
   }
 
