@@ -34,7 +34,10 @@ import type { State } from './state.ts';
 import { isFeedingStream } from './stream-feeding.ts';
 import {
   canRetryTransaction,
+  commitStarts,
+  hasUncommittedStart,
   transformBatch,
+  uncommittedStarts,
   type StatefulHandler,
   type StatefulOptions,
   type Transform,
@@ -93,6 +96,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   #stores: StateStores | undefined;
   /** Why the last read has failed, or why `transform` cannot begin. The next read clears it. */
   #readProblems: readonly string[] = [];
+  /** Unlike `#readProblems`, it lasts across the attempts of a `transform`. */
+  #startProblems: readonly string[] = [];
 
   /** Applications call `kafka.consumer()` instead. */
   constructor(cluster: Cluster, options: ConsumerOptions, onClosed: () => void) {
@@ -152,7 +157,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    */
   [Symbol.asyncIterator](): AsyncIterator<M, void, undefined> {
     this.#rejectPiping();
-    const deliveries = this.#read({ maxMessages: recordsAtOnce }, 'processed');
+    const deliveries = this.#read({ maxMessages: recordsAtOnce });
     return new MessageLoop<M>(deliveries, this.#runtime, (error) => this.#onReadFailed(error));
   }
 
@@ -173,7 +178,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       options: { onInvalid },
     } = this.#runtime;
     checkOptions('batches', options, batchOptionNames);
-    for await (const delivery of this.#read(options, 'processed')) {
+    for await (const delivery of this.#read(options)) {
       const { lease, call } = delivery;
       let messages: M[];
       try {
@@ -222,16 +227,17 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * Yields the buffered records a few at a time, each group wrapped in a `RecordLease` that tracks which of them are
    * processed. Records that are still unprocessed when the caller resumes or exits the generator are redelivered.
    */
-  async *#read(options: BatchOptions, commits: CommitSource): AsyncGenerator<Delivery, void, undefined> {
+  async *#read(options: BatchOptions, transform?: Transform<M>): AsyncGenerator<Delivery, void, undefined> {
     const { buffers, handlers } = this.#runtime;
     const { signal } = options;
     const collector = new BatchCollector(this.#cluster.world, this.#runtime, options);
-    this.#take(commits);
+    this.#take(transform === undefined ? 'processed' : 'transaction');
     const decoder = this.#runtime.createDecoder(() => signal?.aborted === true);
     const stop = (): void => buffers.filled.wake();
     signal?.addEventListener('abort', stop, { once: true });
     try {
-      for (let lease = await this.#next(collector, signal); lease; lease = await this.#next(collector, signal)) {
+      const next = () => this.#next(collector, signal, transform);
+      for (let lease = await next(); lease; lease = await next()) {
         const call = handlers.begin(lease);
         try {
           yield { lease, call, decoder };
@@ -243,7 +249,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       }
     } catch (error) {
       // `transform` reports only the errors that it does not retry.
-      if (commits === 'processed') this.#onReadFailed(error);
+      if (transform === undefined) this.#onReadFailed(error);
       throw error;
     } finally {
       signal?.removeEventListener('abort', stop);
@@ -319,6 +325,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     } finally {
       stores?.close();
       this.#stores = undefined;
+      this.#startProblems = [];
     }
   }
 
@@ -337,7 +344,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
             throw error;
           });
         if (!isLast) await stores?.open();
-        for await (const delivery of this.#read(options, 'transaction')) {
+        for await (const delivery of this.#read(options, transform)) {
           batch = { buffer: delivery.lease.buffer, offset: delivery.lease.buffer.committable };
           await transformBatch(transform, delivery);
         }
@@ -485,7 +492,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   health(): ConsumerHealth {
     const { health, buffers } = this.#runtime;
     const blocked = blockedPartitions(buffers.all, maxTransactionMs);
-    const problems = [...health.problems, ...blocked, ...this.#readProblems, ...(this.#stores?.problems ?? [])];
+    const reading = [...this.#readProblems, ...this.#startProblems, ...(this.#stores?.problems ?? [])];
+    const problems = [...health.problems, ...blocked, ...reading];
     return { isHealthy: problems.length === 0, problems };
   }
 
@@ -531,7 +539,11 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   }
 
   /** Waits for buffered records from any one partition. Returns undefined when the consumer or the loop has ended. */
-  async #next(collector: BatchCollector, signal: AbortSignal | undefined): Promise<RecordLease | undefined> {
+  async #next(
+    collector: BatchCollector,
+    signal: AbortSignal | undefined,
+    transform: Transform<M> | undefined,
+  ): Promise<RecordLease | undefined> {
     const { buffers, slice } = this.#runtime;
     for (;;) {
       if (slice.isOver) await slice.next();
@@ -542,8 +554,19 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         await this.#stores.recommit();
         continue;
       }
+      if (transform !== undefined && uncommittedStarts(transform).length > 0) {
+        await commitStarts(transform).catch((error: unknown) => {
+          this.#startProblems = [`Cannot commit the starting offsets: ${errorMessage(error)} (retrying)`];
+          throw error;
+        });
+        continue;
+      }
+      this.#startProblems = [];
       const lease = collector.take((buffer) => this.#stores?.isReady(buffer) ?? true);
-      if (lease !== undefined || this.#runtime.isDone) return lease;
+      if (lease !== undefined) return lease;
+      // A starting offset is committed only after its partition's restore, so `stopAtEnd` waits for that.
+      const awaitsRestore = this.#stores !== undefined && buffers.all.some(hasUncommittedStart);
+      if (this.#runtime.isDone && !awaitsRestore) return undefined;
       await buffers.filled.wait();
     }
   }

@@ -11,8 +11,8 @@ export interface ConsumerHealth {
   readonly isHealthy: boolean;
   /**
    * One message per problem: a fatal error, an error that ended the last run, loop or stream, a stuck handler, a
-   * deserializer that fails or hangs, a batch that `transform` retries or a transaction that it cannot begin, a
-   * partition whose state is being restored, a missing topic, 10 seconds without a broker response, or an open
+   * deserializer that fails or hangs, a batch or commit that `transform` retries, a transaction that it cannot begin,
+   * a partition whose state is being restored, a missing topic, 10 seconds without a broker response, or an open
    * transaction that has blocked a partition for 15 minutes.
    */
   readonly problems: readonly string[];

@@ -348,6 +348,11 @@ export class PartitionBuffer {
     return this.#activeLeases === 0 ? undefined : (this.#idle ??= Promise.withResolvers()).promise;
   }
 
+  /** Delays revocation and `close` as a lease does, until `onLeaseEnded` is called. */
+  retain(): void {
+    this.#activeLeases++;
+  }
+
   /** Called once by each lease, when it is released. */
   onLeaseEnded(): void {
     if (--this.#activeLeases > 0) return;

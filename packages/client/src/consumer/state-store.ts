@@ -82,11 +82,16 @@ export class StateStore {
     this.#name = `${options.changelog.name}-${source.partition}`;
     this.#committedId = committed?.topicId ?? options.changelogId;
     this.#hasCommittedOffset = commits.offset >= 0;
-    this.#committedEnd = committed ?? anyEnd;
+    this.#committedEnd = committed ?? (this.#hasCommittedOffset ? anyEnd : { min: 0, max: 0 });
   }
 
   get isRestored(): boolean {
     return this.#isRestored;
+  }
+
+  /** The metadata for a commit that leaves the changelog unchanged. */
+  get metadata(): string {
+    return this.#metadataOf(this.#committedEnd);
   }
 
   /** Reads the changelog partition. Retries indefinitely during an outage. */
@@ -137,7 +142,7 @@ export class StateStore {
 
   /** Writes a batch's changes to the changelog, and waits for their offsets. */
   async prepare(changes: StateChanges, transaction: Transaction, producer: Producer): Promise<PreparedChanges> {
-    const { changelog, changelogId, partitions } = this.#options;
+    const { changelog } = this.#options;
     const { partition } = this.source;
     const sized = changes.map(([id, value]) => ({ id, value, growth: this.#entries.growthOf(id, value) }));
     this.#checkSize(sized.reduce((sum, { growth }) => sum + growth, this.#entries.bytes));
@@ -160,7 +165,12 @@ export class StateStore {
       for (const { id, value } of sized) this.#entries.put(id, value);
       this.#committedEnd = end;
     };
-    return { metadata: `${changelogPrefix}${changelogId}:${partitions}:${end.min}:${end.max}`, onCommitted };
+    return { metadata: this.#metadataOf(end), onCommitted };
+  }
+
+  #metadataOf({ min, max }: EndBounds): string {
+    const { changelogId, partitions } = this.#options;
+    return `${changelogPrefix}${changelogId}:${partitions}:${min}:${max}`;
   }
 
   #onLoaded(topicId: Uuid | undefined): void {

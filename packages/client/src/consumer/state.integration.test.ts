@@ -434,6 +434,17 @@ describe('restoring', () => {
     expect(body).toMatchObject({ topics: [{ partitions: [{ committedOffset: 2, committedLeaderEpoch: 0 }] }] });
   });
 
+  test('a group that has committed only its starting offset rejects the records of another group', async () => {
+    const { send, worker, drain } = await counting('started');
+    const late = { group: 'started-late', from: 'latest', stopAtEnd: true } as const;
+    const { consumer, run } = worker('late', late);
+    await run();
+    await consumer.close();
+    await send('a');
+    await drain();
+    await expect(worker('late', late).run()).rejects.toThrow('expected at most 0');
+  });
+
   test('an input that ends before the committed offset is not counted again', async () => {
     const { send, counts, worker, drain } = await counting('truncated');
     await send('aa');

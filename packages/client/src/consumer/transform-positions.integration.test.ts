@@ -1,8 +1,9 @@
 /** A batch that the handler has received is committed exactly once, wherever its partition started. */
+import { setTimeout } from 'node:timers/promises';
 import { silentLogger } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
-import { Kafka, KafkaError, type Transaction } from '../index.ts';
+import { Kafka, KafkaError, topic, type Transaction } from '../index.ts';
 import { eventually } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
@@ -105,4 +106,57 @@ test.for(cases)('from %s, offset %s: a batch that is %s with %s in between', { t
   expect(copied).toEqual(expected);
   await kafka.close();
   await running;
+});
+
+test.for(['without', 'with'])('%s state, a restart skips no record of a partition that was idle', async (mode) => {
+  const name = `idle-${mode}-state`;
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, retryBackoffMs: 10 });
+  await kafka.admin.createTopics({ [name]: { partitions: 1 } });
+  const producer = kafka.producer({ transactionalId: name });
+  const handled: string[] = [];
+  const handle = (batch: Iterable<{ value: unknown }>): void => {
+    for (const { value } of batch) handled.push(String(value));
+  };
+  const run = (): Promise<void> => {
+    const consumer = kafka.consumer({ group: name, topics: [name], from: 'latest', stopAtEnd: true });
+    const state = topic(`${name}-changelog`);
+    const running =
+      mode === 'with' ? consumer.transform(producer, handle, { state }) : consumer.transform(producer, handle);
+    return running.then(() => consumer.close());
+  };
+  await kafka.producer().send(name, { value: 'before the first start' });
+  await run();
+  await kafka.producer().send(name, { value: 'during the restart' });
+  await run();
+  expect(handled).toEqual(['during the restart']);
+});
+
+test('health reports a starting offset that cannot be committed, until it is', async () => {
+  const name = 'uncommitted-start';
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, retryBackoffMs: 10 });
+  await kafka.admin.createTopics({ [name]: { partitions: 1 } });
+  const consumer = kafka.consumer({ group: name, topics: [name], from: 'latest', maxFetchWaitMs: 20 });
+  const request = kafka.cluster.request.bind(kafka.cluster);
+  const failing = vi.spyOn(kafka.cluster, 'request').mockImplementation(async (target, api, body, options) => {
+    if (api.name === 'TxnOffsetCommit') throw new KafkaError('TIMED_OUT', 'no coordinator');
+    return await request(target, api, body, options);
+  });
+  const running = consumer.transform(kafka.producer({ transactionalId: name }), () => undefined);
+  await eventually(() => expect(consumer.health().problems.join()).toContain('Cannot commit the starting offsets'));
+  failing.mockRestore();
+  await eventually(() => expect([consumer.health().problems, consumer.lag()[0]?.committed]).toEqual([[], 0]));
+  await consumer.close();
+  await running;
+});
+
+test('closing the client waits for the commit of a starting offset', async () => {
+  const name = 'closed-at-start';
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
+  await kafka.admin.createTopics({ [name]: { partitions: 1 } });
+  const consumer = kafka.consumer({ group: name, topics: [name], from: 'latest', maxFetchWaitMs: 20 });
+  beforeNextCommit(kafka, 'committed', () => Promise.race([kafka.close(), setTimeout(100)]));
+  await consumer.transform(kafka.producer({ transactionalId: name }), () => undefined);
+  expect(await shared.kafka.admin.listConsumerGroupOffsets([name])).toMatchObject({
+    [name]: { [name]: { 0: { offset: 0 } } },
+  });
 });

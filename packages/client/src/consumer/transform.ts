@@ -1,14 +1,17 @@
 /** Implements `Consumer.transform`: processes each batch in a transaction that also commits the batch's offsets. */
+import { must, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
+import type { OffsetToCommit } from '../producer/transaction-manager.ts';
 import type { Transaction } from '../producer/transaction.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import { callHandler } from '../telemetry/tracing.ts';
 import type { BatchOptions } from './batch-collector.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
-import type { Message } from './message.ts';
+import type { Message, RecordSource } from './message.ts';
+import type { PartitionBuffer } from './partition-buffer.ts';
 import type { PreparedChanges } from './state-store.ts';
 import type { StateStores } from './state-stores.ts';
 import type { State } from './state.ts';
@@ -44,10 +47,18 @@ export interface Transform<M> {
   readonly stores: StateStores | undefined;
 }
 
+/** The first unprocessed offset of a partition when a transaction began. */
+interface Position {
+  readonly buffer: PartitionBuffer;
+  readonly topicId: Uuid | undefined;
+  readonly offset: number;
+}
+
 export async function transformBatch<M extends Message<unknown, unknown>>(
-  { cluster, runtime, groupId, producer, handler, stores }: Transform<M>,
+  transform: Transform<M>,
   delivery: Delivery,
 ): Promise<void> {
+  const { runtime, groupId, producer, handler, stores } = transform;
   const { lease, call } = delivery;
   const { buffer, end } = lease;
   const store = stores?.of(buffer);
@@ -72,9 +83,9 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
   let mayHaveCommitted = false;
   let committed: PreparedChanges | undefined;
   try {
-    if (buffer.commits.mustCommitPosition(lease.from)) {
-      // After a seek, a truncation or an offset reset, first commit the position in a separate transaction. If the
-      // batch's transaction then fails, the committed offset leads this consumer or the next owner back to the batch.
+    if (buffer.commits.hasUncommittedSeek || lease.from < buffer.commits.offset) {
+      // After a seek or a truncation, first commit the position in a separate transaction. If the batch's transaction
+      // then fails, the committed offset leads this consumer or the next owner back to the batch.
       await producer.transaction((transaction) => commitAt(lease.from, transaction));
       if (lease.isStale) return;
       buffer.commits.onPositionCommitted(lease.from);
@@ -99,19 +110,64 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     if (mayHaveCommitted && !buffer.commits.hasUncommittedSeek) runtime.positions.reloadPosition(buffer);
     throw error;
   } finally {
-    // The consumer may have lost the partition and regained it while an offset commit was in flight. The commit can
-    // still succeed, because the coordinator may have treated this member as the owner throughout. The partition's
-    // new buffer may then have loaded the offset from before the commit and would repeat or skip the batch, so reload
-    // its position. Simulation seed 25002263 found this case.
-    const again = runtime.buffers.get(topic, partition) ?? buffer;
-    const isSameTopic = cluster.metadata.image.topics.get(topic)?.topicId === topicId;
-    if (again !== buffer && !again.commits.hasUncommittedSeek) {
-      if (isSameTopic) runtime.positions.reloadPosition(again, buffer, lease.from);
-      else runtime.positions.reloadPosition(again);
-    }
+    reloadIfRegained(transform, { buffer, topicId, offset: lease.from });
   }
   runtime.buffers.get(topic, partition)?.commits.onCommittedInTransaction(end, committed?.metadata);
   lease.markProcessed();
+}
+
+/**
+ * Returns true if the partition starts at a position that its next owner would not find, such as the end of the log.
+ * A seek can be out of range, so its commit waits for a batch.
+ */
+export function hasUncommittedStart({ commits, position, isRevoked }: PartitionBuffer): boolean {
+  return commits.hasUncommittedReset && !commits.hasUncommittedSeek && position !== undefined && !isRevoked;
+}
+
+/** Omits partitions that are not restored, because a restore must see that the group has no committed offset. */
+export function uncommittedStarts<M>({ runtime, stores }: Transform<M>): PartitionBuffer[] {
+  return runtime.buffers.all.filter((buffer) => hasUncommittedStart(buffer) && stores?.isReady(buffer) !== false);
+}
+
+/** Commits the positions without waiting for a batch, so that a handover skips no record of an idle partition. */
+export async function commitStarts<M>(transform: Transform<M>): Promise<void> {
+  const { cluster, runtime, groupId, producer, stores } = transform;
+  let starts: (Position & OffsetToCommit & { readonly source: RecordSource })[] = [];
+  try {
+    await producer.transaction((transaction) => {
+      starts = uncommittedStarts(transform).map((buffer) => {
+        const { source, partition, committable, positionEpoch: leaderEpoch, commits } = buffer;
+        const { name: topic } = buffer.topic;
+        const { topicId = cluster.metadata.image.topics.get(topic)?.topicId } = buffer;
+        const metadata = stores?.of(buffer).metadata ?? commits.defaultMetadata;
+        return { buffer, source, topicId, topic, partition, offset: must(committable), leaderEpoch, metadata };
+      });
+      for (const { buffer } of starts) buffer.retain();
+      return transaction.commitOffsets(groupId, starts, runtime.groupMetadata);
+    });
+    for (const { buffer, source, offset, metadata } of starts)
+      if (buffer.source === source) buffer.commits.onPositionCommitted(offset, metadata);
+  } finally {
+    for (const start of starts) {
+      reloadIfRegained(transform, start);
+      start.buffer.onLeaseEnded();
+    }
+  }
+}
+
+/**
+ * The consumer may have lost the partition and regained it while an offset commit was in flight. The commit can still
+ * succeed, because the coordinator may have treated this member as the owner throughout. The partition's new buffer may
+ * then have loaded the offset from before the commit and would repeat or skip records, so reload its position.
+ * Simulation seed 25002263 found this case.
+ */
+function reloadIfRegained<M>({ cluster, runtime }: Transform<M>, { buffer, topicId, offset }: Position): void {
+  const { name } = buffer.topic;
+  const again = runtime.buffers.get(name, buffer.partition) ?? buffer;
+  if (again === buffer || again.commits.hasUncommittedSeek) return;
+  const isSameTopic = cluster.metadata.image.topics.get(name)?.topicId === topicId;
+  if (isSameTopic) runtime.positions.reloadPosition(again, buffer, offset);
+  else runtime.positions.reloadPosition(again);
 }
 
 /** The abortable errors that the same batch would cause again until its output, a limit or an ACL changes. */

@@ -32,9 +32,9 @@ export class CommitState {
     return this.#hasUncommittedSeek;
   }
 
-  /** Returns true if a lookup of the committed offset might not lead back to this position. */
-  mustCommitPosition(position: number): boolean {
-    return this.#hasUncommittedSeek || this.#hasUncommittedReset || position < this.#offset;
+  /** True after `onPositionReset`, until a transaction has committed the position. */
+  get hasUncommittedReset(): boolean {
+    return this.#hasUncommittedReset;
   }
 
   /**
@@ -80,9 +80,9 @@ export class CommitState {
     this.#hasUncommittedReset = true;
   }
 
-  onPositionCommitted(offset: number): void {
+  onPositionCommitted(offset: number, metadata?: string): void {
     this.#hasUncommittedSeek = this.#hasUncommittedReset = false;
-    this.onCommitted(offset);
+    this.onCommitted(offset, metadata);
   }
 
   onTopicRecreated(): void {
