@@ -1,9 +1,11 @@
 /** Bugs that are injected on purpose (mutations) into runs with tiering. tiering.test.ts runs them. */
-import { Chunks } from '@tidelog/core';
+import { BucketError, Chunks } from '@tidelog/core';
 import { PartitionLog, type SealedSegment } from '@tidelog/log';
 import { ReliableBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote';
 import type { ClusterSettings } from '../cluster/settings.ts';
+import type { Fault } from '../faults/fault.ts';
 import { onceSeen, wrap, type Mutation } from '../mutating.ts';
+import { quorumLeaderOf } from './oracle/checkpoint-watch.ts';
 
 type LogTier = PartitionLog['tier'];
 
@@ -46,6 +48,20 @@ function changeUploads(change: (batches: Buffer) => Buffer): Mutation['apply'] {
     };
   });
 }
+
+/** The node stays down until the faults end, so the next checkpoint must repeat the entries of its partitions. */
+const controllerKill: Fault = {
+  name: 'kill of the active controller',
+  inject({ cluster, later }) {
+    later(2500, () => {
+      const node = cluster.upNodes.find(({ id }) => id === quorumLeaderOf(cluster));
+      if (node === undefined || cluster.upNodes.length < cluster.nodes.length) return;
+      node.supervised = false;
+      node.kill();
+    });
+    return true;
+  },
+};
 
 const wrongEpoch = changeUploads((batches) => batches.fill(99, epochPosition, epochPosition + 1));
 
@@ -126,6 +142,20 @@ export const tieringMutations: readonly Mutation[] = [
       wrap(ReliableBucket.prototype, 'put', (original) => {
         return async function put(this: ReliableBucket, key, body) {
           if (!key.startsWith(tailsPrefix())) await original.call(this, key, body);
+        };
+      }),
+  },
+  {
+    name: 'a new active controller ignores the previous checkpoint',
+    breaks: ['backup shrank'],
+    despite: ['checkpoint of a deposed controller'],
+    ...tieredRun({ restore: true, segmentMs: 604_800_000, replicationFactor: 1, partitions: 3 }),
+    faults: [controllerKill],
+    apply: () =>
+      wrap(ReliableBucket.prototype, 'get', (original) => {
+        return function get(this: ReliableBucket, key, options) {
+          if (!key.startsWith('checkpoint')) return original.call(this, key, options);
+          return Promise.reject(new BucketError('notFound', key, 'the object does not exist'));
         };
       }),
   },
