@@ -118,7 +118,7 @@ async function lookUp(
       if (isUnknown) return failed(requested, unknown);
       return found(requested, { offset: upTo, timestamp: -1, leaderEpoch: replica.leaderEpoch });
     case earliest:
-      return found(requested, { offset: log.logStartOffset, timestamp: -1, leaderEpoch: epochAtStart(replica) });
+      return found(requested, { offset: replica.logStartOffset, timestamp: -1, leaderEpoch: epochAtStart(replica) });
     case earliestLocal:
       return found(requested, offsetWithEpoch(replica, log, log.localLogStartOffset));
     case latestTiered: {
@@ -137,6 +137,7 @@ async function lookUp(
       return found(requested, newest !== undefined && newest.offset < upTo ? newest : undefined);
     }
     default: {
+      if (replica.recoverableLoss !== undefined) return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
       const local = await log.offsetForTimestamp(requested.timestamp, { upTo: replica.logEndOffset });
       const first = (await remoteReads.offsetForTimestamp(replica, requested.timestamp, timeoutMs())) ?? local;
       if (first !== undefined && first.offset >= upTo && isUnknown) return failed(requested, unknown);

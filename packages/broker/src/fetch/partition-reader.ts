@@ -3,14 +3,13 @@
  * whether to respond with it or to keep waiting.
  */
 import { Chunks } from '@tidelog/core';
-import type { LostRange } from '@tidelog/log';
 import { schemaRegistryTopic } from '@tidelog/metadata';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
-import type { Replica } from '../replication/replica.ts';
-import type { ReadBound } from '../replication/replica.ts';
+import { wholeBatches } from '../replication/follower-append.ts';
+import type { ReadBound, Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { lostBeyondBackup } from '../tiering/core/download-plan.ts';
-import type { FetchPartition } from './fetch-partition.ts';
+import type { FetchPartition, FetchPosition } from './fetch-partition.ts';
 import { isOnlyRemote, type RemoteReads, type TieredOutcome } from './remote-reads.ts';
 
 export interface FetchReader {
@@ -85,12 +84,13 @@ export class PartitionReader {
     if (error !== ErrorCode.NONE) return failed(partition, error);
     const { position } = partition;
     const found = this.#checkOffsetAndEpoch(partition, replica);
+    if (this.isFollower && mayDropLostRecords(replica, position, found)) return this.#stuck(partition, replica);
     if (found !== undefined) return found;
     if (this.isFollower) this.#recordFollowerFetch(partition, replica);
     const preferred = this.#preferredReadReplica(replica, position.fetchOffset);
     if (preferred !== undefined) return { ...empty(partition, replica), preferredReadReplica: preferred };
     const bound = this.#bound;
-    const before = empty(partition, replica, this.#logStartOffsetFor(position.fetchOffset, replica));
+    const before = empty(partition, replica);
     if (replica.endOf(bound) <= position.fetchOffset) return this.#withAborted(before, replica);
     const isLimited = limits.maxBytes <= 0 && !limits.minOneBatch;
     if (isLimited || this.#isThrottled(replica)) return this.#withAborted({ ...before, hasUnsentData: true }, replica);
@@ -174,10 +174,10 @@ export class PartitionReader {
     const { fetchOffset, lastFetchedEpoch } = partition.position;
     const { log } = replica;
     if (log === undefined) return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
-    if (!this.isFollower && recoverableLosses(replica).some(({ from, to }) => from <= fetchOffset && fetchOffset < to))
+    if (this.isFollower ? wouldHideLoss(replica, fetchOffset) : isLostOnFollower(replica, fetchOffset))
       return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
-    if (this.isFollower && wouldHideLoss(replica, fetchOffset)) return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
-    if (fetchOffset < log.logStartOffset) return outOfRange(partition, replica);
+    if (fetchOffset < replica.logStartOffset) return outOfRange(partition, replica);
+    if (fetchOffset < (replica.recoverableLoss?.to ?? 0)) return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
     if (this.isFollower && fetchOffset < log.localLogStartOffset) {
       return { ...failed(partition, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE), logStartOffset: log.logStartOffset };
     }
@@ -193,11 +193,14 @@ export class PartitionReader {
     return fetchOffset > log.logEndOffset ? outOfRange(partition, replica) : undefined;
   }
 
-  /** The loss of a first segment advances the log start offset, but a follower must not delete its copy. */
-  #logStartOffsetFor(fetchOffset: number, replica: Replica): number {
-    const { logStartOffset } = replica;
-    if (!this.isFollower || fetchOffset <= logStartOffset) return logStartOffset;
-    return recoverableLosses(replica).find(({ to }) => to === logStartOffset)?.from ?? logStartOffset;
+  #stuck(
+    partition: FetchPartition,
+    replica: Replica,
+    error: ErrorCode = ErrorCode.KAFKA_STORAGE_ERROR,
+  ): PartitionResult {
+    const { degraded, image } = this.#deps.replicas;
+    if (this.isFollower) degraded.onFollowerStuck(replica, this.#reader.replicaId, image);
+    return failed(partition, error);
   }
 
   #recordFollowerFetch(partition: FetchPartition, replica: Replica): void {
@@ -227,17 +230,19 @@ export class PartitionReader {
   #finish(before: PartitionResult, replica: Replica, outcome: TieredOutcome): PartitionResult {
     const { partition } = before;
     if (outcome.kind === 'outOfRange') return outOfRange(partition, replica);
-    if (outcome.kind === 'error') {
-      const { degraded, image } = this.#deps.replicas;
-      if (this.isFollower) degraded.onFollowerStuck(replica, this.#reader.replicaId, image);
-      return failed(partition, outcome.error);
-    }
+    if (outcome.kind === 'error') return this.#stuck(partition, replica, outcome.error);
     const { records, release } = outcome;
     const isEmpty = records.byteLength === 0;
     const isFromDisk = !isEmpty && !outcome.fromMemory;
     const reservedBytes = this.isFollower && !isEmpty ? replica.log?.reservedBytes : undefined;
     const result = { ...before, records, hasUnsentData: isEmpty, isFromDisk, release, reservedBytes };
     if (this.isFollower && maySkipGaps(before, replica)) return { ...result, hasAllTombstones: true };
+    // At an offset gap, the follower would discard its log, which may have the only copy of lost records.
+    const isAtRisk = this.isFollower && replica.recoverableLoss !== undefined;
+    if (isAtRisk && wholeBatches(records, partition.position.fetchOffset).hasGap) {
+      release?.();
+      return this.#stuck(partition, replica);
+    }
     return this.#withAborted(result, replica, outcome);
   }
 
@@ -271,12 +276,24 @@ function wouldHideLoss(replica: Replica, fetchOffset: number): boolean {
   return fetchOffset < (replica.log?.tier.lostRange?.to ?? Infinity);
 }
 
-/** Returns the lost segments that another replica may have. A tiered log is rebuilt before it leads instead. */
-function recoverableLosses({ log, core, role }: Replica): readonly LostRange[] {
-  if (log === undefined || core.assignment?.replicas.length === 1) return [];
-  if (!log.config.remoteStorageEnable) return log.tier.lostSegments.filter(({ to }) => to >= log.logStartOffset);
+/**
+ * Returns true if the follower may have the only copy of lost records and could delete it. `found` is the error or the
+ * diverging epoch that its position has. Only a truncation above the loss is safe, and only without compaction.
+ */
+function mayDropLostRecords(replica: Replica, position: FetchPosition, found: PartitionResult | undefined): boolean {
+  const { log, recoverableLoss } = replica;
+  if (log === undefined || recoverableLoss === undefined) return false;
+  // The leader epochs of a lost first segment are unknown, so a follower that ends in one of them may have diverged.
+  if (found === undefined) return position.lastFetchedEpoch >= 0 && position.lastFetchedEpoch < log.earliestEpoch;
+  return (found.divergingEpoch?.endOffset ?? 0) <= recoverableLoss.to || log.config.cleanupPolicy.includes('compact');
+}
+
+/** Returns true if the follower of a tiered log has lost the offset. A tiered log is rebuilt before it leads. */
+function isLostOnFollower({ log, role }: Replica, offset: number): boolean {
+  if (role === 'leader' || log?.config.remoteStorageEnable !== true) return false;
   // The loss of the first local segment shows only as a gap after the remote end.
-  return role === 'leader' ? [] : log.tier.lostSegments.concat(lostBeyondBackup(log, undefined) ?? []);
+  const losses = log.tier.lostSegments.concat(lostBeyondBackup(log, undefined) ?? []);
+  return losses.some(({ from, to }) => from <= offset && offset < to);
 }
 
 /** Returns the offset after the last batch whose header is in `records`, even if that batch is incomplete. */
@@ -290,14 +307,14 @@ function endOffsetOf(records: Chunks): number {
   }
 }
 
-function empty(partition: FetchPartition, replica: Replica, logStartOffset = replica.logStartOffset): PartitionResult {
+function empty(partition: FetchPartition, replica: Replica): PartitionResult {
   return {
     partition,
     changesAtRead: partition.changes,
     errorCode: ErrorCode.NONE,
     highWatermark: replica.highWatermark,
     lastStableOffset: replica.lastStableOffset,
-    logStartOffset,
+    logStartOffset: replica.logStartOffset,
     records: Chunks.empty,
     hasUnsentData: false,
     isFromDisk: false,

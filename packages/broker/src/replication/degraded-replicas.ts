@@ -53,13 +53,15 @@ export class DegradedReplicas {
   }
 
   /**
-   * Handles a follower fetch that failed because the leader's log is corrupt. That follower can never catch up and join
-   * the ISR. If the follower is in the ELR, it has all committed records and should replace the leader, because
-   * otherwise the partition could never commit records again.
+   * Handles a follower fetch that failed because the leader's log is corrupt or has lost a segment. That follower can
+   * never catch up and join the ISR. If the follower is in the ELR, it has all committed records and should replace the
+   * leader, because otherwise the partition could never commit records again.
    */
   onFollowerStuck(replica: Replica, followerId: number, { topics }: MetadataImage): void {
     const isEligible = topics.partition(replica.topicId, replica.partition)?.elr.includes(followerId) === true;
-    if (isEligible && replica.log?.corruption !== undefined) this.#report(replica);
+    if (!isEligible) return;
+    if (replica.recoverableLoss !== undefined) replica.log?.tier.reportLoss();
+    if (replica.log?.corruption !== undefined) this.#report(replica);
   }
 
   #report(replica: Replica): void {

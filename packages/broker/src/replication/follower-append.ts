@@ -164,7 +164,7 @@ interface WholeBatches {
 const noBatches: WholeBatches = { records: undefined, hasGap: false };
 
 /** Strips the partial batch that the fetch size limit may leave at the end. */
-function wholeBatches(records: Chunks | null, fetchOffset: number): WholeBatches {
+export function wholeBatches(records: Chunks | null, fetchOffset: number): WholeBatches {
   if (records === null || records.byteLength === 0) return noBatches;
   let end = 0;
   let expectedOffset = fetchOffset;

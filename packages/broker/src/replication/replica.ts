@@ -7,7 +7,7 @@
  * effects of two inputs never interleave.
  */
 import type { Chunks, Clock } from '@tidelog/core';
-import type { AppendOutcome, PartitionLog, ReadOutcome, VerificationGuard } from '@tidelog/log';
+import type { AppendOutcome, LostRange, PartitionLog, ReadOutcome, VerificationGuard } from '@tidelog/log';
 import { ErrorCode, errorName, type BatchHeader, type Decompressed, type RecordErrors } from '@tidelog/protocol';
 import { isInternalTopic } from '../internal-topics.ts';
 import { fullCopyOffset } from './core/full-copy.ts';
@@ -153,6 +153,17 @@ export class Replica implements ReplicaIdentity {
     return log?.config.remoteStorageEnable === false && (log.tier.lostRange !== undefined || log.tier.hasLostStart);
   }
 
+  /**
+   * The offsets of lost segments that another replica may have. Nothing below their end can be read, because the reader
+   * would skip records or miss the abort marker of a transaction. A replica that is being added has no such records.
+   */
+  get recoverableLoss(): LostRange | undefined {
+    const { log } = this;
+    if (log === undefined || log.tier.lostSegments.length === 0 || log.config.remoteStorageEnable) return undefined;
+    const { replicas = [], addingReplicas = [] } = this.core.assignment ?? {};
+    return replicas.some((id) => id !== this.localId && !addingReplicas.includes(id)) ? log.tier.lostRange : undefined;
+  }
+
   get role(): PartitionRole {
     return this.core.role;
   }
@@ -177,8 +188,9 @@ export class Replica implements ReplicaIdentity {
     return this.#log?.lastStableOffset ?? -1;
   }
 
+  /** The loss of the first segment advances the log's own start, but readers and followers must not skip to it. */
   get logStartOffset(): number {
-    return this.#log?.logStartOffset ?? -1;
+    return Math.min(this.#log?.logStartOffset ?? -1, this.recoverableLoss?.from ?? Infinity);
   }
 
   get logEndOffset(): number {
@@ -295,6 +307,10 @@ export class Replica implements ReplicaIdentity {
     const log = this.log;
     if (log === undefined) {
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: 'the log directory is offline' };
+    }
+    if (options.offset < (this.recoverableLoss?.to ?? -Infinity)) {
+      const detail = 'the log has lost a segment; see docs/troubleshooting.md#lost-segment';
+      return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail };
     }
     // Only followers and coordinators read beyond the high watermark.
     const { priority = options.upTo === 'logEnd' ? 'normal' : 'low' } = options;

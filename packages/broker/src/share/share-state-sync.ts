@@ -158,6 +158,7 @@ export class ShareStateSync {
     const reset = must(parseOffsetReset(config['share.auto.offset.reset']), 'a validated offset reset');
     const end = isReadCommitted(config) ? replica.lastStableOffset : replica.highWatermark;
     if (reset.kind !== 'byDuration') return reset.kind === 'earliest' ? replica.logStartOffset : end;
+    if (replica.recoverableLoss !== undefined) return undefined;
     try {
       const { world, remoteReads } = this.#deps;
       const timestamp = Math.max(0, world.clock.wall() - reset.durationMs);

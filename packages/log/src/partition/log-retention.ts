@@ -2,7 +2,7 @@
  * Deletes the segments that the retention plan selects, and advances the log start offset past them. In a tiered log it
  * advances only the local log start offset, because the leader applies the total retention through the controller.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError, must } from '@tidelog/core';
 import { planLocalRetention } from '../core/remote-log.ts';
 import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { LogState } from './log-state.ts';
@@ -49,6 +49,8 @@ export async function applyRetention(
     return 0;
   }
   const delayMs = rules.needsSpace ? 0 : config.fileDeleteDelayMs;
+  // The lost segments that precede an expired one have expired too.
+  if (!isTiered) tier.clearLostRange(must(segments[plan.count - 1]).baseOffset);
   tier.unmarkStart();
   // Delete the older segments before rolling, because a full disk may have no space for a new file until then.
   removeOldest(state, plan.count - 1, delayMs);
@@ -61,7 +63,6 @@ export async function applyRetention(
   if (isTiered) tier.onLocalSegmentsDeleted(first);
   else state.offsets.startMoved(Math.max(first, state.offsets.start));
   tier.markStart();
-  if (!isTiered && first > (tier.lostRange?.to ?? Infinity)) tier.clearLostRange();
   // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
   removeSnapshots(state, (offset) => offset < first);

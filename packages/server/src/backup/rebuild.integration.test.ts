@@ -286,11 +286,13 @@ test('the only replica of a partition without tiering skips its lost segment and
   expect(corruptReplicas).toEqual(['orders-0']);
 });
 
-test('a follower without tiering sets the only copy of lost records aside', async () => {
+test('a replica without tiering that is added again sets the only copy of lost records aside', async () => {
   await using cluster = await startUntiered();
   await cluster.produce('orders', numbers(0, 6));
   await cluster.stop(2);
   await cluster.produce('orders', numbers(6, 14));
+  await cluster.kafka.admin.alterPartitionReassignments({ orders: { 0: [1] } });
+  await cluster.kafka.admin.alterPartitionReassignments({ orders: { 0: [1, 2] } });
   const { path } = must(logOf(cluster).segments()[1]);
   await cluster.stop(1);
   cluster.disk(1).remove(path);
