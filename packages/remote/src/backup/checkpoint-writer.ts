@@ -4,15 +4,22 @@ import { initialRemotePointer, samePartition, type MetadataImage, type Partition
 import { ErrorCode } from '@tidelog/protocol';
 import {
   decodeEntries,
+  encodeCheckpoint,
   encodeEntries,
   readCheckpoint,
-  writeCheckpoint,
   type Checkpoint,
   type CheckpointEntry,
   type Setting,
 } from '../format/checkpoint.ts';
 import { objectFault, putWithCopy } from '../format/copies.ts';
-import { checkpointKey, metadataKey, metadataPrefix, parseCheckpointKey, partitionId } from '../format/keys.ts';
+import {
+  checkpointKey,
+  copyKey,
+  metadataKey,
+  metadataPrefix,
+  parseCheckpointKey,
+  partitionId,
+} from '../format/keys.ts';
 import { encodeMetadataObject } from '../format/metadata-object.ts';
 import { Stamps } from '../format/stamp.ts';
 import { BackupConflictError, createBackupTask } from './backup-context.ts';
@@ -131,7 +138,7 @@ export class CheckpointWriter {
           '"tidelog quorum recover --restored", start the cluster and run "tidelog remote promote"',
       );
     }
-    // The listing lacks the named checkpoint if only its copy is left.
+    // The listing lacks the named checkpoint if only its copy is stored.
     const names = named === undefined || (own[0]?.key ?? '') >= named.key ? own : [named, ...own];
     const base = await readFirstCheckpoint(bucket, names, this.#scheduler);
     return { epoch, generation, entries: new Map(base?.partitions), settings: base?.settings ?? [], needsRoot: true };
@@ -225,7 +232,7 @@ export class CheckpointWriter {
 
   /** Returns false if this controller may no longer write. */
   async #write(term: Term, cut: Cut, reports: readonly Report[]): Promise<boolean> {
-    const { bucket, controller, ownership, settings } = this.#context;
+    const { controller, ownership, settings } = this.#context;
     const { epoch, generation } = term;
     const { image, round, time, durationMs } = cut;
     const reported = await decodeEntries(
@@ -282,9 +289,24 @@ export class CheckpointWriter {
       settings: term.settings,
       partitions,
     };
-    await writeCheckpoint(bucket, checkpoint, this.#scheduler);
+    return this.#publish(term, checkpoint, before.recoveryPoint);
+  }
+
+  /**
+   * An upload can take effect after this controller has been replaced. The key is therefore committed before a listing
+   * can show the checkpoint, and a successor continues from its copy. Returns false once the epoch has ended.
+   */
+  async #publish(term: Term, checkpoint: Checkpoint, previousRecoveryPoint: Millis): Promise<boolean> {
+    const { bucket, controller } = this.#context;
+    const { sequence, key } = checkpoint;
+    const commit = (recoveryPoint: Millis): Promise<boolean> =>
+      controller.commit(term.epoch, () => [{ type: 'remoteCheckpoint', sequence, key, recoveryPoint }]);
+    const body = await encodeCheckpoint(checkpoint, this.#scheduler);
+    await bucket.put(copyKey(key), body);
+    if (!(await commit(previousRecoveryPoint))) return false;
+    await bucket.put(key, body);
     term.needsRoot = false;
-    return controller.commit(epoch, () => [{ type: 'remoteCheckpoint', sequence, key, recoveryPoint }]);
+    return commit(checkpoint.recoveryPoint);
   }
 
   /** A single partial round is normal, for example during a leader election. */

@@ -4,7 +4,7 @@ import { BucketError, Chunks, must, type Bucket, type Millis, type Scheduler, ty
 import type { ContinuingTransaction, LostRange } from '@tidelog/log';
 import type { RemotePointer } from '@tidelog/metadata';
 import { array, boolean, bytes, data, int32, int64, string, struct, uuid } from '@tidelog/protocol';
-import { putWithCopy, readEitherCopy } from './copies.ts';
+import { readEitherCopy } from './copies.ts';
 import { parseCheckpointKey, partitionId, type CheckpointName, type RemotePartition } from './keys.ts';
 import { ObjectFormat } from './object-format.ts';
 import type { MarkerSummary } from './tail.ts';
@@ -169,9 +169,9 @@ export async function decodeEntries(
   return entries;
 }
 
-export async function writeCheckpoint(bucket: Bucket, checkpoint: Checkpoint, scheduler?: Scheduler): Promise<void> {
+export async function encodeCheckpoint(checkpoint: Checkpoint, scheduler?: Scheduler): Promise<Chunks> {
   const slices = await encodeEntries([...checkpoint.partitions.values()], scheduler);
-  await putWithCopy(bucket, checkpoint.key, format.encode({ ...checkpoint, slices }));
+  return format.encode({ ...checkpoint, slices });
 }
 
 /** Rejects with a BucketError. A running node passes its scheduler, so that decoding yields to the event loop. */

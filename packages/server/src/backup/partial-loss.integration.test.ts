@@ -319,7 +319,7 @@ test.each(lossesBeforeBackup)(
   async ({ index, backedUp, offsets }) => {
     await using cluster = await clusterWithBacklog(backedUp);
     let denied = { count: () => 0 };
-    await loseSegment(cluster, index, () => (denied = deny(cluster.bucket, /^checkpoints\/./)));
+    await loseSegment(cluster, index, () => (denied = deny(cluster.bucket, /^checkpoint.*\/./)));
     const endOffsets = () => cluster.node(2).broker?.broker.replicas.image.remoteTopics.get(logOf2(cluster).topicId);
     await eventually(() => endOffsets()?.endOffsets[0]).toBe(14);
     await eventually(denied.count).toBeGreaterThan(denied.count() + 2);

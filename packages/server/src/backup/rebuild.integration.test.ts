@@ -110,7 +110,7 @@ test('a gap from the time without uploads is reported even if the controller fai
   await cluster.produce('orders', numbers(0, 14));
   await loseSegment(cluster);
   await expectOffline(cluster);
-  const denied = denyWrites(cluster, /^checkpoints\/./);
+  const denied = denyWrites(cluster, /^checkpoint.*\/./);
   await setCopyDisable(cluster, { isDisabled: false });
   const { replicas } = must(cluster.node().broker).broker;
   await eventually(() => replicas.image.remoteTopics.get(logOf(cluster).topicId)?.endOffsets[0]).toBe(14);

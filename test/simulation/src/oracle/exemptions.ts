@@ -45,9 +45,6 @@ export const exemptions = [
   'delivery by a deposed leader',
   // A closing share consumer releases a record that its application never received. That delivery is not counted.
   'release of an undelivered record',
-  // A deposed controller's last checkpoint reaches the bucket after its successor has continued from the one before.
-  // The successor's first checkpoint can then have lower end offsets.
-  'checkpoint of a deposed controller',
   // An offset or a tombstone expires too early or too late, by no more than the error of the nodes' wall clocks.
   'expiry by a wrong clock',
 ] as const;

@@ -5,7 +5,6 @@ import { ReliableBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote'
 import type { ClusterSettings } from '../cluster/settings.ts';
 import type { Fault } from '../faults/fault.ts';
 import { onceSeen, wrap, type Mutation } from '../mutating.ts';
-import { quorumLeaderOf } from './oracle/checkpoint-watch.ts';
 
 type LogTier = PartitionLog['tier'];
 
@@ -54,7 +53,7 @@ const controllerKill: Fault = {
   name: 'kill of the active controller',
   inject({ cluster, later }) {
     later(2500, () => {
-      const node = cluster.upNodes.find(({ id }) => id === quorumLeaderOf(cluster));
+      const node = cluster.upNodes.find((one) => one.node?.raft.state().leaderId === one.id);
       if (node === undefined || cluster.upNodes.length < cluster.nodes.length) return;
       node.supervised = false;
       node.kill();
@@ -148,7 +147,6 @@ export const tieringMutations: readonly Mutation[] = [
   {
     name: 'a new active controller ignores the previous checkpoint',
     breaks: ['backup shrank'],
-    despite: ['checkpoint of a deposed controller'],
     ...tieredRun({ restore: true, segmentMs: 604_800_000, replicationFactor: 1, partitions: 3 }),
     faults: [controllerKill],
     apply: () =>
