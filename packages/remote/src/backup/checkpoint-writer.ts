@@ -141,6 +141,9 @@ export class CheckpointWriter {
     // The listing lacks the named checkpoint if only its copy is stored.
     const names = named === undefined || (own[0]?.key ?? '') >= named.key ? own : [named, ...own];
     const base = await readFirstCheckpoint(bucket, names, this.#scheduler);
+    // The predecessor's upload could otherwise arrive after the garbage collector has deleted the checkpoint's objects.
+    if (base?.generation === generation && !own.some(({ key }) => key === base.key))
+      await bucket.put(base.key, await encodeCheckpoint(base, this.#scheduler));
     return { epoch, generation, entries: new Map(base?.partitions), settings: base?.settings ?? [], needsRoot: true };
   }
 

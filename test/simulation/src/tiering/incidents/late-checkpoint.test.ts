@@ -57,9 +57,12 @@ test.each([
   await site.until('the successor writes a checkpoint', async () =>
     (await listCheckpoints(bucket, before.key)).some(({ isRoot }) => isRoot),
   );
+  const listed = await listCheckpoints(bucket, before.key);
   send();
   controller.resume();
   await site.sleep(2000);
+  // The garbage collector keeps only the objects of the checkpoints that it has listed.
+  expect((await listCheckpoints(bucket, before.key)).slice(0, listed.length)).toEqual(listed);
 
   const verified = endOffsetOf(await verifyBackup(bucket));
   const newest = endOffsetOf(await verifyBackup(bucket, { acceptsPartial: true }));
