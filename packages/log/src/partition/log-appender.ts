@@ -227,7 +227,7 @@ export class LogAppender {
     if (active.sizeInBytes === 0) {
       // The active segment is empty and its base offset is too low for the batch, so replace it.
       state.segments.replaceEmptyActive(fresh);
-      state.tier.unmarkStart();
+      if (state.segments.first === fresh) state.tier.allowStartAt(fresh.baseOffset);
       removeSegments(state, [active], 0);
     } else {
       state.segments.roll(fresh, state.offsets.next);

@@ -11,6 +11,7 @@ function checkpointOfLog() {
     segments: new LogSegments<Segment>(),
     status: { isClosed: false },
     maintenance: new LogMaintenance(),
+    tier: { startToCheckpoint: 10 },
   };
   log.offsets.loaded({ start: 10, highWatermark: 80, end: 100, recoveryPoint: 90 });
   log.maintenance.onLoaded(70);

@@ -10,6 +10,7 @@ import type { LogSegments } from '../core/log-segments.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogMaintenance } from './log-maintenance.ts';
 import type { LogStatus } from './log-status.ts';
+import type { TierState } from './tier-state.ts';
 
 /** The parts of the log's state that LogCheckpoint needs. */
 interface CheckpointHost {
@@ -17,6 +18,7 @@ interface CheckpointHost {
   readonly segments: LogSegments<Segment>;
   readonly status: Pick<LogStatus, 'isClosed'>;
   readonly maintenance: LogMaintenance;
+  readonly tier: Pick<TierState, 'startToCheckpoint'>;
 }
 
 /** A truncation that has been requested but not yet applied. */
@@ -75,7 +77,8 @@ export class LogCheckpoint {
 
   /** The offsets that are safe to checkpoint. They remain valid after the pending truncation, if there is one. */
   get offsets(): CheckpointOffsets {
-    const { start, highWatermark, recoveryPoint } = this.#log.offsets;
+    const { highWatermark, recoveryPoint } = this.#log.offsets;
+    const start = this.#log.tier.startToCheckpoint;
     const { cleanPoint } = this.#log.maintenance;
     const pending = this.#pendingTruncation;
     if (pending === undefined) return { start, highWatermark, recoveryPoint, cleanPoint };

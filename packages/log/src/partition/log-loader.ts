@@ -85,16 +85,17 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   // No file records which tombstones the previous process removed or skipped.
   state.maintenance.mayLackTombstonesBelow(end);
   finishEpochs(state);
-  state.tier.onLoaded();
   for (const gap of findGaps(state.segments.all, localStart)) onSegmentLost(state, gap);
-  // The orphans prove a loss until its marker exists.
-  if (orphans.size > 0) removeFiles(state, [...orphans.keys()]);
-  state.tier.markStart();
   if (!isRecovered && end > 0) {
     await loadProducers(state, snapshots);
     // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
     hasUnsavedState = state.context.world.disk.stat(snapshotPath(state, end)) === undefined;
   }
+  state.tier.onLoaded();
+  // The orphans and the old start marker prove a loss until its own marker exists.
+  if (orphans.size > 0) removeFiles(state, [...orphans.keys()]);
+  if (state.status.hasLostSegments) state.tier.allowStartAt(localStart);
+  state.tier.markStart();
   state.producers.onHighWatermark(state.offsets.highWatermark);
   return { isRecovered, hasUnsavedState, unsavedSnapshots };
 }
@@ -123,8 +124,8 @@ async function recover(state: LogState, recoveryPoint: number, orphans: Orphans)
   restoreCheckpointedPrefix(state, segments.floor(recoveryPoint), durableEnd);
   restoreEpochs(state, segments.all.slice(0, index + 1));
   const { tier } = state;
-  // The metadata log has neither marker. It must end at a lost segment, so that a follower fetches the rest again.
-  const mayHaveGaps = tier.markedStart !== undefined || tier.marker !== undefined;
+  // The metadata log must end at a lost segment, so that a follower fetches the rest again.
+  const mayHaveGaps = state.identity.topic !== '__cluster_metadata';
   const lostOffsets = [...tier.lostSegments.map(({ from }) => from), ...(mayHaveGaps ? orphans.values() : [])];
   const recovery = new LogRecovery(state, recoveryPoint, lostOffsets);
   return { end: await recovery.run(), unsavedSnapshots: recovery.unsavedSnapshots };
@@ -174,11 +175,8 @@ function loadSegments(
   if (lost.from < lost.to && state.tier.marker === undefined) onSegmentLost(state, lost);
   if ((state.tier.markedStart ?? state.tier.marker) === undefined && logStartOffset < firstBase)
     state.tier.setUnexplained({ from: logStartOffset, to: firstBase });
-  if (segments.length === 0) {
-    // The first write creates the file, so that a restart before then notices the loss again.
-    segments.push(state.newSegment(firstBase));
-    state.tier.unmarkStart();
-  }
+  // The first write creates the file, so that a restart before then notices the loss again.
+  if (segments.length === 0) segments.push(state.newSegment(firstBase));
   state.segments.load(segments);
   // Start with the checkpointed offsets, so that they are preserved if the log turns out to be corrupt.
   const localStart = Math.max(logStartOffset, state.segments.first.baseOffset);
@@ -290,7 +288,7 @@ function restartAt(state: LogState, offset: number): void {
   const segments = state.segments.all;
   const fresh = state.newSegment(offset);
   state.segments.resetTo(fresh);
-  state.tier.unmarkStart();
+  state.tier.allowStartAt(offset);
   removeSegments(state, segments, 0);
   fresh.tryCreate();
   state.epochs.clear();

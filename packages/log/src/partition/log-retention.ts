@@ -49,7 +49,7 @@ export async function applyRetention(
     return 0;
   }
   const delayMs = rules.needsSpace ? 0 : config.fileDeleteDelayMs;
-  tier.unmarkStart();
+  tier.allowStartAt(segments[plan.count]?.baseOffset ?? logEndOffset);
   // Delete the older segments before rolling, because a full disk may have no space for a new file until then.
   removeOldest(state, plan.count - 1, delayMs);
   // One file must remain to record the log end offset. A full disk may have left an empty segment without its file.

@@ -350,3 +350,82 @@ test.each(Object.entries(startMoves))(
     }
   },
 );
+
+test.each(['kill', 'restart'] as const)(
+  'a lost first segment without a marker is still a loss after a %s before the pointer is known',
+  async (how) => {
+    const { fixture, get } = await openWithoutStart('t', {});
+    await fixture[how]();
+    get().tier.setRemote(undefined);
+    expect(get().tier.lostRange).toEqual({ from: 0, to: 1 });
+    await fixture.world.settle();
+    expect(fixture.world.disk.list(get().path)).toContain('local-start.1');
+  },
+);
+
+test('the checkpoint does not hide a lost first segment whose record a power failure has undone', async () => {
+  const { fixture, log } = await open({ syncsPerDirectory: true });
+  removeSegmentFiles(fixture, log, 0);
+  for (const path of ['/', log.path]) await fixture.world.run(fixture.world.disk.syncDirectory(path));
+  await fixture.world.run(fixture.store.checkpoint());
+  await fixture.kill();
+  await fixture.world.run(fixture.store.checkpoint());
+  expect((await fixture.crash()).tier.lostRange).toEqual({ from: 0, to: 1 });
+});
+
+test('a crash at any step of retention does not hide the loss of the first segment that it keeps', async () => {
+  for (let step = 0, hasFailed = true; hasFailed; step++) {
+    const { fixture, log } = await open({ config: { keepsWholeLog: true } });
+    const { world } = fixture;
+    await world.run(fixture.store.checkpoint());
+    log.incrementLogStartOffset(1, 'DeleteRecords');
+    let left = step;
+    world.disk.fault = () => (left-- <= 0 ? 'EIO' : undefined);
+    await world.run(log.runRetention());
+    hasFailed = left < 0;
+    world.disk.fault = undefined;
+    removeSegmentFiles(fixture, log, 1);
+    const { tier } = await fixture.kill();
+    tier.setRemote({ ...remote, startOffset: 1, endOffset: 1 });
+    expect(tier.lostRange, `step ${step}`).toEqual({ from: 1, to: 2 });
+  }
+});
+
+test('a lost segment above the recovery point does not end a log that has no start marker', async () => {
+  const { fixture, log } = await open();
+  fixture.world.disk.remove(`${log.path}/${offsetName(2)}.log`);
+  fixture.world.disk.remove(`${log.path}/local-start.0`);
+  const reopened = await fixture.kill();
+  expect([reopened.tier.lostRange, reopened.logEndOffset]).toEqual([{ from: 2, to: 3 }, 6]);
+});
+
+test('retention on a disk that is too full for a new file keeps the start marker', async () => {
+  const { fixture, log } = await open({ config: { remoteStorageEnable: false } });
+  const { world } = fixture;
+  await world.run(fixture.store.checkpoint());
+  log.incrementLogStartOffset(2, 'DeleteRecords');
+  world.disk.fault = (operation) => (operation === 'open' ? 'ENOSPC' : undefined);
+  await world.run(log.runRetention());
+  world.disk.fault = undefined;
+  Object.assign(fixture.config, { remoteStorageEnable: true });
+  const reopened = await fixture.kill();
+  reopened.tier.setRemote(undefined);
+  expect([reopened.logStartOffset, reopened.tier.lostRange]).toEqual([2, undefined]);
+});
+
+test.each([
+  { lost: 0, how: 'kill' },
+  { lost: 0, how: 'restart' },
+  { lost: 2, how: 'kill' },
+  { lost: 2, how: 'restart' },
+] as const)('a lost segment is reported although the disk is too full to record it: %o', async ({ lost, how }) => {
+  const { fixture, log } = await open();
+  const { world } = fixture;
+  await world.run(fixture.store.checkpoint());
+  removeSegmentFiles(fixture, log, lost);
+  world.disk.fault = (_, path) => (path.includes('lost-segment') ? 'ENOSPC' : undefined);
+  expect((await fixture[how]()).tier.lostRange).toEqual({ from: lost, to: lost + 1 });
+  world.disk.fault = undefined;
+  await world.advance(1000);
+  expect(world.disk.list(log.path)).toContain(`lost-segment.${lost}-${lost + 1}`);
+});

@@ -94,7 +94,7 @@ export class LogTier {
     const { config, offsets, segments, tier } = state;
     const to = Math.max(tier.lostRange?.to ?? Infinity, offsets.localStart);
     if (config.keepsWholeLog || to > Math.min(tier.uploadedUpTo, offsets.highWatermark)) return false;
-    tier.unmarkStart();
+    tier.allowStartAt(to);
     setSegmentsAside(state, segments.removeOldest(segments.floorIndex(to)));
     tier.onLocalSegmentsDeleted(to);
     tier.markStart();
@@ -208,6 +208,7 @@ export class LogTier {
     tier.onCommitted(remote);
     const lost = tier.takeLostStart();
     if (lost !== undefined) onSegmentLost(state, lost);
+    if (state.status.isOnline) tier.markStart();
     if (tier.marker !== undefined && tier.marker !== remote?.incarnation) {
       // The remote log was discarded, so only the local records remain.
       tier.setMarker(undefined);

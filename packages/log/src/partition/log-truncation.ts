@@ -344,7 +344,7 @@ function restartLog(
   const isBeyond = offset > state.offsets.end;
   // Remove the snapshots at or above this offset, which would be mistaken for the new log's producer state.
   removeSnapshots(state, (snapshot) => snapshot >= offset && snapshot !== keptSnapshot);
-  state.tier.unmarkStart();
+  state.tier.allowStartAt(Math.max(offset, state.segments.first.baseOffset));
   if (isBeyond) fresh.create();
   const removed = [...later.toReversed(), ...earlier];
   if (setsAside || state.tier.overlapsGap(state.segments.first.baseOffset, state.offsets.end))

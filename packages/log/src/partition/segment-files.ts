@@ -146,7 +146,8 @@ function onNotRemoved(state: LogFiles, path: string, error: unknown): void {
   state.context.logger.warn({ path, code: error.code }, 'failed to remove a file');
 }
 
-async function renameIfExists(state: LogFiles, from: string, to: string): Promise<boolean> {
+/** Returns false if the file is missing. It must run in the log's FileQueue. */
+export async function renameIfExists(state: LogFiles, from: string, to: string): Promise<boolean> {
   try {
     await state.context.world.disk.renameAsync(from, to);
     return true;

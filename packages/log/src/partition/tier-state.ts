@@ -19,10 +19,7 @@ import {
   startMarkerName,
 } from '../core/segment-names.ts';
 import type { Segment } from '../segment/segment.ts';
-import { removeFiles, type LogFiles } from './segment-files.ts';
-
-/** The offset in the start marker while the first segment is being deleted. */
-const anyStart = Number.MAX_SAFE_INTEGER;
+import { removeFiles, renameIfExists, type LogFiles } from './segment-files.ts';
 
 /** The parts of the log's state that TierState needs. */
 interface TierStateHost extends LogFiles {
@@ -39,11 +36,13 @@ export class TierState {
   #hasUnverifiedEpochs = false;
   #pinnedFrom = Infinity;
   #markedStart: number | undefined;
+  #isStartMoving = false;
   #unexplained: LostRange | undefined;
   /** One range for each marker file. */
   #lostRanges: LostRange[] = [];
   #gap: LostRange | undefined;
   #hasLostEnd = false;
+  #isLoading = false;
   #hasLed = false;
   #cleansBefore: Millis = Infinity;
   #inheritedBelow = 0;
@@ -119,31 +118,53 @@ export class TierState {
     return coveringRange([{ from, to: missing.to }]);
   }
 
-  /** Creates the start marker, unless it exists or the disk is full. */
-  markStart(): void {
-    if (this.#markedStart !== undefined && this.#markedStart !== anyStart) return;
-    const { config, offsets, segments } = this.#log;
-    // The loss of a sole segment at offset 0 is evident.
-    const isNeeded = config.remoteStorageEnable || segments.active.baseOffset > 0;
-    this.#replaceStartMarker(isNeeded ? Math.max(offsets.localStart, segments.first.baseOffset) : undefined);
+  /**
+   * The log start offset to checkpoint. It stays before the offsets that are missing at the start of the log, because
+   * the next startup would otherwise treat them as deleted.
+   */
+  get startToCheckpoint(): number {
+    const { start } = this.#log.offsets;
+    const missing = this.#unexplained ?? this.#lostRanges.find(({ to }) => to === start);
+    return missing?.to === start ? missing.from : start;
   }
 
   /**
-   * Must precede the deletion of the first segment, and `markStart` must follow it. Directory changes persist in order,
-   * so a crash in between leaves a marker that allows any start. A full disk can leave none, but never the old one.
+   * Creates the start marker, or lowers it to the start of the log. It does nothing while offsets are unexplained,
+   * because a marker would hide them from the next startup.
    */
-  unmarkStart(): void {
-    this.#replaceStartMarker(anyStart);
+  markStart(): void {
+    const { config, offsets, segments } = this.#log;
+    const start = Math.max(offsets.localStart, segments.first.baseOffset);
+    if (this.#unexplained !== undefined || (!this.#isStartMoving && (this.#markedStart ?? Infinity) <= start)) return;
+    this.#isStartMoving = false;
+    // The loss of a sole segment at offset 0 is evident.
+    this.#replaceStartMarker(config.remoteStorageEnable || segments.active.baseOffset > 0 ? start : undefined);
+  }
+
+  /**
+   * Must precede the deletion of the first segment. `offset` is the highest start that the deletion can leave, even if
+   * a crash interrupts it. A full disk can leave no marker, but never the old one, so `markStart` must follow.
+   */
+  allowStartAt(offset: number): void {
+    this.#replaceStartMarker(offset);
+    this.#isStartMoving = true;
     this.#unexplained = undefined;
   }
 
   #replaceStartMarker(offset: number | undefined): void {
     const { files, identity, path } = this.#log;
-    const former = this.#markedStart;
     // The metadata log compares its start with its snapshots.
-    if (offset === former || identity.topic === '__cluster_metadata') return;
+    if (identity.topic === '__cluster_metadata') return;
+    const former = offset === this.#markedStart ? undefined : this.#markedStart;
+    const pathOf = (start: number): string => `${path}/${startMarkerName(start)}`;
     this.#markedStart = offset;
-    if (offset !== undefined) files.attempt(files.creationOf(`${path}/${startMarkerName(offset)}`));
+    if (offset !== undefined) {
+      files.attempt(async () => {
+        // A rename usually succeeds on a disk that is too full for a new file.
+        const isRenamed = former !== undefined && (await renameIfExists(this.#log, pathOf(former), pathOf(offset)));
+        if (!isRenamed) await files.creationOf(pathOf(offset))();
+      });
+    }
     if (former !== undefined) this.#removeFile(startMarkerName(former));
   }
 
@@ -161,7 +182,7 @@ export class TierState {
   onSegmentLost(lost: LostRange): void {
     if (this.#lostRanges.some(({ from, to }) => from <= lost.from && lost.to <= to)) return;
     this.#lostRanges.push(lost);
-    this.#createFile(lostSegmentMarkerName(lost));
+    if (!this.#isLoading) this.#createFile(lostSegmentMarkerName(lost));
   }
 
   /** The cleaner stays below this offset, because a rebuild needs the segment boundaries after a lost segment. */
@@ -215,17 +236,23 @@ export class TierState {
   /** Reads the marker files from the names in the log's directory at startup. */
   loadMarkers(names: readonly string[]): void {
     assert(this.#remote === undefined, 'the remote marker must be loaded before the remote log is set');
+    this.#isLoading = true;
     [this.#marker] = names.flatMap((name) => parseRemoteMarker(name) ?? []);
     const starts = names.flatMap((name) => parseStartMarker(name) ?? []).sort((a, b) => a - b);
     this.#markedStart = starts.pop();
-    // A crash during a replacement leaves two start markers.
+    // A failed removal can leave two start markers.
     for (const offset of starts) this.#removeFile(startMarkerName(offset));
     this.#lostRanges = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);
     this.#hasLostEnd = names.includes(lostEndMarkerName);
   }
 
-  /** Call it once startup has determined the log's offsets. */
+  /**
+   * Call it once startup has read the log. It records the losses only now, because on a full disk their files block the
+   * log's FileQueue, and a read that fails during startup takes the whole directory offline.
+   */
   onLoaded(): void {
+    this.#isLoading = false;
+    for (const lost of this.#lostRanges) this.#createFile(lostSegmentMarkerName(lost));
     const { start, localStart } = this.#log.offsets;
     this.#hasUnverifiedEpochs = start < localStart;
     assert(!this.#hasUnverifiedEpochs || this.#marker !== undefined, 'a log without a marker has remote-only records');
