@@ -51,7 +51,7 @@ export async function applyRetention(
   const delayMs = rules.needsSpace ? 0 : config.fileDeleteDelayMs;
   // The lost segments that precede an expired one have expired too.
   if (!isTiered) tier.clearLostRange(must(segments[plan.count - 1]).baseOffset);
-  tier.unmarkStart();
+  tier.allowStartAt(segments[plan.count]?.baseOffset ?? logEndOffset);
   // Delete the older segments before rolling, because a full disk may have no space for a new file until then.
   removeOldest(state, plan.count - 1, delayMs);
   // One file must remain to record the log end offset. A full disk may have left an empty segment without its file.
