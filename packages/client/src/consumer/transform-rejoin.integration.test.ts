@@ -25,6 +25,8 @@ vi.setConfig({ testTimeout: 2 * timeout });
 /** Delays the first TxnOffsetCommit and fakes a fencing error, until the member has refetched its offsets. */
 class SlowCommit extends Cluster {
   step: 'reading' | 'committing' | 'lost' | 'back' = 'reading';
+  /** Runs before the member loses its partition. */
+  whenCommitting: () => Promise<unknown> = () => Promise.resolve();
   /** Runs after the member has refetched its offsets and before the TxnOffsetCommit is sent. */
   whenBack: () => Promise<void> = () => Promise.resolve();
   readonly #back = Promise.withResolvers<void>();
@@ -34,6 +36,7 @@ class SlowCommit extends Cluster {
   ): Promise<ResponseOf<A>> {
     const { name } = args[1];
     if (name === TxnOffsetCommit.name && this.step === 'reading') {
+      await this.whenCommitting();
       this.step = 'committing';
       await this.#back.promise;
       await this.whenBack();
@@ -82,14 +85,12 @@ test('transform does not reprocess a batch that commits after its partition was 
   expect(copier.handled).toEqual(['a', 'b']);
 });
 
-test('with from: latest and no committed offset, transform resumes after the in-flight transaction', async () => {
+test('with from: latest and no committed offset, a reassigned partition returns to its starting offset', async () => {
   await using copier = await start({ from: 'latest' });
   const { cluster, consumer } = copier;
-  const beginsAt = (offset: number) => expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(offset);
-  cluster.whenBack = () => beginsAt(2);
+  cluster.whenCommitting = copier.write;
+  cluster.whenBack = () => expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(2);
   const running = copier.transform();
-  await beginsAt(0);
-  await copier.write();
   await expect.poll(() => copier.handled, { timeout }).toEqual(['a', 'b']);
   await consumer.close();
   await running;
