@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { isRetriableError, KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { AssignedPartitions } from './assigned-partitions.ts';
-import { Committer } from './committer.ts';
+import { Committer, recommitIntervalMs } from './committer.ts';
 import { assignmentOf, without } from './core/assignment.ts';
 import { Fetcher } from './fetcher.ts';
 import { GroupMembership } from './group-membership.ts';
@@ -60,6 +60,7 @@ export class ConsumerRuntime {
   /** The decoder of the current loop, stream or run. */
   #decoder: RecordDecoder<RecordLease> | undefined;
   #failedBatch: FailedBatch | undefined;
+  #recommittedAt: Millis;
   #unassigned: UnassignedWatch | undefined;
   #state: 'new' | 'running' | 'closing' | 'closed' = 'new';
   #failure: unknown;
@@ -84,6 +85,7 @@ export class ConsumerRuntime {
     this.#cluster = cluster;
     this.options = options;
     this.maxBufferedBytes = maxBufferedBytes;
+    this.#recommittedAt = world.clock.monotonic();
     this.#id = randomUuid(world.random);
     this.#subscription = new Subscription(options.topics);
     this.slice = new TimeSlice(world);
@@ -358,7 +360,21 @@ export class ConsumerRuntime {
       this.#unassigned = unassigned;
       this.#startTask(unassignedCheckMs, () => unassigned.check());
     }
-    if (groupId !== undefined) this.#startTask(commitIntervalMs, () => this.#commitQuietly(buffers.all));
+    if (groupId !== undefined) this.#startTask(commitIntervalMs, () => this.#commitPeriodically());
+  }
+
+  /**
+   * Auto-commits, or makes `transform` commit its positions again. The offset of an idle partition then neither expires
+   * nor stays before a transaction marker that retention deletes.
+   */
+  async #commitPeriodically(): Promise<void> {
+    const { buffers } = this;
+    if (this.commitSource === 'processed') return await this.#commitQuietly(buffers.all);
+    const now = this.#cluster.world.clock.monotonic();
+    if (now - this.#recommittedAt < recommitIntervalMs) return;
+    this.#recommittedAt = now;
+    for (const { commits } of buffers.all) if (commits.offset >= 0) commits.requireCommit();
+    buffers.filled.wake();
   }
 
   /**

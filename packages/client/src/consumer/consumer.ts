@@ -34,10 +34,11 @@ import type { State } from './state.ts';
 import { isFeedingStream } from './stream-feeding.ts';
 import {
   canRetryTransaction,
-  commitStarts,
-  hasUncommittedStart,
+  commitPositions,
+  duePositions,
+  reloadPositions,
   transformBatch,
-  uncommittedStarts,
+  uncommittedPositions,
   type StatefulHandler,
   type StatefulOptions,
   type Transform,
@@ -97,7 +98,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   /** Why the last read has failed, or why `transform` cannot begin. The next read clears it. */
   #readProblems: readonly string[] = [];
   /** Unlike `#readProblems`, it lasts across the attempts of a `transform`. */
-  #startProblems: readonly string[] = [];
+  #commitProblems: readonly string[] = [];
 
   /** Applications call `kafka.consumer()` instead. */
   constructor(cluster: Cluster, options: ConsumerOptions, onClosed: () => void) {
@@ -314,7 +315,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const { group: groupId } = this.#runtime.options;
     if (groupId === undefined)
       throw new KafkaError('INVALID_ARGUMENT', 'transform() requires a consumer with the group option');
-    const stores = state && new StateStores(this.#cluster, this.#runtime, { changelog: state, maxBytes, producer });
+    const stores = state && new StateStores(this.#cluster, this.#runtime, { changelog: state, maxBytes });
     const common = { cluster: this.#cluster, runtime: this.#runtime, groupId, producer, stores };
     this.#stores = stores;
     try {
@@ -325,13 +326,14 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     } finally {
       stores?.close();
       this.#stores = undefined;
-      this.#startProblems = [];
+      this.#commitProblems = [];
     }
   }
 
   async #transform(transform: Transform<M>, options: BatchOptions): Promise<void> {
     const { producer, stores } = transform;
     let batch: Omit<FailedBatch, 'error'> | undefined;
+    let isOpen = false;
     for (;;) {
       // When stopping, make one last attempt to end an open transaction instead of retrying indefinitely.
       const isLast = this.#runtime.isEnded || options.signal?.aborted === true;
@@ -343,7 +345,13 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
             this.#readProblems = [`Cannot begin a transaction: ${errorMessage(error)} (retrying)`];
             throw error;
           });
-        if (!isLast) await stores?.open();
+        if (!isLast && !isOpen) {
+          await stores?.open();
+          // Another loop may have started meanwhile. Leave its positions alone.
+          this.#checkNotRead({ isOwnTransform: stores !== undefined });
+          reloadPositions(transform);
+          isOpen = true;
+        }
         for await (const delivery of this.#read(options, transform)) {
           batch = { buffer: delivery.lease.buffer, offset: delivery.lease.buffer.committable };
           await transformBatch(transform, delivery);
@@ -492,7 +500,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   health(): ConsumerHealth {
     const { health, buffers } = this.#runtime;
     const blocked = blockedPartitions(buffers.all, maxTransactionMs);
-    const reading = [...this.#readProblems, ...this.#startProblems, ...(this.#stores?.problems ?? [])];
+    const reading = [...this.#readProblems, ...this.#commitProblems, ...(this.#stores?.problems ?? [])];
     const problems = [...health.problems, ...blocked, ...reading];
     return { isHealthy: problems.length === 0, problems };
   }
@@ -550,22 +558,18 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       if (this.#runtime.failure !== undefined) throw this.#runtime.failure;
       if (this.#runtime.isEnded || signal?.aborted === true) return undefined;
       this.#stores?.update();
-      if (this.#stores?.isRecommitDue === true) {
-        await this.#stores.recommit();
-        continue;
-      }
-      if (transform !== undefined && uncommittedStarts(transform).length > 0) {
-        await commitStarts(transform).catch((error: unknown) => {
-          this.#startProblems = [`Cannot commit the starting offsets: ${errorMessage(error)} (retrying)`];
+      if (transform !== undefined && duePositions(transform).length > 0) {
+        await commitPositions(transform).catch((error: unknown) => {
+          this.#commitProblems = [`Cannot commit the consumer's positions: ${errorMessage(error)} (retrying)`];
           throw error;
         });
         continue;
       }
-      this.#startProblems = [];
+      this.#commitProblems = [];
       const lease = collector.take((buffer) => this.#stores?.isReady(buffer) ?? true);
       if (lease !== undefined) return lease;
-      // A starting offset is committed only after its partition's restore, so `stopAtEnd` waits for that.
-      const awaitsRestore = this.#stores !== undefined && buffers.all.some(hasUncommittedStart);
+      // A position is committed only after its partition's restore, so `stopAtEnd` waits for that.
+      const awaitsRestore = transform !== undefined && uncommittedPositions(transform).length > 0;
       if (this.#runtime.isDone && !awaitsRestore) return undefined;
       await buffers.filled.wait();
     }

@@ -76,7 +76,8 @@ export interface ConsumerOptions<Choice = TopicSelector> {
    */
   readonly commit?: 'processed' | 'manual' | undefined;
   /**
-   * The auto-commit interval in milliseconds (auto.commit.interval.ms).
+   * The auto-commit interval in milliseconds (auto.commit.interval.ms). `transform` checks at this interval whether its
+   * positions are due to be committed again.
    * @defaultValue 5000
    */
   readonly commitIntervalMs?: Millis | undefined;

@@ -156,6 +156,11 @@ export class PartitionBuffer {
     return this.#isRevoked;
   }
 
+  /** True while `onAssigned` runs. */
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
   /** True unless the partition is paused, waiting for `onAssigned` or being revoked. */
   get isReadable(): boolean {
     return !this.#isPaused && !this.#isHeld && !this.#isRevoked;

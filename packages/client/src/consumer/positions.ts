@@ -243,7 +243,7 @@ export class Positions {
       if (found !== undefined && found.offset >= (readAt?.offset ?? 0)) buffer.seek(found.offset, found.leaderEpoch);
       else if (found !== undefined && readAt !== undefined) {
         buffer.seek(readAt.offset, readAt.leaderEpoch);
-        buffer.commits.onPositionReset();
+        buffer.commits.requireCommit();
       } else if (found !== undefined || !toFetch.includes(buffer)) fresh.push(buffer);
     }
     await allOf(fresh.map((buffer) => this.#begin(buffer)));
@@ -322,7 +322,8 @@ export class Positions {
     if (found === undefined || !this.#isAwaited(buffer)) return;
     this.#reset.delete(buffer);
     buffer.seek(found.offset, found.leaderEpoch);
-    if (timestamp !== earliest) buffer.commits.onPositionReset();
+    // The partition's next owner finds this position only if it is the log start and the group has no offset.
+    if (timestamp !== earliest || buffer.commits.offset >= 0) buffer.commits.requireCommit();
   }
 
   #noteTopic(name: string): void {

@@ -6,13 +6,11 @@
  * Whenever the position is looked up again, as after a reassignment or a commit with an unknown outcome, the store is
  * discarded and restored again.
  */
-import { must, type Millis, type Uuid } from '@tidelog/core';
+import { must, type Uuid } from '@tidelog/core';
 import { listConsumerGroupOffsets } from '../admin/group-offsets.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';
-import type { Producer } from '../producer/producer.ts';
 import { createIfMissing, topicConfig, type AnyTypedTopic } from '../table/compacted-topic.ts';
-import { recommitIntervalMs } from './committer.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 import { parseCommit, stateLost, StateStore } from './state-store.ts';
@@ -23,7 +21,6 @@ const maxConcurrentRestores = 8;
 export interface StateStoresOptions {
   readonly changelog: AnyTypedTopic;
   readonly maxBytes: number;
-  readonly producer: Producer;
 }
 
 export class StateStores {
@@ -32,7 +29,6 @@ export class StateStores {
   readonly #input: string;
   readonly #changelog: AnyTypedTopic;
   readonly #maxBytes: number;
-  readonly #producer: Producer;
   readonly #stores = new Map<PartitionBuffer, StateStore>();
   /** The IDs of the input and the changelog. Empty until `open` has succeeded. */
   readonly #topicIds = new Map<string, Uuid>();
@@ -40,10 +36,9 @@ export class StateStores {
   #partitions = 0;
   /** The commit that the last failed restore of each partition did not match. */
   readonly #mismatched = new WeakMap<PartitionBuffer, string>();
-  #recommittedAt: Millis;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(cluster: Cluster, runtime: ConsumerRuntime, { changelog, maxBytes, producer }: StateStoresOptions) {
+  constructor(cluster: Cluster, runtime: ConsumerRuntime, { changelog, maxBytes }: StateStoresOptions) {
     const input = runtime.onlyTopic;
     if (input === undefined || input === changelog.name) {
       const text = 'transform() with state requires exactly one input topic, which is not a pattern or the changelog';
@@ -54,8 +49,6 @@ export class StateStores {
     this.#input = input;
     this.#changelog = changelog;
     this.#maxBytes = maxBytes;
-    this.#producer = producer;
-    this.#recommittedAt = cluster.world.clock.monotonic();
   }
 
   get problems(): string[] {
@@ -64,13 +57,8 @@ export class StateStores {
     return waiting.map(({ name }) => `Restoring the state of ${name} from ${this.#changelog.name}`);
   }
 
-  get isRecommitDue(): boolean {
-    return this.#cluster.world.clock.monotonic() - this.#recommittedAt >= recommitIntervalMs;
-  }
-
-  /** Creates and validates the changelog topic. Does nothing once it has succeeded. */
+  /** Creates and validates the changelog topic. */
   async open(): Promise<void> {
-    if (this.#topicIds.size > 0) return;
     const cluster = this.#cluster;
     const { name } = this.#changelog;
     await cluster.connect({ topics: [this.#input] });
@@ -89,8 +77,6 @@ export class StateStores {
     this.#partitions = counts.find((count) => count !== input.partitions.length) ?? input.partitions.length;
     this.#topicIds.set(input.name, input.topicId).set(name, changelog.topicId);
     this.checkTopics();
-    // An earlier loop of this consumer has moved past the offsets and the metadata that it looked up.
-    for (const buffer of this.#runtime.buffers.all) this.#runtime.positions.reloadPosition(buffer);
   }
 
   /** Throws if the cached metadata shows that a topic was recreated, or that a partition count has changed. */
@@ -132,34 +118,10 @@ export class StateStores {
         const text = `${name} was truncated and moved back to offset ${committable}`;
         throw stateLost(`${text}, but the state includes its records before offset ${commits.offset}`);
       }
+      // An offset reset clears the metadata. Commit it again, because later workers check the topics against it.
+      if (commits.offset >= 0 && parseCommit(commits.metadata) === undefined) commits.requireCommit();
       void this.#restore(buffer);
     }
-  }
-
-  /**
-   * Commits the positions again, so that the offset of an idle partition neither expires nor stays before a transaction
-   * marker that retention deletes. Call it between transactions. It uses a transaction too, because a delayed
-   * OffsetCommit request could overwrite the offset of a later batch.
-   */
-  async recommit(): Promise<void> {
-    const runtime = this.#runtime;
-    this.#recommittedAt = this.#cluster.world.clock.monotonic();
-    const committed = await this.#producer.transaction(async (transaction) => {
-      const owned = runtime.buffers.all.filter((one) => this.isReady(one) && !one.isRevoked && one.commits.offset >= 0);
-      const offsets = owned.map(({ partition, committable, positionEpoch: leaderEpoch, commits }) => {
-        return {
-          topic: this.#input,
-          partition,
-          offset: must(committable),
-          leaderEpoch,
-          metadata: commits.metadata,
-          commits,
-        };
-      });
-      await transaction.commitOffsets(must(runtime.options.group), offsets, runtime.groupMetadata);
-      return offsets;
-    });
-    for (const { commits, offset, metadata } of committed) commits.onCommittedInTransaction(offset, metadata);
   }
 
   /** True if the partition's records may be delivered. */

@@ -354,6 +354,18 @@ describe('restoring', () => {
     expect(await counts()).toEqual({ a: 1, b: 1, c: 1 });
   });
 
+  test('partitions that are added after a reset are rejected, even if no batch has committed since', async () => {
+    const { changelog, send, worker, drain } = await counting('regrown');
+    const { admin } = shared.kafka;
+    await send('a');
+    await drain();
+    await admin.alterConsumerGroupOffsets('regrown', { regrown: { 0: 1 } });
+    await drain();
+    await admin.createPartitions({ regrown: 2, [changelog.name]: 2 });
+    await send('a', 1);
+    await expect(worker('new', { stopAtEnd: true }).run()).rejects.toThrow('regrown has 2 partitions, expected 1');
+  });
+
   test('a stopped worker starts over after both topics were recreated', async () => {
     const { changelog, send, counts, worker } = await counting('renewed');
     await send('aa');
@@ -474,7 +486,7 @@ describe('restoring', () => {
     const committed = async () => (await admin.listConsumerGroupOffsets(['idle']))['idle']?.['idle']?.[0];
     const source = shared.kafka.producer({ transactionalId: 'idle-source' });
     await source.transaction((transaction) => transaction.send(input, { key: 'a', value: '' }));
-    const { kafka, consumer, run, skipTime } = worker('worker', { partitions: [0] });
+    const { kafka, consumer, run, skipTime } = worker('worker', { partitions: [0], commitIntervalMs: 20 });
     const running = run();
     await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 2, committed: 1 }]));
     await eventually(async () => expect(await committed()).toMatchObject({ offset: 1 }));

@@ -1,9 +1,9 @@
 /** A batch that the handler has received is committed exactly once, wherever its partition started. */
 import { setTimeout } from 'node:timers/promises';
-import { silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import { expect, test, vi } from 'vitest';
-import { Kafka, KafkaError, topic, type Transaction } from '../index.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Kafka, KafkaError, topic, type BatchOptions, type ConsumerOptions, type Transaction } from '../index.ts';
 import { eventually } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
@@ -142,7 +142,7 @@ test('health reports a starting offset that cannot be committed, until it is', a
     return await request(target, api, body, options);
   });
   const running = consumer.transform(kafka.producer({ transactionalId: name }), () => undefined);
-  await eventually(() => expect(consumer.health().problems.join()).toContain('Cannot commit the starting offsets'));
+  await eventually(() => expect(consumer.health().problems.join()).toContain("commit the consumer's positions"));
   failing.mockRestore();
   await eventually(() => expect([consumer.health().problems, consumer.lag()[0]?.committed]).toEqual([[], 0]));
   await consumer.close();
@@ -159,4 +159,134 @@ test('closing the client waits for the commit of a starting offset', async () =>
   expect(await shared.kafka.admin.listConsumerGroupOffsets([name])).toMatchObject({
     [name]: { [name]: { 0: { offset: 0 } } },
   });
+});
+
+/** Creates an empty input topic. Its workers share a group and a transactional ID, and record what they handle. */
+async function recording(name: string) {
+  const { admin } = shared.kafka;
+  await admin.createTopics({ [name]: { partitions: 1 } });
+  const handled: string[] = [];
+  const handle = (batch: Iterable<{ value: unknown }>): void => {
+    for (const { value } of batch) handled.push(String(value));
+  };
+  const send = async (values: string, to = name): Promise<void> => {
+    await using producer = shared.kafka.producer();
+    await producer.send(
+      to,
+      Array.from(values, (value) => ({ value })),
+    );
+  };
+  const committed = async () => (await admin.listConsumerGroupOffsets([name]))[name]?.[name]?.[0]?.offset;
+  const worker = (options: Partial<ConsumerOptions> = {}) => {
+    const world = createNodeWorld();
+    let skippedMs = 0;
+    const clock = { monotonic: () => world.clock.monotonic() + skippedMs, wall: () => world.clock.wall() };
+    const common = { brokers: shared.servers.bootstrap, logger: silentLogger, retryBackoffMs: 10 };
+    const kafka = new Kafka({ ...common, world: { ...world, clock } });
+    onTestFinished(() => kafka.close());
+    const consumer = kafka.consumer({ group: name, topics: [name], maxFetchWaitMs: 20, ...options });
+    const run = (more?: BatchOptions) => consumer.transform(kafka.producer({ transactionalId: name }), handle, more);
+    return { kafka, consumer, run, skipTime: (ms: number) => (skippedMs += ms) };
+  };
+  const drain = async (options?: Partial<ConsumerOptions>): Promise<void> => {
+    const { kafka, run } = worker({ ...options, stopAtEnd: true });
+    await using _ = kafka;
+    await run();
+  };
+  return { handled, send, committed, worker, drain };
+}
+
+test('a fenced worker that runs again does not repeat the records of the worker that fenced it', async () => {
+  const { handled, send, committed, worker, drain } = await recording('fenced');
+  const { consumer, run } = worker({ partitions: [0] });
+  await send('a');
+  const fenced = run().catch((error: unknown) => error);
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 1 }]));
+  consumer.pause('fenced');
+  await send('b');
+  await drain({ partitions: [0] });
+  consumer.resume('fenced');
+  expect(await fenced).toMatchObject({ code: 'PRODUCER_FENCED' });
+  handled.length = 0;
+  await send('c');
+  const running = run();
+  await eventually(async () => expect(await committed()).toBe(3));
+  expect(handled).toEqual(['c']);
+  await consumer.close();
+  await running;
+});
+
+test('a restart skips no record of an idle partition whose committed offset was beyond the log', async () => {
+  const { handled, send, committed, worker, drain } = await recording('beyond');
+  await shared.kafka.admin.alterConsumerGroupOffsets('beyond', { beyond: { 0: 2 } });
+  const { consumer, run } = worker();
+  const running = run();
+  await eventually(async () => expect(await committed()).toBe(0));
+  await consumer.close();
+  await running;
+  await send('abc');
+  await drain();
+  expect(handled).toEqual(['a', 'b', 'c']);
+});
+
+test('the starting offset is not committed while onAssigned can still choose another', async () => {
+  const { handled, send, committed, worker } = await recording('chosen');
+  await send('ab');
+  const onAssigned = async (): Promise<void> => {
+    await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 2 }]));
+    await setTimeout(200);
+    if ((await committed()) === undefined) consumer.seek('chosen', 0, 1);
+  };
+  const { consumer, run } = worker({ from: 'latest', stopAtEnd: true, onAssigned });
+  await run();
+  expect(handled).toEqual(['b']);
+});
+
+test("a restart skips no record of an idle partition after a seek to 'latest'", async () => {
+  const { handled, send, committed, worker, drain } = await recording('sought');
+  await send('a');
+  const { consumer, run } = worker({ onAssigned: () => consumer.seek('sought', 0, 'latest') });
+  const running = run();
+  await eventually(async () => expect(await committed()).toBe(1));
+  await consumer.close();
+  await running;
+  await send('b');
+  await drain({ from: 'latest' });
+  expect(handled).toEqual(['b']);
+});
+
+test.for(['idle', 'paused'])('without state, the offset of a partition that is %s does not expire', async (mode) => {
+  const name = `expiring-${mode}`;
+  const { send, committed, worker } = await recording(name);
+  await send('a');
+  const { consumer, run, skipTime } = worker({ partitions: [0], commitIntervalMs: 20 });
+  const running = run();
+  await eventually(async () => expect(await committed()).toBe(1));
+  if (mode === 'paused') consumer.pause(name);
+  // Deleting the offset stands in for its expiry, which takes at least a minute.
+  await shared.kafka.admin.deleteConsumerGroupOffsets(name, { [name]: [0] });
+  await setTimeout(50);
+  skipTime(600_000);
+  await eventually(async () => expect(await committed()).toBe(1));
+  await consumer.close();
+  await running;
+});
+
+test('a deleted input topic does not block the others when the offsets are committed again', async () => {
+  const { handled, send, committed, worker } = await recording('kept');
+  await shared.kafka.admin.createTopics({ dropped: { partitions: 1 } });
+  await Promise.all([send('a'), send('a', 'dropped')]);
+  const options = { topics: ['kept', 'dropped'], partitions: [0], commitIntervalMs: 20 };
+  const { kafka, consumer, run, skipTime } = worker(options);
+  const running = run();
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 1 }, { committed: 1 }]));
+  await shared.kafka.admin.deleteTopics(['dropped']);
+  await eventually(() => expect(kafka.cluster.metadata.topic('dropped')).toBeUndefined());
+  await shared.kafka.admin.deleteConsumerGroupOffsets('kept', { kept: [0] });
+  skipTime(600_000);
+  await eventually(async () => expect(await committed()).toBe(1));
+  await send('b');
+  await eventually(() => expect(handled).toEqual(['a', 'a', 'b']));
+  await consumer.close();
+  await running;
 });

@@ -1,5 +1,6 @@
 /** Implements `Consumer.transform`: processes each batch in a transaction that also commits the batch's offsets. */
 import { must, type Uuid } from '@tidelog/core';
+import { ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
@@ -117,40 +118,54 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
 }
 
 /**
- * Returns true if the partition starts at a position that its next owner would not find, such as the end of the log.
- * A seek can be out of range, so its commit waits for a batch.
+ * Reloads the positions that an earlier loop has left. The group's offsets may have changed since, by a reset or by a
+ * worker that fenced the producer. Without state, a seek takes precedence over the group's offset.
  */
-export function hasUncommittedStart({ commits, position, isRevoked }: PartitionBuffer): boolean {
-  return commits.hasUncommittedReset && !commits.hasUncommittedSeek && position !== undefined && !isRevoked;
+export function reloadPositions<M>({ runtime, stores }: Transform<M>): void {
+  for (const buffer of runtime.buffers.all)
+    if (stores !== undefined || !buffer.commits.hasUncommittedSeek) runtime.positions.reloadPosition(buffer);
 }
 
-/** Omits partitions that are not restored, because a restore must see that the group has no committed offset. */
-export function uncommittedStarts<M>({ runtime, stores }: Transform<M>): PartitionBuffer[] {
-  return runtime.buffers.all.filter((buffer) => hasUncommittedStart(buffer) && stores?.isReady(buffer) !== false);
+/** Returns the partitions whose position must be committed without waiting for a batch. */
+export function uncommittedPositions<M>({ cluster, runtime }: Transform<M>): PartitionBuffer[] {
+  return runtime.buffers.all.filter(({ topic, commits, position, fetch, isHeld, isRevoked }) => {
+    if (!commits.isCommitRequired || position === undefined || isHeld || isRevoked) return false;
+    // A seek can be out of range, so its commit waits for a fetch.
+    if (commits.hasUncommittedSeek && position > (fetch.endOffset ?? -1)) return false;
+    return cluster.metadata.image.errorOf(topic.name) !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  });
 }
 
-/** Commits the positions without waiting for a batch, so that a handover skips no record of an idle partition. */
-export async function commitStarts<M>(transform: Transform<M>): Promise<void> {
+/** Omits partitions that are not restored, because a restore must see the offset that the group had before. */
+export function duePositions<M>(transform: Transform<M>): PartitionBuffer[] {
+  return uncommittedPositions(transform).filter((buffer) => transform.stores?.isReady(buffer) !== false);
+}
+
+/**
+ * Commits the positions without waiting for a batch, so that a handover skips no record of an idle partition. It uses a
+ * transaction, because a delayed OffsetCommit request could overwrite the offset of a later batch.
+ */
+export async function commitPositions<M>(transform: Transform<M>): Promise<void> {
   const { cluster, runtime, groupId, producer, stores } = transform;
-  let starts: (Position & OffsetToCommit & { readonly source: RecordSource })[] = [];
+  let positions: (Position & OffsetToCommit & { readonly source: RecordSource })[] = [];
   try {
     await producer.transaction((transaction) => {
-      starts = uncommittedStarts(transform).map((buffer) => {
+      positions = duePositions(transform).map((buffer) => {
         const { source, partition, committable, positionEpoch: leaderEpoch, commits } = buffer;
         const { name: topic } = buffer.topic;
         const { topicId = cluster.metadata.image.topics.get(topic)?.topicId } = buffer;
         const metadata = stores?.of(buffer).metadata ?? commits.defaultMetadata;
         return { buffer, source, topicId, topic, partition, offset: must(committable), leaderEpoch, metadata };
       });
-      for (const { buffer } of starts) buffer.retain();
-      return transaction.commitOffsets(groupId, starts, runtime.groupMetadata);
+      for (const { buffer } of positions) buffer.retain();
+      return transaction.commitOffsets(groupId, positions, runtime.groupMetadata);
     });
-    for (const { buffer, source, offset, metadata } of starts)
+    for (const { buffer, source, offset, metadata } of positions)
       if (buffer.source === source) buffer.commits.onPositionCommitted(offset, metadata);
   } finally {
-    for (const start of starts) {
-      reloadIfRegained(transform, start);
-      start.buffer.onLeaseEnded();
+    for (const position of positions) {
+      reloadIfRegained(transform, position);
+      position.buffer.onLeaseEnded();
     }
   }
 }

@@ -10,7 +10,7 @@ export class CommitState {
   /** The offset of the application's last explicit commit, or -1 if the position has moved since. */
   #requested = -1;
   #hasUncommittedSeek = false;
-  #hasUncommittedReset = false;
+  #isCommitRequired = false;
 
   /** The group's committed offset, or -1 if there is none. */
   get offset(): number {
@@ -32,9 +32,9 @@ export class CommitState {
     return this.#hasUncommittedSeek;
   }
 
-  /** True after `onPositionReset`, until a transaction has committed the position. */
-  get hasUncommittedReset(): boolean {
-    return this.#hasUncommittedReset;
+  /** True after `requireCommit`, until a transaction has committed the position. */
+  get isCommitRequired(): boolean {
+    return this.#isCommitRequired;
   }
 
   /**
@@ -75,13 +75,13 @@ export class CommitState {
     this.#hasUncommittedSeek = true;
   }
 
-  /** Records a position that the partition's next owner would not find, such as the end of the log. */
-  onPositionReset(): void {
-    this.#hasUncommittedReset = true;
+  /** Makes `transform` commit the position without waiting for a batch. */
+  requireCommit(): void {
+    this.#isCommitRequired = true;
   }
 
   onPositionCommitted(offset: number, metadata?: string): void {
-    this.#hasUncommittedSeek = this.#hasUncommittedReset = false;
+    this.#hasUncommittedSeek = this.#isCommitRequired = false;
     this.onCommitted(offset, metadata);
   }
 
