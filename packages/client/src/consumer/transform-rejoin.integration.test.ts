@@ -9,13 +9,12 @@ import {
   type Api,
   type ResponseOf,
 } from '@tidelog/protocol';
-import { createCluster } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
-import { Kafka } from '../kafka.ts';
 import { Producer } from '../producer/producer.ts';
+import { shareCluster } from '../testing/shared-cluster.ts';
 import { Consumer } from './consumer.ts';
 import type { ConsumerOptions } from './options.ts';
 
@@ -54,31 +53,36 @@ class SlowCommit extends Cluster {
   }
 }
 
-const settings = { 'group.consumer.min.heartbeat.interval.ms': 50, 'group.consumer.heartbeat.interval.ms': 50 };
+const settings = {
+  'group.consumer.min.heartbeat.interval.ms': 50,
+  'group.consumer.heartbeat.interval.ms': 50,
+  'offsets.topic.num.partitions': 1,
+  'transaction.state.log.num.partitions': 1,
+};
+const shared = shareCluster({ brokers: 1, settings });
 
-async function start(options: Partial<ConsumerOptions>) {
-  const servers = await createCluster({ settings });
-  const kafka = new Kafka(servers.bootstrap);
-  await kafka.admin.createTopics({ from: {} });
+async function start(name: string, options: Partial<ConsumerOptions>) {
+  const { servers, kafka } = shared;
+  await kafka.admin.createTopics({ [name]: { partitions: 1 } });
   const bootstrap = parseBrokers(servers.bootstrap);
   const cluster = new SlowCommit({ world: createNodeWorld(), logger: silentLogger, clientId: 'slow', bootstrap });
-  const producer = new Producer(cluster, { transactionalId: 'copier' });
-  const common = { group: 'copiers', topics: ['from'], protocol: 'consumer' } as const;
+  const producer = new Producer(cluster, { transactionalId: name });
+  const common = { group: name, topics: [name], protocol: 'consumer' } as const;
   const consumer = new Consumer(cluster, { ...common, ...options }, () => undefined);
   const handled: string[] = [];
   const handle = (batch: Iterable<{ value: unknown }>): void => {
     for (const { value } of batch) handled.push(String(value));
   };
-  const write = (): Promise<unknown> => kafka.producer().send('from', [{ value: 'a' }, { value: 'b' }]);
+  const write = (): Promise<unknown> => kafka.producer().send(name, [{ value: 'a' }, { value: 'b' }]);
   const transform = (): Promise<void> => consumer.transform(producer, handle, { maxMessages: 1 });
   const close = async (): Promise<void> => {
-    for (const part of [consumer, producer, cluster, kafka, servers]) await part[Symbol.asyncDispose]();
+    for (const part of [consumer, producer, cluster]) await part[Symbol.asyncDispose]();
   };
   return { kafka, cluster, consumer, handled, write, transform, [Symbol.asyncDispose]: close };
 }
 
 test('transform does not reprocess a batch that commits after its partition was lost and reassigned', async () => {
-  await using copier = await start({ stopAtEnd: true });
+  await using copier = await start('regained', { stopAtEnd: true });
   await copier.write();
   await copier.transform();
   expect(copier.cluster.step).toBe('back');
@@ -86,7 +90,7 @@ test('transform does not reprocess a batch that commits after its partition was 
 });
 
 test('with from: latest and no committed offset, a reassigned partition returns to its starting offset', async () => {
-  await using copier = await start({ from: 'latest' });
+  await using copier = await start('no-offset', { from: 'latest' });
   const { cluster, consumer } = copier;
   cluster.whenCommitting = copier.write;
   cluster.whenBack = () => expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(2);
@@ -97,11 +101,11 @@ test('with from: latest and no committed offset, a reassigned partition returns 
 });
 
 test('with from: latest and an out-of-range committed offset, an aborted position commit skips nothing', async () => {
-  await using copier = await start({ from: 'latest' });
+  await using copier = await start('deleted', { from: 'latest' });
   const { kafka, cluster, consumer, handled } = copier;
   await copier.write();
-  await kafka.admin.alterConsumerGroupOffsets('copiers', { from: { 0: 0 } });
-  await kafka.admin.deleteRecords({ from: { 0: 2 } });
+  await kafka.admin.alterConsumerGroupOffsets('deleted', { deleted: { 0: 0 } });
+  await kafka.admin.deleteRecords({ deleted: { 0: 2 } });
   // Lose the commit, and delay the new buffer's offset lookup until the producer recovers from that.
   const recovering = Promise.withResolvers<void>();
   const request = cluster.request.bind(cluster);
@@ -127,7 +131,7 @@ test('with from: latest and an out-of-range committed offset, an aborted positio
 
 test('a lost and reassigned partition is not revoked until its in-flight transaction has ended', async () => {
   const seen: string[] = [];
-  await using copier = await start({ onRevoked: () => void seen.push('revoked') });
+  await using copier = await start('revoked', { onRevoked: () => void seen.push('revoked') });
   copier.cluster.whenBack = async () => {
     await Promise.race([copier.consumer.close(), setTimeout(200)]);
     seen.push('offset sent');
