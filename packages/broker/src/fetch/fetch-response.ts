@@ -79,5 +79,6 @@ function partitionResponse(result: PartitionResult, version: number, hint: Leade
     records: result.records,
     hasAllTombstones: result.hasAllTombstones,
     reservedBytes: result.reservedBytes,
+    hasLostSegment: result.hasLostSegment,
   };
 }

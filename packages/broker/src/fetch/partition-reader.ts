@@ -44,6 +44,8 @@ export interface PartitionResult {
   readonly hasAllTombstones?: boolean;
   /** For a follower, with records. See `PartitionLog.reservedBytes`. */
   readonly reservedBytes?: number | undefined;
+  /** With `divergingEpoch`. True if a follower may truncate its log but must not discard it. */
+  readonly hasLostSegment?: boolean;
   readonly preferredReadReplica?: number;
   readonly abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] | null;
 }
@@ -187,7 +189,8 @@ export class PartitionReader {
         : log.endOffsetForEpoch(lastFetchedEpoch);
       if (end.epoch < 0 || end.endOffset < 0) return outOfRange(partition, replica);
       if (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset) {
-        return { ...empty(partition, replica), divergingEpoch: end };
+        const hasLostSegment = this.isFollower && replica.recoverableLoss !== undefined;
+        return { ...empty(partition, replica), divergingEpoch: end, hasLostSegment };
       }
     }
     return fetchOffset > log.logEndOffset ? outOfRange(partition, replica) : undefined;
@@ -278,14 +281,16 @@ function wouldHideLoss(replica: Replica, fetchOffset: number): boolean {
 
 /**
  * Returns true if the follower may have the only copy of lost records and could delete it. `found` is the error or the
- * diverging epoch that its position has. Only a truncation above the loss is safe, and only without compaction.
+ * diverging epoch that its position has. Only a truncation of diverged records above the loss is safe.
  */
 function mayDropLostRecords(replica: Replica, position: FetchPosition, found: PartitionResult | undefined): boolean {
   const { log, recoverableLoss } = replica;
   if (log === undefined || recoverableLoss === undefined) return false;
   // The leader epochs of a lost first segment are unknown, so a follower that ends in one of them may have diverged.
   if (found === undefined) return position.lastFetchedEpoch >= 0 && position.lastFetchedEpoch < log.earliestEpoch;
-  return (found.divergingEpoch?.endOffset ?? 0) <= recoverableLoss.to || log.config.cleanupPolicy.includes('compact');
+  const { endOffset = 0 } = found.divergingEpoch ?? {};
+  // If compaction has removed the end of the epoch, the follower would need a full copy.
+  return endOffset <= recoverableLoss.to || endOffset < log.endOffsetForEpoch(position.lastFetchedEpoch).endOffset;
 }
 
 /** Returns true if the follower of a tiered log has lost the offset. A tiered log is rebuilt before it leads. */

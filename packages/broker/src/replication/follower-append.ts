@@ -72,8 +72,11 @@ export function applyFetched(
     const offset = planTruncation(data.divergingEpoch, log);
     const options = { unless: () => followed.removed };
     // Unlike a truncation, a restart sets the records of a gap aside.
-    if (truncationNeedsFullCopy(offset, log) || log.tier.hasGapFrom(offset))
+    if (truncationNeedsFullCopy(offset, log) || log.tier.hasGapFrom(offset)) {
+      if (data.hasLostSegment)
+        return { kind: 'failed', detail: 'the leader has lost a segment that this log may have' };
       return { kind: 'refetching', done: log.truncateFullyAndStartAt(data.logStartOffset, options) };
+    }
     // If the truncation offset is the leader's log start offset, the logs may have diverged below it, so discard the
     // whole log. This applies even if the local high watermark is higher, because that high watermark dates from before
     // an unclean election.

@@ -17,11 +17,11 @@ const replicaOn = (id: number): Replica => must(cluster.broker(id).replicas.getB
 const partition = () => must(cluster.controller.image.topics.partition(topicId, 0));
 
 /** Each record has its own segment. */
-async function write(keys: string): Promise<void> {
+async function write(keys: string, { leader = 1, acks = -1 } = {}): Promise<void> {
   for (const key of keys) {
     const record = { key: Buffer.from(key), value: Buffer.from('x'), timestamp: Date.now() };
     const records = Chunks.of(buildBatch({ records: [record] }));
-    const { errorCode } = await produce(cluster.broker(1), { topicId, records, timeoutMs: 20_000 });
+    const { errorCode } = await produce(cluster.broker(leader), { topicId, records, acks, timeoutMs: 20_000 });
     expect(errorCode).toBe(ErrorCode.NONE);
   }
 }
@@ -30,11 +30,15 @@ interface Scenario {
   /** The keys that broker 2 replicates before it is disconnected, and those that broker 1 then writes alone. */
   readonly copied: string;
   readonly alone: string;
-  readonly lost: number;
+  /** The offset of each lost segment. */
+  readonly lost: number | readonly number[];
   readonly cleanupPolicy?: 'delete' | 'compact';
+  /** If set, broker 2 leads with this ISR in between, and writes a record that broker 1 never receives. */
+  readonly divergesWithIsr?: readonly number[];
 }
 
-async function loseSegment({ copied, alone, lost, cleanupPolicy = 'delete' }: Scenario): Promise<void> {
+async function loseSegment(scenario: Scenario): Promise<void> {
+  const { copied, alone, lost, cleanupPolicy = 'delete', divergesWithIsr } = scenario;
   cluster = await TestCluster.start({
     brokers: 3,
     log: { cleanupPolicy: [cleanupPolicy], segmentBytes: 139, minCleanableDirtyRatio: 0 },
@@ -44,14 +48,27 @@ async function loseSegment({ copied, alone, lost, cleanupPolicy = 'delete' }: Sc
   await until(() => cluster.isSettled, 'the logs to open');
   await write(copied);
   cluster.disconnect(2, 1);
+  if (divergesWithIsr !== undefined) {
+    cluster.disconnect(1, 2);
+    cluster.controller.elect(topicId, 0, { leader: 2, isr: divergesWithIsr });
+    await until(() => cluster.isSettled, 'broker 2 to lead');
+    await write('z', { leader: 2, acks: 1 });
+  }
   cluster.controller.elect(topicId, 0, { leader: 1, isr: [1] });
   await until(() => cluster.isSettled, 'the ISR to shrink');
   await write(alone);
-  const { path } = must(replicaOn(1).log?.segments()[lost]);
+  const paths = [lost].flat().map((index) => must(replicaOn(1).log?.segments()[index]).path);
   const stopped = await cluster.stopBroker(1);
-  rmSync(path);
+  for (const path of paths) rmSync(path);
   await cluster.startBroker(1, stopped);
   await until(() => cluster.isSettled && replicaOn(1).role === 'leader', 'broker 1 to lead');
+}
+
+/** After a restart, the leader no longer knows which tombstones it has removed. */
+async function compactAndRestart(): Promise<void> {
+  expect(await cluster.broker(1).store.cleaner.cleanFilthiest()).toBe(true);
+  await cluster.startBroker(1, await cluster.stopBroker(1));
+  await until(() => cluster.isSettled, 'broker 1 to restart');
 }
 
 /** Returns the offsets that a reader finds, or the kind of the read that failed. */
@@ -95,6 +112,7 @@ test.each([
 ])('a follower that ends $name keeps its records and does not hide the loss', async (scenario) => {
   await loseSegment(scenario);
   await expectStuckFollower();
+  expect(replicaOn(1).core.leader?.followers.get(2)?.logEndOffset).toBe(-1);
   expect(await offsetsOn(2)).toBe('0');
 });
 
@@ -104,13 +122,44 @@ test('a follower is not truncated because its last leader epoch ends in the lost
   expect(await offsetsOn(2)).toBe('01');
 });
 
+test('a follower is not truncated to the end of a lost first segment', async () => {
+  await loseSegment({ copied: 'a', alone: 'bc', lost: 0, divergesWithIsr: [1, 2] });
+  await expectStuckFollower();
+  expect(await offsetsOn(2)).toBe('01');
+});
+
 test('a follower does not discard its records at a gap that compaction has left', async () => {
   await loseSegment({ copied: 'abc', alone: 'ddddde', lost: 1, cleanupPolicy: 'compact' });
-  expect(await cluster.broker(1).store.cleaner.cleanFilthiest()).toBe(true);
-  await cluster.startBroker(1, await cluster.stopBroker(1));
-  await until(() => cluster.isSettled, 'broker 1 to restart');
+  await compactAndRestart();
   await expectStuckFollower();
   expect(await offsetsOn(2)).toBe('012');
+});
+
+test.each(['delete', 'compact'] as const)(
+  'a former leader with an uncommitted record truncates it and takes over (cleanup.policy=%s)',
+  async (cleanupPolicy) => {
+    await loseSegment({ copied: 'abc', alone: 'de', lost: 1, cleanupPolicy, divergesWithIsr: [1, 2] });
+    cluster.reconnect(2, 1);
+    await until(() => replicaOn(2).role === 'leader', 'broker 2 to lead');
+    expect(await offsetsOn(2)).toBe('01234');
+  },
+);
+
+test('a follower does not discard its compacted log after an unclean election', async () => {
+  await loseSegment({ copied: 'abc', alone: 'de', lost: 1, cleanupPolicy: 'compact', divergesWithIsr: [2] });
+  using diverged = vi.spyOn(must(replicaOn(1).log), 'provenEndOffsetForEpoch');
+  cluster.reconnect(2, 1);
+  await until(() => diverged.mock.calls.length >= 2 || replicaOn(2).logEndOffset < 4, 'the fetches of broker 2');
+  expect(await offsetsOn(2)).toBe('0123');
+});
+
+test('an eligible leader replica takes over if compaction has removed the end of its last leader epoch', async () => {
+  await loseSegment({ copied: 'abcd', alone: 'dde', lost: 1, cleanupPolicy: 'compact' });
+  await compactAndRestart();
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, eligibleLeaderReplicas: [2] });
+  cluster.reconnect(2, 1);
+  await until(() => replicaOn(2).role === 'leader', 'broker 2 to lead');
+  expect(await offsetsOn(2)).toBe('0123');
 });
 
 test('an eligible leader replica that cannot catch up replaces the leader', async () => {
@@ -119,6 +168,17 @@ test('an eligible leader replica that cannot catch up replaces the leader', asyn
   cluster.reconnect(2, 1);
   await until(() => replicaOn(2).role === 'leader', 'broker 2 to lead');
   expect(await offsetsOn(2)).toBe('0');
+});
+
+test('retention forgets a loss only when the segment after it expires', async () => {
+  await loseSegment({ copied: 'a', alone: 'bcdef', lost: [1, 4] });
+  const log = must(replicaOn(1).log);
+  const startWith = async (segments: number): Promise<number> => {
+    log.reconfigure({ ...log.config, retentionBytes: segments * (log.sizeInBytes / log.segments().length) });
+    await log.runRetention();
+    return listOffset(cluster.broker(1), 'events', -2);
+  };
+  expect([await startWith(3), await startWith(2), await startWith(1)]).toEqual([1, 3, 4]);
 });
 
 test('DeleteRecords accepts the loss', async () => {

@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/core';
 import { batchesOf, buildEndTxnMarker, DeleteRecords } from '@tidelog/protocol';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
@@ -124,6 +124,17 @@ describe('share.auto.offset.reset', () => {
     await queue.add(1);
     expect(await queue.member('b').fetch()).toBe(expected);
     expect((await queue.persisted()).startOffset).toBe(startOffset);
+  });
+
+  test('by_duration is not applied while the log has lost a segment that another replica may have', async () => {
+    const group = { 'share.auto.offset.reset': 'by_duration:PT1H' };
+    const queue = await broker.createQueue({ startOffset: -1, group });
+    await queue.add([{ timestamp: broker.time.wall() - dayMs }, {}]);
+    using _loss = vi.spyOn(queue.replica, 'recoverableLoss', 'get').mockReturnValue({ from: 0, to: 1 });
+    using lookups = vi.spyOn(must(queue.replica.log), 'offsetForTimestamp');
+    await queue.member('a').fetch({ maxRecords: 0 });
+    await broker.time.settle();
+    expect(lookups).not.toHaveBeenCalled();
   });
 });
 

@@ -111,6 +111,8 @@ export const Fetch = api('Fetch', {
         hasAllTombstones: boolean({ since: 12, tag: 10_000 }),
         // The spare space that the leader of a job queue requires for new jobs. It is specific to Tidelog too.
         reservedBytes: int64({ since: 12, default: 0, tag: 10_001 }),
+        // With a diverging epoch: true if the leader cannot serve a copy of its whole log. Also specific to Tidelog.
+        hasLostSegment: boolean({ since: 12, tag: 10_002 }),
       }),
     }),
     nodeEndpoints: array(
