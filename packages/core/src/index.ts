@@ -29,7 +29,7 @@ export { SeededRandom, type Random } from './random.ts';
 export { limitWarningRatio, registeredLimits, registerLimit, type Limit } from './limit-registry.ts';
 export { PeakUsage } from './peak-usage.ts';
 export { monitoredLimit, noStateLimit, StateLimit, textBytes } from './state-limit.ts';
-export { firstStepOf, runSteps, type Steps, type StepsTo } from './steps.ts';
+export { firstStepOf, runSteps, type Stepped, type Steps, type StepsTo } from './steps.ts';
 export { Scheduler } from './scheduler.ts';
 export { PeriodicTask, type NextRun } from './periodic-task.ts';
 export { sleep } from './sleep.ts';

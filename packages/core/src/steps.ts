@@ -10,6 +10,9 @@ export type Steps = Iterator<void, void>;
  */
 export type StepsTo<Result> = Iterator<unknown, Result, undefined>;
 
+/** A computation that yields between its steps. `yield*` composes it, and `runSteps` or `Scheduler.run` runs it. */
+export type Stepped<Result> = Generator<undefined, Result, undefined>;
+
 /** Runs the first step. Returns the remaining steps, or undefined if the task is complete. */
 export function firstStepOf(steps: Steps): Steps | undefined {
   return steps.next().done === true ? undefined : steps;

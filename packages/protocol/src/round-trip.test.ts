@@ -1,5 +1,5 @@
 /** Tests that every version of every message round-trips, and that the compiled and closure codecs agree. */
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must, runSteps } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { Metadata } from './apis/metadata.ts';
 import { closureCodec } from './schema/closure-codec.ts';
@@ -95,6 +95,24 @@ test('encodeInSteps yields after each element and tolerates other encodes in bet
   }
   expect(steps).toBe(3000);
   expect(next.value.toBuffer().equals(whole)).toBe(true);
+});
+
+test('decodeInSteps produces the same value as decode', () => {
+  for (const message of allMessages()) {
+    for (const version of versionsOf(message)) {
+      const bytes = message.encode(sampleValue(message, version, 7), version);
+      const stepped = runSteps(message.decodeInSteps(bytes, version));
+      expect(plain(stepped), `${message.name} v${version}`).toEqual(plain(message.decode(bytes, version)));
+    }
+  }
+});
+
+test('decodeInSteps yields after each element and rejects a truncated message', () => {
+  const topics = Array.from({ length: 300 }, (_, i) => ({ name: `topic-${i}` }));
+  const bytes = Metadata.request.encode({ topics }, 12);
+  expect([...Metadata.request.decodeInSteps(bytes, 12)]).toHaveLength(300);
+  const truncated = Chunks.of(bytes.toBuffer().subarray(0, -20));
+  expect(() => runSteps(Metadata.request.decodeInSteps(truncated, 12))).toThrow('MetadataRequest v12');
 });
 
 function inSteps(message: Message, value: unknown, version: number): Buffer {

@@ -4,7 +4,7 @@
  * A request whose envelope would exceed the controller's size limit is rejected. A broker whose session has expired
  * closes the connection instead of waiting, because another broker may still reach the controller.
  */
-import { Chunks, sleep, type Logger, type Millis, type World } from '@tidelog/core';
+import { Chunks, sleep, type Logger, type Millis, type Stepped, type World } from '@tidelog/core';
 import { RejectedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
 import {
   DefaultPrincipalData,
@@ -66,7 +66,7 @@ export class ControllerForwarding {
         throw new RejectedRequestError('noController', `cannot forward ${api.name}: no active controller is reachable`);
       const response = await this.#send(envelope, remainingMs);
       if (response === 'rejected') return undefined;
-      if (response !== undefined) return decodeResponse(api, response, context.apiVersion);
+      if (response !== undefined) return await context.inSteps(decodeResponse(api, response, context.apiVersion));
       logger.debug({ api: api.name }, 'no active controller responded to a forwarded request; retrying');
       await sleep(world, retryMs);
     }
@@ -108,10 +108,10 @@ function toEnvelope<A extends Api>(api: A, request: RequestOf<A>, context: Reque
   };
 }
 
-function decodeResponse<A extends Api>(api: A, bytes: Buffer, version: number): ResponseOf<A> {
+function* decodeResponse<A extends Api>(api: A, bytes: Buffer, version: number): Stepped<ResponseOf<A>> {
   const chunks = Chunks.of(bytes);
   const { end } = ResponseHeader.decodePrefix(chunks, api.responseHeaderVersion(version), 0);
-  return api.response.decode(chunks, version, end) as ResponseOf<A>;
+  return (yield* api.response.decodeInSteps(chunks, version, end)) as ResponseOf<A>;
 }
 
 /** Encodes an IP address as 4 or 16 bytes, like Java's InetAddress.getAddress(). */

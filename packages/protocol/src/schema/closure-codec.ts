@@ -45,22 +45,30 @@ function arrayReader(list: ValuePlan, element: ValuePlan): Read {
 }
 
 function structReader(struct: StructPlan): Read {
-  const fields = struct.fields.map((field) => ({
-    name: field.name,
-    read: field.present && field.tag < 0 ? valueReader(field) : () => defaultOf(field),
-  }));
-  const tagged = new Map(struct.tagged.map((field) => [field.tag, { name: field.name, read: valueReader(field) }]));
+  const fields = struct.fields.map((field) => ({ name: field.name, read: fieldReader(field) }));
+  const readTags = tagsReader(struct);
   return (reader) => {
     const value: Struct = {};
     for (const { name, read } of fields) value[name] = read(reader);
-    if (!struct.flexible) return value;
+    readTags(reader, value);
+    return value;
+  };
+}
+
+export function fieldReader(field: FieldPlan): Read {
+  return field.present && field.tag < 0 ? valueReader(field) : () => defaultOf(field);
+}
+
+export function tagsReader(struct: StructPlan): (reader: Reader, value: Struct) => void {
+  if (!struct.flexible) return () => {};
+  const tagged = new Map(struct.tagged.map((field) => [field.tag, { name: field.name, read: valueReader(field) }]));
+  return (reader, value) => {
     for (let left = reader.tagCount(); left > 0; left--) {
       const field = tagged.get(reader.uvarint());
       const end = reader.tagSize() + reader.position;
       if (field !== undefined) value[field.name] = field.read(reader);
       reader.endTag(end, field !== undefined);
     }
-    return value;
   };
 }
 

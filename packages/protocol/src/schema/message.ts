@@ -5,7 +5,7 @@
  * Decoding is lenient in the same cases as Kafka: unknown tagged fields are skipped, and bytes after the last field are
  * ignored. `decodePrefix` returns where those bytes start.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks, Stepped } from '@tidelog/core';
 import { EncodeError, ErrorCode, ProtocolError } from '../errors.ts';
 import { closureCodec } from './closure-codec.ts';
 import type { Codec, SteppedEncode } from './codec.ts';
@@ -13,6 +13,7 @@ import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
 import type { Fields, InputOfFields, ValueOfFields } from './field.ts';
 import { planMessage, type MessageDeclaration, type MessagePlan, type VersionRange } from './plan.ts';
 import { Reader } from './reader.ts';
+import { steppedDecoder, type SteppedDecode } from './stepped-decoder.ts';
 import { steppedEncoder } from './stepped-encoder.ts';
 import { releaseWriter, acquireWriter } from './writer.ts';
 
@@ -52,7 +53,8 @@ export class Message<Value = unknown, Input = unknown> {
   readonly name: string;
   readonly declaration: MessageDeclaration;
   readonly #codecs: (Codec | undefined)[] = [];
-  readonly #stepped: (SteppedEncode | undefined)[] = [];
+  readonly #steppedEncoders: (SteppedEncode | undefined)[] = [];
+  readonly #steppedDecoders: (SteppedDecode | undefined)[] = [];
 
   constructor(name: string, declaration: MessageDeclaration) {
     this.name = name;
@@ -87,7 +89,7 @@ export class Message<Value = unknown, Input = unknown> {
    * event loop in between. The generator yields the number of bytes written so far.
    */
   *encodeInSteps(value: Input, version: number): Generator<number, Chunks> {
-    const encode = (this.#stepped[version] ??= steppedEncoder(this.#plan(version).root));
+    const encode = (this.#steppedEncoders[version] ??= steppedEncoder(this.#plan(version).root));
     const writer = acquireWriter();
     try {
       for (const _ of encode(writer, value)) yield writer.byteLength;
@@ -108,11 +110,19 @@ export class Message<Value = unknown, Input = unknown> {
   decodePrefix(bytes: Chunks, version: number, offset = 0, limits?: DecodeLimits): Decoded<Value> {
     const codec = this.codec(version);
     try {
-      const { maxBytes = bytes.byteLength, memoryPerByte = trustedMemoryPerByte } = this.declaration;
-      const memoryBudget = limits?.memoryBudget ?? fixedMemory + memoryPerByte * (bytes.byteLength - offset);
-      const reader = new Reader(bytes, offset, { memoryBudget, maxBytes, maxElements: limits?.maxElements });
+      const reader = this.#reader(bytes, offset, limits);
       const value = codec.decode(reader) as Value;
       return { value, end: reader.position, elements: reader.elements.total };
+    } catch (cause) {
+      throw this.#withContext(cause, version);
+    }
+  }
+
+  /** Like `decode`, but yields after each element of a top-level array of structs. */
+  *decodeInSteps(bytes: Chunks, version: number, offset = 0): Stepped<Value> {
+    const decode = (this.#steppedDecoders[version] ??= steppedDecoder(this.#plan(version).root));
+    try {
+      return (yield* decode(this.#reader(bytes, offset))) as Value;
     } catch (cause) {
       throw this.#withContext(cause, version);
     }
@@ -121,6 +131,12 @@ export class Message<Value = unknown, Input = unknown> {
   /** Returns the low-level codec for a version. Most callers should use `encode` and `decode`. */
   codec(version: number): Codec {
     return (this.#codecs[version] ??= this.#compile(version));
+  }
+
+  #reader(bytes: Chunks, offset: number, limits?: DecodeLimits): Reader {
+    const { maxBytes = bytes.byteLength, memoryPerByte = trustedMemoryPerByte } = this.declaration;
+    const memoryBudget = limits?.memoryBudget ?? fixedMemory + memoryPerByte * (bytes.byteLength - offset);
+    return new Reader(bytes, offset, { memoryBudget, maxBytes, maxElements: limits?.maxElements });
   }
 
   #compile(version: number): Codec {

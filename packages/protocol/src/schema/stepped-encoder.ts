@@ -4,7 +4,7 @@
  * at once by the regular codec.
  */
 import { closureCodec, fieldWriter, tagsWriter, type Write } from './closure-codec.ts';
-import { defaultOf, methodOf, rejectStruct, type Struct, type SteppedEncode } from './codec.ts';
+import { defaultOf, methodOf, rejectStruct, type Codec, type Struct, type SteppedEncode } from './codec.ts';
 import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';
 import type { Writer } from './writer.ts';
@@ -48,13 +48,18 @@ function listEncoder(field: FieldPlan): EncodeField {
 }
 
 /** Returns the element plan if the field is an untagged array of non-nullable structs in this version. */
-function listedStruct(field: FieldPlan): StructPlan | undefined {
+export function listedStruct(field: FieldPlan): StructPlan | undefined {
   const element: ValuePlan | undefined = field.present && field.tag < 0 ? field.element : undefined;
   return element?.nullable === false ? element.struct : undefined;
 }
 
 function wholeWriter(struct: StructPlan): Write {
-  const plan = { name: '', version: 0, root: struct };
-  const codec = codeGenerationAllowed() ? compiledCodec(plan) : closureCodec(plan);
+  const codec = structCodec(struct);
   return (writer, value) => codec.encode(writer, value);
+}
+
+/** Returns the regular codec for one struct. */
+export function structCodec(struct: StructPlan): Codec {
+  const plan = { name: '', version: 0, root: struct };
+  return codeGenerationAllowed() ? compiledCodec(plan) : closureCodec(plan);
 }
