@@ -16,9 +16,11 @@ import {
   firstStepOf,
   noMetrics,
   RateLimitedLog,
+  runSteps,
   toError,
   type Logger,
   type Metrics,
+  type Stepped,
   type Steps,
   type World,
 } from '@tidelog/core';
@@ -30,7 +32,7 @@ import {
   type MetadataImage,
   type MetadataRecord,
 } from '@tidelog/metadata';
-import { Dispatcher, type BoundHandler } from '@tidelog/net';
+import { Dispatcher, type BoundHandler, type RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import {
   BatchTooLargeError,
@@ -49,14 +51,16 @@ import { BrokerProbes } from './broker-probes.ts';
 import { countElections, monitorLimits, publishMetrics, type ControllerCounters } from './controller-metrics.ts';
 import { BrokerSessions } from './core/broker-sessions.ts';
 import { ControllerState } from './core/controller-state.ts';
-import type { Decision, DecisionContext } from './core/decision.ts';
+import type { Decision, DecisionContext, SteppedDecision } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
 import { decideFenceStaleBroker, isControllerCutOff } from './core/decisions/fence-stale-brokers.ts';
 import { isOwnBrokerUnhealed } from './core/decisions/heal-brokers.ts';
+import { mapEach } from './core/lists.ts';
 import { MetadataBudget } from './core/metadata-limits.ts';
 import { decidePeriodic } from './core/periodic-decisions.ts';
 import { partPauseMs, PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
 import { withSchemaIdFloor } from './core/schema-registry-rules.ts';
+import { WriteQueue } from './write-queue.ts';
 
 export interface ControllerOptions {
   readonly world: World;
@@ -76,7 +80,7 @@ export interface ControllerOptions {
 
 /** The maximum number of records per batch for a `divisible` decision. Other decisions are always one batch. */
 const recordsPerBatch = 10_000;
-/** The number of records to decode before yielding to the event loop. */
+/** The number of committed records to replay before yielding to the event loop. */
 const recordsPerStep = 256;
 /**
  * For this many session timeouts after it has resigned because it suspected its node, a controller stays active.
@@ -90,6 +94,7 @@ export class Controller {
   readonly #sessions: BrokerSessions;
   readonly #probes: BrokerProbes;
   readonly #commits = new CommitQueue();
+  readonly #writes: WriteQueue;
   readonly #counters: ControllerCounters;
   readonly #onLimit: ReturnType<typeof monitorLimits>;
   readonly #periodic: Driver<PeriodicInput, PeriodicWork>;
@@ -114,6 +119,7 @@ export class Controller {
         this.#periodic.submit({ kind: 'sessionsChanged' });
       },
     });
+    this.#writes = new WriteQueue(options.world);
     this.#periodic = new Driver({
       world: options.world,
       core: new PeriodicCore(options.settings, this.#sessions),
@@ -210,10 +216,24 @@ export class Controller {
     decide: (context: DecisionContext) => Decision<Response>,
     reject: Reject<Response>,
   ): Response | Promise<Response> {
-    const activation = this.activation();
-    return activation === undefined
-      ? this.#decide(decide, reject)
-      : activation.then(() => this.#decide(decide, reject));
+    return this.#afterActivation(() =>
+      this.#writes.run(() =>
+        this.isActive ? runSteps(this.#commit(decide(this.#context()), reject)) : this.#notController(reject),
+      ),
+    );
+  }
+
+  /**
+   * Like `write`, but yields to the event loop while it decides and encodes. Other writes wait in the meantime. The
+   * write is dropped if `request` closes before it starts.
+   */
+  writeInSteps<Response>(
+    decide: (context: DecisionContext) => SteppedDecision<Response>,
+    reject: Reject<Response>,
+    request: Pick<RequestContext, 'onClose'>,
+  ): Response | Promise<Response> {
+    const steps = this.#whileActive(this.#decideAndCommit(decide, reject), reject);
+    return this.#afterActivation(() => this.#writes.runSteps(steps, (cancel) => request.onClose(cancel)));
   }
 
   /**
@@ -235,28 +255,49 @@ export class Controller {
     void this.#probes.probe(brokerId);
   }
 
-  #decide<Response>(
-    decide: (context: DecisionContext) => Decision<Response>,
+  #afterActivation<Response>(write: () => Response | Promise<Response>): Response | Promise<Response> {
+    return this.activation()?.then(write) ?? write();
+  }
+
+  /** Runs the steps until this node loses the leadership that it had at the first step. */
+  *#whileActive<Response>(
+    steps: Stepped<Response | Promise<Response>>,
     reject: Reject<Response>,
-  ): Response | Promise<Response> {
-    if (!this.isActive) return reject(ErrorCode.NOT_CONTROLLER, this.#notController());
-    const { records, response, divisible, reportsProgress } = decide(this.#context());
-    if (records.length > 0 && !this.#append(records, divisible === true)) {
+  ): Stepped<Response | Promise<Response>> {
+    const epoch = this.#activeEpoch;
+    while (this.isActive && this.#activeEpoch === epoch) {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+      yield;
+    }
+    return this.#notController(reject);
+  }
+
+  *#decideAndCommit<Response>(
+    decide: (context: DecisionContext) => SteppedDecision<Response>,
+    reject: Reject<Response>,
+  ): Stepped<Response | Promise<Response>> {
+    return yield* this.#commit(yield* decide(this.#context()), reject);
+  }
+
+  *#commit<Response>(
+    { records, response, divisible, reportsProgress }: Decision<Response>,
+    reject: Reject<Response>,
+  ): Stepped<Response | Promise<Response>> {
+    if (!(yield* this.#append(records, divisible === true))) {
       return this.isActive
         ? reject(
             ErrorCode.POLICY_VIOLATION,
             'The request generates more metadata records than fit in one batch. Split it into smaller requests.',
           )
-        : reject(ErrorCode.NOT_CONTROLLER, this.#notController());
+        : this.#notController(reject);
     }
     // Make the periodic tasks recheck their deadlines. This must not move into `#append`, because the periodic tasks
     // also call `#append` and would then retrigger themselves without yielding to the event loop.
     if (records.length > 0) this.#periodic.submit({ kind: 'sessionsChanged' });
     if (reportsProgress === true) this.#periodic.submit({ kind: 'progressReported' });
     if (!this.#state.hasUncommitted) return response;
-    return this.#commits.wait(this.#lastAppended, response, () =>
-      reject(ErrorCode.NOT_CONTROLLER, this.#notController()),
-    );
+    return this.#commits.wait(this.#lastAppended, response, () => this.#notController(reject));
   }
 
   /** Returns the state of the Raft quorum, or undefined if no leader is known or the node has not started. */
@@ -265,9 +306,10 @@ export class Controller {
     return raft.leaderEndpoint() === undefined ? undefined : raft.state();
   }
 
-  #notController(): string {
+  #notController<Response>(reject: Reject<Response>): Response {
     const leaderId = this.#quorum()?.leaderId ?? -1;
-    return leaderId < 0 ? 'No controller is currently active.' : `The active controller is node ${leaderId}.`;
+    const detail = leaderId < 0 ? 'No controller is currently active.' : `The active controller is node ${leaderId}.`;
+    return reject(ErrorCode.NOT_CONTROLLER, detail);
   }
 
   #context(): DecisionContext {
@@ -292,21 +334,22 @@ export class Controller {
    * Appends the records. Returns false if leadership was lost or the batch is too large. In the second case, `isActive`
    * stays true.
    */
-  #append(records: readonly MetadataRecord[], divisible: boolean): boolean {
+  *#append(records: readonly MetadataRecord[], divisible: boolean): Stepped<boolean> {
     const size = divisible ? recordsPerBatch : records.length;
     for (let at = 0; at < records.length; at += size) {
-      if (!this.#appendBatch(records.length <= size ? records : records.slice(at, at + size))) return false;
+      if (!(yield* this.#appendBatch(records.length <= size ? records : records.slice(at, at + size)))) return false;
     }
     return true;
   }
 
-  #appendBatch(decided: readonly MetadataRecord[]): boolean {
+  *#appendBatch(decided: readonly MetadataRecord[]): Stepped<boolean> {
     const epoch = this.#activeEpoch;
     if (epoch === undefined) return false;
     const records = withSchemaIdFloor(this.#state.image, decided, this.#options.world.clock.wall());
-    const prepared = this.#state.prepare(records);
+    const prepared = yield* this.#state.prepare(records);
+    const values = yield* mapEach(records, encodeRecord);
     try {
-      const { lastOffset } = this.#options.raft.append(records.map(encodeRecord), { epoch });
+      const { lastOffset } = this.#options.raft.append(values, { epoch });
       this.#state.appended(prepared, { offset: lastOffset, epoch });
       this.#lastAppended = lastOffset;
     } catch (error) {
@@ -345,13 +388,11 @@ export class Controller {
    * become active until the whole batch is applied.
    */
   *#replay({ lastOffset, epoch, records }: CommittedBatch): Generator<void, void, undefined> {
-    const decoded: AnyMetadataRecord[] = [];
     try {
-      for (const { value } of records) {
-        decoded.push(decodeRecord(value));
-        if (decoded.length % recordsPerStep === 0) yield;
-      }
-      this.#state.replay(decoded, { offset: lastOffset, epoch });
+      const steps = this.#state.prepare(decoded(records.map(({ value }) => value)));
+      let step = steps.next();
+      for (let count = 1; step.done !== true; count++, step = steps.next()) if (count % recordsPerStep === 0) yield;
+      this.#state.replay(step.value, { offset: lastOffset, epoch });
       this.#probes.onCluster(this.image.cluster);
     } catch (error) {
       this.#options.onFatal(toError(error));
@@ -383,7 +424,7 @@ export class Controller {
       void this.#probes.probe(id);
     }
     logger.info({ epoch, offset: image.offset }, 'became the active controller');
-    this.#append(decideBootstrap({ image, settings }, { records: bootstrapRecords }), false);
+    runSteps(this.#append(decideBootstrap({ image, settings }, { records: bootstrapRecords }), false));
     this.#periodic.submit({ kind: 'activated' });
   }
 
@@ -400,12 +441,21 @@ export class Controller {
 
   #perform(work: PeriodicWork): void {
     if (!this.isActive) return;
+    if (this.#writes.isBusy) return this.#defer(work);
     if (work === 'fenceStaleBrokers') return this.#fenceStaleBrokers();
     const { records, unfinished, notice } = decidePeriodic(work, this.#context());
-    this.#append(records, true);
+    runSteps(this.#append(records, true));
     if (notice !== undefined) this.#options.logger.warn({}, notice);
     if (unfinished === true) this.#periodic.submit({ kind: 'unfinished', work });
     else if (work === 'healBrokers') this.#resignIf(isOwnBrokerUnhealed, 'its own node keeps delaying another broker');
+  }
+
+  #defer(work: PeriodicWork): void {
+    if (work === 'fenceStaleBrokers') this.#periodic.submit({ kind: 'fencingDeferred' });
+    this.#writes.defer(work, () => {
+      this.#guarded(() => this.#perform(work));
+      this.#periodic.submit({ kind: 'sessionsChanged' });
+    });
   }
 
   /** Resigns and returns true if this controller suspects its own node, and has not resigned recently. */
@@ -429,7 +479,7 @@ export class Controller {
       const stale = decideFenceStaleBroker(this.#context());
       if (stale === undefined) return;
       const { brokerId, reason, records, unfinished } = stale;
-      this.#append(records, true);
+      runSteps(this.#append(records, true));
       if (unfinished) {
         // Continue in a later event loop iteration, so that requests and heartbeats are not delayed.
         const { clock } = this.#options.world;

@@ -21,12 +21,15 @@ export const createAcls = handler(
     const reject = (error: CreateAclsResponse['results'][number]): CreateAclsResponse => {
       return { results: request.creations.map(() => error) };
     };
-    return controller.write(
-      (state) => {
+    return controller.writeInSteps(
+      function* (state) {
         const rejected = rejectAclRequest(authorizer, context, 'ALTER');
-        return rejected === undefined ? decideCreateAcls(state, request) : { records: [], response: reject(rejected) };
+        return rejected === undefined
+          ? yield* decideCreateAcls(state, request)
+          : { records: [], response: reject(rejected) };
       },
       (errorCode, errorMessage) => reject({ errorCode, errorMessage }),
+      context,
     );
   },
   pipelined,
@@ -39,12 +42,15 @@ export const deleteAcls = handler(
     const reject = (error: CreateAclsResponse['results'][number]): DeleteAclsResponse => {
       return { filterResults: request.filters.map(() => ({ ...error, matchingAcls: [] })) };
     };
-    return controller.write(
-      (state) => {
+    return controller.writeInSteps(
+      function* (state) {
         const rejected = rejectAclRequest(authorizer, context, 'ALTER');
-        return rejected === undefined ? decideDeleteAcls(state, request) : { records: [], response: reject(rejected) };
+        return rejected === undefined
+          ? yield* decideDeleteAcls(state, request)
+          : { records: [], response: reject(rejected) };
       },
       (errorCode, errorMessage) => reject({ errorCode, errorMessage }),
+      context,
     );
   },
   { ...pipelined, large: true },

@@ -4,7 +4,7 @@ import { handler, type RequestContext } from '@tidelog/net';
 import { AlterConfigs, ErrorCode, IncrementalAlterConfigs } from '@tidelog/protocol';
 import { checkDeadLetterAccess, clusterResource, type Resource } from '@tidelog/security';
 import { ConfigOperation, type ConfigResource } from '../core/config-changes.ts';
-import type { Decision, DecisionContext } from '../core/decision.ts';
+import type { DecisionContext, SteppedDecision } from '../core/decision.ts';
 import {
   decideAlterConfigs,
   decideIncrementalAlterConfigs,
@@ -20,7 +20,7 @@ export const incrementalAlterConfigs = handler(
   [0, 1],
   (deps: ControllerDeps, request, context) =>
     writeEach(
-      { deps, count: request.resources.length },
+      { deps, context, count: request.resources.length },
       alterAllowed({ deps, context, request }, decideIncrementalAlterConfigs),
       (errorCode, errorMessage) => rejectedResources(request.resources, { errorCode, errorMessage }),
     ),
@@ -33,7 +33,7 @@ export const alterConfigs = handler(
   [0, 2],
   (deps: ControllerDeps, request, context) =>
     writeEach(
-      { deps, count: request.resources.length },
+      { deps, context, count: request.resources.length },
       alterAllowed({ deps, context, request }, decideAlterConfigs),
       (errorCode, errorMessage) => rejectedResources(request.resources, { errorCode, errorMessage }),
     ),
@@ -60,12 +60,13 @@ interface AlterRequest<R> {
  */
 function alterAllowed<R extends AlteredResource>(
   { deps, context, request }: { deps: ControllerDeps; context: RequestContext; request: AlterRequest<R> },
-  decide: (state: DecisionContext, request: AlterRequest<R>) => Decision<AlterConfigsResponse>,
-): (state: DecisionContext) => Decision<AlterConfigsResponse> {
-  return (state) => {
+  decide: (state: DecisionContext, request: AlterRequest<R>) => SteppedDecision<AlterConfigsResponse>,
+): (state: DecisionContext) => SteppedDecision<AlterConfigsResponse> {
+  return function* (state) {
     const resources: R[] = [];
     const rejected: AlterConfigsResponse['responses'][number][] = [];
     for (const resource of request.resources) {
+      yield;
       const [aclResource, errorCode] = protectedBy(resource);
       const denial = deps.authorizer.authorize(context, 'ALTER_CONFIGS', aclResource)
         ? checkDeadLetterChange({ deps, context, state }, resource)
@@ -73,7 +74,7 @@ function alterAllowed<R extends AlteredResource>(
       if (denial === undefined) resources.push(resource);
       else rejected.push(...rejectedResources([resource], denial).responses);
     }
-    const { response, ...decision } = decide(state, { ...request, resources });
+    const { response, ...decision } = yield* decide(state, { ...request, resources });
     return { ...decision, response: { ...response, responses: [...response.responses, ...rejected] } };
   };
 }

@@ -9,7 +9,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { RaftNodeState } from '@tidelog/raft';
 import { clusterResource, type Authorizer, type ClientQuotas, type Operation } from '@tidelog/security';
 import type { TokenSecret } from '@tidelog/security/sasl';
-import type { Decision, DecisionContext } from '../core/decision.ts';
+import type { Decision, DecisionContext, SteppedDecision } from '../core/decision.ts';
 
 /** Builds an API's error response for a request that could not be processed, for example with NOT_CONTROLLER. */
 export type Reject<Response> = (errorCode: ErrorCode, errorMessage: string) => Response;
@@ -26,6 +26,11 @@ export interface DecisionMaker {
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
     reject: Reject<Response>,
+  ): Response | Promise<Response>;
+  writeInSteps<Response>(
+    decide: (context: DecisionContext) => SteppedDecision<Response>,
+    reject: Reject<Response>,
+    request: Pick<RequestContext, 'onClose'>,
   ): Response | Promise<Response>;
   connectionLost(brokerId: number, connectionId: number): void;
 }
@@ -77,21 +82,35 @@ export interface ClusterRequest {
  * NOT_CONTROLLER to every client.
  */
 export function writeFor<Response>(
-  { deps, context, operation, count = 0 }: ClusterRequest,
+  request: Omit<ClusterRequest, 'count'>,
   decide: (state: DecisionContext) => Decision<Response>,
   reject: Reject<Response>,
 ): Response | Promise<Response> {
+  return request.deps.controller.write((state) => denial(request, reject) ?? decide(state), reject);
+}
+
+/** Like `writeFor`, for a client request that lists many items. */
+export function writeEachFor<Response>(
+  request: ClusterRequest,
+  decide: (state: DecisionContext) => SteppedDecision<Response>,
+  reject: Reject<Response>,
+): Response | Promise<Response> {
   return writeEach(
-    { deps, count },
-    (state) => {
-      if (deps.authorizer.authorize(context, operation, clusterResource)) return decide(state);
-      return {
-        records: [],
-        response: reject(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, authorizationFailure(context, operation)),
-      };
+    request,
+    function* (state) {
+      return denial(request, reject) ?? (yield* decide(state));
     },
     reject,
   );
+}
+
+function denial<Response>(
+  { deps, context, operation }: ClusterRequest,
+  reject: Reject<Response>,
+): Decision<Response> | undefined {
+  if (deps.authorizer.authorize(context, operation, clusterResource)) return undefined;
+  const response = reject(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, authorizationFailure(context, operation));
+  return { records: [], response };
 }
 
 export function authorizationFailure({ principal }: RequestContext, operation: Operation): string {
@@ -102,16 +121,16 @@ export function authorizationFailure({ principal }: RequestContext, operation: O
 const maxChangesPerRequest = 10_000;
 
 /**
- * Runs a write operation that is authorized separately for each of `count` topics or resources. If `count` exceeds the
- * limit, the request is rejected before any item is examined. Otherwise even an unauthorized client could block the
- * event loop with a huge request.
+ * Runs a stepped write operation that is authorized separately for each of `count` topics or resources. If `count`
+ * exceeds the limit, the request is rejected before any item is examined. Otherwise even an unauthorized client could
+ * delay all other writes with a huge request.
  */
 export function writeEach<Response>(
-  { deps, count }: { readonly deps: ControllerDeps; readonly count: number },
-  decide: (state: DecisionContext) => Decision<Response>,
+  { deps, context, count = 0 }: Omit<ClusterRequest, 'operation'>,
+  decide: (state: DecisionContext) => SteppedDecision<Response>,
   reject: Reject<Response>,
 ): Response | Promise<Response> {
-  if (count <= maxChangesPerRequest) return deps.controller.write(decide, reject);
+  if (count <= maxChangesPerRequest) return deps.controller.writeInSteps(decide, reject, context);
   return reject(ErrorCode.POLICY_VIOLATION, `The request has ${count} changes; the limit is ${maxChangesPerRequest}.`);
 }
 

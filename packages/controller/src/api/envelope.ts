@@ -120,6 +120,10 @@ function dispatch(
   const { user, remoteAddress, context } = sender;
   const { connectionId, listenerName } = context;
   return new Promise((resolve) => {
+    const abort = (errorCode: ErrorCode): void => {
+      for (const onClose of call.abandon()) onClose();
+      resolve(rejected(errorCode));
+    };
     const owner = {
       peer: { connectionId, listenerName, remoteAddress, ...user, isPrivileged: false },
       get closed() {
@@ -133,7 +137,7 @@ function dispatch(
       },
       onCallFailed: (_call: unknown, stage: string, error: unknown) => {
         log.write('warn', stage, { ...user, api: call.apiName }, `a forwarded request failed: ${String(error)}`);
-        resolve(rejected(stage === 'decode' ? ErrorCode.INVALID_REQUEST : ErrorCode.UNKNOWN_SERVER_ERROR));
+        abort(stage === 'decode' ? ErrorCode.INVALID_REQUEST : ErrorCode.UNKNOWN_SERVER_ERROR);
       },
     };
     let call: ReturnType<Dispatcher['open']>;
@@ -144,10 +148,7 @@ function dispatch(
       resolve(rejected(ErrorCode.UNSUPPORTED_VERSION));
       return;
     }
-    context.onClose(() => {
-      call.abandon();
-      resolve(rejected(ErrorCode.REQUEST_TIMED_OUT));
-    });
+    context.onClose(() => abort(ErrorCode.REQUEST_TIMED_OUT));
     call.start(clock.monotonic());
   });
 }

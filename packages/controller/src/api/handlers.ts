@@ -32,7 +32,7 @@ import { decideUnregisterBroker } from '../core/decisions/unregister-broker.ts';
 import { decideUnregisterController } from '../core/decisions/unregister-controller.ts';
 import { createAcls, deleteAcls, describeAcls } from './acls.ts';
 import { alterConfigs, incrementalAlterConfigs } from './configs.ts';
-import { pipelined, writeFor, type ControllerDeps, type Reject } from './controller-deps.ts';
+import { pipelined, writeEachFor, writeFor, type ControllerDeps, type Reject } from './controller-deps.ts';
 import { createDelegationToken, expireDelegationToken, renewDelegationToken } from './delegation-tokens.ts';
 import { describeCluster } from './describe-cluster.ts';
 import { brokerHeartbeat, brokerRegistration, controllerRegistration } from './registrations.ts';
@@ -64,14 +64,6 @@ export function controllerHandlers(deps: ControllerDeps): readonly BoundHandler[
       decideAllocateProducerIds,
       errorWith({ producerIdStart: -1, producerIdLen: 0 }),
     ),
-    write(ElectLeaders, [0, 2], 'ALTER', decideElectLeaders, errorWith({ replicaElectionResults: [] })),
-    write(
-      AlterPartitionReassignments,
-      [0, 1],
-      'ALTER',
-      decideAlterPartitionReassignments,
-      errorWith({ allowReplicationFactorChange: true, responses: [] }),
-    ),
     write(ListPartitionReassignments, [0, 0], 'DESCRIBE', decideListPartitionReassignments, errorWith({ topics: [] })),
     write(UnregisterBroker, [0, 0], 'ALTER', decideUnregisterBroker, errorWith({})),
     write(
@@ -81,6 +73,8 @@ export function controllerHandlers(deps: ControllerDeps): readonly BoundHandler[
       (state, request) => decideUnregisterController(state, { ...request, activeId: deps.nodeId }),
       errorWith({}),
     ),
+    bind(electLeaders, deps),
+    bind(alterPartitionReassignments, deps),
     bind(createTopics, deps),
     bind(deleteTopics, deps),
     bind(createPartitions, deps),
@@ -107,12 +101,38 @@ function errorWith<Fields>(fields: Fields): Reject<Fields & { errorCode: ErrorCo
   return (errorCode, errorMessage) => ({ ...fields, errorCode, errorMessage });
 }
 
+/** Handles ElectLeaders v0-2. */
+const electLeaders = handler(
+  ElectLeaders,
+  [0, 2],
+  (deps: ControllerDeps, request, context) =>
+    writeEachFor(
+      { deps, context, operation: 'ALTER' },
+      (state) => decideElectLeaders(state, request),
+      errorWith({ replicaElectionResults: [] }),
+    ),
+  { ...pipelined, large: true },
+);
+
+/** Handles AlterPartitionReassignments v0-1. */
+const alterPartitionReassignments = handler(
+  AlterPartitionReassignments,
+  [0, 1],
+  (deps: ControllerDeps, request, context) =>
+    writeEachFor(
+      { deps, context, operation: 'ALTER' },
+      (state) => decideAlterPartitionReassignments(state, request),
+      errorWith({ allowReplicationFactorChange: true, responses: [] }),
+    ),
+  pipelined,
+);
+
 /** Handles AlterClientQuotas v0-1. */
 const alterClientQuotas = handler(
   AlterClientQuotas,
   [0, 1],
   (deps: ControllerDeps, request, context) =>
-    writeFor(
+    writeEachFor(
       { deps, context, operation: 'ALTER_CONFIGS', count: request.entries.length },
       (state) => decideAlterClientQuotas(state, request),
       (errorCode, errorMessage) => ({
@@ -127,7 +147,7 @@ const alterUserScramCredentials = handler(
   AlterUserScramCredentials,
   [0, 0],
   (deps: ControllerDeps, request, context) =>
-    writeFor(
+    writeEachFor(
       { deps, context, operation: 'ALTER', count: request.deletions.length + request.upsertions.length },
       (state) => decideAlterUserScramCredentials(state, request),
       (errorCode, errorMessage) => {

@@ -14,6 +14,7 @@ import {
   type DeletableTopicResult,
   type DeleteTopicsRequest,
 } from '../core/decisions/delete-topics.ts';
+import { filterEach, mapEach } from '../core/lists.ts';
 import { pipelined, writeEach, type ControllerDeps } from './controller-deps.ts';
 import { partitionQuotaOf } from './partition-quota.ts';
 
@@ -26,18 +27,18 @@ export const createTopics = handler(
   [2, 7],
   (deps: ControllerDeps, request, context) =>
     writeEach(
-      { deps, count: request.topics.length },
-      (known) => {
+      { deps, context, count: request.topics.length },
+      function* (known) {
         const partitionQuota = request.validateOnly
           ? undefined
           : partitionQuotaOf(deps, context, strictSince.createTopics);
         const state = { ...known, partitionQuota };
         const may = topicAccess(deps, context);
         const names = new Set(request.topics.map(({ name }) => name));
-        const forbidden = new Set([...names].filter((name) => !may('CREATE', name)));
+        const forbidden = new Set(yield* filterEach(names, (name) => !may('CREATE', name)));
         const topics = request.topics.filter(({ name }) => !forbidden.has(name));
-        const { response, ...decision } = decideCreateTopics(state, { ...request, topics });
-        const decided = response.topics.map((topic) => {
+        const { response, ...decision } = yield* decideCreateTopics(state, { ...request, topics });
+        const decided = yield* mapEach(response.topics, (topic) => {
           const isHidden = topic.errorCode === ErrorCode.NONE && !may('DESCRIBE_CONFIGS', topic.name);
           return isHidden ? { ...topic, ...hiddenConfigs } : topic;
         });
@@ -64,17 +65,17 @@ export const createPartitions = handler(
   [0, 3],
   (deps: ControllerDeps, request, context) =>
     writeEach(
-      { deps, count: request.topics.length },
-      (known) => {
+      { deps, context, count: request.topics.length },
+      function* (known) {
         const partitionQuota = request.validateOnly
           ? undefined
           : partitionQuotaOf(deps, context, strictSince.createPartitions);
         const state = { ...known, partitionQuota };
         const may = topicAccess(deps, context);
         const names = new Set(request.topics.map(({ name }) => name));
-        const forbidden = new Set([...names].filter((name) => !may('ALTER', name)));
+        const forbidden = new Set(yield* filterEach(names, (name) => !may('ALTER', name)));
         const topics = request.topics.filter(({ name }) => !forbidden.has(name));
-        const { response, ...decision } = decideCreatePartitions(state, { ...request, topics });
+        const { response, ...decision } = yield* decideCreatePartitions(state, { ...request, topics });
         const rejected = Array.from(forbidden, (name) => ({ name, ...topicForbidden }));
         return { ...decision, response: { ...response, results: [...response.results, ...rejected] } };
       },
@@ -94,8 +95,8 @@ export const deleteTopics = handler(
   [1, 6],
   (deps: ControllerDeps, request, context) =>
     writeEach(
-      { deps, count: request.topics.length + request.topicNames.length },
-      (known) => {
+      { deps, context, count: request.topics.length + request.topicNames.length },
+      function* (known) {
         const state = { ...known, partitionQuota: partitionQuotaOf(deps, context, strictSince.deleteTopics) };
         const may = topicAccess(deps, context);
         const rejected: DeletableTopicResult[] = [];
@@ -104,9 +105,9 @@ export const deleteTopics = handler(
           if (denied !== undefined) rejected.push(denied);
           return denied === undefined;
         };
-        const topics = request.topics.filter(isAllowed);
-        const topicNames = request.topicNames.filter((name) => isAllowed({ name, topicId: zeroUuid }));
-        const decision = decideDeleteTopics(state, { ...request, topics, topicNames }, context.apiVersion);
+        const topics = yield* filterEach(request.topics, isAllowed);
+        const topicNames = yield* filterEach(request.topicNames, (name) => isAllowed({ name, topicId: zeroUuid }));
+        const decision = yield* decideDeleteTopics(state, { ...request, topics, topicNames }, context.apiVersion);
         const { response } = decision;
         return { ...decision, response: { ...response, responses: [...response.responses, ...rejected] } };
       },

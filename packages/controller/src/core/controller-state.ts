@@ -8,7 +8,7 @@
  * Images share structure, so each uncommitted batch costs only the memory of its changes. The indexes track the latest
  * image and are rebuilt after a revert, which happens only when leadership is lost.
  */
-import { assert, must } from '@tidelog/core';
+import { assert, must, type Stepped } from '@tidelog/core';
 import {
   emptyMetadataImage,
   MetadataDelta,
@@ -23,6 +23,9 @@ import { TopicCollisions } from './topic-names.ts';
 /** Records that have been validated against the latest image but not yet applied to it. */
 export interface Prepared {
   readonly delta: MetadataDelta;
+  /** The image with the records applied. Its offset and epoch are not final. */
+  readonly image: MetadataImage;
+  readonly version: number;
 }
 
 export class ControllerState {
@@ -30,6 +33,8 @@ export class ControllerState {
   #image: MetadataImage = emptyMetadataImage;
   /** The image after each uncommitted batch, oldest first. */
   #uncommitted: MetadataImage[] = [];
+  /** Counts the changes to the contents of the latest image. A commit changes only its offset. */
+  #version = 0;
   #index = new PartitionIndex();
   #collisions = new TopicCollisions();
   #usage = new MetadataUsage();
@@ -60,17 +65,22 @@ export class ControllerState {
   }
 
   /** Replays records into a delta without changing the state. Throws ReplayError if they conflict with the image. */
-  prepare(records: readonly AnyMetadataRecord[]): Prepared {
+  *prepare(records: Iterable<AnyMetadataRecord>): Stepped<Prepared> {
+    const version = this.#version;
     const delta = new MetadataDelta(this.#image);
-    for (const record of records) delta.replay(record);
-    return { delta };
+    for (const record of records) {
+      delta.replay(record);
+      yield;
+    }
+    const image = delta.apply(delta.image);
+    yield;
+    return { delta, image, version };
   }
 
   /** Applies prepared records after they have been appended. `provenance` has the offset of the last one. */
-  appended({ delta }: Prepared, provenance: MetadataProvenance): void {
-    assert(delta.image === this.#image, 'the metadata image changed after the records were prepared');
+  appended(prepared: Prepared, provenance: MetadataProvenance): void {
     assert(provenance.offset > (this.#uncommitted.at(-1)?.offset ?? -1), 'batches must be appended in offset order');
-    this.#advance(delta, provenance);
+    this.#advance(prepared, provenance);
     this.#uncommitted.push(this.#image);
   }
 
@@ -94,11 +104,9 @@ export class ControllerState {
   }
 
   /** Applies committed records written by another controller, or by this one in an earlier epoch. */
-  replay(records: Iterable<AnyMetadataRecord>, provenance: MetadataProvenance): void {
+  replay(prepared: Prepared, provenance: MetadataProvenance): void {
     assert(this.#uncommitted.length === 0, 'cannot replay committed records while there are uncommitted changes');
-    const delta = new MetadataDelta(this.#image);
-    for (const record of records) delta.replay(record);
-    this.#advance(delta, provenance);
+    this.#advance(prepared, provenance);
     this.#committed = this.#image;
   }
 
@@ -111,14 +119,17 @@ export class ControllerState {
     this.#restart(this.#committed);
   }
 
-  #advance(delta: MetadataDelta, provenance: MetadataProvenance): void {
+  #advance({ delta, image, version }: Prepared, { offset, epoch }: MetadataProvenance): void {
+    assert(version === this.#version, 'the metadata image changed after the records were prepared');
+    this.#version++;
     this.#usage.apply(delta.image, delta.changes);
-    this.#image = delta.apply(provenance);
+    this.#image = { ...image, offset, epoch };
     this.#index.apply(delta.changes);
     this.#collisions.apply(delta.changes);
   }
 
   #restart(image: MetadataImage): void {
+    this.#version++;
     this.#image = image;
     this.#index = PartitionIndex.of(image);
     this.#collisions = TopicCollisions.of(image);

@@ -3,7 +3,7 @@
  * `ControllerResult`. Later decisions see the records immediately, but the response is sent only after they commit.
  */
 import type { Settings } from '@tidelog/config';
-import type { Millis, Random } from '@tidelog/core';
+import type { Millis, Random, Stepped } from '@tidelog/core';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import type { BrokerSessions } from './broker-sessions.ts';
 import type { MetadataBudget } from './metadata-limits.ts';
@@ -49,6 +49,9 @@ export interface Decision<Response> {
   /** True if the request delivered a broker's progress report, which self-healing must then evaluate. */
   readonly reportsProgress?: boolean;
 }
+
+/** A decision that yields after each item of its request. The controller's state does not change between the steps. */
+export type SteppedDecision<Response> = Stepped<Decision<Response>>;
 
 export interface PeriodicDecision {
   readonly records: readonly MetadataRecord[];

@@ -1,4 +1,5 @@
-/** Set operations on short lists, such as lists of broker IDs. */
+/** Set operations on short lists, such as lists of broker IDs, and stepped operations on the lists of a request. */
+import type { Stepped } from '@tidelog/core';
 
 /** Returns the elements of `list` that are not in `excluded`, in their original order. */
 export function without<T>(list: readonly T[], excluded: readonly T[]): readonly T[] {
@@ -24,4 +25,24 @@ export function duplicatesOf<T>(list: Iterable<T>): ReadonlySet<T> {
   const duplicates = new Set<T>();
   for (const element of list) (seen.has(element) ? duplicates : seen).add(element);
   return duplicates;
+}
+
+/** Like `Array.prototype.map`, with one step per element. */
+export function* mapEach<T, Result>(list: Iterable<T>, map: (element: T) => Result): Stepped<Result[]> {
+  const results: Result[] = [];
+  for (const element of list) {
+    results.push(map(element));
+    yield;
+  }
+  return results;
+}
+
+/** Like `Array.prototype.filter`, with one step per element. */
+export function* filterEach<T>(list: Iterable<T>, isKept: (element: T) => boolean): Stepped<T[]> {
+  const kept: T[] = [];
+  for (const element of list) {
+    if (isKept(element)) kept.push(element);
+    yield;
+  }
+  return kept;
 }

@@ -3,7 +3,7 @@
  * `push(...records)`.
  */
 import { ConfigResourceType } from '@tidelog/config';
-import { must, randomUuid } from '@tidelog/core';
+import { must, randomUuid, runSteps } from '@tidelog/core';
 import { beforeAll, expect, test } from 'vitest';
 import { CoreHarness, noFaults } from '../testing/core-harness.ts';
 import { decideAlterConfigs } from './decisions/alter-configs.ts';
@@ -38,7 +38,10 @@ beforeAll(() => {
   const topicId = must(harness.state.image.topics.get('t')).id;
   const record = { type: 'partition', topicId, eligibleLeaderReplicas: elr, ...partition } as const;
   const records = Array.from({ length: count }, (_, partitionId) => ({ ...record, partitionId }));
-  harness.state.appended(harness.state.prepare(records), { offset: harness.nextOffset + count - 1, epoch: 1 });
+  harness.state.appended(runSteps(harness.state.prepare(records)), {
+    offset: harness.nextOffset + count - 1,
+    epoch: 1,
+  });
 });
 
 test('registering after a crash with 20,000 ELR entries does not overflow the stack', () => {
@@ -74,6 +77,7 @@ test('lowering min.insync.replicas for 20,000 partitions with an ELR does not ov
   const configs = [{ name: 'min.insync.replicas', value: '1' }];
   const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
   expect(
-    onSmallStack(() => decideAlterConfigs(harness.context, { resources, validateOnly: false })).records.length,
+    onSmallStack(() => runSteps(decideAlterConfigs(harness.context, { resources, validateOnly: false }))).records
+      .length,
   ).toBe(count + 1);
 });

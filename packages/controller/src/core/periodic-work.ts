@@ -18,6 +18,8 @@ export type PeriodicInput =
   | { readonly kind: 'progressReported' }
   /** The last round of `work` stopped at its limit and must be continued. */
   | { readonly kind: 'unfinished'; readonly work: PeriodicWork }
+  /** Fencing waits for a stepped write, so session deadlines are ignored until the next `sessionsChanged`. */
+  | { readonly kind: 'fencingDeferred' }
   | { readonly kind: 'ticked' };
 
 export type PeriodicWork =
@@ -38,6 +40,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   readonly #settings: Settings;
   readonly #sessions: BrokerSessions;
   #active = false;
+  #isFencingDeferred = false;
   #balanceAt: Millis = Infinity;
   #missingLeadersAt: Millis = Infinity;
   #healAt: Millis = Infinity;
@@ -69,7 +72,9 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
         if (input.work === 'healBrokers') this.#healAt = now + partPauseMs;
         else this.#balanceAt = now + partPauseMs;
         return;
+      case 'fencingDeferred':
       case 'sessionsChanged':
+        this.#isFencingDeferred = input.kind === 'fencingDeferred';
         return;
       case 'ticked':
         this.#tick(now, out);
@@ -79,7 +84,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   nextDeadline(): Millis {
     if (!this.#active) return Infinity;
     return Math.min(
-      this.#sessions.nextExpiry(),
+      this.#isFencingDeferred ? Infinity : this.#sessions.nextExpiry(),
       this.#balanceAt,
       this.#missingLeadersAt,
       this.#healAt,

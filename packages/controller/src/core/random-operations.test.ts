@@ -2,7 +2,7 @@
  * Runs thousands of random operations on a small cluster and checks the partition invariants after each one. The
  * operations include commits and reverts. At the end, replaying the log must reproduce the state.
  */
-import { randomUuid, SeededRandom } from '@tidelog/core';
+import { randomUuid, runSteps, SeededRandom } from '@tidelog/core';
 import { decodeRecord, imageToRecords, type MetadataImage } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../testing/core-harness.ts';
@@ -234,7 +234,10 @@ describe('random operations', () => {
     }
     expect(leaders).toBeGreaterThan(1000);
     const replayed = new ControllerState();
-    replayed.replay(chaos.harness.log.map(decodeRecord), { offset: chaos.harness.log.length - 1, epoch: 1 });
+    replayed.replay(runSteps(replayed.prepare(chaos.harness.log.map(decodeRecord))), {
+      offset: chaos.harness.log.length - 1,
+      epoch: 1,
+    });
     expect(recordsOf(replayed.image)).toEqual(recordsOf(chaos.image));
   });
 });

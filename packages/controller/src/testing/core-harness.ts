@@ -4,11 +4,11 @@
  */
 import type { Settings } from '@tidelog/config';
 import { testSettings, type TestSettings } from '@tidelog/config/testing';
-import { randomUuid, SeededRandom, type Millis, type Uuid } from '@tidelog/core';
+import { randomUuid, runSteps, SeededRandom, type Millis, type Uuid } from '@tidelog/core';
 import { decodeRecord, encodeRecord, type MetadataRecord, type PartitionImage } from '@tidelog/metadata';
 import { BrokerSessions } from '../core/broker-sessions.ts';
 import { ControllerState } from '../core/controller-state.ts';
-import type { Decision, DecisionContext } from '../core/decision.ts';
+import type { Decision, DecisionContext, SteppedDecision } from '../core/decision.ts';
 import { decideBootstrap } from '../core/decisions/bootstrap.ts';
 import {
   decideBrokerHeartbeat,
@@ -91,8 +91,9 @@ export class CoreHarness {
     };
   }
 
-  decide<R>(decide: (context: DecisionContext) => Decision<R>): R {
-    const { records, response } = decide(this.context);
+  decide<R>(decide: (context: DecisionContext) => Decision<R> | SteppedDecision<R>): R {
+    const decided = decide(this.context);
+    const { records, response } = 'records' in decided ? decided : runSteps(decided);
     this.apply(records);
     return response;
   }
@@ -100,7 +101,7 @@ export class CoreHarness {
   apply(records: readonly MetadataRecord[]): void {
     if (records.length === 0) return;
     const values = records.map(encodeRecord);
-    const prepared = this.state.prepare(values.map(decodeRecord));
+    const prepared = runSteps(this.state.prepare(values.map(decodeRecord)));
     this.nextOffset += records.length;
     this.state.appended(prepared, { offset: this.nextOffset - 1, epoch: 1 });
     this.log.push(...values);

@@ -75,6 +75,11 @@ export class ManualWorld implements World {
     this.#now = Math.max(this.#now, until);
   }
 
+  /** Simulates synchronous work: advances the clock by `ms` and fires no timers. */
+  spend(ms: Millis): void {
+    this.#now += ms;
+  }
+
   /** Simulates a process stall: advances the clock by `ms` first, then fires all overdue timers. */
   pause(ms: Millis): void {
     this.settle();

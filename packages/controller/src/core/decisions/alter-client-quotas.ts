@@ -10,8 +10,8 @@ import {
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
-import type { Decision, DecisionContext } from '../decision.ts';
-import { duplicatesOf, hasDuplicates } from '../lists.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
+import { duplicatesOf, hasDuplicates, mapEach } from '../lists.ts';
 import { quotaBytes } from '../metadata-limits.ts';
 import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
 
@@ -36,13 +36,13 @@ const ipQuotas: ReadonlyMap<string, QuotaKind> = new Map([
   ['connection_creation_rate', { isWhole: true, max: 2 ** 31 - 1 }],
 ]);
 
-export function decideAlterClientQuotas(
+export function* decideAlterClientQuotas(
   { image, budget }: DecisionContext,
   request: AlterClientQuotasRequest,
-): Decision<AlterClientQuotasResponse> {
+): SteppedDecision<AlterClientQuotasResponse> {
   const records: MetadataRecord[] = [];
-  const repeated = duplicatesOf(request.entries.map(({ entity }) => quotaEntityKey(entity)));
-  const entries = request.entries.map((entry): AlterClientQuotasResponse['entries'][number] => {
+  const repeated = duplicatesOf(yield* mapEach(request.entries, ({ entity }) => quotaEntityKey(entity)));
+  const entries = yield* mapEach(request.entries, (entry): AlterClientQuotasResponse['entries'][number] => {
     const entity = sortedEntity(entry.entity);
     const current = image.clientQuotas.get(entity)?.values;
     const isNew = current === undefined && entry.ops.some(({ remove }) => !remove);

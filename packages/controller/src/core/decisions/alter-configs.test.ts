@@ -1,3 +1,4 @@
+import { runSteps } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
@@ -117,7 +118,7 @@ describe('IncrementalAlterConfigs', () => {
   it('rejects a resource that appears twice in the request', () => {
     const resource = { resourceType: TOPIC, resourceName: 't', configs: [] };
     const request = { resources: [resource, resource], validateOnly: false };
-    const { responses } = decideIncrementalAlterConfigs(cluster().context, request).response;
+    const { responses } = runSteps(decideIncrementalAlterConfigs(cluster().context, request)).response;
     expect(responses.map(({ errorCode }) => errorCode)).toEqual([ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_REQUEST]);
   });
 
@@ -147,6 +148,6 @@ describe('AlterConfigs', () => {
   it('writes no records if validateOnly is set', () => {
     const harness = cluster();
     const request = { resources: [{ resourceType: TOPIC, resourceName: 't', configs: [] }], validateOnly: true };
-    expect(decideAlterConfigs(harness.context, request).records).toEqual([]);
+    expect(runSteps(decideAlterConfigs(harness.context, request)).records).toEqual([]);
   });
 });

@@ -12,8 +12,8 @@ import {
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import { ConfigOperation, planConfigChanges, type ConfigChange, type ConfigResource } from '../config-changes.ts';
-import type { Decision, DecisionContext } from '../decision.ts';
-import { duplicatesOf } from '../lists.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
+import { duplicatesOf, mapEach } from '../lists.ts';
 import { checkListElements } from '../metadata-limits.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
 import { rejection, type Rejection } from '../rejection.ts';
@@ -30,23 +30,23 @@ interface AlterOptions {
   readonly validateOnly: boolean;
 }
 
-export function decideIncrementalAlterConfigs(
+export function* decideIncrementalAlterConfigs(
   context: DecisionContext,
   { resources, validateOnly }: RequestOf<typeof IncrementalAlterConfigs>,
-): Decision<AlterConfigsResponse> {
-  return decide(context, resources, { replace: false, validateOnly });
+): SteppedDecision<AlterConfigsResponse> {
+  return yield* decide(context, resources, { replace: false, validateOnly });
 }
 
-export function decideAlterConfigs(
+export function* decideAlterConfigs(
   context: DecisionContext,
   { resources, validateOnly }: RequestOf<typeof AlterConfigs>,
-): Decision<AlterConfigsResponse> {
-  const changes = resources.map(({ resourceType, resourceName, configs }) => ({
+): SteppedDecision<AlterConfigsResponse> {
+  const changes = yield* mapEach(resources, ({ resourceType, resourceName, configs }) => ({
     resourceType,
     resourceName,
     configs: configs.map(({ name, value }) => ({ name, value, configOperation: ConfigOperation.SET })),
   }));
-  return decide(context, changes, { replace: true, validateOnly });
+  return yield* decide(context, changes, { replace: true, validateOnly });
 }
 
 /** Builds a response with the same error for every resource. */
@@ -55,17 +55,17 @@ export function rejectedResources(resources: readonly ConfigResource[], error: R
   return { responses };
 }
 
-function decide(
+function* decide(
   context: DecisionContext,
   resources: readonly ResourceChanges[],
   { replace, validateOnly }: AlterOptions,
-): Decision<AlterConfigsResponse> {
+): SteppedDecision<AlterConfigsResponse> {
   const tooLarge = checkListElements(resources);
   if (tooLarge !== undefined) return { records: [], response: rejectedResources(resources, tooLarge) };
   const keyOf = ({ resourceType, resourceName }: ConfigResource): string => `${resourceType}:${resourceName}`;
   const duplicates = duplicatesOf(resources.map(keyOf));
   const records: MetadataRecord[] = [];
-  const responses = resources.map((resource): AlterConfigsResponse['responses'][number] => {
+  const responses = yield* mapEach(resources, (resource): AlterConfigsResponse['responses'][number] => {
     const { resourceType, resourceName, configs } = resource;
     const planned = duplicates.has(keyOf(resource))
       ? rejection(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.')

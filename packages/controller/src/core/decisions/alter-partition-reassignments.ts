@@ -7,8 +7,8 @@
  */
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type AlterPartitionReassignments, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import type { Decision, DecisionContext } from '../decision.ts';
-import { without } from '../lists.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
+import { mapEach, without } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
 import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
@@ -28,16 +28,16 @@ interface ReassignedPartition {
   readonly partition: PartitionImage;
 }
 
-export function decideAlterPartitionReassignments(
+export function* decideAlterPartitionReassignments(
   context: DecisionContext,
   request: AlterPartitionReassignmentsRequest,
-): Decision<AlterPartitionReassignmentsResponse> {
+): SteppedDecision<AlterPartitionReassignmentsResponse> {
   const { allowReplicationFactorChange } = request;
   const records: MetadataRecord[] = [];
   const seen = new Set<string>();
-  const responses = request.topics.map(({ name, partitions }) => ({
-    name,
-    partitions: partitions.map((requested): PartitionResult => {
+  const responses: AlterPartitionReassignmentsResponse['responses'][number][] = [];
+  for (const { name, partitions } of request.topics) {
+    const results = yield* mapEach(partitions, (requested): PartitionResult => {
       const { partitionIndex } = requested;
       const key = `${name}:${partitionIndex}`;
       const outcome = seen.has(key)
@@ -47,8 +47,10 @@ export function decideAlterPartitionReassignments(
       if ('errorCode' in outcome) return { partitionIndex, ...outcome };
       records.push(...outcome);
       return { partitionIndex, errorCode: ErrorCode.NONE, errorMessage: null };
-    }),
-  }));
+    });
+    responses.push({ name, partitions: results });
+    yield;
+  }
   const response = { allowReplicationFactorChange, errorMessage: null, responses };
   return { records, response: { ...response, errorCode: ErrorCode.NONE } };
 }

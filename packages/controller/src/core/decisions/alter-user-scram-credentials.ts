@@ -12,7 +12,8 @@ import {
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import { credentialOf, scramHashes, scramMechanisms, storedIterations } from '@tidelog/security/sasl';
-import type { Decision, DecisionContext } from '../decision.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
+import { mapEach } from '../lists.ts';
 import { credentialBytes } from '../metadata-limits.ts';
 import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
 
@@ -20,10 +21,10 @@ export type AlterUserScramCredentialsRequest = RequestOf<typeof AlterUserScramCr
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number];
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number];
 
-export function decideAlterUserScramCredentials(
+export function* decideAlterUserScramCredentials(
   { image, budget }: DecisionContext,
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
-): Decision<ResponseInputOf<typeof AlterUserScramCredentials>> {
+): SteppedDecision<ResponseInputOf<typeof AlterUserScramCredentials>> {
   const rejections = new Map<string, Rejection>();
   const records = new Map<string, MetadataRecord[]>();
   const seen = new Set<string>();
@@ -36,6 +37,7 @@ export function decideAlterUserScramCredentials(
     records.set(name, [...(records.get(name) ?? []), ...(rejected === undefined ? [record()] : [])]);
   };
   for (const deletion of deletions) {
+    yield;
     const { name, mechanism } = deletion;
     const exists = image.scram.get(mechanism, name) !== undefined;
     alter(deletion, check(deletion) ?? (exists ? undefined : unknown), () => {
@@ -43,11 +45,12 @@ export function decideAlterUserScramCredentials(
     });
   }
   for (const upsertion of upsertions) {
+    yield;
     const current = image.scram.get(upsertion.mechanism, upsertion.name);
     const growth = credentialBytes(upsertion) - credentialBytes(current);
     alter(upsertion, checkUpsertion(upsertion) ?? budget.take('scram_credentials', growth), () => recordOf(upsertion));
   }
-  const results = Array.from(records.keys(), (user) => {
+  const results = yield* mapEach(records.keys(), (user) => {
     return { user, errorCode: ErrorCode.NONE, errorMessage: null, ...rejections.get(user) };
   });
   return {

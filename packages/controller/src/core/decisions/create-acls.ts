@@ -16,7 +16,7 @@ import {
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import { clusterResource, isHostRange } from '@tidelog/security';
-import type { Decision, DecisionContext } from '../decision.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { aclBytes } from '../metadata-limits.ts';
 import { rejection, type MaybeRejection } from '../rejection.ts';
 import { MetadataLevel, metadataLevelOf } from '../supported-features.ts';
@@ -29,15 +29,19 @@ export type CreateAclsResponse = ResponseInputOf<typeof CreateAcls>;
 /** Kafka's limit on the records of one operation: a request that needs more is rejected as a whole. */
 export const aclsPerRequestMax = 10_000;
 
-export function decideCreateAcls(
+export function* decideCreateAcls(
   { image, random, budget }: DecisionContext,
   { creations }: CreateAclsRequest,
-): Decision<CreateAclsResponse> {
+): SteppedDecision<CreateAclsResponse> {
   const records: MetadataRecord[] = [];
   const existing = new Set<string>();
-  for (const acl of image.acls.values()) existing.add(contentOf(acl));
+  for (const acl of image.acls.values()) {
+    existing.add(contentOf(acl));
+    yield;
+  }
   const results: CreateAclsResponse['results'][number][] = [];
   for (const { resourcePatternType: patternType, ...creation } of creations) {
+    yield;
     const acl = { ...creation, patternType };
     const content = contentOf(acl);
     const failure =

@@ -4,7 +4,7 @@
  */
 import type { MetadataRecord, PartitionRecord, TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type CreatePartitions, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import type { Decision, DecisionContext } from '../decision.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { checkQueuePartitions } from '../job-queue-rules.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
@@ -19,10 +19,10 @@ type CreatePartitionsTopic = CreatePartitionsRequest['topics'][number];
 
 type CreatePartitionsResponse = ResponseInputOf<typeof CreatePartitions>;
 
-export function decideCreatePartitions(
+export function* decideCreatePartitions(
   context: DecisionContext,
   request: CreatePartitionsRequest,
-): Decision<CreatePartitionsResponse> {
+): SteppedDecision<CreatePartitionsResponse> {
   const duplicates = duplicatesOf(request.topics.map(({ name }) => name));
   const tooMany = checkPartitionTotal(context, request);
   const records: MetadataRecord[] = [];
@@ -30,6 +30,7 @@ export function decideCreatePartitions(
   let clusterPartitions = context.index.partitionCount;
   const results: CreatePartitionsResponse['results'][number][] = [];
   for (const topic of request.topics) {
+    yield;
     const { name } = topic;
     if (names.has(name)) continue;
     names.add(name);

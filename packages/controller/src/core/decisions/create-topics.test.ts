@@ -1,3 +1,4 @@
+import { runSteps } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type NewTopic } from '../../testing/core-harness.ts';
@@ -100,7 +101,7 @@ describe('CreateTopics', () => {
       const assignments = indexes.map((partitionIndex) => ({ partitionIndex, brokerIds: [1] }));
       const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
       const request = { topics: [topic], timeoutMs: 1, validateOnly: false };
-      return decideCreateTopics(cluster().context, request).response.topics[0]?.errorCode;
+      return runSteps(decideCreateTopics(cluster().context, request)).response.topics[0]?.errorCode;
     };
     expect(create(0, 0)).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
     expect(create(1, 2)).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
@@ -110,7 +111,7 @@ describe('CreateTopics', () => {
   it('returns a single INVALID_REQUEST result for a duplicate topic name', () => {
     const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     const request = { topics: [topic, topic, { ...topic, name: 'u' }], timeoutMs: 1, validateOnly: false };
-    const { response } = decideCreateTopics(cluster().context, request);
+    const { response } = runSteps(decideCreateTopics(cluster().context, request));
     expect(response.topics.map(({ name, errorCode }) => [name, errorCode])).toEqual([
       ['t', ErrorCode.INVALID_REQUEST],
       ['u', ErrorCode.NONE],
@@ -120,7 +121,7 @@ describe('CreateTopics', () => {
   it('rejects a topic whose name collides with another topic in the same request', () => {
     const topic = { name: 'x.y', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     const request = { topics: [topic, { ...topic, name: 'x_y' }], timeoutMs: 1, validateOnly: false };
-    const { response } = decideCreateTopics(cluster().context, request);
+    const { response } = runSteps(decideCreateTopics(cluster().context, request));
     expect(response.topics.map(({ errorCode }) => errorCode)).toEqual([0, ErrorCode.INVALID_TOPIC_EXCEPTION]);
   });
 

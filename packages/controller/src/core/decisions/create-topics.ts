@@ -10,7 +10,7 @@ import { randomUuid, zeroUuid, type Uuid } from '@tidelog/core';
 import type { MetadataRecord, PartitionRecord } from '@tidelog/metadata';
 import { ErrorCode, type CreateTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkTopicConfigs, type TopicConfigs } from '../config-changes.ts';
-import type { Decision, DecisionContext } from '../decision.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
 import { checkListElements, maxPartitionsPerRequest } from '../metadata-limits.ts';
@@ -30,11 +30,11 @@ type CreatableTopic = CreateTopicsRequest['topics'][number];
 type CreateTopicsResponse = ResponseInputOf<typeof CreateTopics>;
 export type CreatableTopicResult = CreateTopicsResponse['topics'][number];
 
-export function decideCreateTopics(
+export function* decideCreateTopics(
   context: DecisionContext,
   request: CreateTopicsRequest,
   { checksPolicy } = { checksPolicy: true },
-): Decision<CreateTopicsResponse> {
+): SteppedDecision<CreateTopicsResponse> {
   const duplicates = duplicatesOf(request.topics.map((topic) => topic.name));
   const tooMany = checkPartitionTotal(context, request) ?? checkListElements(request.topics);
   const records: MetadataRecord[] = [];
@@ -44,6 +44,7 @@ export function decideCreateTopics(
   const created = new TopicCollisions();
   let clusterPartitions = context.index.partitionCount;
   for (const topic of request.topics) {
+    yield;
     if (seen.has(topic.name)) continue;
     seen.add(topic.name);
     const failure = tooMany ?? checkTopic(context, topic, { duplicates, created });

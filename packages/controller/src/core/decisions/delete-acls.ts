@@ -1,7 +1,8 @@
 /** Applies DeleteAcls. An ACL that matches several filters is deleted once and reported for each of them. */
 import { ErrorCode, type DeleteAcls, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { aclMatcher, unknownFilter } from '@tidelog/security';
-import type { Decision, DecisionContext } from '../decision.ts';
+import type { Decision, DecisionContext, SteppedDecision } from '../decision.ts';
+import { mapEach } from '../lists.ts';
 import { rejection } from '../rejection.ts';
 import { aclsPerRequestMax } from './create-acls.ts';
 
@@ -10,15 +11,15 @@ export type DeleteAclsRequest = RequestOf<typeof DeleteAcls>;
 export type DeleteAclsResponse = ResponseInputOf<typeof DeleteAcls>;
 
 /**
- * The maximum product of the number of filters and the number of ACLs. Matching blocks the event loop, which also
- * handles broker heartbeats.
+ * The maximum product of the number of filters and the number of ACLs. Other writes, including broker heartbeats,
+ * wait while the filters are matched.
  */
 const comparisonsMax = 10_000_000;
 
-export function decideDeleteAcls(
+export function* decideDeleteAcls(
   { image }: DecisionContext,
   { filters }: DeleteAclsRequest,
-): Decision<DeleteAclsResponse> {
+): SteppedDecision<DeleteAclsResponse> {
   const reject = (detail: string): Decision<DeleteAclsResponse> => {
     const result = { ...rejection(ErrorCode.POLICY_VIOLATION, detail), matchingAcls: [] };
     return { records: [], response: { filterResults: filters.map(() => result) } };
@@ -30,6 +31,7 @@ export function decideDeleteAcls(
   const filterResults: DeleteAclsResponse['filterResults'][number][] = [];
   let matches = 0;
   for (const filter of filters) {
+    yield;
     const isWanted = aclMatcher(filter);
     if (isWanted === undefined) {
       filterResults.push({ ...unknownFilter, matchingAcls: [] });
@@ -40,7 +42,7 @@ export function decideDeleteAcls(
     matches += matching.length;
     if (matches > aclsPerRequestMax) return reject(`More than ${aclsPerRequestMax} ACLs match. Use narrower filters.`);
     for (const { id } of matching) deleted.add(id);
-    const matchingAcls = matching.map((acl) => ({ ...acl, errorCode: ErrorCode.NONE, errorMessage: null }));
+    const matchingAcls = yield* mapEach(matching, (acl) => ({ ...acl, errorCode: ErrorCode.NONE, errorMessage: null }));
     filterResults.push({ errorCode: ErrorCode.NONE, errorMessage: null, matchingAcls });
   }
   const records = Array.from(deleted, (id) => ({ type: 'removeAccessControlEntry', id }) as const);

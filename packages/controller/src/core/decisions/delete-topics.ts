@@ -2,8 +2,8 @@
 import { zeroUuid, type Uuid } from '@tidelog/core';
 import { schemaRegistryTopic, type MetadataRecord, type TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type DeleteTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import type { Decision, DecisionContext } from '../decision.ts';
-import { duplicatesOf } from '../lists.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
+import { duplicatesOf, mapEach } from '../lists.ts';
 import { rejection, type Rejection } from '../rejection.ts';
 
 export type DeleteTopicsRequest = RequestOf<typeof DeleteTopics>;
@@ -16,17 +16,17 @@ interface Wanted {
   readonly topicId: Uuid;
 }
 
-export function decideDeleteTopics(
+export function* decideDeleteTopics(
   context: DecisionContext,
   request: DeleteTopicsRequest,
   apiVersion: number,
-): Decision<DeleteTopicsResponse> {
+): SteppedDecision<DeleteTopicsResponse> {
   const wanted = wantedTopics(request);
   const duplicateNames = duplicatesOf(wanted.flatMap(({ name }) => (name === null ? [] : [name])));
   const duplicateIds = duplicatesOf(wanted.flatMap(({ topicId }) => (topicId === zeroUuid ? [] : [topicId])));
   const records: MetadataRecord[] = [];
   const deleted = new Set<Uuid>();
-  const responses = wanted.map((topic): DeletableTopicResult => {
+  const responses = yield* mapEach(wanted, (topic): DeletableTopicResult => {
     const found = context.settings.current['delete.topic.enable']
       ? findTopic(context, topic)
       : deletionDisabled(apiVersion);

@@ -10,7 +10,7 @@ import {
   type TopicImage,
 } from '@tidelog/metadata';
 import { ErrorCode, type ElectLeaders, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import type { Decision, DecisionContext } from '../decision.ts';
+import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { noLeader, type Election } from '../partition-change.ts';
 import { defaultDirectory, planChange, topicsOf } from '../partition-changes.ts';
 import { rejection, type Rejection } from '../rejection.ts';
@@ -22,10 +22,10 @@ type RequestedElection = Extract<Election, 'preferred' | 'unclean'>;
 
 const electionTypes: readonly RequestedElection[] = ['preferred', 'unclean'];
 
-export function decideElectLeaders(
+export function* decideElectLeaders(
   context: DecisionContext,
   request: RequestOf<typeof ElectLeaders>,
-): Decision<ElectLeadersResponse> {
+): SteppedDecision<ElectLeadersResponse> {
   const election = electionTypes[request.electionType];
   if (election === undefined) {
     const response = { errorCode: ErrorCode.INVALID_REQUEST, replicaElectionResults: [] };
@@ -35,6 +35,7 @@ export function decideElectLeaders(
   const results = new Map<string, PartitionResult[]>();
   const isForAll = request.topicPartitions === null;
   for (const { topic, partitionId } of isForAll ? candidates(context, election) : named(request)) {
+    yield;
     const outcome = electLeader(context, { topic, partitionId, election });
     if (isForAll && 'errorCode' in outcome && outcome.errorCode === ErrorCode.ELECTION_NOT_NEEDED) continue;
     const of = results.get(topic) ?? [];

@@ -12,6 +12,7 @@
  * - A partition never spans fewer racks than before.
  * - Concurrent reassignments, including manual ones, are limited to the number of active brokers.
  */
+import { runSteps } from '@tidelog/core';
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
 import { isBrokerCordoned, takesReplicas } from '../cordoned-directories.ts';
 import type { DecisionContext } from '../decision.ts';
@@ -89,7 +90,7 @@ function reassign(
 ): readonly MetadataRecord[] {
   const topics = [{ name: topic, partitions: [{ partitionIndex: partitionId, replicas }] }];
   const request = { timeoutMs: 0, allowReplicationFactorChange: false, topics };
-  return decideAlterPartitionReassignments(context, request).records;
+  return runSteps(decideAlterPartitionReassignments(context, request)).records;
 }
 
 interface LostReplica {

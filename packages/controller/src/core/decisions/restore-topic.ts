@@ -1,5 +1,5 @@
 /** Applies RestoreTopic. The new topic passes the checks of CreateTopics, and its leaders then download its records. */
-import { must, type Uuid } from '@tidelog/core';
+import { must, runSteps, type Uuid } from '@tidelog/core';
 import { LeaderRecoveryState, type MetadataRecord, type TopicImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
@@ -40,10 +40,8 @@ export function decideRestoreTopic(
     configs: [...restore.configs].flatMap(([key, value]) => (obsoleteConfigs.has(key) ? [] : { name: key, value })),
   };
   // The topic may predate the policy, and its retention is unlimited. The request needs ALTER on the cluster.
-  const created = decideCreateTopics(
-    context,
-    { topics: [topic], timeoutMs: 0, validateOnly: false },
-    { checksPolicy: false },
+  const created = runSteps(
+    decideCreateTopics(context, { topics: [topic], timeoutMs: 0, validateOnly: false }, { checksPolicy: false }),
   );
   const { errorCode, errorMessage, topicId } = must(created.response.topics[0]);
   const response = { errorCode, errorMessage: errorMessage ?? '' };

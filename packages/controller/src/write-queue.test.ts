@@ -1,0 +1,102 @@
+import { setImmediate } from 'node:timers/promises';
+import { testSettings } from '@tidelog/config/testing';
+import type { RequestContext } from '@tidelog/net';
+import { CreateTopics, ErrorCode } from '@tidelog/protocol';
+import { allowAll } from '@tidelog/security';
+import { expect, test } from 'vitest';
+import { ShellHarness } from './testing/shell-harness.ts';
+
+/** Starts an active controller that needs 1 ms to authorize a topic. */
+async function slowController() {
+  const harness: ShellHarness = new ShellHarness({}, [], {
+    ...allowAll,
+    authorize: (_context, _operation, { type }) => {
+      if (type === 'TOPIC') harness.world.spend(1);
+      return true;
+    },
+  });
+  harness.quorum.lead();
+  const brokerEpoch = await harness.bringUp(1);
+  /** Creates 100 topics, and returns the distinct error codes. */
+  const create = async (prefix: string, context?: Partial<RequestContext>): Promise<number[]> => {
+    const topic = { numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
+    const topics = Array.from({ length: 100 }, (_, i) => ({ ...topic, name: `${prefix}${i}` }));
+    const response = await harness.send(CreateTopics, { topics, timeoutMs: 0, validateOnly: false }, context);
+    return [...new Set(response.topics.map(({ errorCode }) => errorCode))];
+  };
+  /** Runs event loop iterations, and commits after each, until the promise settles. */
+  const finish = async <T>(promise: Promise<T>): Promise<T> => {
+    const waiting = Symbol('waiting');
+    while ((await Promise.race([promise, setImmediate(waiting)])) === waiting) {
+      harness.world.pass(0);
+      harness.quorum.commit();
+    }
+    return await promise;
+  };
+  return { harness, brokerEpoch, create, finish, topicCount: () => harness.controller.image.topics.byId.size };
+}
+
+test('a large request yields to the event loop and is appended atomically', async () => {
+  const { harness, create, finish, topicCount } = await slowController();
+  const { endOffset } = harness.quorum;
+  const created = create('t');
+  expect(harness.quorum.endOffset).toBe(endOffset);
+  while (harness.quorum.endOffset === endOffset) {
+    harness.world.pass(0);
+    await setImmediate();
+    expect([endOffset, endOffset + 200]).toContain(harness.quorum.endOffset);
+  }
+  expect(await finish(created)).toEqual([ErrorCode.NONE]);
+  expect(topicCount()).toBe(100);
+});
+
+test('a write waits for the stepped write in progress and sees its records', async () => {
+  const { harness, create, finish } = await slowController();
+  const startedAt = harness.world.clock.monotonic();
+  const both = Promise.all([create('t'), create('t')]);
+  expect(harness.world.clock.monotonic() - startedAt).toBeLessThan(10);
+  expect(await finish(both)).toEqual([[ErrorCode.NONE], [ErrorCode.TOPIC_ALREADY_EXISTS]]);
+});
+
+test('a heartbeat overtakes waiting stepped writes and is processed before its broker is fenced', async () => {
+  const { harness, brokerEpoch, create, finish, topicCount } = await slowController();
+  harness.world.pass(testSettings().current['broker.session.timeout.ms'] - 50);
+  const created = Promise.all([create('a'), create('b')]);
+  expect(await finish(harness.heartbeat(1, brokerEpoch))).toMatchObject({ isFenced: false });
+  expect(topicCount()).toBe(100);
+  expect(await finish(created)).toEqual([[ErrorCode.NONE], [ErrorCode.NONE]]);
+  expect(harness.warnings).toEqual([]);
+});
+
+test('a session that expires during a stepped write is fenced right after it', async () => {
+  const { harness, create, finish } = await slowController();
+  harness.world.pass(testSettings().current['broker.session.timeout.ms'] - 50);
+  const codes = await finish(Promise.all([create('a'), create('b')]));
+  expect(codes).toEqual([[ErrorCode.NONE], [ErrorCode.INVALID_REPLICATION_FACTOR]]);
+});
+
+test('a commit between the steps of a write does not invalidate it', async () => {
+  const { harness, create, finish, topicCount } = await slowController();
+  const first = harness.createTopic('first');
+  expect(await finish(Promise.all([create('t'), first]))).toMatchObject([[ErrorCode.NONE], {}]);
+  expect([topicCount(), harness.fatal]).toEqual([101, []]);
+});
+
+test('a stepped write fails with NOT_CONTROLLER if the controller stops between its steps', async () => {
+  const { harness, create, finish } = await slowController();
+  const { endOffset } = harness.quorum;
+  const both = Promise.all([create('a'), create('b')]);
+  harness.controller.stop();
+  expect(await finish(both)).toEqual([[ErrorCode.NOT_CONTROLLER], [ErrorCode.NOT_CONTROLLER]]);
+  expect(harness.quorum.endOffset).toBe(endOffset);
+});
+
+test('a waiting write is dropped when its connection closes', async () => {
+  const { create, finish, topicCount } = await slowController();
+  const onClose: (() => void)[] = [];
+  void create('a');
+  void create('b', { onClose: (callback) => void onClose.push(callback) });
+  for (const callback of onClose) callback();
+  await finish(create('c'));
+  expect(topicCount()).toBe(200);
+});

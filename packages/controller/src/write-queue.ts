@@ -1,0 +1,77 @@
+/**
+ * Runs the controller's writes one at a time, like the event queue of Kafka's `QuorumController`. A stepped write can
+ * span many event loop iterations, and the state must not change in between.
+ *
+ * When a stepped write ends, all waiting short writes run first, then the periodic tasks, then the next stepped write.
+ * A heartbeat therefore waits for at most one stepped write, and is processed before its broker could be fenced.
+ */
+import { Scheduler, type Stepped, type World } from '@tidelog/core';
+
+export class WriteQueue {
+  readonly #scheduler: Scheduler;
+  readonly #short: (() => void)[] = [];
+  readonly #periodic = new Map<string, () => void>();
+  readonly #stepped = new Set<() => void>();
+  /** True from the start of a stepped write until the work that waits for it starts. */
+  #isBusy = false;
+
+  constructor(world: Pick<World, 'clock' | 'timers'>) {
+    this.#scheduler = Scheduler.of(world);
+  }
+
+  get isBusy(): boolean {
+    return this.#isBusy;
+  }
+
+  /** Runs a write that does not yield. */
+  run<Result>(write: () => Result | Promise<Result>): Result | Promise<Result> {
+    if (!this.#isBusy) return write();
+    return new Promise((resolve) => this.#short.push(() => resolve(settled(write))));
+  }
+
+  /** Queues a periodic task while `isBusy` is true. It replaces a waiting task of the same name. */
+  defer(name: string, task: () => void): void {
+    this.#periodic.set(name, task);
+  }
+
+  /** Runs a stepped write. If `onClose` fires before the write starts, the write is dropped and never settles. */
+  runSteps<Result>(
+    steps: Stepped<Result | Promise<Result>>,
+    onClose: (cancel: () => void) => void,
+  ): Result | Promise<Result> {
+    const write = () => this.#scheduler.run(this.#exclusively(steps), 'high') as Result | Promise<Result>;
+    if (!this.#isBusy) return write();
+    return new Promise((resolve) => {
+      const start = (): void => resolve(settled(write));
+      this.#stepped.add(start);
+      onClose(() => this.#stepped.delete(start));
+    });
+  }
+
+  *#exclusively<Result>(steps: Stepped<Result>): Stepped<Result> {
+    this.#isBusy = true;
+    try {
+      return yield* steps;
+    } finally {
+      this.#isBusy = this.#short.length + this.#periodic.size + this.#stepped.size > 0;
+      if (this.#isBusy) void this.#runWaiting();
+    }
+  }
+
+  async #runWaiting(): Promise<void> {
+    await (this.#scheduler.mustYield ? this.#scheduler.yield('high') : Promise.resolve());
+    this.#isBusy = false;
+    for (const write of this.#short.splice(0)) write();
+    for (const task of this.#periodic.values()) task();
+    this.#periodic.clear();
+    const [start] = this.#stepped;
+    if (start === undefined) return;
+    this.#stepped.delete(start);
+    start();
+  }
+}
+
+/** Calls `write` immediately, and turns an exception into a rejected promise. */
+async function settled<Result>(write: () => Result | Promise<Result>): Promise<Result> {
+  return await write();
+}
