@@ -361,7 +361,7 @@ export class Broker {
     this.shareState.onMetadata(delta);
     this.shares.onMetadata(image);
     for (const brokerId of [...delta.changes.brokers.keys(), ...replaced]) this.transactions.onBrokerChanged(brokerId);
-    this.#topicCreation.onMetadata(image);
+    this.#topicCreation.onMetadata(delta);
     // Report the metadata offset only after the replicas have applied it, because the controller assumes that a
     // reported offset is fully applied.
     this.replicas.whenSettled(() => this.#lifecycle?.onMetadata(image));

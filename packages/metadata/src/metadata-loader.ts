@@ -147,8 +147,12 @@ export class MetadataLoader {
       if (this.#halted !== undefined) return;
       if (++replayed % recordsPerStep === 0) yield;
     }
-    this.#onLoaded({ offset: batch.lastOffset, epoch: batch.epoch, timestamp: batch.appendTimestamp });
-    if (!this.#inTransaction) this.#completed(batch.lastOffset, batch.epoch);
+    const end = { offset: batch.lastOffset, epoch: batch.epoch };
+    const image = this.#inTransaction ? undefined : this.#delta.apply(end);
+    // Building and publishing the image of a large batch both take long, so they are separate steps.
+    if (replayed > recordsPerStep) yield;
+    this.#onLoaded({ ...end, timestamp: batch.appendTimestamp });
+    if (image !== undefined) this.#completed(image);
   }
 
   /** Replaces the image with a snapshot. Publishers receive the difference. */
@@ -164,7 +168,7 @@ export class MetadataLoader {
     }
     this.#delta.finishSnapshot();
     this.#onLoaded({ offset, epoch: snapshot.epoch, timestamp: snapshot.lastContainedLogTimestamp ?? -1 });
-    this.#completed(offset, snapshot.epoch);
+    this.#completed(this.#delta.apply({ offset, epoch: snapshot.epoch }));
   }
 
   #onLoaded(position: Position): void {
@@ -219,7 +223,7 @@ export class MetadataLoader {
       this.#replayErrors++;
       this.#delta = new MetadataDelta(this.#image);
     } else if (at.offset > this.#batchStart) {
-      this.#completed(at.offset - 1, at.epoch);
+      this.#completed(this.#delta.apply({ offset: at.offset - 1, epoch: at.epoch }));
     }
     this.#inTransaction = true;
   }
@@ -239,10 +243,10 @@ export class MetadataLoader {
     this.#options.onUpgradeRequired?.(error);
   }
 
-  /** Applies the pending delta and publishes the resulting image. */
-  #completed(offset: number, epoch: number): void {
+  /** Publishes the image that results from the pending delta. */
+  #completed(image: MetadataImage): void {
     const delta = this.#delta;
-    this.#image = delta.apply({ offset, epoch });
+    this.#image = image;
     this.#delta = new MetadataDelta(this.#image);
     if (!delta.isSnapshot) this.#options.onChange?.({ image: this.#image, delta, time: this.#loaded.timestamp });
     if (!this.#publishing) return this.#startPublishing();

@@ -261,7 +261,8 @@ export class Replicas {
     }
     for (const { id, name, partitionChanges } of topics.changed.values())
       this.#applyPartitions({ id, name }, partitionChanges);
-    if (configs.size > 0) work.add(() => this.#reconfigure(image, configs.keys()));
+    if (configs.size > 0)
+      work.addEach(this.#topicsAffectedBy(configs.keys()), (name) => this.#reconfigure(image, name));
     if (brokers.size > 0) work.add(() => this.#onBrokersChanged(brokers.keys()));
     work.add(() => this.#fetchers.closeIdle());
     work.run();
@@ -384,7 +385,8 @@ export class Replicas {
     replica.close();
   }
 
-  #reconfigure(image: MetadataImage, keys: Iterable<string>): void {
+  /** Yields the topics whose settings depend on the config resources. It reads the replicas when its turn comes. */
+  *#topicsAffectedBy(keys: Iterable<string>): Generator<string> {
     const names = new Set<string>();
     let everything = false;
     for (const key of keys) {
@@ -392,12 +394,14 @@ export class Replicas {
       else if (key.startsWith('4:')) everything = true;
     }
     if (everything) for (const replica of this.#table) names.add(replica.topic);
-    for (const topic of names) {
-      let settings: TopicSettings | undefined;
-      for (const replica of this.#table.ofTopic(image.topics.get(topic)?.id ?? '')) {
-        settings ??= this.#deps.topicSettings(image, topic);
-        replica.configure(settings);
-      }
+    yield* names;
+  }
+
+  #reconfigure(image: MetadataImage, topic: string): void {
+    let settings: TopicSettings | undefined;
+    for (const replica of this.#table.ofTopic(image.topics.get(topic)?.id ?? '')) {
+      settings ??= this.#deps.topicSettings(image, topic);
+      replica.configure(settings);
     }
   }
 

@@ -6,7 +6,7 @@
  * first response to a client already names a leader.
  */
 import { RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/core';
-import type { MetadataImage } from '@tidelog/metadata';
+import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import { CreateTopics, ErrorCode, errorName } from '@tidelog/protocol';
 
@@ -72,11 +72,9 @@ export class TopicCreation {
     return this.#wait(spec.name, pending.waiters);
   }
 
-  /** Completes the waiters of topics that exist in the new metadata image. */
-  onMetadata(image: MetadataImage): void {
-    for (const name of this.#pending.keys()) {
-      if (image.topics.get(name) !== undefined) this.#settle(name, ErrorCode.NONE);
-    }
+  /** Completes the waiters of topics that a metadata change creates. */
+  onMetadata({ changes }: MetadataDelta): void {
+    for (const { name } of changes.topics.changed.values()) this.#settle(name, ErrorCode.NONE);
   }
 
   #wait(name: string, waiters: Set<Waiter>): Promise<ErrorCode> {

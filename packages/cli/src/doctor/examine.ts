@@ -1,6 +1,6 @@
 /** Examines a cluster from this machine, with the user's credentials. */
 import { KafkaError, parseBrokers } from '@tidelog/client';
-import { addressText } from '@tidelog/core';
+import { addressText, runSteps } from '@tidelog/core';
 import { examineCluster, summarizePartitions, type Examination } from '@tidelog/operations';
 import { createClient } from '../support/admin.ts';
 import type { CommonFlags } from '../support/common-options.ts';
@@ -26,5 +26,5 @@ export async function examine(flags: CommonFlags): Promise<Examination> {
       return [partition, { leader: leaderId, replicas, isr: inSyncReplicas }] as const;
     }),
   }));
-  return { ...examination, partitions: summarizePartitions(topics, () => 1) };
+  return { ...examination, partitions: runSteps(summarizePartitions(topics, () => 1)) };
 }

@@ -3,7 +3,7 @@
  * periodically after `start`, because detecting a stall takes at least two observations.
  */
 import type { Broker } from '@tidelog/broker';
-import { addressText, PeriodicTask, Scheduler, type Millis, type StepsTo } from '@tidelog/core';
+import { addressText, PeriodicTask, Scheduler, type Millis, type Stepped, type StepsTo } from '@tidelog/core';
 import { Demotion, demotionReasons, type MetadataImage } from '@tidelog/metadata';
 import { bind, type BoundHandler } from '@tidelog/net';
 import {
@@ -185,7 +185,7 @@ export class HealthMonitor {
       role === undefined ? [] : scheduler.run(role.observer.observeGroups()),
       this.#testDisks(ownWriteTest),
     ]);
-    const { metadata, reassignments, replicationThrottle } = this.#summarize(loader.image);
+    const { metadata, reassignments, replicationThrottle } = await scheduler.run(this.#summarize(loader.image));
     const observed =
       role === undefined ? noBrokerObservation : await scheduler.run(role.observer.observePartitions(reassignments));
     const remote = await scheduler.run(observeRemoteStorage(this.#parts, role?.broker));
@@ -310,7 +310,7 @@ export class HealthMonitor {
     );
   }
 
-  #summarize(image: MetadataImage): Summarized {
+  *#summarize(image: MetadataImage): Stepped<Summarized> {
     const { config } = this.#parts;
     const known = this.#summarized;
     const { topics, configs, cluster } = known?.image ?? {};
@@ -319,7 +319,7 @@ export class HealthMonitor {
     }
     const { settings, interBrokerListenerName } = config;
     const options = { settings: settings.current, interBrokerListenerName };
-    this.#summarized = { ...summarizeMetadata(image, options), image };
+    this.#summarized = { ...(yield* summarizeMetadata(image, options)), image };
     return this.#summarized;
   }
 

@@ -2,6 +2,7 @@
 import { schemaRegistryMinIsr } from '@tidelog/broker';
 import { overrideOf, type BrokerSettings } from '@tidelog/config';
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/coordinator';
+import type { Stepped } from '@tidelog/core';
 import {
   schemaRegistryTopic,
   addressFindings,
@@ -29,7 +30,7 @@ export interface Summarized {
   readonly replicationThrottle: number | undefined;
 }
 
-export function summarizeMetadata(image: MetadataImage, options: SummaryOptions): Summarized {
+export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions): Stepped<Summarized> {
   const { topics, configs, cluster } = image;
   const { settings } = options;
   const minIsrOf = (topic: string): number =>
@@ -37,6 +38,7 @@ export function summarizeMetadata(image: MetadataImage, options: SummaryOptions)
   const internalTopics: Record<string, number> = {};
   const reassignments: Reassignment[] = [];
   for (const { name: topic, partitions } of topics) {
+    yield;
     let offline = 0;
     for (const [partition, { leader, isr, addingReplicas }] of partitions) {
       if (leader < 0) offline++;
@@ -58,8 +60,8 @@ export function summarizeMetadata(image: MetadataImage, options: SummaryOptions)
     metadata: {
       internalTopics,
       lowMinIsrs: lowMinIsrs(image, settings, minIsrOf),
-      emptyBrokers: emptyBrokers(image),
-      partitions: summarizePartitions(topics, minIsrOf),
+      emptyBrokers: yield* emptyBrokers(image),
+      partitions: yield* summarizePartitions(topics, minIsrOf),
       settings: Object.fromEntries(checkedSettings.map((key) => [key, settings[key]])),
       addressProblems: addressProblems(cluster, options.interBrokerListenerName),
     },
@@ -83,12 +85,13 @@ function lowMinIsrs(
     .filter(({ topic, actual, expected }) => topics.get(topic) !== undefined && actual < expected);
 }
 
-function emptyBrokers(image: MetadataImage): number[] {
+function* emptyBrokers(image: MetadataImage): Stepped<number[]> {
   const empty = new Set(Array.from(image.cluster.aliveBrokers(), ({ id }) => id));
   for (const id of drainedBrokers(image)) empty.delete(id);
   const used = new Set<number>();
   let replicaCount = 0;
   for (const { partitions } of image.topics) {
+    yield;
     for (const [, { replicas }] of partitions) {
       replicaCount += replicas.length;
       for (const id of replicas) {

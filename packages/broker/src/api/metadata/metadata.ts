@@ -17,6 +17,7 @@ import { leaderError, leaderFor, offlineReplicas, reachableBrokers } from '../..
 import { isInternalTopic } from '../../internal-topics.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
 import { distinctItems } from '../duplicate-items.ts';
+import { mapInSteps } from '../map-in-steps.ts';
 
 export interface MetadataDeps {
   readonly clusterId: string;
@@ -114,23 +115,19 @@ async function createMissing(
   topics: readonly { readonly name: string | null }[],
   context: RequestContext,
 ): Promise<ReadonlyMap<string, ErrorCode>> {
-  const missing: TopicSpec[] = [];
   const errors = new Map<string, ErrorCode>();
-  for (const { name } of topics) {
-    if (name === null || !isLegalTopicName(name) || deps.image().topics.get(name) !== undefined) continue;
+  let createdPartitions = 0;
+  await mapInSteps(context, topics, async ({ name }) => {
+    if (name === null || !isLegalTopicName(name) || deps.image().topics.get(name) !== undefined) return;
     const spec = deps.autoCreated(name);
-    if (spec === undefined || !mayDescribe(deps, context, name)) continue;
-    if (mayCreateTopic(deps, context, name)) missing.push(spec);
+    if (spec === undefined || !mayDescribe(deps, context, name)) return;
     // Report the authorization error. With UNKNOWN_TOPIC_OR_PARTITION, the client would retry until it times out and
     // never learn the cause.
-    else errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-  }
-  await Promise.all(missing.map(async (spec) => errors.set(spec.name, await deps.topicCreation.ensure(spec))));
+    if (!mayCreateTopic(deps, context, name)) return void errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    errors.set(name, await deps.topicCreation.ensure(spec));
+    createdPartitions += deps.image().topics.get(name)?.partitions.size ?? 0;
+  });
   // The controller sees this broker as the requester, so the client's mutation quota must be charged here.
-  const createdPartitions = missing.reduce(
-    (total, { name }) => total + (deps.image().topics.get(name)?.partitions.size ?? 0),
-    0,
-  );
   if (createdPartitions > 0)
     context.throttle(deps.quotas.charge('controller_mutation_rate', context, createdPartitions));
   return errors;

@@ -8,7 +8,6 @@ import {
   resourceOfKey,
   type BrokerImage,
   type MetadataChange,
-  type MetadataDelta,
   type MetadataImage,
   type PartitionImage,
 } from '@tidelog/metadata';
@@ -187,13 +186,13 @@ function addReplicas(groups: PartitionGroups, { image }: MetadataChange, one: Pa
 
 const nameOf = (nodeId: number): string => (nodeId < 0 ? 'none' : String(nodeId));
 
-function* configEvents({ delta }: MetadataChange): Generator<Event> {
+function* configEvents({ image, delta }: MetadataChange): Generator<Event> {
   for (const [key, now] of delta.changes.configs) {
     const before = delta.image.configs.byResource.get(key);
     const { resourceType, resourceName } = resourceOfKey(key);
     const isTopic = resourceType === ConfigResourceType.TOPIC;
     // Creating or deleting a topic also changes its configuration, which needs no separate event.
-    if (isTopic && (isNewTopic(delta, resourceName) || (now === undefined && isDeleted(delta, resourceName)))) continue;
+    if (isTopic && image.topics.get(resourceName)?.id !== delta.image.topics.get(resourceName)?.id) continue;
     const details = differences(resourceType, before, now);
     if (details.length === 0) continue;
     const resourceKind =
@@ -203,16 +202,6 @@ function* configEvents({ delta }: MetadataChange): Generator<Event> {
     const subject = isTopic ? { topic: resourceName } : resourceKind === 'group' ? { group: resourceName } : {};
     yield { kind: 'config', tone: 'quiet', title, details, ...subject };
   }
-}
-
-function isNewTopic({ changes }: MetadataDelta, name: string): boolean {
-  for (const topic of changes.topics.changed.values()) if (topic.name === name) return topic.isNew;
-  return false;
-}
-
-function isDeleted({ changes }: MetadataDelta, name: string): boolean {
-  for (const topic of changes.topics.deleted.values()) if (topic.name === name) return true;
-  return false;
 }
 
 function differences(resourceType: number, before: ConfigTexts = new Map(), now: ConfigTexts = new Map()): string[] {

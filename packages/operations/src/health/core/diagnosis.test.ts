@@ -1,4 +1,5 @@
 /** The ambiguous cases of the health model. The CLI's health-model.integration.test.ts covers real clusters. */
+import { runSteps } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { finding, redacted } from './causes.ts';
 import { abridged, diagnose, diagnoseNode } from './diagnosis.ts';
@@ -15,7 +16,7 @@ const addressOf = (id: number) => ({ host: `kafka-${id}`, port: 9092 });
 const settings = { 'offsets.topic.replication.factor': 3, 'min.insync.replicas': 2, 'default.replication.factor': 3 };
 const metadata = {
   offset: 9,
-  partitions: summarizePartitions([], () => 1),
+  partitions: runSteps(summarizePartitions([], () => 1)),
   internalTopics: {},
   settings,
   addressProblems: [],
@@ -140,13 +141,13 @@ test('a default replication factor below min.insync.replicas is a warning, not a
 
 test('a replica that a reassignment is adding does not make its partition under-replicated', () => {
   const partition = { leader: 1, replicas: [1, 2], isr: [1], addingReplicas: [2] };
-  const summary = summarizePartitions([{ name: 'orders', partitions: [[0, partition]] }], () => 1);
+  const summary = runSteps(summarizePartitions([{ name: 'orders', partitions: [[0, partition]] }], () => 1));
   expect(summary).toMatchObject({ underMinIsr: { count: 0 }, underReplicated: { count: 0 } });
 });
 
 test('a replica that a reassignment is adding raises the minimum ISR size, as it does on the leader', () => {
   const partition = { leader: 1, replicas: [1, 2], isr: [1], addingReplicas: [2] };
-  const summary = summarizePartitions([{ name: 'orders', partitions: [[0, partition]] }], () => 2);
+  const summary = runSteps(summarizePartitions([{ name: 'orders', partitions: [[0, partition]] }], () => 2));
   expect(summary.underMinIsr).toMatchObject({ count: 1, brokers: [2] });
 });
 
@@ -280,7 +281,7 @@ test.each([
   const orders = { name: 'orders', partitions: new Map([[0, { leader: 2, replicas: ids, isr: [1, 2] }]]) };
   const reports = ids.map((id) => {
     return report(id, {
-      metadata: { ...metadata, partitions: summarizePartitions([orders], () => (id === strictId ? 3 : 1)) },
+      metadata: { ...metadata, partitions: runSteps(summarizePartitions([orders], () => (id === strictId ? 3 : 1))) },
     });
   });
   expect(problems({ reports })).toEqual([expect.stringContaining(`${cause}: 1 of 1`)]);

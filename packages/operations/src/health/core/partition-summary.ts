@@ -1,4 +1,5 @@
 /** Classifies partitions by the state of their leader and ISR. */
+import type { Stepped } from '@tidelog/core';
 import type { PartitionSet, PartitionSummary } from './node-report.ts';
 
 interface PartitionReplicas {
@@ -15,14 +16,15 @@ export interface TopicReplicas {
 
 const maxExamples = 3;
 
-export function summarizePartitions(
+export function* summarizePartitions(
   topics: Iterable<TopicReplicas>,
   minIsrOf: (topic: string) => number,
-): PartitionSummary {
+): Stepped<PartitionSummary> {
   const [offline, underMinIsr, underReplicated] = [new Collector(), new Collector(), new Collector()];
   const underMinIsrLeaders = new Set<number>();
   let all = 0;
   for (const { name, partitions } of topics) {
+    yield;
     for (const [index, { leader, replicas, isr, addingReplicas = [] }] of partitions) {
       all++;
       if (leader >= 0 && isr.length === replicas.length) continue;
