@@ -123,7 +123,10 @@ async function createMissing(
     if (spec === undefined || !mayDescribe(deps, context, name)) return;
     // Report the authorization error. With UNKNOWN_TOPIC_OR_PARTITION, the client would retry until it times out and
     // never learn the cause.
-    if (!mayCreateTopic(deps, context, name)) return void errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    if (!mayCreateTopic(deps, context, name)) {
+      errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      return;
+    }
     errors.set(name, await deps.topicCreation.ensure(spec));
     createdPartitions += deps.image().topics.get(name)?.partitions.size ?? 0;
   });
