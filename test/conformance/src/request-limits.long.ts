@@ -103,7 +103,8 @@ test('valid requests that change thousands of resources', { timeout: 1_800_000 }
   expectSuccess((await sendChecked(DeleteAcls, { filters })).filterResults);
 
   const topic = { numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
-  const topics = names.map((name) => ({ name, ...topic }));
+  // With this heap, max.broker.replicas allows about 8,500 replicas.
+  const topics = names.slice(0, 8000).map((name) => ({ name, ...topic }));
   expectSuccess((await sendChecked(CreateTopics, { topics, validateOnly: true })).topics);
   expectSuccess((await sendChecked(CreateTopics, { topics: topics.slice(0, 4000) })).topics);
 
@@ -111,5 +112,5 @@ test('valid requests that change thousands of resources', { timeout: 1_800_000 }
   const resources = names.slice(0, 4000).map((resourceName) => ({ resourceType: 2, resourceName, configs }));
   expectSuccess((await sendChecked(IncrementalAlterConfigs, { resources, validateOnly: false })).responses);
   // The replicas apply the configs after the response. The next request returns when that work has had its turns.
-  await sendChecked(CreateTopics, { topics, validateOnly: true });
+  await sendChecked(CreateTopics, { topics: topics.slice(4000), validateOnly: true });
 });
