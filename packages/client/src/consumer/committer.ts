@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata } from '../producer/transaction-manager.ts';
+import type { RecordSource } from './message.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
 export interface CommitterOptions {
@@ -14,6 +15,7 @@ export interface CommitterOptions {
   readonly member: () => ConsumerGroupMetadata;
   /** Returns true if the member has owned the partition continuously since this buffer was created. */
   readonly has: (buffer: PartitionBuffer) => boolean;
+  readonly isTransacting: () => boolean;
 }
 
 export interface Committed {
@@ -21,6 +23,8 @@ export interface Committed {
   readonly offset: number;
   readonly leaderEpoch?: number | undefined;
   readonly metadata?: string | undefined;
+  /** The buffer's source, if the offset is its position. A later seek replaces the source. */
+  readonly source?: RecordSource;
 }
 
 /**
@@ -67,6 +71,13 @@ export class Committer {
     return this.#enqueue((former) => this.#commit(offsets, former));
   }
 
+  /** Resolves when no commit is in flight or queued. */
+  async idle(): Promise<void> {
+    const last = this.#running;
+    await last.catch(() => undefined);
+    if (last !== this.#running) await this.idle();
+  }
+
   /** Runs a commit after the earlier ones, and passes it the member ID and epoch from when it was requested. */
   #enqueue(
     commit: (former: ConsumerGroupMetadata) => Promise<KafkaError | undefined>,
@@ -81,7 +92,7 @@ export class Committer {
   #uncommitted(buffer: PartitionBuffer): Committed[] {
     const offset = buffer.nextCommit;
     if (offset === undefined) return [];
-    if (offset !== buffer.commits.offset) return [{ buffer, offset }];
+    if (offset !== buffer.commits.offset) return [{ buffer, offset, source: buffer.source }];
     return this.#mayExpire(buffer) ? [{ buffer, offset, metadata: buffer.commits.metadata }] : [];
   }
 
@@ -92,7 +103,7 @@ export class Committer {
   }
 
   async #commit(wanted: readonly Committed[], former: ConsumerGroupMetadata): Promise<KafkaError | undefined> {
-    const { cluster, groupId, instanceId, member, has } = this.#options;
+    const { cluster, groupId, instanceId, member, has, isTransacting } = this.#options;
     // If a partition was revoked or lost while this commit was queued, the coordinator must reject the commit. In that
     // case, send the member epoch from when the commit was requested. The member may have rejoined since, and with its
     // new epoch the coordinator would accept the stale offset.
@@ -124,7 +135,10 @@ export class Committer {
         const entry = offsets.find(({ buffer }) => buffer.topic.name === topic && buffer.partition === partitionIndex);
         if (entry === undefined) continue;
         if (errorCode === ErrorCode.NONE) {
-          entry.buffer.commits.onCommitted(entry.offset, entry.metadata);
+          const { commits, source } = entry.buffer;
+          // A transaction that is still open may overwrite the offset, so `transform` commits its seeks itself.
+          if (entry.source === source && !isTransacting()) commits.onPositionCommitted(entry.offset, entry.metadata);
+          else commits.onCommitted(entry.offset, entry.metadata);
           this.#committedAt.set(entry.buffer, cluster.world.clock.monotonic());
         } else {
           cluster.logger.debug(

@@ -128,7 +128,9 @@ export class ConsumerRuntime {
       },
     });
     const has = (buffer: PartitionBuffer): boolean => buffers.has(buffer);
-    this.#committer = groupId === undefined ? undefined : new Committer({ cluster, groupId, instanceId, member, has });
+    const isTransacting = (): boolean => this.commitSource === 'transaction';
+    this.#committer =
+      groupId === undefined ? undefined : new Committer({ cluster, groupId, instanceId, member, has, isTransacting });
     this.#rebalancer = new Rebalancer({
       ...common,
       options,
@@ -136,7 +138,7 @@ export class ConsumerRuntime {
       positions: this.positions,
       subscription: this.#subscription,
       closeTimedOut: this.#closeTimedOut.promise,
-      isTransacting: () => this.commitSource === 'transaction',
+      isTransacting,
       commit: (revoked) => this.#commitQuietly(revoked),
     });
   }
@@ -255,6 +257,11 @@ export class ConsumerRuntime {
       : this.#committer.commitTo(offsets.map((entry) => ({ ...entry, buffer: bufferOf(entry) }))));
     if (rejection !== undefined) throw rejection;
     if (offsets === undefined) this.#checkCommittedBeforeLeaving();
+  }
+
+  /** Resolves when no OffsetCommit request is in flight or queued. */
+  async awaitCommits(): Promise<void> {
+    await this.#committer?.idle();
   }
 
   /**

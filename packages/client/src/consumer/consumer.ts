@@ -347,6 +347,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
           });
         if (!isLast && !isOpen) {
           await stores?.open();
+          // A commit of an earlier loop could otherwise overwrite the offset of a batch.
+          await this.#runtime.awaitCommits();
           // Another loop may have started meanwhile. Leave its positions alone.
           this.#checkNotRead({ isOwnTransform: stores !== undefined });
           reloadPositions(transform);

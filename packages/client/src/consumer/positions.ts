@@ -55,8 +55,7 @@ export class Positions {
   readonly #reset = new WeakMap<PartitionBuffer, number | undefined>();
   /**
    * The first unprocessed offset of each partition whose position is being reloaded from the group's committed offset.
-   * It is a lower bound for the new position, which prevents an offset reset if the group has no committed offset.
-   * It applies only while the group's offset is still `committed`.
+   * The partition resumes there if the group's offset is absent or still `committed`.
    */
   readonly #readAt = new WeakMap<PartitionBuffer, Offset & { readonly committed: number }>();
   /**
@@ -83,10 +82,10 @@ export class Positions {
   }
 
   /**
-   * Reloads the position from the group's committed offset. It does not go below the first unprocessed offset, unless
-   * the committed offset has changed, as after a reset. `former` is the buffer that has read up to `unprocessed`.
+   * Moves the position to the group's committed offset if that has changed, and otherwise to the first unprocessed
+   * offset. `former` is the buffer that has read up to `unprocessed`.
    */
-  reloadPosition(buffer: PartitionBuffer, former = buffer, unprocessed = former.committable): void {
+  reloadPosition(buffer: PartitionBuffer, former = buffer, unprocessed = former.nextCommit): void {
     const bound = { leaderEpoch: former.positionEpoch, committed: former.commits.offset };
     this.#reset.delete(buffer);
     if (unprocessed !== undefined) this.#readAt.set(buffer, { ...bound, offset: unprocessed });
@@ -240,7 +239,8 @@ export class Positions {
       const hasChanged = found !== undefined && found.offset >= 0 && found.offset !== bound?.committed;
       const readAt = hasChanged ? undefined : bound;
       if (found !== undefined && found.offset >= 0) buffer.commits.onCommitted(found.offset, found.metadata);
-      if (found !== undefined && found.offset >= (readAt?.offset ?? 0)) buffer.seek(found.offset, found.leaderEpoch);
+      if (found !== undefined && (hasChanged || found.offset === readAt?.offset))
+        buffer.seek(found.offset, found.leaderEpoch);
       else if (found !== undefined && readAt !== undefined) {
         buffer.seek(readAt.offset, readAt.leaderEpoch);
         buffer.commits.requireCommit();

@@ -290,3 +290,120 @@ test('a deleted input topic does not block the others when the offsets are commi
   await consumer.close();
   await running;
 });
+
+test("stopAtEnd commits a seek to 'latest' before it ends", async () => {
+  const { send, committed, worker } = await recording('sought-end');
+  await send('a');
+  const { consumer, run } = worker({ stopAtEnd: true, onAssigned: () => consumer.seek('sought-end', 0, 'latest') });
+  await run();
+  expect(await committed()).toBe(1);
+});
+
+test('a paused input topic that was deleted does not block the others', async () => {
+  const { handled, send, committed, worker } = await recording('active');
+  await shared.kafka.admin.createTopics({ paused: { partitions: 1 } });
+  await Promise.all([send('a'), send('a', 'paused')]);
+  const { consumer, run, skipTime } = worker({ topics: ['active', 'paused'], partitions: [0], commitIntervalMs: 20 });
+  const running = run();
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 1 }, { committed: 1 }]));
+  consumer.pause('paused');
+  await setTimeout(100);
+  await shared.kafka.admin.deleteTopics(['paused']);
+  await shared.kafka.admin.deleteConsumerGroupOffsets('active', { active: [0] });
+  skipTime(600_000);
+  await eventually(async () => expect(await committed()).toBe(1));
+  await send('b');
+  await eventually(() => expect(handled).toEqual(['a', 'a', 'b']));
+  await consumer.close();
+  await running;
+});
+
+test('the position in a deleted topic is not committed for its successor by a request without topic IDs', async () => {
+  const { handled, send, committed, worker } = await recording('successor');
+  await send('a');
+  const { kafka, consumer, run, skipTime } = worker({ partitions: [0], commitIntervalMs: 20 });
+  const request = kafka.cluster.request.bind(kafka.cluster);
+  vi.spyOn(kafka.cluster, 'request').mockImplementation((target, api, body, options) =>
+    request(target, api, body, api.name === 'TxnOffsetCommit' ? { ...options, maxVersion: 5 } : options),
+  );
+  const running = run();
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 1 }]));
+  consumer.pause('successor');
+  await setTimeout(100);
+  await shared.kafka.admin.deleteTopics(['successor']);
+  await shared.kafka.admin.createTopics({ successor: { partitions: 1 } });
+  await send('bc');
+  skipTime(600_000);
+  await eventually(async () => expect(await committed()).toBeDefined());
+  consumer.resume('successor');
+  await eventually(() => expect(handled).toContain('c'));
+  expect(handled).toEqual(['a', 'b', 'c']);
+  await consumer.close();
+  await running;
+});
+
+test("transform continues after an earlier loop that has reset the group's out-of-range offset", async () => {
+  const { handled, send, committed, worker } = await recording('regrown');
+  await send('a');
+  await shared.kafka.admin.alterConsumerGroupOffsets('regrown', { regrown: { 0: 2 } });
+  const { consumer, run } = worker({ partitions: [0], commit: 'manual' });
+  for await (const _ of consumer) break;
+  await send('bc');
+  const running = run();
+  await eventually(async () => expect(await committed()).toBe(3));
+  expect(handled).toEqual(['a', 'b', 'c']);
+  await consumer.close();
+  await running;
+});
+
+test("an earlier loop's delayed commit does not overwrite the offset of a batch", async () => {
+  const { handled, send, committed, worker } = await recording('delayed');
+  await send('abc');
+  const { kafka, consumer, run } = worker({ partitions: [0], stopAtEnd: true, commitIntervalMs: 20 });
+  const { promise: isSent, resolve: onSent } = Promise.withResolvers<void>();
+  const request = kafka.cluster.request.bind(kafka.cluster);
+  vi.spyOn(kafka.cluster, 'request').mockImplementation(async (target, api, body, options) => {
+    if (api.name !== 'OffsetCommit') return await request(target, api, body, options);
+    onSent();
+    await setTimeout(500);
+    return await request(target, api, body, options);
+  });
+  for await (const { offset } of consumer) {
+    if (offset === 1) break;
+    await isSent;
+  }
+  await run();
+  await consumer.commit([]);
+  expect([handled, await committed()]).toEqual([['b', 'c'], 3]);
+});
+
+test("committing an idle partition again keeps the application's offset and metadata", async () => {
+  const { send, committed, worker } = await recording('noted');
+  const { admin } = shared.kafka;
+  await send('ab');
+  const { consumer, run, skipTime } = worker({ partitions: [0], commitIntervalMs: 20 });
+  consumer.pause('noted');
+  const running = run();
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 0 }]));
+  await consumer.commit([{ topic: 'noted', partition: 0, offset: 2, metadata: 'note' }]);
+  await admin.deleteConsumerGroupOffsets('noted', { noted: [0] });
+  skipTime(600_000);
+  await eventually(async () => expect(await committed()).toBeDefined());
+  expect(await admin.listConsumerGroupOffsets(['noted'])).toMatchObject({
+    noted: { noted: { 0: { offset: 2, metadata: 'note' } } },
+  });
+  await consumer.close();
+  await running;
+});
+
+test("a seek that an earlier loop has committed does not override the group's newer offset", async () => {
+  const { handled, send, worker, drain } = await recording('settled');
+  await send('abc');
+  const onAssigned = (): void => consumer.seek('settled', 0, 1);
+  const { consumer, run } = worker({ partitions: [0], stopAtEnd: true, onAssigned });
+  for await (const _ of consumer) break;
+  await consumer.commit();
+  await drain({ partitions: [0] });
+  await run();
+  expect(handled).toEqual(['b', 'c']);
+});

@@ -119,20 +119,29 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
 
 /**
  * Reloads the positions that an earlier loop has left. The group's offsets may have changed since, by a reset or by a
- * worker that fenced the producer. Without state, a seek takes precedence over the group's offset.
+ * worker that fenced the producer. Without state, a seek takes precedence over the group's offset. With state, a
+ * position cannot be before that offset.
  */
 export function reloadPositions<M>({ runtime, stores }: Transform<M>): void {
-  for (const buffer of runtime.buffers.all)
-    if (stores !== undefined || !buffer.commits.hasUncommittedSeek) runtime.positions.reloadPosition(buffer);
+  for (const buffer of runtime.buffers.all) {
+    const { commits, nextCommit = Infinity } = buffer;
+    if (stores === undefined && commits.hasUncommittedSeek) continue;
+    const isTooLow = stores !== undefined && nextCommit < commits.offset;
+    runtime.positions.reloadPosition(buffer, buffer, isTooLow ? commits.offset : buffer.nextCommit);
+  }
+}
+
+function isDeleted({ metadata }: Cluster, topic: string): boolean {
+  return metadata.image.errorOf(topic) === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 /** Returns the partitions whose position must be committed without waiting for a batch. */
 export function uncommittedPositions<M>({ cluster, runtime }: Transform<M>): PartitionBuffer[] {
-  return runtime.buffers.all.filter(({ topic, commits, position, fetch, isHeld, isRevoked }) => {
+  return runtime.buffers.all.filter(({ topic, commits, position, positionEpoch, fetch, isHeld, isRevoked }) => {
     if (!commits.isCommitRequired || position === undefined || isHeld || isRevoked) return false;
-    // A seek can be out of range, so its commit waits for a fetch.
-    if (commits.hasUncommittedSeek && position > (fetch.endOffset ?? -1)) return false;
-    return cluster.metadata.image.errorOf(topic.name) !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    // A seek to an offset has no leader epoch and can be out of range, so its commit waits for a fetch.
+    if (commits.hasUncommittedSeek && positionEpoch < 0 && position > (fetch.endOffset ?? -1)) return false;
+    return !isDeleted(cluster, topic.name);
   });
 }
 
@@ -149,18 +158,26 @@ export async function commitPositions<M>(transform: Transform<M>): Promise<void>
   const { cluster, runtime, groupId, producer, stores } = transform;
   let positions: (Position & OffsetToCommit & { readonly source: RecordSource })[] = [];
   try {
-    await producer.transaction((transaction) => {
+    const committed = await producer.transaction(async (transaction) => {
       positions = duePositions(transform).map((buffer) => {
-        const { source, partition, committable, positionEpoch: leaderEpoch, commits } = buffer;
+        const { source, partition, positionEpoch: leaderEpoch, commits } = buffer;
         const { name: topic } = buffer.topic;
         const { topicId = cluster.metadata.image.topics.get(topic)?.topicId } = buffer;
-        const metadata = stores?.of(buffer).metadata ?? commits.defaultMetadata;
-        return { buffer, source, topicId, topic, partition, offset: must(committable), leaderEpoch, metadata };
+        const offset = must(buffer.nextCommit);
+        const kept = offset === commits.offset ? commits.metadata : commits.defaultMetadata;
+        const metadata = stores?.of(buffer).metadata ?? kept;
+        return { buffer, source, topicId, topic, partition, offset, leaderEpoch, metadata };
       });
       for (const { buffer } of positions) buffer.retain();
-      return transaction.commitOffsets(groupId, positions, runtime.groupMetadata);
+      // No fetch reveals that the topic of a paused partition was deleted or recreated.
+      await cluster.metadata.refresh(positions.map(({ topic }) => topic));
+      const valid = positions.filter(({ buffer, source, topic }) => {
+        return buffer.source === source && !isDeleted(cluster, topic);
+      });
+      await transaction.commitOffsets(groupId, valid, runtime.groupMetadata);
+      return valid;
     });
-    for (const { buffer, source, offset, metadata } of positions)
+    for (const { buffer, source, offset, metadata } of committed)
       if (buffer.source === source) buffer.commits.onPositionCommitted(offset, metadata);
   } finally {
     for (const position of positions) {
@@ -181,7 +198,7 @@ function reloadIfRegained<M>({ cluster, runtime }: Transform<M>, { buffer, topic
   const again = runtime.buffers.get(name, buffer.partition) ?? buffer;
   if (again === buffer || again.commits.hasUncommittedSeek) return;
   const isSameTopic = cluster.metadata.image.topics.get(name)?.topicId === topicId;
-  if (isSameTopic) runtime.positions.reloadPosition(again, buffer, offset);
+  if (isSameTopic) runtime.positions.reloadPosition(again, buffer, buffer.commits.next(offset));
   else runtime.positions.reloadPosition(again);
 }
 

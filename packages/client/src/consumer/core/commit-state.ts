@@ -27,12 +27,12 @@ export class CommitState {
     return this.#metadata?.startsWith(changelogPrefix) === true ? this.#metadata : undefined;
   }
 
-  /** True if the application has called `seek` and no transaction has committed the new position yet. */
+  /** True if the application has called `seek` and the new position is not committed yet. */
   get hasUncommittedSeek(): boolean {
     return this.#hasUncommittedSeek;
   }
 
-  /** True after `requireCommit`, until a transaction has committed the position. */
+  /** True after `requireCommit`, until the position is committed. */
   get isCommitRequired(): boolean {
     return this.#isCommitRequired;
   }
