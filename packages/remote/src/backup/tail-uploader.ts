@@ -352,8 +352,8 @@ export class TailUploader {
 }
 
 /**
- * Returns false if the entry's tails have other records than the log. That takes a checkpoint that appeared in the
- * bucket only after the leader had downloaded its predecessor. The two logs must not be spliced.
+ * Returns false if the entry's tails have other records than the log. The two logs must not be spliced. A leader that
+ * does not own the prefix downloads the last stored checkpoint, although the controller can have a later entry.
  */
 function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: CheckpointEntry): boolean {
   if (runs.length === 0 || endOffset <= Math.max(log.localLogStartOffset, log.cleanPoint ?? 0)) return true;

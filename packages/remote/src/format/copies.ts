@@ -6,13 +6,19 @@ export async function putWithCopy(bucket: Bucket, key: string, body: Chunks): Pr
   await Promise.all([bucket.put(key, body), bucket.put(copyKey(key), body)]);
 }
 
-/** Decodes an object, or its copy if the object is missing or corrupt. If both are, rejects with the first error. */
-export async function readEitherCopy<T>(bucket: Bucket, key: string, decode: (bytes: Buffer) => T): Promise<T> {
-  const original = await bucket.get(key).then(decode).catch(objectFault);
-  if (!(original instanceof BucketError)) return original;
-  const copy = await bucket.get(copyKey(key)).then(decode).catch(objectFault);
-  if (copy instanceof BucketError) throw original;
-  return copy;
+/** Decodes whichever of an object and its copy is intact. If neither is, rejects with the error of the object. */
+export async function readEitherCopy<T>(
+  bucket: Bucket,
+  key: string,
+  decode: (bytes: Buffer) => T,
+  { prefersCopy = false } = {},
+): Promise<T> {
+  const read = (one: string): Promise<T | BucketError> => bucket.get(one).then(decode).catch(objectFault);
+  const first = await read(prefersCopy ? copyKey(key) : key);
+  if (!(first instanceof BucketError)) return first;
+  const second = await read(prefersCopy ? key : copyKey(key));
+  if (second instanceof BucketError) throw prefersCopy ? second : first;
+  return second;
 }
 
 /** Returns the error if it concerns only one object, and throws it otherwise. */

@@ -192,7 +192,7 @@ test('unreadable checkpoints are reported, and do not stop the repair of segment
   await using cluster = await clusterWith(keptOnDisk);
   const { bucket } = cluster;
   bucket.intercept = ({ operation, key }) => {
-    if (operation === 'get' && key.startsWith('checkpoints/')) throw new BucketError('denied', key, 'no access');
+    if (operation === 'get' && key.startsWith('checkpoint')) throw new BucketError('denied', key, 'no access');
   };
   await expect(verifyBackup(bucket)).rejects.toThrow('no access');
   await eventually(() => lostObjectsOf(cluster, 2)).toBe(1);
@@ -407,4 +407,53 @@ test('a new controller continues from the copy of its last checkpoint', async ()
   await eventually(() => cluster.keys('checkpoint')).not.toEqual([]);
   const { partitions } = await readCheckpoint(cluster.bucket, must(cluster.keys('checkpoint').at(-1)));
   expect([...partitions.values()]).toMatchObject([{ endOffset: 14 }]);
+});
+
+test('a download requests no missing object while the newest checkpoint is not listed yet', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  const { bucket } = cluster;
+  const { promise: isPaused, resolve: onPaused } = Promise.withResolvers<void>();
+  const { promise: isResumed, resolve: resume } = Promise.withResolvers<void>();
+  const found: boolean[] = [];
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.startsWith('checkpoint')) found.push(bucket.objects.has(key));
+    if (operation !== 'put' || !key.startsWith('checkpoints/')) return undefined;
+    onPaused();
+    return isResumed;
+  };
+  await isPaused;
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  await cluster.start(2);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+  resume();
+  expect(new Set(found)).toEqual(new Set([true]));
+});
+
+test('the backup does not splice two logs after a leader has started without an unstored checkpoint', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  const { bucket } = cluster;
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put' && key.startsWith('checkpoint')) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.produce('orders', ['lost']);
+  const { topicId } = logOf2(cluster);
+  await eventually(() => cluster.node().broker?.broker.replicas.image.remoteTopics.get(topicId)?.endOffsets).toEqual([
+    15,
+  ]);
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  // Only node 2 notices the lost claim, so it does not wait for the checkpoint.
+  cluster.node().backup?.ownership.stop();
+  const claim = must(cluster.keys('generation')[0]);
+  const content = must(bucket.objects.get(claim));
+  bucket.objects.delete(claim);
+  await cluster.start(2);
+  await cluster.produce('orders', numbers(14, 16));
+  bucket.objects.set(claim, content);
+  bucket.intercept = undefined;
+  await cluster.backedUp();
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(bucket);
+  expect(await restored.consume('orders')).toEqual(numbers(0, 16));
 });
