@@ -247,6 +247,7 @@ export class CheckpointWriter {
       image,
       startImage: cut.startImage,
       previous: term.entries,
+      needsRoot: term.needsRoot,
       unreportedTopics: new Map(
         reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
       ),

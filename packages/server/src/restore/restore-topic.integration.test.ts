@@ -137,6 +137,30 @@ test('a restored topic whose checkpoint is lost does not start with fewer record
   expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
 });
 
+test('a restored topic keeps its origin until a stored checkpoint has the topic', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket } = cluster;
+  await cluster.kafka.admin.createTopics({ orders: {} });
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.backedUp();
+  let denied = 0;
+  bucket.intercept = ({ operation, key }) => {
+    if (operation !== 'put' || !key.startsWith('checkpoint')) return;
+    denied++;
+    throw new BucketError('denied', key, 'no access');
+  };
+  expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
+  // Each round sends its denied request twice.
+  await eventually(() => denied).toBeGreaterThan(denied + 4);
+  const { path } = must(cluster.node().broker?.broker.replicas.get('copy', 0)?.log?.segments()[0]);
+  cluster.kill();
+  cluster.disk(1).remove(path);
+  bucket.intercept = undefined;
+  await cluster.start();
+  expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
+});
+
 test('the batches of a restored topic do not make new batches of their producer duplicates', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
   await cluster.kafka.admin.createTopics({ orders: {} });

@@ -22,6 +22,8 @@ export interface RoundResult {
   /** The entries of the previous checkpoint and those that the brokers have reported, by `partitionId`. */
   readonly previous: ReadonlyMap<string, CheckpointEntry>;
   readonly reported: ReadonlyMap<string, CheckpointEntry>;
+  /** True if `previous` may have entries that no stored checkpoint has. Only their origins can then replace them. */
+  readonly needsRoot: boolean;
   /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
   readonly wasHeld: boolean;
   readonly committingProducerIds: ReadonlySet<number>;
@@ -63,7 +65,7 @@ export class CheckpointDraft {
       const isUndecided = entries.some((entry) => this.#hasHangingTransaction(entry));
       if (!isComplete || isUndecided) this.incompleteTopics.push(topic.name);
       if (latest.topics.getById(topic.id) === undefined) continue;
-      const keepsOrigin = known !== undefined && !(isComplete && hasLeaders(topic));
+      const keepsOrigin = known !== undefined && (round.needsRoot || !isComplete || !hasLeaders(topic));
       const origin = keepsOrigin ? known : { inheritedOffsets: known?.inheritedOffsets ?? [] };
       const record = remoteTopicRecord(topic.id, entries, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
