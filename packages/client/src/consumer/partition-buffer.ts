@@ -257,6 +257,11 @@ export class PartitionBuffer {
     return leaderEpoch < 0 || leaderEpoch >= this.#positionEpoch;
   }
 
+  /** Records the topic ID that a position belongs to, because a paused partition may never be fetched. */
+  onTopicFound(topicId: Uuid): void {
+    this.#topicId ??= topicId;
+  }
+
   /** Discards the offsets and epochs of a topic that was deleted and recreated with a new ID. */
   onTopicRecreated(topicId: Uuid): void {
     assert(topicId !== this.#topicId, 'a recreated topic must have a new ID');

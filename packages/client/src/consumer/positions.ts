@@ -232,7 +232,7 @@ export class Positions {
         : await this.#committed(groupId, toFetch);
     const fresh: PartitionBuffer[] = [];
     for (const buffer of lost) {
-      this.#noteTopic(buffer.topic.name);
+      this.#noteTopic(buffer);
       const found = committed.get(buffer);
       if (!this.#isAwaited(buffer)) continue;
       const bound = this.#readAt.get(buffer);
@@ -326,9 +326,12 @@ export class Positions {
     if (timestamp !== earliest || buffer.commits.offset >= 0) buffer.commits.requireCommit();
   }
 
-  #noteTopic(name: string): void {
+  #noteTopic(buffer: PartitionBuffer): void {
+    const { name } = buffer.topic;
     const { topicId = zeroUuid } = this.#options.cluster.metadata.image.topics.get(name) ?? {};
-    if (topicId !== zeroUuid && !this.#firstIds.has(name)) this.#firstIds.set(name, topicId);
+    if (topicId === zeroUuid) return;
+    if (!this.#firstIds.has(name)) this.#firstIds.set(name, topicId);
+    buffer.onTopicFound(topicId);
   }
 
   /** Returns true if the topic was recreated after this consumer started, so that all its records are new. */

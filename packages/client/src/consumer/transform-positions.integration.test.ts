@@ -342,6 +342,26 @@ test('the position in a deleted topic is not committed for its successor by a re
   await running;
 });
 
+test('a partition that is paused from its assignment notices that its topic was recreated', async () => {
+  const { handled, send, committed, worker } = await recording('unfetched');
+  await send('a');
+  await shared.kafka.admin.alterConsumerGroupOffsets('unfetched', { unfetched: { 0: 1 } });
+  const onAssigned = (): void => consumer.pause('unfetched');
+  const { consumer, run, skipTime } = worker({ partitions: [0], commitIntervalMs: 20, onAssigned });
+  const running = run();
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 1 }]));
+  await shared.kafka.admin.deleteTopics(['unfetched']);
+  await shared.kafka.admin.createTopics({ unfetched: { partitions: 1 } });
+  await send('bc');
+  skipTime(600_000);
+  await eventually(async () => expect(await committed()).toBeDefined());
+  consumer.resume('unfetched');
+  await eventually(() => expect(handled).toContain('c'));
+  expect(handled).toEqual(['b', 'c']);
+  await consumer.close();
+  await running;
+});
+
 test("transform continues after an earlier loop that has reset the group's out-of-range offset", async () => {
   const { handled, send, committed, worker } = await recording('regrown');
   await send('a');
