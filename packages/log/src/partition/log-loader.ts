@@ -66,9 +66,9 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   const { snapshots, orphans } = loadSegments(state, facts, names);
   const { start, localStart } = state.offsets;
   const cleanEnd = facts.clean ? await loadClean(state, recoveryPoint) : undefined;
-  // A recovery point at or below the log start offset does not prove that any batch is durable. In that case, recover
-  // from the first segment's base offset, because the first batch may start before the log start offset.
-  const durableEnd = recoveryPoint > localStart ? recoveryPoint : state.segments.first.baseOffset;
+  // A recovery point at or below the log start offset may be inside a batch, so recover its whole segment. Skip the
+  // earlier ones, because a lost segment among them would look like a torn write once DeleteRecords has passed it.
+  const durableEnd = recoveryPoint > localStart ? recoveryPoint : state.segments.floor(recoveryPoint).baseOffset;
   const { end: found, unsavedSnapshots } =
     cleanEnd === undefined ? await recover(state, durableEnd, orphans) : { end: cleanEnd };
   const isRecovered = cleanEnd === undefined;

@@ -429,3 +429,67 @@ test.each([
   await world.advance(1000);
   expect(world.disk.list(log.path)).toContain(`lost-segment.${lost}-${lost + 1}`);
 });
+
+test('a crash after DeleteRecords has passed a lost segment keeps the records after the log start offset', async () => {
+  const { fixture, log: original } = await open({ config: { remoteStorageEnable: false } });
+  await fixture.world.run(fixture.store.checkpoint());
+  removeSegmentFiles(fixture, original, 2);
+  const log = await fixture.kill();
+  log.incrementLogStartOffset(log.updateHighWatermark(6), 'DeleteRecords');
+  await fixture.world.run(fixture.store.checkpoint());
+  await fixture.put(log, ['x']);
+  await fixture.world.run(log.flush());
+  const { logStartOffset, logEndOffset, tier } = await fixture.kill();
+  expect([logStartOffset, logEndOffset, tier.lostRange]).toEqual([6, 7, undefined]);
+});
+
+test('the next roll creates a start marker that a full disk has prevented', async () => {
+  const fixture = await LogFixture.open({ config: { ...config, remoteStorageEnable: false } });
+  const log = fixture.log();
+  fixture.world.disk.fault = (_, path) => (path.includes('local-start') ? 'ENOSPC' : undefined);
+  for (let offset = 0; offset < 2; offset++) await fixture.put(log, ['x']);
+  fixture.world.disk.fault = undefined;
+  await fixture.put(log, ['x']);
+  await fixture.world.run(log.flush());
+  removeSegmentFiles(fixture, log, 0);
+  expect((await fixture.kill()).tier.lostRange).toEqual({ from: 0, to: 1 });
+});
+
+test.each([
+  { removed: [4], lost: { from: 4, to: 5 } },
+  { removed: [], lost: undefined },
+])('discarding the remote log neither hides nor invents a lost first segment: %o', async ({ removed, lost }) => {
+  const { fixture, log } = await openWithLocalDeletion();
+  await fixture.world.run(fixture.store.checkpoint());
+  for (const offset of removed) removeSegmentFiles(fixture, log, offset);
+  const { tier } = await fixture.kill();
+  tier.setRemote({ ...remote, manifest: '', endOffset: 0, incarnation: 1 });
+  expect(tier.lostRange).toEqual(lost);
+  expect((await fixture.restart()).tier.lostRange).toEqual(lost);
+});
+
+test('DeleteRecords is durable if it ends at lost offsets that the log has fetched again', async () => {
+  const { fixture, log: original } = await open();
+  await fixture.world.run(fixture.store.checkpoint());
+  removeSegmentFiles(fixture, original, 2);
+  const log = await fixture.kill();
+  await fixture.world.run(log.truncateTo(2));
+  for (let offset = 2; offset < 4; offset++) await fixture.put(log, ['x']);
+  log.incrementLogStartOffset(log.updateHighWatermark(3), 'DeleteRecords');
+  expect((await fixture.restart()).logStartOffset).toBe(3);
+});
+
+test('a power failure at any step of setting the segments aside is not a loss', async () => {
+  for (let step = 0, hasFailed = true; hasFailed; step++) {
+    const { fixture, log } = await open({ syncsPerDirectory: true, config: { remoteStorageEnable: false } });
+    const { world } = fixture;
+    await world.run(fixture.store.checkpoint());
+    await world.run(world.disk.syncDirectory('/'));
+    let left = step;
+    world.disk.fault = () => (left-- <= 0 ? 'EIO' : undefined);
+    await world.run(log.truncateFullyAndStartAt(9, { setsAside: true }));
+    hasFailed = left < 0;
+    world.disk.fault = undefined;
+    expect((await fixture.crash()).tier.lostRange, `step ${step}`).toBeUndefined();
+  }
+});

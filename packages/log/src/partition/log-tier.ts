@@ -204,13 +204,15 @@ export class LogTier {
    */
   setRemote(remote: RemoteLog | undefined): void {
     const state = this.#state;
-    const { offsets, tier } = state;
+    const { offsets, segments, tier } = state;
     tier.onCommitted(remote);
     const lost = tier.takeLostStart();
     if (lost !== undefined) onSegmentLost(state, lost);
     if (state.status.isOnline) tier.markStart();
     if (tier.marker !== undefined && tier.marker !== remote?.incarnation) {
-      // The remote log was discarded, so only the local records remain.
+      // The remote log was discarded, so only the local records remain, and the pointer no longer shows a lost start.
+      const missing = { from: Math.max(offsets.start, tier.markedStart ?? Infinity), to: segments.first.baseOffset };
+      if (missing.from < missing.to) onSegmentLost(state, missing);
       tier.setMarker(undefined);
       advanceStart(state, offsets.localStart);
     }

@@ -51,11 +51,13 @@ export function setSegmentsAside(
   if (segments.every(({ sizeInBytes }) => sizeInBytes === 0)) return removeSegments(state, segments, 0);
   // An empty segment moves in its turn too. If a crash left only that file, the log would start at its former end.
   const files = segments.map(({ path }) => path);
-  const directory = state.directory.path;
+  const [source, directory] = [state.path, state.directory.path];
   const path = `${directory}/${strayDirectoryName(state.identity, randomUuid(world.random))}`;
   state.files.commit(async () => {
     await world.disk.makeDirectoryAsync(path);
     await world.disk.syncDirectory(directory);
+    // Otherwise the moves can become durable before earlier changes in the log's directory, such as its start marker.
+    await world.disk.syncDirectory(source);
     for (const file of files) await renameIfExists(state, file, path + file.slice(file.lastIndexOf('/')));
     await world.disk.syncDirectory(path);
     logger.warn(

@@ -36,7 +36,8 @@ export class TierState {
   #hasUnverifiedEpochs = false;
   #pinnedFrom = Infinity;
   #markedStart: number | undefined;
-  #isStartMoving = false;
+  /** True while the start marker is provisional, or is missing because the disk was full. */
+  #mustMarkStart = false;
   #unexplained: LostRange | undefined;
   /** One range for each marker file. */
   #lostRanges: LostRange[] = [];
@@ -125,7 +126,7 @@ export class TierState {
   get startToCheckpoint(): number {
     const { start } = this.#log.offsets;
     const missing = this.#unexplained ?? this.#lostRanges.find(({ to }) => to === start);
-    return missing?.to === start ? missing.from : start;
+    return missing?.to === start && start === this.#log.segments.first.baseOffset ? missing.from : start;
   }
 
   /**
@@ -135,8 +136,8 @@ export class TierState {
   markStart(): void {
     const { config, offsets, segments } = this.#log;
     const start = Math.max(offsets.localStart, segments.first.baseOffset);
-    if (this.#unexplained !== undefined || (!this.#isStartMoving && (this.#markedStart ?? Infinity) <= start)) return;
-    this.#isStartMoving = false;
+    if (this.#unexplained !== undefined || (!this.#mustMarkStart && (this.#markedStart ?? Infinity) <= start)) return;
+    this.#mustMarkStart = false;
     // The loss of a sole segment at offset 0 is evident.
     this.#replaceStartMarker(config.remoteStorageEnable || segments.active.baseOffset > 0 ? start : undefined);
   }
@@ -147,7 +148,7 @@ export class TierState {
    */
   allowStartAt(offset: number): void {
     this.#replaceStartMarker(offset);
-    this.#isStartMoving = true;
+    this.#mustMarkStart = true;
     this.#unexplained = undefined;
   }
 
@@ -160,9 +161,14 @@ export class TierState {
     this.#markedStart = offset;
     if (offset !== undefined) {
       files.attempt(async () => {
-        // A rename usually succeeds on a disk that is too full for a new file.
-        const isRenamed = former !== undefined && (await renameIfExists(this.#log, pathOf(former), pathOf(offset)));
-        if (!isRenamed) await files.creationOf(pathOf(offset))();
+        try {
+          // A rename usually succeeds on a disk that is too full for a new file.
+          const isRenamed = former !== undefined && (await renameIfExists(this.#log, pathOf(former), pathOf(offset)));
+          if (!isRenamed) await files.creationOf(pathOf(offset))();
+        } catch (error) {
+          this.#mustMarkStart = true;
+          throw error;
+        }
       });
     }
     if (former !== undefined) this.#removeFile(startMarkerName(former));
