@@ -85,7 +85,8 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   // No file records which tombstones the previous process removed or skipped.
   state.maintenance.mayLackTombstonesBelow(end);
   finishEpochs(state);
-  for (const gap of findGaps(state.segments.all, localStart)) onSegmentLost(state, gap);
+  for (const gap of findGaps(state.segments.all, localStart)) state.tier.onSegmentLost(gap);
+  for (const lost of state.tier.lostSegments) onSegmentLost(state, lost);
   if (!isRecovered && end > 0) {
     await loadProducers(state, snapshots);
     // A corrupt snapshot has been deleted by now. The next shutdown writes a new one.
@@ -126,7 +127,7 @@ async function recover(state: LogState, recoveryPoint: number, orphans: Orphans)
   const { tier } = state;
   // The metadata log must end at a lost segment, so that a follower fetches the rest again.
   const mayHaveGaps = state.identity.topic !== '__cluster_metadata';
-  const lostOffsets = [...tier.lostSegments.map(({ from }) => from), ...(mayHaveGaps ? orphans.values() : [])];
+  const lostOffsets = [...tier.missingSegments.map(({ from }) => from), ...(mayHaveGaps ? orphans.values() : [])];
   const recovery = new LogRecovery(state, recoveryPoint, lostOffsets);
   return { end: await recovery.run(), unsavedSnapshots: recovery.unsavedSnapshots };
 }
@@ -167,12 +168,12 @@ function loadSegments(
     segments.push(segment);
   }
   const orphans = removeOuterOrphans(state, others, bases);
-  state.tier.loadMarkers(names);
+  state.tier.loadMarkers(names, logStartOffset);
   // If all segments are lost, start at the highest checkpointed offset, so that no offset is assigned twice.
   const [firstBase = Math.max(logStartOffset, recoveryPoint)] = bases;
   const lost = { from: Math.max(logStartOffset, state.tier.markedStart ?? Infinity), to: firstBase };
   // Below a remote marker, the pointer shows whether the records are lost.
-  if (lost.from < lost.to && state.tier.marker === undefined) onSegmentLost(state, lost);
+  if (lost.from < lost.to && state.tier.marker === undefined) state.tier.onSegmentLost(lost);
   if ((state.tier.markedStart ?? state.tier.marker) === undefined && logStartOffset < firstBase)
     state.tier.setUnexplained({ from: logStartOffset, to: firstBase });
   // The first write creates the file, so that a restart before then notices the loss again.

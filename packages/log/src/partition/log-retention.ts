@@ -49,8 +49,6 @@ export async function applyRetention(
     return 0;
   }
   const delayMs = rules.needsSpace ? 0 : config.fileDeleteDelayMs;
-  // The lost segments that precede an expired one have expired too.
-  if (!isTiered) tier.clearLostRange(must(segments[plan.count - 1]).baseOffset);
   tier.allowStartAt(segments[plan.count]?.baseOffset ?? logEndOffset);
   // Delete the older segments before rolling, because a full disk may have no space for a new file until then.
   removeOldest(state, plan.count - 1, delayMs);
@@ -63,6 +61,8 @@ export async function applyRetention(
   if (isTiered) tier.onLocalSegmentsDeleted(first);
   else state.offsets.startMoved(Math.max(first, state.offsets.start));
   tier.markStart();
+  // The lost segments that precede an expired one have expired too.
+  if (!isTiered) tier.clearLostRange(must(segments[plan.count - 1]).baseOffset);
   // Defer writing the leader epoch file, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
   removeSnapshots(state, (offset) => offset < first);

@@ -1,3 +1,4 @@
+import { must } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { appendBatch, noBatches } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
@@ -442,6 +443,24 @@ test('a crash after DeleteRecords has passed a lost segment keeps the records af
   const { logStartOffset, logEndOffset, tier } = await fixture.kill();
   expect([logStartOffset, logEndOffset, tier.lostRange]).toEqual([6, 7, undefined]);
 });
+
+test.each([true, false])(
+  'a crash keeps the records after a deleted gap above the recovery point (checkpointed deletion: %s)',
+  async (isCheckpointed) => {
+    const fixture = await LogFixture.open({ config: { ...config, remoteStorageEnable: false } });
+    const original = fixture.log();
+    for (let offset = 0; offset < 5; offset++) await fixture.put(original, ['x']);
+    await fixture.world.run(original.flush());
+    fixture.world.disk.remove(must(original.segments()[2]).path);
+    const log = await fixture.kill();
+    expect([log.recoveryPoint, log.tier.lostRange]).toEqual([0, { from: 2, to: 3 }]);
+    log.incrementLogStartOffset(log.updateHighWatermark(3), 'DeleteRecords');
+    await (isCheckpointed ? fixture.world.run(fixture.store.checkpoint()) : fixture.world.advance(1));
+    const { logStartOffset, logEndOffset, tier } = await fixture.kill();
+    const expected = isCheckpointed ? [3, 5, undefined] : [0, 5, { from: 2, to: 3 }];
+    expect([logStartOffset, logEndOffset, tier.lostRange]).toEqual(expected);
+  },
+);
 
 test('the next roll creates a start marker that a full disk has prevented', async () => {
   const fixture = await LogFixture.open({ config: { ...config, remoteStorageEnable: false } });

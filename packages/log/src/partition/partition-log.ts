@@ -352,7 +352,7 @@ export class PartitionLog {
     const state = this.#state;
     if (offset > state.offsets.highWatermark) return false;
     // Followers keep their copy of lost records until the loss is forgotten. A tiered log is rebuilt instead.
-    if (!state.config.remoteStorageEnable) state.tier.clearLostRange(offset);
+    if (!state.config.remoteStorageEnable) state.tier.acceptLosses(offset);
     if (offset <= state.offsets.start) return false;
     advanceStart(state, offset);
     state.context.logger.debug({ log: state.name, logStartOffset: offset, reason }, 'incremented the log start offset');

@@ -41,6 +41,8 @@ export class TierState {
   #unexplained: LostRange | undefined;
   /** One range for each marker file. */
   #lostRanges: LostRange[] = [];
+  /** Losses below the log start offset. Their marker files stay, or recovery would take the gap for a torn write. */
+  #acceptedRanges: LostRange[] = [];
   #gap: LostRange | undefined;
   #hasLostEnd = false;
   #isLoading = false;
@@ -200,13 +202,28 @@ export class TierState {
     this.#hasLed = true;
   }
 
-  /** Forgets the losses below the offset. */
-  clearLostRange(below: number = Infinity): void {
+  /** The offsets of all missing segment files, including those whose loss is accepted. */
+  get missingSegments(): readonly LostRange[] {
+    return [...this.#lostRanges, ...this.#acceptedRanges];
+  }
+
+  /** Stops reporting the losses below the new log start offset. */
+  acceptLosses(below: number): void {
     for (const lost of this.#lostRanges.filter(({ from }) => from < below)) {
       this.#lostRanges = this.#lostRanges.filter((other) => other !== lost);
-      if (below < lost.to) this.onSegmentLost({ from: below, to: lost.to });
-      this.#removeFile(lostSegmentMarkerName(lost));
+      if (lost.to <= below) this.#acceptedRanges.push(lost);
+      else {
+        this.onSegmentLost({ from: below, to: lost.to });
+        this.#removeFile(lostSegmentMarkerName(lost));
+      }
     }
+  }
+
+  /** Forgets the losses below the offset. The segments before them must have been deleted. */
+  clearLostRange(below: number = Infinity): void {
+    this.acceptLosses(below);
+    for (const lost of this.#acceptedRanges) if (lost.to <= below) this.#removeFile(lostSegmentMarkerName(lost));
+    this.#acceptedRanges = this.#acceptedRanges.filter(({ to }) => to > below);
   }
 
   setGap(gap: LostRange | undefined): void {
@@ -240,7 +257,7 @@ export class TierState {
   }
 
   /** Reads the marker files from the names in the log's directory at startup. */
-  loadMarkers(names: readonly string[]): void {
+  loadMarkers(names: readonly string[], logStartOffset: number): void {
     assert(this.#remote === undefined, 'the remote marker must be loaded before the remote log is set');
     this.#isLoading = true;
     [this.#marker] = names.flatMap((name) => parseRemoteMarker(name) ?? []);
@@ -248,7 +265,11 @@ export class TierState {
     this.#markedStart = starts.pop();
     // A failed removal can leave two start markers.
     for (const offset of starts) this.#removeFile(startMarkerName(offset));
-    this.#lostRanges = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);
+    // Retention moves the start marker first, and removes the markers of expired losses last.
+    const deletedEnd = this.#marker === undefined ? Math.max(logStartOffset, (this.#markedStart ?? 0) - 1) : 0;
+    const missing = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);
+    this.#lostRanges = missing.filter(({ to }) => to > deletedEnd);
+    this.#acceptedRanges = missing.filter(({ to }) => to <= deletedEnd);
     this.#hasLostEnd = names.includes(lostEndMarkerName);
   }
 
