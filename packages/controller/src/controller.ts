@@ -20,6 +20,7 @@ import {
   toError,
   type Logger,
   type Metrics,
+  type Millis,
   type Stepped,
   type Steps,
   type World,
@@ -439,10 +440,10 @@ export class Controller {
     this.#periodic.submit({ kind: 'deactivated' });
   }
 
-  #perform(work: PeriodicWork): void {
+  #perform(work: PeriodicWork, dueAt = this.#options.world.clock.monotonic()): void {
     if (!this.isActive) return;
-    if (this.#writes.isBusy) return this.#defer(work);
-    if (work === 'fenceStaleBrokers') return this.#fenceStaleBrokers();
+    if (this.#writes.isBusy) return this.#defer(work, dueAt);
+    if (work === 'fenceStaleBrokers') return this.#fenceStaleBrokers(dueAt);
     const { records, unfinished, notice } = decidePeriodic(work, this.#context());
     runSteps(this.#append(records, true));
     if (notice !== undefined) this.#options.logger.warn({}, notice);
@@ -450,10 +451,9 @@ export class Controller {
     else if (work === 'healBrokers') this.#resignIf(isOwnBrokerUnhealed, 'its own node keeps delaying another broker');
   }
 
-  #defer(work: PeriodicWork): void {
-    if (work === 'fenceStaleBrokers') this.#periodic.submit({ kind: 'fencingDeferred' });
+  #defer(work: PeriodicWork, dueAt: Millis): void {
     this.#writes.defer(work, () => {
-      this.#guarded(() => this.#perform(work));
+      this.#guarded(() => this.#perform(work, dueAt));
       this.#periodic.submit({ kind: 'sessionsChanged' });
     });
   }
@@ -473,10 +473,15 @@ export class Controller {
     return true;
   }
 
-  #fenceStaleBrokers(): void {
+  /**
+   * Fences the brokers whose session had expired at `now`, when the task was due. The process may have stalled since
+   * then, and only the next tick extends the other sessions.
+   */
+  #fenceStaleBrokers(now: Millis): void {
+    const isCutOff = (context: DecisionContext, nodeId: number) => isControllerCutOff({ ...context, now }, nodeId);
     const suspicion = 'it receives no heartbeats from several brokers, so its own network may be faulty';
-    while (this.isActive && !this.#resignIf(isControllerCutOff, suspicion)) {
-      const stale = decideFenceStaleBroker(this.#context());
+    while (this.isActive && !this.#resignIf(isCutOff, suspicion)) {
+      const stale = decideFenceStaleBroker({ ...this.#context(), now });
       if (stale === undefined) return;
       const { brokerId, reason, records, unfinished } = stale;
       runSteps(this.#append(records, true));

@@ -1,17 +1,22 @@
 import { setImmediate } from 'node:timers/promises';
 import { testSettings } from '@tidelog/config/testing';
+import { Scheduler } from '@tidelog/core';
 import type { RequestContext } from '@tidelog/net';
-import { CreateTopics, ErrorCode } from '@tidelog/protocol';
+import { BrokerHeartbeat, CreateTopics, ErrorCode, UnregisterBroker } from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';
 import { expect, test } from 'vitest';
+import { brokerReconnectGraceMs } from './core/broker-sessions.ts';
+import { noFaults } from './testing/core-harness.ts';
 import { ShellHarness } from './testing/shell-harness.ts';
 
-/** Starts an active controller that needs 1 ms to authorize a topic. */
-async function slowController() {
+const sessionMs = testSettings().current['broker.session.timeout.ms'];
+
+/** Starts an active controller that needs `topicMs` to authorize a topic. */
+async function slowController(topicMs = 1) {
   const harness: ShellHarness = new ShellHarness({}, [], {
     ...allowAll,
     authorize: (_context, _operation, { type }) => {
-      if (type === 'TOPIC') harness.world.spend(1);
+      if (type === 'TOPIC') harness.world.spend(topicMs);
       return true;
     },
   });
@@ -25,15 +30,18 @@ async function slowController() {
     return [...new Set(response.topics.map(({ errorCode }) => errorCode))];
   };
   /** Runs event loop iterations, and commits after each, until the promise settles. */
-  const finish = async <T>(promise: Promise<T>): Promise<T> => {
+  const finish = async <T>(promise: Promise<T>, onIteration?: () => void): Promise<T> => {
     const waiting = Symbol('waiting');
     while ((await Promise.race([promise, setImmediate(waiting)])) === waiting) {
       harness.world.pass(0);
       harness.quorum.commit();
+      onIteration?.();
     }
     return await promise;
   };
-  return { harness, brokerEpoch, create, finish, topicCount: () => harness.controller.image.topics.byId.size };
+  const isFenced = (brokerId: number) => harness.controller.image.cluster.broker(brokerId)?.fenced;
+  const topicCount = () => harness.controller.image.topics.byId.size;
+  return { harness, brokerEpoch, create, finish, isFenced, topicCount };
 }
 
 test('a large request yields to the event loop and is appended atomically', async () => {
@@ -60,7 +68,7 @@ test('a write waits for the stepped write in progress and sees its records', asy
 
 test('a heartbeat overtakes waiting stepped writes and is processed before its broker is fenced', async () => {
   const { harness, brokerEpoch, create, finish, topicCount } = await slowController();
-  harness.world.pass(testSettings().current['broker.session.timeout.ms'] - 50);
+  harness.world.pass(sessionMs - 50);
   const created = Promise.all([create('a'), create('b')]);
   expect(await finish(harness.heartbeat(1, brokerEpoch))).toMatchObject({ isFenced: false });
   expect(topicCount()).toBe(100);
@@ -70,7 +78,7 @@ test('a heartbeat overtakes waiting stepped writes and is processed before its b
 
 test('a session that expires during a stepped write is fenced right after it', async () => {
   const { harness, create, finish } = await slowController();
-  harness.world.pass(testSettings().current['broker.session.timeout.ms'] - 50);
+  harness.world.pass(sessionMs - 50);
   const codes = await finish(Promise.all([create('a'), create('b')]));
   expect(codes).toEqual([[ErrorCode.NONE], [ErrorCode.INVALID_REPLICATION_FACTOR]]);
 });
@@ -99,4 +107,63 @@ test('a waiting write is dropped when its connection closes', async () => {
   for (const callback of onClose) callback();
   await finish(create('c'));
   expect(topicCount()).toBe(200);
+});
+
+test('long writes do not extend the session of a dead broker', async () => {
+  const { harness, create, finish, isFenced } = await slowController(10);
+  const { node } = harness.quorum;
+  const append = node.append.bind(node);
+  // The last step of a large write spends the scheduler's budget.
+  node.append = (values, options) => {
+    while (!Scheduler.of(harness.world).mustYield) harness.world.spend(1);
+    return append(values, options);
+  };
+  harness.world.pass(sessionMs - 50);
+  await finish(Promise.all([create('a'), create('b')]));
+  expect(isFenced(1)).toBe(true);
+});
+
+test('a stall while fencing waits for a write does not expire the other sessions', async () => {
+  const { harness, create, finish, isFenced } = await slowController();
+  harness.world.pass(sessionMs - 50);
+  await harness.bringUp(2);
+  const { node } = harness.quorum;
+  const append = node.append.bind(node);
+  node.append = (values, options) => {
+    node.append = append;
+    harness.world.spend(2 * sessionMs);
+    return append(values, options);
+  };
+  await finish(Promise.all([create('a'), create('b')]));
+  expect([isFenced(1), isFenced(2)]).toEqual([true, false]);
+});
+
+test('a heartbeat that waited does not hide that its connection has closed', async () => {
+  const { harness, brokerEpoch, create, finish, isFenced } = await slowController();
+  const created = create('a');
+  const state = { wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null };
+  const request = { brokerId: 1, brokerEpoch, currentMetadataOffset: brokerEpoch, progress: noFaults(), ...state };
+  const heartbeat = harness.send(BrokerHeartbeat, request, { closed: true, onDisconnect: (callback) => callback() });
+  harness.disconnect(1);
+  await finish(Promise.all([created, heartbeat]));
+  harness.world.pass(brokerReconnectGraceMs);
+  harness.quorum.commit();
+  expect(isFenced(1)).toBe(true);
+});
+
+test('a busy event loop does not make a heartbeat time out while it waits for a write', async () => {
+  const { harness, brokerEpoch, create, finish } = await slowController(5);
+  const { world } = harness;
+  const sentAt = world.clock.monotonic();
+  const created = create('a');
+  await finish(harness.heartbeat(1, brokerEpoch), () => world.spend(100));
+  expect(world.clock.monotonic() - sentAt).toBeLessThan(sessionMs / 2);
+  expect(await finish(created)).toEqual([ErrorCode.NONE]);
+});
+
+test('a short client write does not overtake an earlier write of its connection', async () => {
+  const { harness, create, finish } = await slowController();
+  const created = Promise.all([create('a'), create('b')]);
+  await finish(harness.send(UnregisterBroker, { brokerId: 1 }));
+  expect(await finish(created)).toEqual([[ErrorCode.NONE], [ErrorCode.NONE]]);
 });

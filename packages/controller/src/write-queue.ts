@@ -5,9 +5,17 @@
  * When a stepped write ends, all waiting short writes run first, then the periodic tasks, then the next stepped write.
  * A heartbeat therefore waits for at most one stepped write, and is processed before its broker could be fenced.
  */
-import { Scheduler, type Stepped, type World } from '@tidelog/core';
+import { Scheduler, type Clock, type Millis, type Stepped, type World } from '@tidelog/core';
+
+/**
+ * On a busy event loop, the scheduler's budget could stretch a write until heartbeats time out. A write that has run
+ * for `overdueMs` therefore takes steps of `overdueStepMs` while short writes wait.
+ */
+const overdueMs: Millis = 1000;
+const overdueStepMs: Millis = 50;
 
 export class WriteQueue {
+  readonly #clock: Clock;
   readonly #scheduler: Scheduler;
   readonly #short: (() => void)[] = [];
   readonly #periodic = new Map<string, () => void>();
@@ -16,6 +24,7 @@ export class WriteQueue {
   #isBusy = false;
 
   constructor(world: Pick<World, 'clock' | 'timers'>) {
+    this.#clock = world.clock;
     this.#scheduler = Scheduler.of(world);
   }
 
@@ -50,8 +59,17 @@ export class WriteQueue {
 
   *#exclusively<Result>(steps: Stepped<Result>): Stepped<Result> {
     this.#isBusy = true;
+    const overdueAt = this.#clock.monotonic() + overdueMs;
     try {
-      return yield* steps;
+      for (;;) {
+        const now = this.#clock.monotonic();
+        const until = now >= overdueAt && this.#short.length > 0 ? now + overdueStepMs : now;
+        do {
+          const step = steps.next();
+          if (step.done === true) return step.value;
+        } while (this.#clock.monotonic() < until);
+        yield;
+      }
     } finally {
       this.#isBusy = this.#short.length + this.#periodic.size + this.#stepped.size > 0;
       if (this.#isBusy) void this.#runWaiting();

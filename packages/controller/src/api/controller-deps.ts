@@ -79,14 +79,30 @@ export interface ClusterRequest {
 /**
  * Runs a write operation if the client is authorized for `operation` on the cluster. Authorization is checked as part
  * of the write, because only the active controller is certain to have loaded all ACLs. A standby controller returns
- * NOT_CONTROLLER to every client.
+ * NOT_CONTROLLER to every client. Only the requests of brokers, which need CLUSTER_ACTION, overtake waiting writes.
  */
 export function writeFor<Response>(
   request: Omit<ClusterRequest, 'count'>,
   decide: (state: DecisionContext) => Decision<Response>,
   reject: Reject<Response>,
 ): Response | Promise<Response> {
-  return request.deps.controller.write((state) => denial(request, reject) ?? decide(state), reject);
+  const authorized = (state: DecisionContext): Decision<Response> => denial(request, reject) ?? decide(state);
+  return request.operation === 'CLUSTER_ACTION'
+    ? request.deps.controller.write(authorized, reject)
+    : writeInOrder(request, authorized, reject);
+}
+
+/** Runs a client's write after all earlier client writes, so that the writes of one connection keep their order. */
+export function writeInOrder<Response>(
+  { deps, context }: Pick<ClusterRequest, 'deps' | 'context'>,
+  decide: (state: DecisionContext) => Decision<Response>,
+  reject: Reject<Response>,
+): Response | Promise<Response> {
+  function* inOneStep(state: DecisionContext): SteppedDecision<Response> {
+    yield;
+    return decide(state);
+  }
+  return deps.controller.writeInSteps(inOneStep, reject, context);
 }
 
 /** Like `writeFor`, for a client request that lists many items. */

@@ -20,7 +20,7 @@ import {
   type Expiry,
   type TokenChange,
 } from '../core/decisions/delegation-tokens.ts';
-import { pipelined, type ControllerDeps } from './controller-deps.ts';
+import { pipelined, writeInOrder, type ControllerDeps } from './controller-deps.ts';
 
 type CreateResponse = ResponseInputOf<typeof CreateDelegationToken>;
 
@@ -28,7 +28,7 @@ export const createDelegationToken = handler(
   CreateDelegationToken,
   [1, 3],
   (deps: ControllerDeps, request, context) => {
-    const { controller, authorizer, tokenSecret } = deps;
+    const { authorizer, tokenSecret } = deps;
     const { ownerPrincipalType, ownerPrincipalName } = request;
     const requester = context.principal;
     const owner = ownerPrincipalName
@@ -37,7 +37,7 @@ export const createDelegationToken = handler(
     const responseFor = (token: DelegationTokenImage | ErrorCode): CreateResponse =>
       createResponse(deps, { owner, requester }, token);
     if (!mayHandleTokens(context)) return responseFor(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
-    return controller.write((state): Decision<CreateResponse> => {
+    const decide = (state: DecisionContext): Decision<CreateResponse> => {
       if (owner !== requester && !authorizer.authorize(context, 'CREATE_TOKENS', { type: 'USER', name: owner })) {
         return { records: [], response: responseFor(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED) };
       }
@@ -46,7 +46,8 @@ export const createDelegationToken = handler(
       const onLimit = (reason: string): void => deps.onTokenLimit(requester, reason);
       const { records, response } = decideCreateDelegationToken(state, { owner, requester, request, onLimit });
       return { records, response: responseFor(response) };
-    }, responseFor);
+    };
+    return writeInOrder({ deps, context }, decide, responseFor);
   },
   pipelined,
 );
@@ -107,14 +108,16 @@ interface Change {
 }
 
 function change(
-  { deps: { controller, tokenSecret }, context, hmac, periodMs }: Change,
+  { deps, context, hmac, periodMs }: Change,
   decide: (state: DecisionContext, change: TokenChange) => Decision<Expiry>,
 ): Expiry | Promise<Expiry> {
+  const { tokenSecret } = deps;
   const reject = (errorCode: ErrorCode): Expiry => ({ errorCode, expiryTimestampMs: -1 });
   if (!mayHandleTokens(context)) return reject(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
   if (tokenSecret === undefined) return reject(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
-  return controller.write((state) => {
+  const decideForToken = (state: DecisionContext): Decision<Expiry> => {
     const token = tokenSecret.find(state.image.delegationTokens.values(), hmac);
     return decide(state, { token, principal: context.principal, periodMs });
-  }, reject);
+  };
+  return writeInOrder({ deps, context }, decideForToken, reject);
 }

@@ -50,8 +50,8 @@ export const brokerHeartbeat = handler(
     writeFor(
       { deps, context, operation: 'CLUSTER_ACTION' },
       (state) => {
-        watchConnection(deps.controller, request.brokerId, context);
         const { became, ...decision } = decideBrokerHeartbeat(state, request, context.connectionId);
+        watchConnection(deps.controller, request.brokerId, context);
         if (became !== undefined) {
           deps.logger.info(
             { brokerId: request.brokerId, state: became, records: decision.records.length },
@@ -83,7 +83,8 @@ const watched = new WeakMap<DecisionMaker, Map<number, number>>();
 
 /**
  * Notifies the controller when this request's connection closes, which reveals a killed broker process long before its
- * session expires. It is cheap to call for every request.
+ * session expires. It is cheap to call for every request. Call it after the session is renewed, because the connection
+ * may have closed while the request waited.
  */
 function watchConnection(controller: DecisionMaker, brokerId: number, context: RequestContext): void {
   const { connectionId } = context;

@@ -18,8 +18,6 @@ export type PeriodicInput =
   | { readonly kind: 'progressReported' }
   /** The last round of `work` stopped at its limit and must be continued. */
   | { readonly kind: 'unfinished'; readonly work: PeriodicWork }
-  /** Fencing waits for a stepped write, so session deadlines are ignored until the next `sessionsChanged`. */
-  | { readonly kind: 'fencingDeferred' }
   | { readonly kind: 'ticked' };
 
 export type PeriodicWork =
@@ -40,7 +38,8 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   readonly #settings: Settings;
   readonly #sessions: BrokerSessions;
   #active = false;
-  #isFencingDeferred = false;
+  /** A session stays expired while fencing waits for a stepped write. That must not look like a late timer. */
+  #fenceNotBefore: Millis = -Infinity;
   #balanceAt: Millis = Infinity;
   #missingLeadersAt: Millis = Infinity;
   #healAt: Millis = Infinity;
@@ -72,9 +71,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
         if (input.work === 'healBrokers') this.#healAt = now + partPauseMs;
         else this.#balanceAt = now + partPauseMs;
         return;
-      case 'fencingDeferred':
       case 'sessionsChanged':
-        this.#isFencingDeferred = input.kind === 'fencingDeferred';
         return;
       case 'ticked':
         this.#tick(now, out);
@@ -84,7 +81,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   nextDeadline(): Millis {
     if (!this.#active) return Infinity;
     return Math.min(
-      this.#isFencingDeferred ? Infinity : this.#sessions.nextExpiry(),
+      Math.max(this.#sessions.nextExpiry(), this.#fenceNotBefore),
       this.#balanceAt,
       this.#missingLeadersAt,
       this.#healAt,
@@ -95,7 +92,10 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
 
   #tick(now: Millis, out: PeriodicWork[]): void {
     if (now - this.nextDeadline() > lateMs) this.#sessions.postpone(now);
-    if (this.#sessions.nextExpiry() <= now) out.push('fenceStaleBrokers');
+    if (this.#sessions.nextExpiry() <= now) {
+      this.#fenceNotBefore = now + partPauseMs;
+      out.push('fenceStaleBrokers');
+    }
     if (this.#balanceAt <= now) {
       this.#balanceAt = this.#nextBalance(now);
       out.push('balancePreferredLeaders');
