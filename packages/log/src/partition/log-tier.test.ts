@@ -447,9 +447,13 @@ test('a crash after DeleteRecords has passed a lost segment keeps the records af
 test.each([true, false])(
   'a crash keeps the records after a deleted gap above the recovery point (checkpointed deletion: %s)',
   async (isCheckpointed) => {
-    const fixture = await LogFixture.open({ config: { ...config, remoteStorageEnable: false } });
+    // Startup does not checkpoint a log whose data is far smaller than a segment.
+    const fixture = await LogFixture.open({ config: { segmentMs: 10 } });
     const original = fixture.log();
-    for (let offset = 0; offset < 5; offset++) await fixture.put(original, ['x']);
+    for (let offset = 0; offset < 5; offset++) {
+      await fixture.put(original, ['x']);
+      await fixture.world.advance(20);
+    }
     await fixture.world.run(original.flush());
     fixture.world.disk.remove(must(original.segments()[2]).path);
     const log = await fixture.kill();

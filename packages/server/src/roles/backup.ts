@@ -139,11 +139,14 @@ function backupViewOf(controller: Controller): BackupController {
     get image() {
       return controller.image;
     },
+    // The write can wait in a queue, so the epoch is checked when it runs.
     commit: async (epoch, decide) =>
-      controller.activeEpoch === epoch &&
-      (await controller.write(
-        ({ image }) => ({ records: decide(image), response: true }),
+      await controller.write(
+        ({ image }) =>
+          controller.activeEpoch === epoch
+            ? { records: decide(image), response: true }
+            : { records: [], response: false },
         () => false,
-      )),
+      ),
   };
 }
