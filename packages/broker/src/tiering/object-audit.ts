@@ -9,11 +9,11 @@ import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
 import {
   entriesWithLostTails,
   listAll,
-  objectFault,
   objectSizeOf,
   parseKey,
   partitionId,
   readCheckpoint,
+  readFault,
   readProducerSnapshot,
   readSegment,
   writeSegment,
@@ -255,9 +255,4 @@ export class ObjectAudit {
     );
     return 1;
   }
-}
-
-/** An object that the store denies, such as an archived one, must not keep the audit from the other objects. */
-function readFault(error: unknown): BucketError {
-  return error instanceof BucketError && error.kind === 'denied' ? error : objectFault(error);
 }

@@ -6,19 +6,28 @@ export async function putWithCopy(bucket: Bucket, key: string, body: Chunks): Pr
   await Promise.all([bucket.put(key, body), bucket.put(copyKey(key), body)]);
 }
 
-/** Decodes whichever of an object and its copy is intact. If neither is, rejects with the error of the object. */
+/**
+ * Decodes whichever of an object and its copy is readable. If neither is, rejects with the error of the object. A
+ * denial of the copy takes precedence over a lost object, because the content may still exist.
+ */
 export async function readEitherCopy<T>(
   bucket: Bucket,
   key: string,
   decode: (bytes: Buffer) => T,
   { prefersCopy = false } = {},
 ): Promise<T> {
-  const read = (one: string): Promise<T | BucketError> => bucket.get(one).then(decode).catch(objectFault);
+  const read = (one: string): Promise<T | BucketError> => bucket.get(one).then(decode).catch(readFault);
   const first = await read(prefersCopy ? copyKey(key) : key);
   if (!(first instanceof BucketError)) return first;
   const second = await read(prefersCopy ? key : copyKey(key));
-  if (second instanceof BucketError) throw prefersCopy ? second : first;
-  return second;
+  if (!(second instanceof BucketError)) return second;
+  const [original, copy] = prefersCopy ? [second, first] : [first, second];
+  throw original.isObjectFault && !copy.isObjectFault ? copy : original;
+}
+
+/** Like `objectFault`, but also returns a denial. A store can deny a single object, such as an archived one. */
+export function readFault(error: unknown): BucketError {
+  return error instanceof BucketError && error.kind === 'denied' ? error : objectFault(error);
 }
 
 /** Returns the error if it concerns only one object, and throws it otherwise. */

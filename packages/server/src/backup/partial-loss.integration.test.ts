@@ -457,3 +457,18 @@ test('the backup does not splice two logs after a leader has started without an 
   await using restored = await BackedUpCluster.restore(bucket);
   expect(await restored.consume('orders')).toEqual(numbers(0, 16));
 });
+
+test.each([
+  { name: 'the copies', isArchived: (key: string) => key.endsWith('.copy') },
+  { name: 'the originals', isArchived: (key: string) => /^(checkpoints|metadata)\/(?!.*\.copy$)/.test(key) },
+])('a restore succeeds if $name of the objects that are stored twice are archived', async ({ isArchived }) => {
+  await using cluster = await clusterWith(keptOnDisk);
+  const { bucket } = cluster;
+  cluster.kill();
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && isArchived(key)) throw new BucketError('denied', key, 'InvalidObjectState');
+  };
+  expect(await verifyBackup(bucket)).toMatchObject({ damage: [], skipped: [] });
+  await using restored = await BackedUpCluster.restore(bucket);
+  expect(await restored.consume('orders')).toEqual(numbers(0, 14));
+});
