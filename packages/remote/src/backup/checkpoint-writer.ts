@@ -187,8 +187,8 @@ export class CheckpointWriter {
     }
   }
 
-  /** Gives the partitions of each restored topic the entries of their origin. */
-  async #adoptOrigins(term: Term, { remoteTopics }: MetadataImage): Promise<void> {
+  /** Gives the partitions of each restored topic the entries of their origin. Returns the topic IDs that failed. */
+  async #adoptOrigins(term: Term, { remoteTopics }: MetadataImage): Promise<Set<string>> {
     const { bucket, onBucketError } = this.#context;
     const pending = [...remoteTopics.values()].filter(({ topicId, originKey, endOffsets }) => {
       return (
@@ -197,16 +197,22 @@ export class CheckpointWriter {
         !term.entries.has(partitionId({ topicId, partition: 0 }))
       );
     });
+    const unreadable = new Set<string>();
     for (const { topicId, originKey, originTopicId } of pending) {
       const origin = await readCheckpoint(bucket, originKey, this.#scheduler).catch(objectFault);
-      if (origin instanceof BucketError) onBucketError('checkpoint', origin);
-      for (const entry of origin instanceof BucketError ? [] : origin.partitions.values()) {
+      if (origin instanceof BucketError) {
+        onBucketError('checkpoint', origin);
+        unreadable.add(topicId);
+        continue;
+      }
+      for (const entry of origin.partitions.values()) {
         if (entry.topicId !== originTopicId) continue;
         const adopted = { ...entry, topicId };
         term.entries.set(partitionId(adopted), adopted);
         term.needsRoot = true;
       }
     }
+    return unreadable;
   }
 
   /** Starts the round on each broker that has joined, with the entries of the partitions that it leads. */
@@ -242,12 +248,13 @@ export class CheckpointWriter {
       reports.flatMap(({ entries }) => entries),
       this.#scheduler,
     );
-    await this.#adoptOrigins(term, image);
+    const unreadableOrigins = await this.#adoptOrigins(term, image);
     const result = {
       image,
       startImage: cut.startImage,
       previous: term.entries,
       needsRoot: term.needsRoot,
+      unreadableOrigins,
       unreportedTopics: new Map(
         reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
       ),

@@ -24,6 +24,8 @@ export interface RoundResult {
   readonly reported: ReadonlyMap<string, CheckpointEntry>;
   /** True if `previous` may have entries that no stored checkpoint has. Only their origins can then replace them. */
   readonly needsRoot: boolean;
+  /** The IDs of the restored topics that `previous` lacks because their origin is unreadable. */
+  readonly unreadableOrigins: ReadonlySet<string>;
   /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
   readonly wasHeld: boolean;
   readonly committingProducerIds: ReadonlySet<number>;
@@ -108,11 +110,8 @@ export class CheckpointDraft {
 
   /** Returns true for a restored topic whose origin is unreadable. Its leaders must not start with fewer records. */
   #lacksOrigin(entries: readonly CheckpointEntry[], known: RemoteTopicImage | undefined): boolean {
-    if (known === undefined || known.originKey === '') return false;
-    return entries.some(
-      (entry) =>
-        !this.#round.previous.has(partitionId(entry)) && entry.endOffset < (known.endOffsets[entry.partition] ?? 0),
-    );
+    if (known === undefined || !this.#round.unreadableOrigins.has(known.topicId)) return false;
+    return entries.some(({ partition, endOffset }) => endOffset < (known.endOffsets[partition] ?? 0));
   }
 
   #entriesOf({ id: topicId, partitions }: TopicImage): CheckpointEntry[] {
