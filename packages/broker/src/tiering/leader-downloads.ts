@@ -247,8 +247,14 @@ export class LeaderDownloads {
     }
     const committedEnd = backup?.endOffsets[log.partition] ?? 0;
     const entry = await entryOf(log, image, (key) => this.#load(key));
+    if (isCanceled()) return undefined;
     // The controller commits an end offset before it writes the checkpoint. If that fails, the next round corrects it.
     if (entry.endOffset < committedEnd && expectsCheckpoints(storage)) return undefined;
+    // The origin can outlast the restore. The coordinators decide the transactions that have begun since then.
+    if (download.plan.isRestore && entry.lastEpoch > (backup?.originEpoch ?? Infinity)) {
+      download.plan = { ...download.plan, isRestore: false };
+      if (download.plan.hasLostEnd) log.tier.setLostEnd({ isLost: true });
+    }
     if (download.plan.kind === 'rebuild' && entry.endOffset < log.nextOffset) {
       const expectsTails = expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic });
       // The upload stops at a corrupt batch.
@@ -268,11 +274,11 @@ export class LeaderDownloads {
     for (const [download, { transactions }] of found) {
       const { plan, replica } = download;
       download.outcomes = transactions.map((one) => ({ ...one, isCommit: one.isCommitting }));
-      if (plan.hasLostEnd && !plan.isRestore && replica.topic !== transactionTopic)
-        lost.set(
-          download,
-          transactions.map((one) => ({ ...one, producerEpoch: -1 })),
-        );
+      // After the first leader epoch of a restore, an ongoing transaction may have lost records here too.
+      const originEpoch = this.#deps.replicas.image.remoteTopics.get(replica.topicId)?.originEpoch ?? 0;
+      const isFirstLeader = plan.isRestore && download.leaderEpoch <= originEpoch + 1;
+      if (plan.hasLostEnd && !isFirstLeader && replica.topic !== transactionTopic)
+        lost.set(download, plan.isRestore ? [] : transactions.map((one) => ({ ...one, producerEpoch: -1 })));
     }
     const open = [...lost.values()].flat();
     const resolution = resolveTransactions(this.#deps, {
@@ -283,6 +289,7 @@ export class LeaderDownloads {
     for (const [download, transactions] of lost) {
       try {
         const { activeProducerIds, decisions } = await resolution;
+        if (download.plan.isRestore) continue;
         download.outcomes = transactions.map((one) => {
           const isCommit = one.isCommitting || decisions.get(one);
           if (isCommit !== undefined || !activeProducerIds.has(one.producerId)) return { ...one, isCommit };

@@ -3,6 +3,27 @@ import { CheckpointDraft, MemoryBucket, readHistory, verifyBackup } from '@tidel
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
+/** Denies the uploads whose keys have the prefix. The result waits until a whole round has failed. */
+function denyUploads(bucket: MemoryBucket, prefix: string): () => Promise<void> {
+  let denied = 0;
+  bucket.intercept = ({ operation, key }) => {
+    if (operation !== 'put' || !key.startsWith(prefix)) return;
+    denied++;
+    throw new BucketError('denied', key, 'no access');
+  };
+  // Each round sends its denied request twice.
+  return () => eventually(() => denied).toBeGreaterThan(denied + 4);
+}
+
+/** Kills the node, and starts it without the records of one partition of `copy`, and with a working bucket. */
+async function restartWithoutLog(cluster: BackedUpCluster, partition = 0): Promise<void> {
+  const { path } = must(cluster.node().broker?.broker.replicas.get('copy', partition)?.log?.segments()[0]);
+  cluster.kill();
+  cluster.disk(1).remove(path);
+  cluster.bucket.intercept = undefined;
+  await cluster.start();
+}
+
 test('a deleted topic comes back on all replicas, and outlasts the history that it came from', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.start(bucket, 2, { 'remote.gc.delay.ms': 50 });
@@ -143,21 +164,11 @@ test('a restored topic keeps its origin until a stored checkpoint has the topic'
   await cluster.kafka.admin.createTopics({ orders: {} });
   await cluster.produce('orders', numbers(0, 3));
   await cluster.backedUp();
-  let denied = 0;
-  bucket.intercept = ({ operation, key }) => {
-    if (operation !== 'put' || !key.startsWith('checkpoint')) return;
-    denied++;
-    throw new BucketError('denied', key, 'no access');
-  };
+  const roundFailed = denyUploads(bucket, 'checkpoint');
   expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
   expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
-  // Each round sends its denied request twice.
-  await eventually(() => denied).toBeGreaterThan(denied + 4);
-  const { path } = must(cluster.node().broker?.broker.replicas.get('copy', 0)?.log?.segments()[0]);
-  cluster.kill();
-  cluster.disk(1).remove(path);
-  bucket.intercept = undefined;
-  await cluster.start();
+  await roundFailed();
+  await restartWithoutLog(cluster);
   expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
 });
 
@@ -195,4 +206,54 @@ test('restoring a topic and promoting a cluster require ALTER on the cluster', a
   ]);
   await eventually(() => cluster.promote()).toContain('ALTER permission');
   expect(await cluster.restoreTopic('orders')).toContain('ALTER permission');
+});
+
+test('a partition that was added to a restored topic does not wait for an origin that lacks it', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.admin.createTopics({ orders: {} });
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.backedUp();
+  const roundFailed = denyUploads(cluster.bucket, 'checkpoint');
+  expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  await cluster.kafka.admin.createPartitions({ copy: 2 });
+  await cluster.produce('copy', ['lost'], 1);
+  await roundFailed();
+  await restartWithoutLog(cluster, 1);
+  await cluster.backedUp();
+  expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
+});
+
+test('a second download of a topic that still has its origin does not abort a committed transaction', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.admin.createTopics({ orders: {} });
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.backedUp();
+  const roundFailed = denyUploads(cluster.bucket, 'checkpoints/');
+  expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  await using producer = cluster.kafka.producer({ transactionalId: 'writer' });
+  await producer.transaction(async (transaction) => {
+    await transaction.send('copy', { value: '3' });
+    await roundFailed();
+    await denyUploads(cluster.bucket, 'checkpoint')();
+  });
+  await eventually(() => cluster.consume('copy')).toEqual(numbers(0, 4));
+  await restartWithoutLog(cluster);
+  expect(await cluster.consume('copy')).toEqual(numbers(0, 4));
+});
+
+test('a transaction cannot commit after a topic that still has its origin has lost its records', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.admin.createTopics({ orders: {} });
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.backedUp();
+  denyUploads(cluster.bucket, 'checkpoint');
+  expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  await using producer = cluster.kafka.producer({ transactionalId: 'writer' });
+  const committed = producer.transaction(async (transaction) => {
+    await transaction.send('copy', { value: 'lost' });
+    await restartWithoutLog(cluster);
+    await cluster.consume('copy');
+  });
+  await expect(committed).rejects.toThrow('was aborted');
+  expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
 });
