@@ -85,7 +85,10 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   // No file records which tombstones the previous process removed or skipped.
   state.maintenance.mayLackTombstonesBelow(end);
   finishEpochs(state);
-  for (const gap of findGaps(state.segments.all, localStart)) state.tier.onSegmentLost(gap);
+  for (const gap of findGaps(state.segments.all)) {
+    if (gap.to > localStart) state.tier.onSegmentLost(gap);
+    else if (orphans.size > 0) state.tier.onDeletedSegmentLost(gap);
+  }
   for (const lost of state.tier.lostSegments) onSegmentLost(state, lost);
   if (!isRecovered && end > 0) {
     await loadProducers(state, snapshots);
@@ -265,11 +268,11 @@ function removeOuterOrphans(state: LogState, names: ReadonlySet<string>, bases: 
  * Finds the segments that end before the next one begins. A log rolls at its end offset, and the cleaner keeps the
  * last batch of each segment that it writes, so compaction leaves gaps only inside a segment.
  */
-function* findGaps(segments: readonly Segment[], localStart: number): Generator<LostRange> {
+function* findGaps(segments: readonly Segment[]): Generator<LostRange> {
   for (const [index, { baseOffset: to, indexes }] of segments.entries()) {
     const from = segments[index - 1]?.indexes.nextOffset ?? to;
     // A follower must start a segment later if its relative offsets would otherwise overflow.
-    if (Math.max(from, localStart) < to && indexes.nextOffset - from <= 2 ** 31) yield { from, to };
+    if (from < to && indexes.nextOffset - from <= 2 ** 31) yield { from, to };
   }
 }
 

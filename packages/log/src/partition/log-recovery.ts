@@ -60,7 +60,7 @@ export class LogRecovery {
     state.epochs.truncateFromEnd(start);
     state.replaceProducers(await readProducers(state, start));
     for (const [index, segment] of state.segments.all.slice(first + 1).entries()) {
-      if (this.#afterLostFile.has(segment) || (index === 0 && start < this.#recoveryPoint)) this.#readSnapshot(segment);
+      if (this.#afterLostFile.has(segment) || (index === 0 && this.#isSynced(start))) this.#readSnapshot(segment);
     }
     // Those files stay, so that a recovery that is interrupted can be repeated.
     removeSnapshots(state, (offset) => offset > start && !this.#afterLoss.has(offset));
@@ -78,7 +78,7 @@ export class LogRecovery {
       const segment = must(state.segments.all[index]);
       const { baseOffset } = segment;
       const followsLoss = baseOffset > this.#end;
-      if (index > first && followsLoss && this.#end >= this.#recoveryPoint && !this.#afterLostFile.has(segment)) {
+      if (index > first && followsLoss && !this.#isSynced(this.#end) && !this.#afterLostFile.has(segment)) {
         // A power failure can lose the end of the previous segment.
         const problem = `offsets ${this.#end} to ${baseOffset} are missing`;
         return this.#truncateTornWrite(index - 1, { end: must(state.segments.all[index - 1]).writtenBytes, problem });
@@ -106,6 +106,11 @@ export class LogRecovery {
       // Startup must not fill the descriptor table with files that may never be read.
       segment.close();
     }
+  }
+
+  /** Uses the checkpointed recovery point, because recovery can start below it. */
+  #isSynced(offset: number): boolean {
+    return offset < this.state.offsets.recoveryPoint;
   }
 
   /** Notes the producer state at the start of a segment, if it has a readable, valid snapshot. */

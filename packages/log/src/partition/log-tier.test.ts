@@ -516,3 +516,47 @@ test('a power failure at any step of setting the segments aside is not a loss', 
     expect((await fixture.crash()).tier.lostRange, `step ${step}`).toBeUndefined();
   }
 });
+
+test('an interrupted recovery keeps the records after a segment that was lost below the log start', async () => {
+  for (let step = 0, hasFailed = true; hasFailed; step++) {
+    const { fixture, log } = await open({ config: { remoteStorageEnable: false } });
+    const { disk } = fixture.world;
+    log.incrementLogStartOffset(3, 'DeleteRecords');
+    await fixture.world.run(fixture.store.checkpoint());
+    // A slow sync also leaves the recovery point below the log start offset.
+    disk.remove('/data/recovery-point-offset-checkpoint');
+    disk.remove(must(log.segments()[2]).path);
+    let left = step;
+    disk.fault = (operation) => (operation === 'name' && left-- <= 0 ? 'EIO' : undefined);
+    await fixture.kill().catch(() => undefined);
+    hasFailed = left < 0;
+    disk.fault = undefined;
+    const { logStartOffset, logEndOffset, tier } = await fixture.kill();
+    expect([logStartOffset, logEndOffset, tier.lostRange], `step ${step}`).toEqual([3, 6, undefined]);
+  }
+});
+
+test('a recovery point at the log start offset proves the loss of its segment', async () => {
+  const fixture = await LogFixture.open({ config: { ...config, remoteStorageEnable: false, segmentBytes: 150 } });
+  const log = fixture.log();
+  for (let offset = 0; offset < 3; offset++) await fixture.put(log, ['x']);
+  await fixture.world.run(log.flush());
+  log.incrementLogStartOffset(log.updateHighWatermark(3), 'DeleteRecords');
+  await fixture.world.run(fixture.store.checkpoint());
+  for (let offset = 3; offset < 6; offset++) await fixture.put(log, ['x']);
+  await fixture.world.run(log.flush());
+  removeSegmentFiles(fixture, log, 2);
+  const { logEndOffset, tier } = await fixture.kill();
+  expect([logEndOffset, tier.lostRange]).toEqual([6, { from: 2, to: 4 }]);
+});
+
+test('an accepted loss is not reported again after tiering is enabled', async () => {
+  const { fixture, log: original } = await open({ config: { remoteStorageEnable: false } });
+  await fixture.world.run(fixture.store.checkpoint());
+  removeSegmentFiles(fixture, original, 2);
+  const log = await fixture.kill();
+  log.incrementLogStartOffset(log.updateHighWatermark(3), 'DeleteRecords');
+  log.reconfigure(Object.assign(fixture.config, { remoteStorageEnable: true }));
+  log.tier.setRemote({ ...remote, startOffset: 3 });
+  expect((await fixture.restart()).tier.lostRange).toBeUndefined();
+});

@@ -193,6 +193,11 @@ export class TierState {
     if (!this.#isLoading) this.#createFile(lostSegmentMarkerName(lost));
   }
 
+  /** Notes a loss that startup has found below the log start offset. It is recorded, but not reported. */
+  onDeletedSegmentLost(lost: LostRange): void {
+    this.#acceptedRanges.push(lost);
+  }
+
   /** The cleaner stays below this offset, because a rebuild needs the segment boundaries after a lost segment. */
   get rebuildsFrom(): number {
     return this.#log.config.remoteStorageEnable && !this.#hasLed ? (this.lostRange?.from ?? Infinity) : Infinity;
@@ -266,7 +271,7 @@ export class TierState {
     // A failed removal can leave two start markers.
     for (const offset of starts) this.#removeFile(startMarkerName(offset));
     // Retention moves the start marker first, and removes the markers of expired losses last.
-    const deletedEnd = this.#marker === undefined ? Math.max(logStartOffset, (this.#markedStart ?? 0) - 1) : 0;
+    const deletedEnd = Math.max(logStartOffset, this.#marker === undefined ? (this.#markedStart ?? 0) - 1 : 0);
     const missing = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);
     this.#lostRanges = missing.filter(({ to }) => to > deletedEnd);
     this.#acceptedRanges = missing.filter(({ to }) => to <= deletedEnd);
@@ -279,7 +284,7 @@ export class TierState {
    */
   onLoaded(): void {
     this.#isLoading = false;
-    for (const lost of this.#lostRanges) this.#createFile(lostSegmentMarkerName(lost));
+    for (const lost of this.missingSegments) this.#createFile(lostSegmentMarkerName(lost));
     const { start, localStart } = this.#log.offsets;
     this.#hasUnverifiedEpochs = start < localStart;
     assert(!this.#hasUnverifiedEpochs || this.#marker !== undefined, 'a log without a marker has remote-only records');
