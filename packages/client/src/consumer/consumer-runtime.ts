@@ -426,8 +426,9 @@ export class ConsumerRuntime {
   }
 
   #refreshed(): void {
-    if (this.#state !== 'running') return;
+    // A closing consumer still commits, so it must notice a recreated topic too.
     this.positions.renew(this.buffers.all);
+    if (this.#state !== 'running') return;
     if (isManuallyAssigned(this.options)) this.#assignManually();
     this.#membership?.onMetadataUpdated();
     this.#fetcher.kick();

@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Kafka, KafkaError, topic, type BatchOptions, type ConsumerOptions, type Transaction } from '../index.ts';
+import { json, Kafka, KafkaError, topic, type BatchOptions, type ConsumerOptions, type Transaction } from '../index.ts';
 import { eventually } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
@@ -425,5 +425,60 @@ test("a seek that an earlier loop has committed does not override the group's ne
   await consumer.commit();
   await drain({ partitions: [0] });
   await run();
+  expect(handled).toEqual(['b', 'c']);
+});
+
+test('a stopping worker does not commit its position in a deleted topic for the successor', async () => {
+  const { handled, send, worker, drain } = await recording('stopping');
+  await send('a');
+  const { kafka, consumer } = worker({ partitions: [0] });
+  await consumer.transform(kafka.producer({ transactionalId: 'stopping' }), async () => {
+    consumer.stop();
+    await shared.kafka.admin.deleteTopics(['stopping']);
+    await shared.kafka.admin.createTopics({ stopping: { partitions: 1 } });
+    await kafka.cluster.metadata.refresh(['stopping']);
+  });
+  await send('bc');
+  await drain();
+  expect(handled).toEqual(['b', 'c']);
+});
+
+test("a batch whose commit waits for its deleted topic is not committed for the topic's successor", async () => {
+  const { handled, send, worker, drain } = await recording('awaited');
+  await send('a');
+  const { kafka, consumer } = worker({ partitions: [0] });
+  const { cluster } = kafka;
+  const topicMetadata = cluster.topicMetadata.bind(cluster);
+  const abort = new AbortController();
+  const deleteInput = async (): Promise<void> => {
+    abort.abort();
+    await shared.kafka.admin.deleteTopics(['awaited']);
+    await cluster.metadata.refresh(['awaited']);
+    vi.spyOn(cluster, 'topicMetadata').mockImplementationOnce(async (name) => {
+      await shared.kafka.admin.createTopics({ awaited: { partitions: 1 } });
+      return await topicMetadata(name);
+    });
+  };
+  await consumer.transform(kafka.producer({ transactionalId: 'awaited' }), deleteInput, { signal: abort.signal });
+  await send('bc');
+  await drain();
+  expect(handled).toEqual(['b', 'c']);
+});
+
+test('a batch whose topic is recreated during onInvalid is not committed for the successor', async () => {
+  const { handled, send, worker, drain } = await recording('decoded');
+  await send('a');
+  const abort = new AbortController();
+  const recreateInput = async (): Promise<void> => {
+    await shared.kafka.admin.deleteTopics(['decoded']);
+    await shared.kafka.admin.createTopics({ decoded: { partitions: 1 } });
+    await kafka.cluster.metadata.refresh(['decoded']);
+    abort.abort();
+  };
+  const input = topic('decoded', { value: json() });
+  const { kafka, consumer } = worker({ topics: [input], partitions: [0], onInvalid: recreateInput });
+  await consumer.transform(kafka.producer({ transactionalId: 'decoded' }), () => undefined, { signal: abort.signal });
+  await send('bc');
+  await drain();
   expect(handled).toEqual(['b', 'c']);
 });

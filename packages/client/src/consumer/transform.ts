@@ -62,11 +62,11 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
   const { runtime, groupId, producer, handler, stores } = transform;
   const { lease, call } = delivery;
   const { buffer, end } = lease;
+  const { topicId } = buffer;
   const store = stores?.of(buffer);
   const messages = (await messagesOf(delivery, runtime.slice, reportTo(runtime.options.onInvalid, lease))) as M[];
   const batch = new ReceivedBatch(call, lease, messages);
   const { topic, partition } = batch;
-  const { topicId } = buffer;
   const commitAt = async (
     offset: number,
     transaction: Transaction,
@@ -80,6 +80,9 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
     }
     const position = { topic, partition, offset, leaderEpoch: buffer.positionEpoch, metadata };
     await transaction.commitOffsets(groupId, [position], runtime.groupMetadata);
+    // `commitOffsets` waits for a deleted topic, and then commits for its successor.
+    if (buffer.topicId !== topicId)
+      throw new KafkaError('STALE_MEMBER_EPOCH', `Topic ${topic} was recreated during the transaction`);
   };
   let mayHaveCommitted = false;
   let committed: PreparedChanges | undefined;
