@@ -334,6 +334,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const { producer, stores } = transform;
     let batch: Omit<FailedBatch, 'error'> | undefined;
     let isOpen = false;
+    const wasEnded = this.#runtime.isEnded;
     for (;;) {
       // When stopping, make one last attempt to end an open transaction instead of retrying indefinitely.
       const isLast = this.#runtime.isEnded || options.signal?.aborted === true;
@@ -361,6 +362,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         return;
       } catch (error) {
         if (error instanceof Interrupted) continue;
+        // Closing the client does not wait for a `transform` that is still starting.
+        const isClosing = !wasEnded && this.#runtime.isEnded && this.#runtime.failure === undefined;
+        if (isClosing && batch === undefined && error instanceof KafkaError && error.code === 'CLOSED') return;
         if (isLast || !canRetryTransaction(error)) throw error;
         if (batch !== undefined) this.#runtime.onTransformFailed({ ...batch, error });
         this.#cluster.logger.warn(

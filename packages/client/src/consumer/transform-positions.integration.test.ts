@@ -482,3 +482,37 @@ test('a batch whose topic is recreated during onInvalid is not committed for the
   await drain();
   expect(handled).toEqual(['b', 'c']);
 });
+
+test.for(['older', 'newer'])('a producer whose client has %s metadata commits for the consumed topic', async (age) => {
+  const name = `${age}-metadata`;
+  const { handled, send, worker, drain } = await recording(name);
+  const other = worker().kafka;
+  const recreate = async (): Promise<void> => {
+    await shared.kafka.admin.deleteTopics([name]);
+    await shared.kafka.admin.createTopics({ [name]: { partitions: 1 } });
+  };
+  if (age === 'older') await other.cluster.topicMetadata(name).then(recreate);
+  await send('a');
+  const { consumer } = worker({ partitions: [0], stopAtEnd: true });
+  const abort = new AbortController();
+  const handler = async (): Promise<void> => {
+    if (age === 'older') return;
+    // The consumer's client must not learn of the recreation from a fetch.
+    consumer.pause(name);
+    await setTimeout(100);
+    await recreate();
+    abort.abort();
+  };
+  await consumer.transform(other.producer({ transactionalId: name }), handler, { signal: abort.signal });
+  await send('bc');
+  await drain();
+  expect(handled).toEqual(['b', 'c']);
+});
+
+test('transform resolves if the client is closed while it starts', async () => {
+  const { worker } = await recording('starting');
+  const { kafka, run } = worker();
+  const running = run();
+  await kafka.close();
+  await expect(running).resolves.toBeUndefined();
+});

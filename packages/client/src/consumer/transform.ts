@@ -78,11 +78,8 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
       const text = `Partition ${buffer.name} was reassigned or its topic was recreated during the transaction`;
       throw new KafkaError('STALE_MEMBER_EPOCH', text);
     }
-    const position = { topic, partition, offset, leaderEpoch: buffer.positionEpoch, metadata };
+    const position = { topic, topicId, partition, offset, leaderEpoch: buffer.positionEpoch, metadata };
     await transaction.commitOffsets(groupId, [position], runtime.groupMetadata);
-    // `commitOffsets` waits for a deleted topic, and then commits for its successor.
-    if (buffer.topicId !== topicId)
-      throw new KafkaError('STALE_MEMBER_EPOCH', `Topic ${topic} was recreated during the transaction`);
   };
   let mayHaveCommitted = false;
   let committed: PreparedChanges | undefined;

@@ -34,6 +34,8 @@ export interface OffsetToCommit {
   readonly leaderEpoch?: number | undefined;
   /** An application-defined string that is stored with the offset. */
   readonly metadata?: string | undefined;
+  /** @internal The ID of the topic that was consumed. A transaction does not commit the offset for another topic. */
+  readonly topicId?: string | undefined;
 }
 
 /** Identifies the group member that commits offsets, so that the coordinator can fence a stale member (KIP-447). */
@@ -207,9 +209,7 @@ export class TransactionManager {
     const topics = await Promise.all(
       Array.from(byTopic, async ([name, of]) => ({
         name,
-        // Fetch the topic's metadata if necessary. It may not be cached, because this producer may never have written
-        // to the topic.
-        topicId: (await this.#cluster.topicMetadata(name)).topicId,
+        topicId: await this.#topicIdOf(name, of),
         partitions: of.map(
           ({ partition: partitionIndex, offset: committedOffset, leaderEpoch = -1, metadata = '' }) => {
             return { partitionIndex, committedOffset, committedLeaderEpoch: leaderEpoch, committedMetadata: metadata };
@@ -228,5 +228,13 @@ export class TransactionManager {
         if (errorCode !== ErrorCode.NONE) throw brokerError(`Cannot commit offsets of group ${groupId}`, errorCode);
       }
     }
+  }
+
+  /** The metadata may not be cached, and may be older or newer than that of the consumer's client. */
+  async #topicIdOf(name: string, offsets: readonly OffsetToCommit[]): Promise<string> {
+    const { topicId } = await this.#cluster.topicMetadata(name);
+    if (offsets.every((offset) => (offset.topicId ?? topicId) === topicId)) return topicId;
+    await this.#cluster.metadata.refresh([name]);
+    throw brokerError(`Cannot commit offsets of topic ${name}, because it was recreated`, ErrorCode.UNKNOWN_TOPIC_ID);
   }
 }
