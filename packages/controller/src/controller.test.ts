@@ -171,6 +171,9 @@ describe('Controller', () => {
     harness.world.workMs = 10;
     harness.world.pass(1);
     expect(harness.quorum.endOffset - before).toBe(500);
+    // `pass` has also started the next iteration, whose batch runs in a microtask.
+    await setImmediate();
+    expect(harness.quorum.endOffset - before).toBe(1000);
   });
 
   it('fences a broker that sends no heartbeat within the grace period after a failover', async () => {

@@ -59,7 +59,7 @@ import { isOwnBrokerUnhealed } from './core/decisions/heal-brokers.ts';
 import { mapEach } from './core/lists.ts';
 import { MetadataBudget } from './core/metadata-limits.ts';
 import { decidePeriodic } from './core/periodic-decisions.ts';
-import { partPauseMs, PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
+import { PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
 import { withSchemaIdFloor } from './core/schema-registry-rules.ts';
 import { WriteQueue } from './write-queue.ts';
 
@@ -485,11 +485,8 @@ export class Controller {
       if (stale === undefined) return;
       const { brokerId, reason, records, unfinished } = stale;
       runSteps(this.#append(records, true));
-      if (unfinished) {
-        // Continue in a later event loop iteration, so that requests and heartbeats are not delayed.
-        const { clock } = this.#options.world;
-        return this.#sessions.rescheduleExpiry(brokerId, clock.monotonic() + partPauseMs);
-      }
+      // Continue in a later event loop iteration, after waiting heartbeats but before the next client write.
+      if (unfinished) return this.#defer('fenceStaleBrokers', now);
       this.#counters.timedOutBrokerHeartbeats.add();
       this.#options.logger.warn({ brokerId }, `fenced a broker because ${reason}`);
     }

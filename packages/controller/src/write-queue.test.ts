@@ -167,3 +167,11 @@ test('a short client write does not overtake an earlier write of its connection'
   await finish(harness.send(UnregisterBroker, { brokerId: 1 }));
   expect(await finish(created)).toEqual([[ErrorCode.NONE], [ErrorCode.NONE]]);
 });
+
+test('client writes do not run between the batches that fence a broker', async () => {
+  const { harness, create, finish } = await slowController();
+  await finish(harness.createTopic('many', 2000));
+  harness.world.pass(sessionMs - 50);
+  const codes = await finish(Promise.all([create('a'), create('b')]));
+  expect(codes).toEqual([[ErrorCode.NONE], [ErrorCode.INVALID_REPLICATION_FACTOR]]);
+});

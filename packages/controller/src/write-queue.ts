@@ -20,7 +20,7 @@ export class WriteQueue {
   readonly #short: (() => void)[] = [];
   readonly #periodic = new Map<string, () => void>();
   readonly #stepped = new Set<() => void>();
-  /** True from the start of a stepped write until the work that waits for it starts. */
+  /** True from the start of a stepped write, or from the deferral of a task, until the waiting work starts. */
   #isBusy = false;
 
   constructor(world: Pick<World, 'clock' | 'timers'>) {
@@ -38,9 +38,15 @@ export class WriteQueue {
     return new Promise((resolve) => this.#short.push(() => resolve(settled(write))));
   }
 
-  /** Queues a periodic task while `isBusy` is true. It replaces a waiting task of the same name. */
+  /**
+   * Queues a periodic task, which replaces a waiting task of the same name. A task can queue its own continuation,
+   * which then runs in a later event loop iteration, before any waiting stepped write.
+   */
   defer(name: string, task: () => void): void {
     this.#periodic.set(name, task);
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    void this.#runWaiting(true);
   }
 
   /** Runs a stepped write. If `onClose` fires before the write starts, the write is dropped and never settles. */
@@ -72,18 +78,19 @@ export class WriteQueue {
       }
     } finally {
       this.#isBusy = this.#short.length + this.#periodic.size + this.#stepped.size > 0;
-      if (this.#isBusy) void this.#runWaiting();
+      if (this.#isBusy) void this.#runWaiting(this.#scheduler.mustYield);
     }
   }
 
-  async #runWaiting(): Promise<void> {
-    await (this.#scheduler.mustYield ? this.#scheduler.yield('high') : Promise.resolve());
+  async #runWaiting(mustYield: boolean): Promise<void> {
+    await (mustYield ? this.#scheduler.yield('high') : Promise.resolve());
     this.#isBusy = false;
     for (const write of this.#short.splice(0)) write();
-    for (const task of this.#periodic.values()) task();
+    const tasks = [...this.#periodic.values()];
     this.#periodic.clear();
+    for (const task of tasks) task();
     const [start] = this.#stepped;
-    if (start === undefined) return;
+    if (start === undefined || this.isBusy) return;
     this.#stepped.delete(start);
     start();
   }

@@ -157,12 +157,6 @@ export class BrokerSessions {
     session.cause = 'staleMetadata';
   }
 
-  /** Reschedules an expired session, so that fencing continues at time `at`. */
-  rescheduleExpiry(brokerId: number, at: Millis): void {
-    const session = this.#sessions.get(brokerId);
-    if (session !== undefined) session.expiresAt = session.timeoutAt = at;
-  }
-
   remove(brokerId: number): void {
     this.#sessions.delete(brokerId);
   }
