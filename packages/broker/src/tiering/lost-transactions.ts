@@ -41,7 +41,10 @@ export async function resolveTransactions<T extends TransactionIdentity>(
     ...slicesOf(query.producerIds, maxItems).map((producerIds) => ({ ...empty, producerIds })),
     ...slicesOf(query.transactions, maxItems).map((transactions) => ({ ...empty, transactions })),
   ];
-  const shards = replicas.image.topics.get(transactionTopic)?.partitions ?? [];
+  // After a restore, a partition of the coordinators is empty until it gets its first leader.
+  const shards = [...(replicas.image.topics.get(transactionTopic)?.partitions ?? [])].filter(
+    ([, { leader, partitionEpoch }]) => leader >= 0 || partitionEpoch > 0,
+  );
   const activeProducerIds = new Set<number>();
   const decisions = new Map<T, boolean>();
   for (const [leader, led] of Map.groupBy(shards, ([, partition]) => partition.leader)) {

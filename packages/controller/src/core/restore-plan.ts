@@ -11,6 +11,7 @@ import {
   DirectoryId,
   imageToRecords,
   initialRemotePointer,
+  LeaderRecoveryState,
   newPartition,
   sameRemotePointer,
   type ConfigRecord,
@@ -145,7 +146,10 @@ function topicRecords(
         partitionId,
         replicas,
         directories: replicas.map((_, index) => (index === 0 ? DirectoryId.UNASSIGNED : DirectoryId.EMPTY)),
-        ...(isElrEnabled(image) ? { isr: [], lastKnownElr: first } : { isr: first }),
+        // Either way, the first leader is RECOVERING until its download is complete, which keeps the topic's origin.
+        ...(isElrEnabled(image)
+          ? { isr: [], lastKnownElr: first }
+          : { isr: first, leaderRecoveryState: LeaderRecoveryState.RECOVERING }),
         leader: noLeader,
         leaderEpoch: restore.leaderEpoch,
       }),

@@ -11,7 +11,7 @@ import {
   type CheckpointEntry,
   type Setting,
 } from '../format/checkpoint.ts';
-import { objectFault, putWithCopy } from '../format/copies.ts';
+import { putWithCopy, readFault } from '../format/copies.ts';
 import {
   checkpointKey,
   copyKey,
@@ -144,7 +144,12 @@ export class CheckpointWriter {
     // The predecessor's upload could otherwise arrive after the garbage collector has deleted the checkpoint's objects.
     if (base?.generation === generation && !own.some(({ key }) => key === base.key))
       await bucket.put(base.key, await encodeCheckpoint(base, this.#scheduler));
-    return { epoch, generation, entries: new Map(base?.partitions), settings: base?.settings ?? [], needsRoot: true };
+    // If `base` stands in for a lost origin, its entries can have fewer records than the restore has promised.
+    const { remoteTopics } = controller.image;
+    const entries = new Map(
+      base?.partitions.entries().filter(([, { topicId }]) => (remoteTopics.get(topicId)?.originKey ?? '') <= base.key),
+    );
+    return { epoch, generation, entries, settings: base?.settings ?? [], needsRoot: true };
   }
 
   async #runRound(term: Term): Promise<void> {
@@ -187,7 +192,10 @@ export class CheckpointWriter {
     }
   }
 
-  /** Gives the partitions of each restored topic the entries of their origin. Returns the topic IDs that failed. */
+  /**
+   * Gives the partitions of each restored topic the entries of their origin. Returns the IDs of the topics that lacked
+   * those entries until now, or still do.
+   */
   async #adoptOrigins(term: Term, { remoteTopics }: MetadataImage): Promise<Set<string>> {
     const { bucket, onBucketError } = this.#context;
     const pending = [...remoteTopics.values()].filter(({ topicId, originKey, endOffsets }) => {
@@ -197,12 +205,12 @@ export class CheckpointWriter {
         !term.entries.has(partitionId({ topicId, partition: 0 }))
       );
     });
-    const unreadable = new Set<string>();
+    const missing = new Set<string>();
     for (const { topicId, originKey, originTopicId } of pending) {
-      const origin = await readCheckpoint(bucket, originKey, this.#scheduler).catch(objectFault);
+      const origin = await readCheckpoint(bucket, originKey, this.#scheduler).catch(readFault);
       if (origin instanceof BucketError) {
         onBucketError('checkpoint', origin);
-        unreadable.add(topicId);
+        missing.add(topicId);
         continue;
       }
       for (const entry of origin.partitions.values()) {
@@ -210,9 +218,10 @@ export class CheckpointWriter {
         const adopted = { ...entry, topicId };
         term.entries.set(partitionId(adopted), adopted);
         term.needsRoot = true;
+        missing.add(topicId);
       }
     }
-    return unreadable;
+    return missing;
   }
 
   /** Starts the round on each broker that has joined, with the entries of the partitions that it leads. */
@@ -248,13 +257,13 @@ export class CheckpointWriter {
       reports.flatMap(({ entries }) => entries),
       this.#scheduler,
     );
-    const unreadableOrigins = await this.#adoptOrigins(term, image);
+    const missingOrigins = await this.#adoptOrigins(term, image);
     const result = {
       image,
       startImage: cut.startImage,
       previous: term.entries,
       needsRoot: term.needsRoot,
-      unreadableOrigins,
+      missingOrigins,
       unreportedTopics: new Map(
         reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
       ),

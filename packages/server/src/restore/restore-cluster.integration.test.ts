@@ -24,6 +24,25 @@ function waitForCheckpoint(cluster: BackedUpCluster): MemoryBucket['intercept'] 
   return ({ key }) => (key === 'checkpoints/' ? cluster.backedUp() : undefined);
 }
 
+/** Sends one record to `orders` in a transaction that never ends. */
+async function leaveTransactionOpen(producer: ReturnType<BackedUpCluster['kafka']['producer']>): Promise<void> {
+  const { promise: isOpen, resolve } = Promise.withResolvers<unknown>();
+  const open = producer.transaction(async (transaction) => {
+    resolve(await transaction.send('orders', { value: 'open' }));
+    await new Promise(() => undefined);
+  });
+  open.catch(() => undefined);
+  await isOpen;
+}
+
+/** Makes every download fail. The result waits for the first failure. */
+function denyDownloads({ bucket, lines }: BackedUpCluster): () => Promise<void> {
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.startsWith('tails/')) throw new BucketError('denied', key, 'no access');
+  };
+  return () => eventually(() => JSON.stringify(lines)).toContain('until its leader can download it');
+}
+
 let backup: Promise<MemoryBucket> | undefined;
 
 async function copyOfBackup(): Promise<MemoryBucket> {
@@ -237,13 +256,7 @@ test('a restore aborts open transactions and fences their producers', async () =
   await using lost = await BackedUpCluster.start(bucket);
   const shop = lost.kafka.producer({ transactionalId: 'shop' });
   await shop.transaction((transaction) => transaction.send('orders', { value: 'committed' }));
-  const { promise: isOpen, resolve } = Promise.withResolvers<unknown>();
-  const open = shop.transaction(async (transaction) => {
-    resolve(await transaction.send('orders', { value: 'open' }));
-    await new Promise(() => undefined);
-  });
-  open.catch(() => undefined);
-  await isOpen;
+  await leaveTransactionOpen(shop);
   await lost.backedUp();
   lost.kill();
 
@@ -412,4 +425,74 @@ test('a restore does not fall back to a drill whose promotion was undone', async
   const { generation, time } = must(await verifyBackup(bucket));
   expect(generation).toBe(1);
   expect(await verifyBackup(bucket, { acceptsPartial: true })).toMatchObject({ recoveryPoint: time });
+});
+
+test('an interrupted download does not wait for a coordinator that has had no leader since the restore', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, {
+    'transaction.state.log.num.partitions': 2,
+  });
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[1]] } });
+  await leaveTransactionOpen(cluster.kafka.producer({ transactionalId: 'shop' }));
+  await cluster.backedUp();
+  cluster.kill();
+
+  await using restored = await BackedUpCluster.create(cluster.bucket, 2);
+  restored.voters = [1];
+  await restored.restore({ brokers: [1, 2] });
+  const downloadFailed = denyDownloads(restored);
+  await restored.start(1);
+  await downloadFailed();
+  restored.kill(1);
+  restored.bucket.intercept = undefined;
+  await restored.start(1);
+  await eventually(() => restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('leader');
+  expect([0, 1].map((index) => restored.partition('__transaction_state', index)?.leader)).toContain(-1);
+});
+
+test('a slow restore without ELR aborts the open transactions of a topic whose uploads are disabled', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  await lost.kafka.admin.updateFeatures({ 'eligible.leader.replicas.version': 0 }, { downgrade: 'safe' });
+  await lost.kafka.admin.createTopics({ orders: {} });
+  // The restart raises the leader epoch above that of a topic without an origin.
+  await lost.stop(1);
+  await lost.start();
+  await leaveTransactionOpen(lost.kafka.producer({ transactionalId: 'shop' }));
+  await lost.backedUp();
+  await lost.kafka.admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': true });
+  await lost.backedUp();
+  lost.kill();
+
+  await using restored = await BackedUpCluster.create(lost.bucket);
+  await restored.restore();
+  const downloadFailed = denyDownloads(restored);
+  await restored.start();
+  await downloadFailed();
+  // The first checkpoint of a controller keeps all origins.
+  await restored.backedUp();
+  await restored.backedUp();
+  restored.bucket.intercept = undefined;
+  await restored.produce('orders', ['after']);
+  expect(await restored.consume('orders')).toEqual(['after']);
+});
+
+test('a restored cluster does not continue from an earlier checkpoint while its own is missing', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  await lost.produce('orders', ['a']);
+  await lost.backedUp();
+  const { bucket } = lost;
+  const older = new Set(bucket.objects.keys());
+  await lost.produce('orders', ['b']);
+  await lost.backedUp();
+  lost.kill();
+
+  await using restored = await BackedUpCluster.create(bucket);
+  await restored.restore();
+  const hidden = [...bucket.objects].filter(([key]) => key.startsWith('checkpoint') && !older.has(key));
+  for (const [key] of hidden) bucket.objects.delete(key);
+  await restored.start();
+  await eventually(() => restored.keys('checkpoint').at(-1)).toContain('checkpoints/000002-');
+  for (const [key, bytes] of hidden) bucket.objects.set(key, bytes);
+  expect(await restored.consume('orders')).toEqual(['a', 'b']);
 });

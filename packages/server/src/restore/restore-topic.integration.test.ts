@@ -15,6 +15,12 @@ function denyUploads(bucket: MemoryBucket, prefix: string): () => Promise<void> 
   return () => eventually(() => denied).toBeGreaterThan(denied + 4);
 }
 
+/** Returns what the metadata says about the backup of a topic. */
+function backupOf(cluster: BackedUpCluster, topic: string) {
+  const image = cluster.node().broker?.broker.replicas.image;
+  return image?.remoteTopics.get(image.topics.get(topic)?.id ?? '');
+}
+
 /** Kills the node, and starts it without the records of one partition of `copy`, and with a working bucket. */
 async function restartWithoutLog(cluster: BackedUpCluster, partition = 0): Promise<void> {
   const { path } = must(cluster.node().broker?.broker.replicas.get('copy', partition)?.log?.segments()[0]);
@@ -256,4 +262,45 @@ test('a transaction cannot commit after a topic that still has its origin has lo
   });
   await expect(committed).rejects.toThrow('was aborted');
   expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
+});
+
+test('an archived origin does not stop the backup of the other topics', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.backedUp();
+  const { time: at } = must(await verifyBackup(cluster.bucket));
+  await cluster.backedUp();
+  await denyUploads(cluster.bucket, 'checkpoint')();
+  expect(await cluster.restoreTopic('orders', { newName: 'copy', at })).toBe('');
+  await cluster.consume('copy');
+  const origin = must(backupOf(cluster, 'copy')).originKey.slice('checkpoints/'.length);
+  cluster.kill();
+  cluster.bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.includes(origin)) throw new BucketError('denied', key, 'InvalidObjectState');
+  };
+  await cluster.start();
+  await cluster.produce('orders', ['3']);
+  await eventually(() => backupOf(cluster, 'orders')?.endOffsets).toEqual([4]);
+});
+
+test('the backup of a restored topic does not shrink in a round that has begun without its origin', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.backedUp();
+  denyUploads(cluster.bucket, 'checkpoint');
+  expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  await cluster.produce('copy', ['3']);
+  const origin = must(backupOf(cluster, 'copy')).originKey.slice('checkpoints/'.length);
+  cluster.kill();
+  let deniedTails = 0;
+  cluster.bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.includes(origin) && deniedTails === 0)
+      throw new BucketError('notFound', key, 'lost');
+    if (operation !== 'put' || !key.startsWith('tails/')) return;
+    deniedTails++;
+    throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.start();
+  await eventually(() => deniedTails).toBeGreaterThan(6);
+  expect(backupOf(cluster, 'copy')?.endOffsets).toEqual([3]);
 });

@@ -24,8 +24,8 @@ export interface RoundResult {
   readonly reported: ReadonlyMap<string, CheckpointEntry>;
   /** True if `previous` may have entries that no stored checkpoint has. Only their origins can then replace them. */
   readonly needsRoot: boolean;
-  /** The IDs of the restored topics that `previous` lacks because their origin is unreadable. */
-  readonly unreadableOrigins: ReadonlySet<string>;
+  /** The IDs of the restored topics whose leaders have started the round without the entries of the origin. */
+  readonly missingOrigins: ReadonlySet<string>;
   /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
   readonly wasHeld: boolean;
   readonly committingProducerIds: ReadonlySet<number>;
@@ -108,9 +108,9 @@ export class CheckpointDraft {
     return before?.isComplete !== true || before.leaderEpoch !== entry.leaderEpoch;
   }
 
-  /** Returns true for a restored topic whose origin is unreadable. Its leaders must not start with fewer records. */
+  /** Returns true if a restored topic would have fewer records than before, because the round lacked its origin. */
   #lacksOrigin(entries: readonly CheckpointEntry[], known: RemoteTopicImage | undefined): boolean {
-    if (known === undefined || !this.#round.unreadableOrigins.has(known.topicId)) return false;
+    if (known === undefined || !this.#round.missingOrigins.has(known.topicId)) return false;
     return entries.some(({ partition, endOffset }) => endOffset < (known.endOffsets[partition] ?? 0));
   }
 
