@@ -187,13 +187,11 @@ export class LogAppender {
     const state = this.#state;
     const fresh = state.newSegment(firstOffset);
     removeSegments(state, state.segments.all, 0);
-    // If the recovery point is inside the batch, write the batch atomically. Otherwise a crash could leave a log that
-    // ends below its recovery point, and recovery would report that as corruption.
-    if (state.offsets.recoveryPoint > firstOffset) {
-      const { path } = fresh;
-      const batch = Buffer.from(records.slice(0, sizeInBytes).toBuffer());
-      state.files.commit(() => state.context.world.disk.replaceFileAsync(path, batch));
-    }
+    // Write the batch atomically, because the recovery point is inside it, or a sync in flight can move it there.
+    // Otherwise a crash could leave a segment that ends below the recovery point, which recovery treats as data loss.
+    const { path } = fresh;
+    const batch = Buffer.from(records.slice(0, sizeInBytes).toBuffer());
+    state.files.commit(() => state.context.world.disk.replaceFileAsync(path, batch));
     state.segments.resetTo(fresh);
   }
 

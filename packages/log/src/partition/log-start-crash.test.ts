@@ -216,3 +216,26 @@ test('an aborted transaction that was truncated does not reappear after a failed
   await transaction(2, 7, true);
   expect((await fixture.restart()).abortedTransactions({ from: 0, to: 4 })).toEqual([]);
 });
+
+test('a power failure is not a loss if a sync has moved the recovery point into the first batch', async () => {
+  for (let n = 0, died = true; died; n++) {
+    const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+    const { world } = fixture;
+    const log = fixture.log();
+    await world.run(log.truncateFullyAndStartAt(2));
+    // This sync starts before the append, so it does not cover the batch.
+    const flushed = log.flush();
+    await replicate(fixture, log, batch(['x', 'y'], { baseOffset: 1, partitionLeaderEpoch: 1 }));
+    await world.run(flushed);
+    expect(log.recoveryPoint).toBe(2);
+    const end = dieAfter(fixture, n);
+    await world.run(fixture.store.checkpoint()).catch(() => undefined);
+    died = end();
+    world.disk.fault = (operation, path) => (operation === 'sync' && path.endsWith('.log') ? 'EIO' : undefined);
+    if (!died) await replicate(fixture, log, batch(['z'], { baseOffset: 3, partitionLeaderEpoch: 1 }));
+    world.disk.fault = undefined;
+    await world.run(world.disk.syncDirectory(log.path));
+    const { offline, tier } = await fixture.crash();
+    expect([offline?.message, tier.lostRange], `operation ${n}`).toEqual([undefined, undefined]);
+  }
+});
