@@ -560,3 +560,26 @@ test('an accepted loss is not reported again after tiering is enabled', async ()
   log.tier.setRemote({ ...remote, startOffset: 3 });
   expect((await fixture.restart()).tier.lostRange).toBeUndefined();
 });
+
+test('a loss that an interrupted retention has passed is not reported again after tiering is enabled', async () => {
+  for (let step = 0, hasFailed = true; hasFailed; step++) {
+    const { fixture, log: original } = await open({ config: { remoteStorageEnable: false } });
+    const { world } = fixture;
+    await world.run(fixture.store.checkpoint());
+    removeSegmentFiles(fixture, original, 2);
+    const expiring = await fixture.kill();
+    expiring.reconfigure({ ...fixture.config, retentionBytes: 0 });
+    let left = step;
+    world.disk.fault = (operation) => (operation === 'name' && left-- <= 0 ? 'EIO' : undefined);
+    await world.run(expiring.runRetention());
+    hasFailed = left < 0;
+    world.disk.fault = undefined;
+    const log = await fixture.kill();
+    const expected = log.logStartOffset < 3 ? { from: 2, to: 3 } : undefined;
+    expect(log.tier.lostRange, `step ${step}`).toEqual(expected);
+    log.reconfigure(Object.assign(fixture.config, { remoteStorageEnable: true }));
+    log.tier.setRemote({ ...remote, startOffset: log.logStartOffset, endOffset: 5 });
+    await world.settle();
+    expect((await fixture.kill()).tier.lostRange, `step ${step}`).toEqual(expected);
+  }
+});

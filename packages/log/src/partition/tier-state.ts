@@ -227,6 +227,10 @@ export class TierState {
   /** Forgets the losses below the offset. The segments before them must have been deleted. */
   clearLostRange(below: number = Infinity): void {
     this.acceptLosses(below);
+    this.#forgetAcceptedLosses(below);
+  }
+
+  #forgetAcceptedLosses(below: number): void {
     for (const lost of this.#acceptedRanges) if (lost.to <= below) this.#removeFile(lostSegmentMarkerName(lost));
     this.#acceptedRanges = this.#acceptedRanges.filter(({ to }) => to > below);
   }
@@ -284,6 +288,8 @@ export class TierState {
    */
   onLoaded(): void {
     this.#isLoading = false;
+    // A crash can interrupt retention before it removes the markers of expired losses.
+    this.#forgetAcceptedLosses(this.#log.segments.first.baseOffset);
     for (const lost of this.missingSegments) this.#createFile(lostSegmentMarkerName(lost));
     const { start, localStart } = this.#log.offsets;
     this.#hasUnverifiedEpochs = start < localStart;
