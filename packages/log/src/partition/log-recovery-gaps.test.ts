@@ -104,3 +104,20 @@ test('a crash while a log is set aside does not leave its empty last segment as 
     expect([logStartOffset, tier.lostRange]).toEqual([0, undefined]);
   }
 });
+
+test('an empty segment before a lost one is a torn write, so the next recovery keeps the new records', async () => {
+  // Startup does not checkpoint a log whose data is far smaller than a segment.
+  const fixture = await LogFixture.open({ config: { segmentMs: 10 } });
+  for (let offset = 0; offset < 5; offset++) {
+    await fixture.put(fixture.log(), ['v']);
+    await fixture.world.advance(20);
+  }
+  fixture.world.disk.replaceFile(must(fixture.log().segments()[1]).path, Buffer.alloc(0));
+  lose(fixture, 2, '.log');
+  const log = await fixture.kill();
+  await fixture.put(log, ['v']);
+  await fixture.world.run(log.flush());
+  const end = log.logEndOffset;
+  const { logEndOffset, tier } = await fixture.kill();
+  expect([logEndOffset, tier.lostRange, strayOffsets(fixture)]).toEqual([end, undefined, [3, 4]]);
+});

@@ -43,7 +43,11 @@ export class LogRecovery {
     const { segments } = state;
     this.state = state;
     this.#recoveryPoint = recoveryPoint;
-    const inside = lostOffsets.filter((offset) => offset > segments.floor(offset).baseOffset);
+    // An empty segment before the lost one was never synced, so the log ends there as after any torn write.
+    const inside = lostOffsets.filter((offset) => {
+      const previous = segments.floor(offset);
+      return offset > previous.baseOffset && previous.sizeInBytes > 0;
+    });
     this.#afterLostFile = new Set(inside.map((offset) => segments.all[segments.floorIndex(offset) + 1]));
   }
 
