@@ -509,6 +509,31 @@ test.for(['older', 'newer'])('a producer whose client has %s metadata commits fo
   expect(handled).toEqual(['b', 'c']);
 });
 
+test("an offset that is committed while its topic is recreated does not skip the successor's records", async () => {
+  const { handled, send, worker } = await recording('ending');
+  await send('a');
+  const { kafka, consumer, run } = worker({ partitions: [0] });
+  const { cluster } = kafka;
+  const request = cluster.request.bind(cluster);
+  const spy = vi.spyOn(cluster, 'request').mockImplementation(async (target, api, body, options) => {
+    if (api.name === 'EndTxn') {
+      spy.mockRestore();
+      await shared.kafka.admin.deleteTopics(['ending']);
+      await shared.kafka.admin.createTopics({ ending: { partitions: 1 } });
+      await cluster.metadata.refresh(['ending']);
+    }
+    return await request(target, api, body, options);
+  });
+  const options = { maxMessages: 1, state: topic('ending-state') };
+  await expect(run(options)).rejects.toMatchObject({ code: 'STATE_LOST' });
+  await send('bc');
+  const running = run(options);
+  await eventually(() => expect(handled).toContain('c'));
+  await consumer.close();
+  await running;
+  expect(handled).toEqual(['a', 'b', 'c']);
+});
+
 test('transform resolves if the client is closed while it starts', async () => {
   const { worker } = await recording('starting');
   const { kafka, run } = worker();

@@ -113,7 +113,9 @@ export async function transformBatch<M extends Message<unknown, unknown>>(
   } finally {
     reloadIfRegained(transform, { buffer, topicId, offset: lease.from });
   }
-  runtime.buffers.get(topic, partition)?.commits.onCommittedInTransaction(end, committed?.metadata);
+  // The topic may have been recreated during the commit, and the offset does not apply to its successor.
+  const current = runtime.buffers.get(topic, partition);
+  if (current?.topicId === topicId) current?.commits.onCommittedInTransaction(end, committed?.metadata);
   lease.markProcessed();
 }
 
