@@ -332,10 +332,10 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   async #transform(transform: Transform<M>, options: BatchOptions): Promise<void> {
     const { producer, stores } = transform;
-    let batch: Omit<FailedBatch, 'error'> | undefined;
     let isOpen = false;
     const wasEnded = this.#runtime.isEnded;
     for (;;) {
+      let batch: Omit<FailedBatch, 'error'> | undefined;
       // When stopping, make one last attempt to end an open transaction instead of retrying indefinitely.
       const isLast = this.#runtime.isEnded || options.signal?.aborted === true;
       try {
@@ -362,7 +362,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         return;
       } catch (error) {
         if (error instanceof Interrupted) continue;
-        // Closing the client does not wait for a `transform` that is still starting.
+        // Closing the client does not wait for a `transform` that is starting or about to retry.
         const isClosing = !wasEnded && this.#runtime.isEnded && this.#runtime.failure === undefined;
         if (isClosing && batch === undefined && error instanceof KafkaError && error.code === 'CLOSED') return;
         if (isLast || !canRetryTransaction(error)) throw error;

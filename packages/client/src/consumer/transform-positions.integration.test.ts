@@ -541,3 +541,18 @@ test('transform resolves if the client is closed while it starts', async () => {
   await kafka.close();
   await expect(running).resolves.toBeUndefined();
 });
+
+test('transform resolves if the client is closed before it retries a batch', async () => {
+  const { send, worker } = await recording('retrying');
+  await send('a');
+  const { kafka, consumer } = worker({ partitions: [0] });
+  const producer = kafka.producer({ transactionalId: 'retrying' });
+  const running = consumer.transform(producer, () => {
+    vi.spyOn(producer, 'transaction').mockImplementationOnce(async (work) => {
+      await kafka.close();
+      return await producer.transaction(work);
+    });
+    throw new KafkaError('TRANSACTION_ABORTABLE', 'deliberate abort');
+  });
+  await expect(running).resolves.toBeUndefined();
+});
