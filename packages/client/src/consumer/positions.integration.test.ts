@@ -65,6 +65,20 @@ test('stale metadata for a recreated topic does not reset the position in the ne
   expect([applyMetadata('old'), applyMetadata('new')]).toEqual([7, 3]);
 });
 
+test('a regained partition notices a recreation of the topic whose position it has inherited', () => {
+  const { cluster } = shared.kafka;
+  const bufferOf = () => new PartitionBuffer(topic('regained', { value: string }), 0, 0);
+  const [former, regained] = [bufferOf(), bufferOf()];
+  const positions = positionsIn(cluster);
+  former.onTopicFound('old');
+  former.seek(7);
+  positions.reloadPosition(regained, former);
+  const response = { errorCode: 0, name: 'regained', topicId: 'new', isInternal: false, partitions: [] };
+  cluster.metadata.image.update({ clusterId: null, controllerId: 1, brokers: [], topics: [response] });
+  positions.renew([regained]);
+  expect(regained.topicId).toBe('new');
+});
+
 test('reloadPosition returns to the committed offset even if a seek replaced an offset reset', async () => {
   const { admin, cluster } = shared.kafka;
   await admin.createTopics({ chosen: { partitions: 1 } });

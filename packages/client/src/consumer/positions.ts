@@ -88,6 +88,7 @@ export class Positions {
   reloadPosition(buffer: PartitionBuffer, former = buffer, unprocessed = former.nextCommit): void {
     const bound = { leaderEpoch: former.positionEpoch, committed: former.commits.offset };
     this.#reset.delete(buffer);
+    if (former.topicId !== undefined) buffer.onTopicFound(former.topicId);
     if (unprocessed !== undefined) this.#readAt.set(buffer, { ...bound, offset: unprocessed });
     buffer.clearPosition();
     this.#lostSince.add(buffer);
