@@ -496,3 +496,28 @@ test('a restored cluster does not continue from an earlier checkpoint while its 
   for (const [key, bytes] of hidden) bucket.objects.set(key, bytes);
   expect(await restored.consume('orders')).toEqual(['a', 'b']);
 });
+
+test('another broker completes the first download if an unclean election replaces its leader', async () => {
+  await using lost = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  lost.voters = [1];
+  await lost.start();
+  const config = { ...smallSegments, 'unclean.leader.election.enable': true };
+  await lost.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config } });
+  await lost.produce('orders', numbers(0, 5));
+  await leaveTransactionOpen(lost.kafka.producer({ transactionalId: 'shop' }));
+  await lost.backedUp();
+  lost.kill();
+
+  await using restored = await BackedUpCluster.create(lost.bucket, 2, lost.settings);
+  restored.voters = [1];
+  await restored.restore({ brokers: [1, 2] });
+  const downloadFailed = denyDownloads(restored);
+  await restored.start();
+  await downloadFailed();
+  await eventually(() => restored.partition('orders')?.leader).toBe(2);
+  await restored.stop(2);
+  restored.bucket.intercept = undefined;
+  await eventually(() => restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('leader');
+  await restored.produce('orders', ['after']);
+  expect(await restored.consume('orders')).toEqual([...numbers(0, 5), 'after']);
+});

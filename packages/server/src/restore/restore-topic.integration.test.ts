@@ -304,3 +304,31 @@ test('the backup of a restored topic does not shrink in a round that has begun w
   await eventually(() => deniedTails).toBeGreaterThan(6);
   expect(backupOf(cluster, 'copy')?.endOffsets).toEqual([3]);
 });
+
+test('the gap of a restored topic is still reported after its leader has replaced a lost origin', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const config = { 'internal.segment.bytes': 300, 'remote.log.copy.disable': true };
+  await cluster.kafka.admin.createTopics({ orders: { config } });
+  await cluster.produce('orders', numbers(0, 14));
+  const { path } = must(cluster.node().broker?.broker.replicas.get('orders', 0)?.log?.segments()[1]);
+  await cluster.stop(1);
+  cluster.disk(1).remove(path);
+  await cluster.start();
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'remote.log.copy.disable': false });
+  await cluster.consume('orders');
+  await cluster.backedUp();
+  const { time: at } = must(await verifyBackup(cluster.bucket));
+  await cluster.backedUp();
+  denyUploads(cluster.bucket, 'checkpoint');
+  expect(await cluster.restoreTopic('orders', { newName: 'copy', at })).toBe('');
+  await cluster.consume('copy');
+  const origin = must(backupOf(cluster, 'copy')).originKey.slice('checkpoints/'.length);
+  cluster.kill();
+  cluster.bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.includes(origin)) throw new BucketError('notFound', key, 'lost');
+  };
+  await cluster.start();
+  await cluster.backedUp();
+  await eventually(() => backupOf(cluster, 'copy')?.originKey).toBe('');
+  expect(JSON.stringify((await verifyBackup(cluster.bucket))?.damage)).toContain('offsets 4 to 7 of copy-0');
+});

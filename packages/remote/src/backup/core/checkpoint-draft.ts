@@ -9,7 +9,7 @@ import {
 } from '@tidelog/metadata';
 import type { CheckpointEntry } from '../../format/checkpoint.ts';
 import { partitionId } from '../../format/keys.ts';
-import { entryAt, remoteTopicRecord } from './entries.ts';
+import { entryAt, remoteTopicRecord, withGaps } from './entries.ts';
 import { isBackedUp, isTiered } from './partitions.ts';
 
 export interface RoundResult {
@@ -56,7 +56,7 @@ export class CheckpointDraft {
       isBackedUp(round.image, coordinators) &&
       this.#entriesOf(coordinators).some((entry) => this.#followsOutage(entry));
     for (const topic of round.image.topics) {
-      const entries = isTiered(round.image, topic) ? this.#entriesOf(topic) : [];
+      const entries = isTiered(round.image, topic) ? this.#entriesOf(topic).map((one) => this.#withKnownGaps(one)) : [];
       const known = latest.remoteTopics.get(topic.id);
       if (this.#lacksOrigin(entries, known)) {
         this.incompleteTopics.push(topic.name);
@@ -112,6 +112,15 @@ export class CheckpointDraft {
   #lacksOrigin(entries: readonly CheckpointEntry[], known: RemoteTopicImage | undefined): boolean {
     if (known === undefined || !this.#round.missingOrigins.has(known.topicId)) return false;
     return entries.some(({ partition, endOffset }) => endOffset < (known.endOffsets[partition] ?? 0));
+  }
+
+  /** If the round lacked the origin, the metadata provides the offsets of its gaps, so that they are still reported. */
+  #withKnownGaps(entry: CheckpointEntry): CheckpointEntry {
+    if (!this.#round.missingOrigins.has(entry.topicId)) return entry;
+    const known = (this.#latest.remoteTopics.get(entry.topicId)?.gaps ?? [])
+      .filter(({ partition }) => partition === entry.partition)
+      .map(({ from, to }) => ({ from, to, ends: [], continuing: [], cleaned: [] }));
+    return withGaps(entry, [...entry.gaps, ...known]);
   }
 
   #entriesOf({ id: topicId, partitions }: TopicImage): CheckpointEntry[] {
