@@ -49,6 +49,8 @@ const slowIntegrationFiles = [
   'packages/console/src/admin/request-quotas.integration.test.ts',
   'packages/server/src/backup/lost-transactions.integration.test.ts',
   'packages/server/src/backup/partial-loss.integration.test.ts',
+  'packages/server/src/backup/rebuild.integration.test.ts',
+  'packages/server/src/recovery/lost-segment.integration.test.ts',
 ];
 
 async function runSteps(steps: readonly Step[]): Promise<Results> {
