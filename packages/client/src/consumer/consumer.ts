@@ -2,7 +2,7 @@
 import { errorMessage, sleep, type Millis } from '@tidelog/core';
 import { checkAtLeast, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { hasCode, KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { checkTypedTopic } from '../table/compacted-topic.ts';
@@ -291,8 +291,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * @throws The handler's own error, after aborting the transaction.
    * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no `group` or the producer has no `transactionalId`;
    *   `PRODUCER_FENCED` if another producer took over the transactional ID; `MESSAGE_TOO_LARGE`,
-   *   `RECORD_LIST_TOO_LARGE` or an authorization error if the broker rejects the output; or the codes listed for
-   *   {@link run}.
+   *   `RECORD_LIST_TOO_LARGE` or an authorization error if the broker rejects the output; `COMMIT_UNKNOWN` if the
+   *   client is closed before an unconfirmed commit is resolved; or the codes listed for {@link run}.
    * @example
    * ```ts
    * const producer = kafka.producer({ transactionalId: 'invoicer-1' });
@@ -333,6 +333,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   async #transform(transform: Transform<M>, options: BatchOptions): Promise<void> {
     const { producer, stores } = transform;
     let isOpen = false;
+    let unknownCommit: unknown;
     const wasEnded = this.#runtime.isEnded;
     for (;;) {
       let batch: Omit<FailedBatch, 'error'> | undefined;
@@ -346,6 +347,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
             this.#readProblems = [`Cannot begin a transaction: ${errorMessage(error)} (retrying)`];
             throw error;
           });
+        unknownCommit = undefined;
         if (!isLast && !isOpen) {
           await stores?.open();
           // A commit of an earlier loop could otherwise overwrite the offset of a batch.
@@ -364,7 +366,11 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         if (error instanceof Interrupted) continue;
         // Closing the client does not wait for a `transform` that is starting or about to retry.
         const isClosing = !wasEnded && this.#runtime.isEnded && this.#runtime.failure === undefined;
-        if (isClosing && batch === undefined && error instanceof KafkaError && error.code === 'CLOSED') return;
+        if (isClosing && batch === undefined && hasCode(error, 'CLOSED')) {
+          if (unknownCommit !== undefined) throw unknownCommit;
+          return;
+        }
+        if (hasCode(error, 'COMMIT_UNKNOWN')) unknownCommit = error;
         if (isLast || !canRetryTransaction(error)) throw error;
         if (batch !== undefined) this.#runtime.onTransformFailed({ ...batch, error });
         this.#cluster.logger.warn(

@@ -556,3 +556,16 @@ test('transform resolves if the client is closed before it retries a batch', asy
   });
   await expect(running).resolves.toBeUndefined();
 });
+
+test('transform rejects if the client is closed while the outcome of a commit is unknown', async () => {
+  const { send, worker } = await recording('unresolved');
+  await send('a');
+  const { kafka, run } = worker({ partitions: [0] });
+  const request = kafka.cluster.request.bind(kafka.cluster);
+  vi.spyOn(kafka.cluster, 'request').mockImplementation(async (target, api, body, options) => {
+    if (api.name !== 'EndTxn' || kafka.cluster.isClosed) return await request(target, api, body, options);
+    kafka.stop();
+    throw new KafkaError('TIMED_OUT', 'EndTxn timed out');
+  });
+  await expect(run()).rejects.toMatchObject({ code: 'COMMIT_UNKNOWN' });
+});
