@@ -485,8 +485,12 @@ export class Controller {
       if (stale === undefined) return;
       const { brokerId, reason, records, unfinished } = stale;
       runSteps(this.#append(records, true));
-      // Continue in a later event loop iteration, after waiting heartbeats but before the next client write.
-      if (unfinished) return this.#defer('fenceStaleBrokers', now);
+      if (unfinished) {
+        // Continue in a later event loop iteration, after waiting heartbeats but before the next client write.
+        this.#defer('fenceStaleBrokers', now);
+        // A heartbeat can cancel the rest. The broker is then never unfenced, which would have elected it again.
+        return this.#defer('electMissingLeaders', now);
+      }
       this.#counters.timedOutBrokerHeartbeats.add();
       this.#options.logger.warn({ brokerId }, `fenced a broker because ${reason}`);
     }

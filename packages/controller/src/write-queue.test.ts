@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { testSettings } from '@tidelog/config/testing';
-import { Scheduler } from '@tidelog/core';
+import { must, Scheduler } from '@tidelog/core';
 import type { RequestContext } from '@tidelog/net';
 import { BrokerHeartbeat, CreateTopics, ErrorCode, UnregisterBroker } from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';
@@ -174,4 +174,23 @@ test('client writes do not run between the batches that fence a broker', async (
   harness.world.pass(sessionMs - 50);
   const codes = await finish(Promise.all([create('a'), create('b')]));
   expect(codes).toEqual([[ErrorCode.NONE], [ErrorCode.INVALID_REPLICATION_FACTOR]]);
+});
+
+test('a broker whose heartbeat cancels its fencing leads its offline partitions again', async () => {
+  const { harness, brokerEpoch, create, finish, isFenced } = await slowController();
+  await finish(harness.createTopic('many', 2000));
+  harness.world.pass(sessionMs - 50);
+  const { node } = harness.quorum;
+  const append = node.append.bind(node);
+  node.append = (values, options) => {
+    if (values.length === 500) {
+      node.append = append;
+      queueMicrotask(() => void harness.heartbeat(1, brokerEpoch));
+    }
+    return append(values, options);
+  };
+  await finish(Promise.all([create('a'), create('b')]));
+  const { partitions } = must(harness.controller.image.topics.get('many'));
+  const offline = [...partitions.values()].filter(({ leader }) => leader < 0);
+  expect([isFenced(1), partitions.get(0)?.leaderEpoch, offline.length]).toEqual([false, 2, 0]);
 });

@@ -52,9 +52,9 @@ export function decideBalancePreferredLeaders(context: DecisionContext): Balance
 }
 
 /**
- * Retries elections for partitions without a leader. A retry can succeed in two cases: unclean election was enabled
- * after the leader was lost, or a previous controller unfenced a broker and failed before writing all the resulting
- * elections.
+ * Retries elections for partitions without a leader. A retry can succeed in three cases: unclean election was enabled
+ * after the leader was lost, a heartbeat canceled the fencing of the leader, or a previous controller unfenced a broker
+ * and failed before writing all the resulting elections.
  */
 export function decideMissingLeaders(context: DecisionContext): readonly MetadataRecord[] {
   const records: MetadataRecord[] = [];
