@@ -291,6 +291,8 @@ export class CheckpointWriter {
     const { partitions } = draft;
     const dropsTopic = term.entries.keys().some((id) => !partitions.has(id));
     term.entries = partitions;
+    // The leaders' entries can add a restored topic too, and its origin must stay until they are stored.
+    term.needsRoot ||= [...missingOrigins].some((topicId) => partitions.has(partitionId({ topicId, partition: 0 })));
     // An absent broker may have the values that delete least.
     const absent = reports.length < image.cluster.brokers.size || reports.length === 0 ? term.settings : [];
     term.settings = [...leastDeleting([...reports.flatMap((report) => report.settings), ...absent]), ...history];

@@ -67,7 +67,8 @@ export class CheckpointDraft {
       const isUndecided = entries.some((entry) => this.#hasHangingTransaction(entry));
       if (!isComplete || isUndecided) this.incompleteTopics.push(topic.name);
       if (latest.topics.getById(topic.id) === undefined) continue;
-      const keepsOrigin = known !== undefined && (round.needsRoot || !isComplete || !hasLeaders(topic));
+      const isUnstored = round.needsRoot || round.missingOrigins.has(topic.id);
+      const keepsOrigin = known !== undefined && (isUnstored || !isComplete || !hasLeaders(topic));
       const origin = keepsOrigin ? known : { inheritedOffsets: known?.inheritedOffsets ?? [] };
       const record = remoteTopicRecord(topic.id, entries, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
