@@ -1,6 +1,9 @@
 import type { TransactionVerifier } from '@tidelog/coordinator';
-import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { runSteps } from '@tidelog/core';
+import { ErrorCode, Produce, readBatchHeader } from '@tidelog/protocol';
+import { allowAll } from '@tidelog/security';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { until } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 import { admitTransaction } from './produce-admission.ts';
@@ -10,7 +13,7 @@ test('a transactional batch is rejected if the broker became leader after skippi
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
   const records = batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });
   let isHere = false;
-  const admission = admitTransaction({
+  const steps = admitTransaction({
     verifier: {
       admit: () => Promise.reject(new Error('unexpected verification request')),
     } as unknown as TransactionVerifier,
@@ -20,9 +23,30 @@ test('a transactional batch is rejected if the broker became leader after skippi
     nameOf: () => 't',
     replicaOf: () => (isHere ? cluster.broker(1).replicas.get('t', 0) : undefined),
   });
+  const admission = runSteps(steps);
   expect(admission?.done).toBeUndefined();
   expect(admission?.of(records)).toBeUndefined();
   isHere = true;
   expect(admission?.of(records)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   await cluster.stop();
 });
+
+test.each([null, 'id'])(
+  'Produce yields between topics without partitions (transactional ID %s)',
+  async (transactionalId) => {
+    const authorize = vi.fn<() => boolean>(() => true);
+    const cluster = await TestCluster.start({ brokers: 1, authorizer: { ...allowAll, allowsAll: false, authorize } });
+    onTestFinished(() => cluster.stop());
+    await until(() => cluster.isSettled, 'the broker to apply the metadata');
+    const broker = cluster.broker(1);
+    const topicData = Array.from({ length: 10 }, (_, i) => ({ name: `t${i}`, partitionData: [] }));
+    // Make every step use up its time slice.
+    let now = broker.world.clock.monotonic();
+    const slowClock = vi.spyOn(broker.world.clock, 'monotonic').mockImplementation(() => (now += 5));
+    const pending = broker.request(Produce, { transactionalId, acks: 1, timeoutMs: 1000, topicData }, { version: 9 });
+    slowClock.mockRestore();
+    expect(authorize.mock.calls.length).toBeLessThan(topicData.length);
+    await pending;
+    expect(authorize.mock.calls.length).toBeGreaterThanOrEqual(topicData.length);
+  },
+);

@@ -4,6 +4,7 @@
  * producer's batches stay in order.
  */
 import { admissionError, type TransactionVerifier } from '@tidelog/coordinator';
+import type { Stepped } from '@tidelog/core';
 import type { VerificationGuard } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
@@ -37,7 +38,7 @@ const abortableSince = 11;
 /**
  * Starts verification. Returns undefined if the request is not transactional or all partitions are already verified.
  */
-export function admitTransaction(request: AdmissionRequest): ProduceAdmission | undefined {
+export function* admitTransaction(request: AdmissionRequest): Stepped<ProduceAdmission | undefined> {
   const { verifier, transactionalId, produced, apiVersion, nameOf, replicaOf } = request;
   if (transactionalId === null) return undefined;
   const verifyOnly = apiVersion < addsSince;
@@ -68,6 +69,7 @@ export function admitTransaction(request: AdmissionRequest): ProduceAdmission | 
       producer = { producerId, producerEpoch };
     }
     if (partitions.length > 0) topics.push({ name, partitions });
+    yield;
   }
   if (topics.length === 0 && ledElsewhere.size === 0) return undefined;
   let error: ErrorCode = ErrorCode.NONE;

@@ -10,7 +10,7 @@
  */
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
-import type { Chunks, PeakUsage, RateLimitedLog, TopicPartition, World } from '@tidelog/core';
+import type { Chunks, PeakUsage, RateLimitedLog, Stepped, TopicPartition, World } from '@tidelog/core';
 import { mayBeLargeBatch, validateLargeBatch, validateSmallBatch, type LogStore, type Semaphore } from '@tidelog/log';
 import { handler, noResponse, RejectedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
 import {
@@ -111,7 +111,8 @@ function* appendAll(
   const { request, context, pending } = state;
   if (deps.quotas.isSet('producer_byte_rate') && !(yield* chargeQuota(deps, state))) return [];
   const rejection = checkRequest(deps, state);
-  const admission = rejection === undefined ? admissionOf(deps, state) : undefined;
+  const admission =
+    rejection === undefined && request.transactionalId !== null ? yield* admissionOf(deps, state) : undefined;
   if (admission !== undefined) yield admission.done;
   const maxRequestBytes = deps.settings.current['socket.request.max.bytes'];
   const decompressed = { bytes: 0, maxBytes: maxRequestBytes + decompressedGrowthMax * recordsBytesOf(request) };
@@ -147,6 +148,8 @@ function* appendAll(
       yield undefined;
     }
     topics.push({ name: name ?? topic.name, topicId: topic.topicId, partitionResponses });
+    // A topic without partitions is authorized too.
+    if (topic.batches.length === 0) yield undefined;
   }
   return topics;
 }
@@ -188,7 +191,10 @@ function* chargeQuota(
   return true;
 }
 
-function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceState): ProduceAdmission | undefined {
+function admissionOf(
+  deps: ProduceDeps,
+  { request, produced, context }: ProduceState,
+): Stepped<ProduceAdmission | undefined> {
   const { apiVersion } = context;
   return admitTransaction({
     verifier: deps.verifier,
