@@ -500,7 +500,9 @@ test.each(['signal', 'close'])('transform stops on %s even while EndTxn keeps fa
   const stop = new AbortController();
   cluster.dropRequests = 10;
   const end = (): void => (way === 'signal' ? stop.abort() : void consumer.close());
-  await expect(consumer.transform(producer, end, { signal: stop.signal })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+  await expect(consumer.transform(producer, end, { signal: stop.signal })).rejects.toMatchObject({
+    code: 'COMMIT_UNKNOWN',
+  });
   expect(cluster.dropRequests).toBe(8);
 });
 
