@@ -534,6 +534,25 @@ test("an offset that is committed while its topic is recreated does not skip the
   expect(handled).toEqual(['a', 'b', 'c']);
 });
 
+test('a request without topic IDs that races a recreation does not commit for the successor', async () => {
+  const { handled, send, worker, drain } = await recording('raced');
+  await send('a');
+  const { kafka, run } = worker({ partitions: [0] });
+  const abort = new AbortController();
+  const request = kafka.cluster.request.bind(kafka.cluster);
+  vi.spyOn(kafka.cluster, 'request').mockImplementation(async (target, api, body, options) => {
+    if (api.name !== 'TxnOffsetCommit' || abort.signal.aborted) return await request(target, api, body, options);
+    abort.abort();
+    await shared.kafka.admin.deleteTopics(['raced']);
+    await shared.kafka.admin.createTopics({ raced: { partitions: 1 } });
+    return await request(target, api, body, { ...options, maxVersion: 5 });
+  });
+  await run({ signal: abort.signal });
+  await send('bc');
+  await drain();
+  expect(handled).toEqual(['a', 'b', 'c']);
+});
+
 test('transform resolves if the client is closed while it starts', async () => {
   const { worker } = await recording('starting');
   const { kafka, run } = worker();

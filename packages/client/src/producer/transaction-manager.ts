@@ -10,8 +10,8 @@
  * Clusters below transaction.version 2 reuse one epoch across transactions and require the producer to register each
  * partition explicitly (see `TransactionScope`).
  */
-import { must, type Millis, type TopicPartition } from '@tidelog/core';
-import { EndTxn, ErrorCode, InitProducerId, TxnOffsetCommit } from '@tidelog/protocol';
+import { must, zeroUuid, type Millis, type TopicPartition, type Uuid } from '@tidelog/core';
+import { EndTxn, ErrorCode, InitProducerId, Metadata, TxnOffsetCommit } from '@tidelog/protocol';
 import { describeFeatures } from '../admin/features.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
@@ -57,6 +57,8 @@ export interface TransactionManagerOptions {
 const ownEpochsSince = 2;
 /** The highest request versions that use the older transaction protocol. */
 const older = { produce: 11, end: 4, commitOffsets: 4 };
+/** The TxnOffsetCommit version that identifies topics by ID instead of by name. */
+const topicIdsSince = 6;
 
 export class TransactionManager {
   readonly id: string;
@@ -222,18 +224,45 @@ export class TransactionManager {
     const producer = { transactionalId: this.id, producerId, producerEpoch };
     const request = { ...producer, groupId, memberId, generationIdOrMemberEpoch, topics };
     const options = { maxVersion: this.#scope && older.commitOffsets };
-    const response = await this.#cluster.request(routeTo.groupCoordinator(groupId), TxnOffsetCommit, request, options);
+    const coordinator = routeTo.groupCoordinator(groupId);
+    let isByName = false;
+    const requestFor = (version: number): typeof request => {
+      isByName ||= version < topicIdsSince;
+      return request;
+    };
+    const response = await this.#cluster.request(coordinator, TxnOffsetCommit, requestFor, options);
     for (const { partitions } of response.topics) {
       for (const { errorCode } of partitions) {
         if (errorCode !== ErrorCode.NONE) throw brokerError(`Cannot commit offsets of group ${groupId}`, errorCode);
       }
     }
+    if (isByName) await this.#checkNotRecreated(coordinator, topics);
+  }
+
+  /**
+   * A request without topic IDs stores an offset for whichever topic has the name. If that is a successor of the
+   * consumed topic, the transaction must be aborted. The check reads the coordinator's metadata, because another
+   * broker's may be older. If the topic is deleted after the check, the coordinator deletes the pending offset too.
+   */
+  async #checkNotRecreated(
+    coordinator: RequestTarget,
+    topics: readonly { name: string; topicId: Uuid }[],
+  ): Promise<void> {
+    const request = { topics: topics.map(({ name }) => ({ name, topicId: zeroUuid })), allowAutoTopicCreation: false };
+    const response = await this.#cluster.request(coordinator, Metadata, request);
+    const ids = new Map(response.topics.map(({ name, topicId }) => [name, topicId]));
+    const changed = topics.find(({ name, topicId }) => topicId !== zeroUuid && topicId !== ids.get(name));
+    if (changed !== undefined) await this.#rejectRecreated(changed.name);
   }
 
   /** The metadata may not be cached, and may be older or newer than that of the consumer's client. */
   async #topicIdOf(name: string, offsets: readonly OffsetToCommit[]): Promise<string> {
     const { topicId } = await this.#cluster.topicMetadata(name);
     if (offsets.every((offset) => (offset.topicId ?? topicId) === topicId)) return topicId;
+    return await this.#rejectRecreated(name);
+  }
+
+  async #rejectRecreated(name: string): Promise<never> {
     await this.#cluster.metadata.refresh([name]);
     throw brokerError(`Cannot commit offsets of topic ${name}, because it was recreated`, ErrorCode.UNKNOWN_TOPIC_ID);
   }

@@ -59,7 +59,8 @@ export class Transaction {
    * the result is optional. Pass `member` to let the coordinator reject commits from a fenced group member.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if the transaction has ended; `ILLEGAL_GENERATION`, `UNKNOWN_MEMBER_ID` or
-   *   `STALE_MEMBER_EPOCH` if `member` is outdated; or `GROUP_AUTHORIZATION_FAILED`.
+   *   `STALE_MEMBER_EPOCH` if `member` is outdated; `UNKNOWN_TOPIC_ID` if a topic was just recreated; or
+   *   `GROUP_AUTHORIZATION_FAILED`.
    */
   commitOffsets(groupId: string, offsets: readonly OffsetToCommit[], member?: ConsumerGroupMetadata): Promise<void> {
     if (this.#isEnding) return this.#reject();
