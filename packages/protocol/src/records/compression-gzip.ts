@@ -1,5 +1,6 @@
 /** gzip (RFC 1952) using node:zlib. Concatenated members are read as one stream, as other gzip readers do. */
 import { promisify } from 'node:util';
+import type { Stepped } from '@tidelog/core';
 import { codecError } from './compression-errors.ts';
 import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';
@@ -28,6 +29,12 @@ export function gunzip(bytes: Buffer, maxOutputLength: number): Buffer {
   } catch (error) {
     throw codecError(codec, error, maxOutputLength);
   }
+}
+
+export function* gunzipInSteps(bytes: Buffer, maxOutputLength: number): Stepped<Buffer> {
+  return (
+    (yield* engine.decompressInSteps(bytes, declaredSize(bytes), maxOutputLength)) ?? gunzip(bytes, maxOutputLength)
+  );
 }
 
 export async function gunzipAsync(bytes: Buffer, maxOutputLength: number): Promise<Buffer> {

@@ -10,7 +10,7 @@
  * A stream of many tiny blocks is rejected too, because each block costs a call to the decompressor. This does not
  * affect real clients, which write a block under 1 KiB only at the end of a flush.
  */
-import { nativeLibrary } from '@tidelog/core';
+import { nativeLibrary, type Stepped } from '@tidelog/core';
 import type * as snappy from 'snappy';
 import { codecError, corrupt, tooLarge } from './compression-errors.ts';
 import { readSnappyBlock, writeSnappyBlock } from './snappy-block.ts';
@@ -49,12 +49,25 @@ export async function snappyCompressAsync(bytes: Buffer): Promise<Buffer> {
 }
 
 export function snappyDecompress(bytes: Buffer, maxOutputLength: number): Buffer {
+  return joinBlocks(blocksOf(bytes, maxOutputLength).map((block) => decompressBlock(block, maxOutputLength)));
+}
+
+/** Yields between blocks. A raw stream is a single block. */
+export function* snappyDecompressInSteps(bytes: Buffer, maxOutputLength: number): Stepped<Buffer> {
   const blocks = blocksOf(bytes, maxOutputLength);
+  if (blocks.length === 1) return snappyDecompress(bytes, maxOutputLength);
+  const out = Buffer.allocUnsafeSlow(blocks.reduce((total, block) => total + declaredLength(block), 0));
+  let length = 0;
+  for (const block of blocks) {
+    length += decompressBlock(block, maxOutputLength).copy(out, length);
+    yield;
+  }
+  return out.subarray(0, length);
+}
+
+function decompressBlock(block: Buffer, maxOutputLength: number): Buffer {
   try {
-    const out = blocks.map((block) => {
-      return native()?.uncompressSync(block, copiedBuffer) ?? readSnappyBlock(block, declaredLength(block));
-    });
-    return joinBlocks(out);
+    return (native()?.uncompressSync(block, copiedBuffer) ?? readSnappyBlock(block, declaredLength(block))) as Buffer;
   } catch (error) {
     throw codecError(codec, error, maxOutputLength);
   }

@@ -4,6 +4,7 @@
  * is limited.
  */
 import { promisify } from 'node:util';
+import type { Stepped } from '@tidelog/core';
 import { codecError, tooLarge } from './compression-errors.ts';
 import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';
@@ -48,6 +49,11 @@ export function zstdDecompress(bytes: Buffer, maxOutputLength: number): Buffer {
   } catch (error) {
     throw codecError(codec, error, maxOutputLength);
   }
+}
+
+export function* zstdDecompressInSteps(bytes: Buffer, maxOutputLength: number): Stepped<Buffer> {
+  const declared = declaredSize(bytes, maxOutputLength);
+  return (yield* engine.decompressInSteps(bytes, declared, maxOutputLength)) ?? zstdDecompress(bytes, maxOutputLength);
 }
 
 export async function zstdDecompressAsync(bytes: Buffer, maxOutputLength: number): Promise<Buffer> {

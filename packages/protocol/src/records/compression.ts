@@ -3,13 +3,25 @@
  * declares its decompressed size, that size is checked against the limit before any allocation. Malformed input throws
  * CORRUPT_MESSAGE, and output over the limit throws INVALID_RECORD. Native libraries are loaded on first use.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks, Stepped } from '@tidelog/core';
 import { unreachable } from '@tidelog/core';
 import type { Codec } from './codec.ts';
-import { gunzip, gunzipAsync, gzip, gzipAsync } from './compression-gzip.ts';
+import { gunzip, gunzipAsync, gunzipInSteps, gzip, gzipAsync } from './compression-gzip.ts';
 import { lz4Compress, lz4CompressAsync, lz4Decompress, lz4DecompressAsync } from './compression-lz4.ts';
-import { snappyCompress, snappyCompressAsync, snappyDecompress, snappyDecompressAsync } from './compression-snappy.ts';
-import { zstdCompress, zstdCompressAsync, zstdDecompress, zstdDecompressAsync } from './compression-zstd.ts';
+import {
+  snappyCompress,
+  snappyCompressAsync,
+  snappyDecompress,
+  snappyDecompressAsync,
+  snappyDecompressInSteps,
+} from './compression-snappy.ts';
+import {
+  zstdCompress,
+  zstdCompressAsync,
+  zstdDecompress,
+  zstdDecompressAsync,
+  zstdDecompressInSteps,
+} from './compression-zstd.ts';
 import { readLz4FrameInSteps } from './lz4-frame.ts';
 
 /** Compresses synchronously. `level` is codec-specific (`compression.gzip.level`, `compression.zstd.level`). */
@@ -94,14 +106,23 @@ export async function decompressAsync(codec: Codec, input: Buffer | Chunks, maxO
   }
 }
 
-/** Like `decompress`, but the LZ4 decoder yields between blocks. It is the slowest one, because it is not native. */
-export function* decompressInSteps(
-  codec: Codec,
-  input: Chunks,
-  maxOutputLength: number,
-): Generator<undefined, Buffer, undefined> {
-  if (codec !== 'lz4') return decompress(codec, input, maxOutputLength);
-  return yield* readLz4FrameInSteps(joined(input), maxOutputLength);
+/** Like `decompress`, but in short steps. */
+export function* decompressInSteps(codec: Codec, input: Chunks, maxOutputLength: number): Stepped<Buffer> {
+  const bytes = joined(input);
+  switch (codec) {
+    case 'none':
+      return bytes;
+    case 'gzip':
+      return yield* gunzipInSteps(bytes, maxOutputLength);
+    case 'snappy':
+      return yield* snappyDecompressInSteps(bytes, maxOutputLength);
+    case 'lz4':
+      return yield* readLz4FrameInSteps(bytes, maxOutputLength);
+    case 'zstd':
+      return yield* zstdDecompressInSteps(bytes, maxOutputLength);
+    default:
+      return unreachable(codec);
+  }
 }
 
 function joined(input: Buffer | Chunks): Buffer {

@@ -6,6 +6,7 @@
  * The handle is an undocumented internal of node:zlib streams, so callers need a fallback for runtimes without it.
  */
 import type { Zlib } from 'node:zlib';
+import { runSteps, type Stepped } from '@tidelog/core';
 import { corrupt, tooLarge } from './compression-errors.ts';
 
 /**
@@ -14,6 +15,17 @@ import { corrupt, tooLarge } from './compression-errors.ts';
  */
 const maxRetainedBytes = 33 * 1024 * 1024;
 let memory: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
+
+interface Mode {
+  /** Returns an output buffer of at least this size. */
+  readonly allocate: (bytes: number) => Buffer;
+  /** The maximum output of one step. */
+  readonly stepBytes: number;
+}
+
+const atOnce: Mode = { allocate: memoryOf, stepBytes: Infinity };
+/** Another decompression can run between two steps, so this mode cannot use the shared buffer. */
+const inSteps: Mode = { allocate: (bytes) => Buffer.allocUnsafeSlow(bytes), stepBytes: 1024 * 1024 };
 
 interface Engine {
   onerror: (message: string) => void;
@@ -44,7 +56,8 @@ export interface ReusableDecompressorOptions {
 
 export class ReusableDecompressor {
   readonly #options: ReusableDecompressorOptions;
-  #stream: Stream | undefined;
+  /** The handle that no decompression is using. */
+  #idle: Stream | undefined;
   #failure: string | undefined;
 
   constructor(options: ReusableDecompressorOptions) {
@@ -57,31 +70,48 @@ export class ReusableDecompressor {
    * corrupt or the output is too large.
    */
   decompress(bytes: Buffer, declared: number, maxOutputLength: number): Buffer | undefined {
-    this.#stream ??= this.#open();
-    if (this.#stream === undefined) return undefined;
-    const { _handle: engine, _writeState: left } = this.#stream;
+    return runSteps(this.#run(bytes, declared, maxOutputLength, atOnce));
+  }
+
+  /** Like `decompress`, but yields after each mebibyte of output and returns a buffer that is not shared. */
+  decompressInSteps(bytes: Buffer, declared: number, maxOutputLength: number): Stepped<Buffer | undefined> {
+    return this.#run(bytes, declared, maxOutputLength, inSteps);
+  }
+
+  *#run(bytes: Buffer, declared: number, maxOutputLength: number, mode: Mode): Stepped<Buffer | undefined> {
+    const stream = this.#idle ?? this.#open();
+    if (stream === undefined) return undefined;
+    this.#idle = undefined;
+    const { _handle: engine, _writeState: left } = stream;
     const { codec, finish, rejectsTrailingBytes = false } = this.#options;
+    const { allocate, stepBytes } = mode;
     // Allow one extra byte to detect output that exceeds the limit.
     const limit = maxOutputLength + 1;
-    let out = memoryOf(Math.min(declared + 1, limit));
+    let out = allocate(Math.min(declared + 1, limit));
     let length = 0;
     let consumed = 0;
     for (;;) {
-      const space = Math.min(out.length, limit) - length;
+      const space = Math.min(Math.min(out.length, limit) - length, stepBytes);
       engine.writeSync(finish, bytes, consumed, bytes.length - consumed, out, length, space);
       if (this.#failure !== undefined) throw this.#fail(engine, this.#failure);
       const [spaceLeft = 0, inputLeft = 0] = left;
       length += space - spaceLeft;
       consumed = bytes.length - inputLeft;
       if (spaceLeft > 0 || length === limit) break;
-      out = grown(out, Math.min(2 * out.length, limit));
+      yield;
+      if (length === out.length) out = yield* copyInSteps(out, allocate(Math.min(2 * length, limit)), stepBytes);
     }
-    // Reset the handle now instead of before the next use, because it can hold as much memory as the frame's window
-    // size.
-    engine.reset();
+    this.#release(stream);
     if (length === limit) throw tooLarge(codec, maxOutputLength);
     if (rejectsTrailingBytes && consumed < bytes.length) throw corrupt(codec, 'unexpected bytes after the frame');
     return out.subarray(0, length);
+  }
+
+  /** Resets the handle now instead of before its next use, because it can hold as much memory as the frame's window. */
+  #release(stream: Stream): void {
+    stream._handle.reset();
+    this.#idle?._handle.close();
+    this.#idle = stream;
   }
 
   #open(): Stream | undefined {
@@ -97,7 +127,6 @@ export class ReusableDecompressor {
    */
   #fail(engine: Engine, failure: string): Error {
     engine.close();
-    this.#stream = undefined;
     this.#failure = undefined;
     return corrupt(this.#options.codec, 'the compressed data is corrupt', new Error(failure));
   }
@@ -112,10 +141,13 @@ function memoryOf(bytes: number): Buffer {
   return bytes <= memory.length ? memory : keep(Buffer.allocUnsafeSlow(bytes));
 }
 
-function grown(full: Buffer, bytes: number): Buffer {
-  const larger = memoryOf(bytes);
-  full.copy(larger);
-  return larger;
+/** Even a copy needs steps, because the first write to each page of a new buffer causes a page fault. */
+function* copyInSteps(source: Buffer, target: Buffer, stepBytes: number): Stepped<Buffer> {
+  for (let at = 0; at < source.length; at += stepBytes) {
+    source.copy(target, at, at, Math.min(at + stepBytes, source.length));
+    yield;
+  }
+  return target;
 }
 
 function keep(larger: Buffer): Buffer {
