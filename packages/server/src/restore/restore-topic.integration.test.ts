@@ -1,4 +1,5 @@
 import { BucketError, must } from '@tidelog/core';
+import { ErrorCode } from '@tidelog/protocol';
 import { CheckpointDraft, MemoryBucket, readHistory, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
@@ -370,4 +371,55 @@ test('the gap of a restored topic survives a crash before the replacement of its
   await cluster.backedUp();
   await eventually(() => backupOf(cluster, 'copy')?.originKey).toBe('');
   expect(JSON.stringify((await verifyBackup(cluster.bucket))?.damage)).toContain('offsets 4 to 7 of copy-0');
+});
+
+test('a downloaded topic without new records leads after a restart although its origin is lost', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.backedUp();
+  const { time: at } = must(await verifyBackup(cluster.bucket));
+  await cluster.backedUp();
+  denyUploads(cluster.bucket, 'checkpoint');
+  expect(await cluster.restoreTopic('orders', { newName: 'copy', at })).toBe('');
+  await cluster.consume('copy');
+  cluster.kill();
+  for (const key of cluster.bucket.objects.keys()) if (key.includes(`-${at}-`)) cluster.bucket.objects.delete(key);
+  cluster.bucket.intercept = undefined;
+  await cluster.start();
+  await eventually(() => backupOf(cluster, 'copy')?.originKey).toBe('');
+  expect(backupOf(cluster, 'copy')?.endOffsets).toEqual([3]);
+  expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
+});
+
+test('a restored topic whose download was interrupted before its markers still commits its transaction', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const replicaOf = (topic: string) => cluster.node().broker?.broker.replicas.get(topic, 0);
+  await cluster.kafka.producer({ transactionalId: 'shop' }).transaction(async (transaction) => {
+    await transaction.send('orders', { value: 'committing' });
+    const error = ErrorCode.NOT_ENOUGH_REPLICAS;
+    vi.spyOn(must(replicaOf('orders')), 'append').mockReturnValue({
+      kind: 'rejected',
+      error,
+      detail: '',
+      recordErrors: [],
+    });
+  });
+  await cluster.backedUp();
+  const { promise: isHeld, resolve: release } = Promise.withResolvers<void>();
+  cluster.bucket.intercept = ({ operation }) => (operation === 'get' && replicaOf('copy') ? isHeld : undefined);
+  expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  await eventually(() => replicaOf('copy')?.log).toBeDefined();
+  const log = must(replicaOf('copy')?.log);
+  const append = log.append.bind(log);
+  vi.spyOn(log, 'append')
+    .mockImplementationOnce(append)
+    .mockImplementation(() => expect.fail('interrupted'));
+  release();
+  await eventually(() => JSON.stringify(cluster.lines)).toContain('interrupted');
+  expect(log.logEndOffset).toBe(1);
+  cluster.bucket.intercept = undefined;
+  await cluster.stop(1);
+  await cluster.start();
+  await cluster.produce('copy', ['after']);
+  expect(await cluster.consume('copy')).toEqual(['committing', 'after']);
 });

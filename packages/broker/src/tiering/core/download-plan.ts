@@ -76,6 +76,15 @@ export function planDownload(
     neededFrom < Math.min(config.keepsWholeLog ? logStartOffset : localLogStartOffset, Math.max(endOffset, remoteEnd));
   if (hasLostStart || lostOffsetsOf(log) !== undefined)
     return { kind: hasLostEnd ? 'restart' : 'rebuild', hasLostEnd, isRestore };
-  if (!hasLostEnd && !isRestore) return undefined;
+  if (!hasLostEnd && (!isRestore || isRestoredTopicComplete(log, offsets))) return undefined;
   return { kind: logEndOffset < startOffset ? 'restart' : 'append', hasLostEnd, isRestore };
+}
+
+/**
+ * Returns true if a log that has all restored records needs nothing else from its origin, which may be lost. In a
+ * restored cluster, the origin also provides the deletion settings to check and the limits of the group offsets.
+ */
+function isRestoredTopicComplete(log: PartitionLog, backup: RemoteTopicImage | undefined): boolean {
+  if (backup === undefined || backup.originTopicId === log.topicId) return false;
+  return log.activeProducers().every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0);
 }
