@@ -51,7 +51,6 @@ const slowIntegrationFiles = [
   'packages/server/src/backup/partial-loss.integration.test.ts',
   'packages/server/src/backup/rebuild.integration.test.ts',
   'packages/server/src/recovery/lost-segment.integration.test.ts',
-  'packages/server/src/restore/restore-cluster.integration.test.ts',
 ];
 
 async function runSteps(steps: readonly Step[]): Promise<Results> {

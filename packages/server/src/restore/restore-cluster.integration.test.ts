@@ -501,8 +501,7 @@ test('another broker completes the first download if an unclean election replace
   await using lost = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
   lost.voters = [1];
   await lost.start();
-  const config = { ...smallSegments, 'unclean.leader.election.enable': true };
-  await lost.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config } });
+  await lost.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config: smallSegments } });
   await lost.produce('orders', numbers(0, 5));
   await leaveTransactionOpen(lost.kafka.producer({ transactionalId: 'shop' }));
   await lost.backedUp();
@@ -515,8 +514,13 @@ test('another broker completes the first download if an unclean election replace
   await restored.start();
   await downloadFailed();
   await eventually(() => restored.partition('orders')?.leader).toBe(2);
+  // The second leader's download needs the transaction coordinator, so that must survive broker 2.
+  await eventually(() => restored.partition('__transaction_state')?.isr).toHaveLength(2);
   await restored.stop(2);
   restored.bucket.intercept = undefined;
+  // Broker 1 may still be marked as empty, and only an operator can elect an empty replica.
+  await eventually(() => restored.partition('orders')?.leader).toBe(-1);
+  await restored.kafka.admin.electLeaders('unclean', { partitions: { orders: [0] } });
   await eventually(() => restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('leader');
   await restored.produce('orders', ['after']);
   expect(await restored.consume('orders')).toEqual([...numbers(0, 5), 'after']);
