@@ -131,7 +131,8 @@ export function backUpController(
   return { handlers, stop };
 }
 
-function backupViewOf(controller: Controller): BackupController {
+/** Returns the part of the controller that the backup uses. */
+export function backupViewOf(controller: Controller): BackupController {
   return {
     get activeEpoch() {
       return controller.activeEpoch;

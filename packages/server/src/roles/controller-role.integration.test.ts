@@ -1,3 +1,4 @@
+import { Controller } from '@tidelog/controller';
 import { createNodeWorld, MemoryDisk, must, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
 import {
@@ -9,15 +10,17 @@ import {
   UpdateFeatures,
 } from '@tidelog/protocol';
 import { freePorts } from '@tidelog/testing';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { TidelogNode } from '../tidelog-node.ts';
+import { backupViewOf } from './backup.ts';
 
 const host = '127.0.0.1';
 let ports: number[];
 /** Controller 1 is the only voter, and controller 2 is an observer. */
 let nodes: TidelogNode[];
 let connections: Connection[];
+let active: Controller;
 
 const connect = (id: number): Connection =>
   new Connection({ world: createNodeWorld(), logger: silentLogger, host, port: must(ports[id - 1]), clientId: 'test' });
@@ -46,7 +49,10 @@ function start(id: number): Promise<TidelogNode> {
 beforeAll(async () => {
   ports = await freePorts(2);
   nodes = [];
+  const started = vi.spyOn(Controller.prototype, 'start');
   for (const id of [1, 2]) nodes.push(await start(id));
+  active = started.mock.contexts[0] as Controller;
+  started.mockRestore();
   connections = [connect(1), connect(2)];
 });
 
@@ -124,4 +130,26 @@ test('UnregisterController removes a stopped controller, from metadata.version 4
   const featureUpdates = [{ feature: 'metadata.version', maxVersionLevel: 32, upgradeType: 2 }];
   await controller(1).send(UpdateFeatures, { featureUpdates });
   expect(await unregister(2)).toBe('UNSUPPORTED_VERSION');
+});
+
+test('a write of the backup is dropped if the controller epoch changes while it is queued', async () => {
+  const backup = backupViewOf(active);
+  await expect.poll(() => active.isActive).toBe(true);
+  const epoch = must(active.activeEpoch);
+  expect(await backup.commit(epoch, () => [])).toBe(true);
+
+  const queue = { isBusy: true };
+  const earlierWrite = active.writeInSteps(
+    function* () {
+      while (queue.isBusy) yield;
+      return { records: [], response: true };
+    },
+    () => false,
+    { onClose: () => () => undefined },
+  );
+  const queued = backup.commit(epoch, () => []);
+  const activeEpoch = vi.spyOn(active, 'activeEpoch', 'get').mockReturnValue(epoch + 1);
+  onTestFinished(() => activeEpoch.mockRestore());
+  queue.isBusy = false;
+  expect(await Promise.all([earlierWrite, queued])).toEqual([true, false]);
 });
