@@ -5,7 +5,7 @@
 import { connect } from 'node:net';
 import { createNodeWorld, silentLogger, type OpenStream } from '@tidelog/core';
 import { ErrorCode, Fetch, OffsetFetch, OffsetForLeaderEpoch, type Api, type ResponseOf } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { parseBrokers } from './bootstrap.ts';
 import { Cluster } from './cluster/cluster.ts';
 import type { RequestEvent } from './cluster/request-event.ts';
@@ -191,6 +191,26 @@ test('a leaderless partition does not block reading from a newly added partition
   await expect.poll(() => seen, { timeout: 60_000 }).toEqual(['a', 'b']);
   await patient.close();
   await running;
+  await servers.restart(3);
+});
+
+test('a leaderless partition does not delay a transactional offset commit without topic IDs', async () => {
+  const { kafka, servers } = shared;
+  await kafka.admin.createTopics({ halved: { assignment: [[1], [3]] } });
+  await using patient = new Kafka({ brokers: servers.bootstrap, timeoutMs: 600_000 });
+  const request = patient.cluster.request.bind(patient.cluster);
+  vi.spyOn(patient.cluster, 'request').mockImplementation((target, api, body, options) =>
+    request(target, api, body, api.name === 'TxnOffsetCommit' ? { ...options, maxVersion: 5 } : options),
+  );
+  const producer = patient.producer({ transactionalId: 'halved' });
+  const commit = (offset: number): Promise<void> =>
+    producer.transaction((one) => one.commitOffsets('halved', [{ topic: 'halved', partition: 0, offset }]));
+  // The first commit creates the internal topics, which requires all brokers.
+  await commit(0);
+  await servers.stop(3);
+  const leader = async () => (await kafka.admin.describeTopics(['halved']))['halved']?.partitions[1]?.leaderId;
+  await expect.poll(leader, { timeout: 60_000 }).toBe(-1);
+  await expect(commit(1)).resolves.toBeUndefined();
   await servers.restart(3);
 });
 

@@ -443,26 +443,23 @@ test('a stopping worker does not commit its position in a deleted topic for the 
   expect(handled).toEqual(['b', 'c']);
 });
 
-test("a batch whose commit waits for its deleted topic is not committed for the topic's successor", async () => {
-  const { handled, send, worker, drain } = await recording('awaited');
-  await send('a');
-  const { kafka, consumer } = worker({ partitions: [0] });
-  const { cluster } = kafka;
-  const topicMetadata = cluster.topicMetadata.bind(cluster);
-  const abort = new AbortController();
-  const deleteInput = async (): Promise<void> => {
-    abort.abort();
+test('the batch of a deleted topic does not block the others by waiting for its metadata', async () => {
+  const { send, committed, worker } = await recording('unblocked');
+  await shared.kafka.admin.createTopics({ awaited: { partitions: 1 } });
+  await send('a', 'awaited');
+  const { kafka, consumer } = worker({ topics: ['unblocked', 'awaited'], partitions: [0] });
+  const lookups = vi.spyOn(kafka.cluster, 'topicMetadata');
+  const running = consumer.transform(kafka.producer({ transactionalId: 'unblocked' }), async (batch) => {
+    if (batch.topic !== 'awaited') return;
     await shared.kafka.admin.deleteTopics(['awaited']);
-    await cluster.metadata.refresh(['awaited']);
-    vi.spyOn(cluster, 'topicMetadata').mockImplementationOnce(async (name) => {
-      await shared.kafka.admin.createTopics({ awaited: { partitions: 1 } });
-      return await topicMetadata(name);
-    });
-  };
-  await consumer.transform(kafka.producer({ transactionalId: 'awaited' }), deleteInput, { signal: abort.signal });
-  await send('bc');
-  await drain();
-  expect(handled).toEqual(['b', 'c']);
+    await kafka.cluster.metadata.refresh(['awaited']);
+    lookups.mockClear();
+    await send('b');
+  });
+  await eventually(async () => expect(await committed()).toBe(1));
+  expect(lookups).not.toHaveBeenCalledWith('awaited');
+  await consumer.close();
+  await running;
 });
 
 test('a batch whose topic is recreated during onInvalid is not committed for the successor', async () => {
@@ -587,4 +584,38 @@ test('transform rejects if the client is closed while the outcome of a commit is
     throw new KafkaError('TIMED_OUT', 'EndTxn timed out');
   });
   await expect(run()).rejects.toMatchObject({ code: 'COMMIT_UNKNOWN' });
+});
+
+test.for(['earliest', 'latest'] as const)('from %s, a commit interrupted by close() is unknown', async (from) => {
+  const name = `disconnected-${from}`;
+  const { send, committed, worker } = await recording(name);
+  await send('a');
+  const { kafka, run } = worker({ partitions: [0], from, closeTimeoutMs: 1 });
+  using _ = shared.servers.intercept({ api: 'EndTxn', dropResponse: true, times: 1 });
+  const outcome = run().catch((error: unknown) => error);
+  await eventually(async () => expect(await committed()).toBe(1));
+  await kafka.close();
+  expect(await outcome).toMatchObject({ code: 'COMMIT_UNKNOWN' });
+});
+
+test('a commit that is never sent because the client is closed is not unknown', async () => {
+  const { kafka } = (await recording('unsent')).worker();
+  const outcome = kafka.producer({ transactionalId: 'unsent' }).transaction(async (transaction) => {
+    await transaction.commitOffsets('unsent', [{ topic: 'unsent', partition: 0, offset: 0 }]);
+    await kafka.close();
+  });
+  await expect(outcome).rejects.toMatchObject({ code: 'CLOSED' });
+});
+
+test('commitOffsets succeeds for a recreated topic when it is retried', async () => {
+  const { committed, worker } = await recording('renewed');
+  const producer = worker().kafka.producer({ transactionalId: 'renewed' });
+  const commit = (offset: number): Promise<void> =>
+    producer.transaction((one) => one.commitOffsets('renewed', [{ topic: 'renewed', partition: 0, offset }]));
+  await commit(1);
+  await shared.kafka.admin.deleteTopics(['renewed']);
+  await shared.kafka.admin.createTopics({ renewed: { partitions: 1 } });
+  await expect(commit(2)).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_ID' });
+  await commit(2);
+  await eventually(async () => expect(await committed()).toBe(2));
 });

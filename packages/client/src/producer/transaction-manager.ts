@@ -13,9 +13,10 @@
 import { must, zeroUuid, type Millis, type TopicPartition, type Uuid } from '@tidelog/core';
 import { EndTxn, ErrorCode, InitProducerId, Metadata, TxnOffsetCommit } from '@tidelog/protocol';
 import { describeFeatures } from '../admin/features.ts';
+import { acceptErrorCodes } from '../admin/items.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
-import { throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
+import { hasCode, throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
 import type { ProducerIdAndEpoch } from './core/batch.ts';
 import { TransactionScope } from './transaction-scope.ts';
 
@@ -109,6 +110,7 @@ export class TransactionManager {
     this.isUsed = false;
     this.#identity = undefined;
     this.#unresolved = identity;
+    const wasClosed = this.#cluster.isClosed;
     let attempts = 1;
     try {
       await this.#end(identity, committed, () => attempts++);
@@ -116,8 +118,9 @@ export class TransactionManager {
       if (!committed) throw error;
       if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#timedOut(error);
       // The commit has certainly failed only if the first attempt was rejected. If a retry was rejected, an earlier
-      // attempt may have committed, so the outcome is unknown.
-      if (attempts === 1 && !isRetriableError(error)) throw error;
+      // attempt may have committed, so the outcome is unknown. The same holds if the client was closed meanwhile.
+      const isInterrupted = !wasClosed && hasCode(error, 'CLOSED');
+      if (attempts === 1 && !isRetriableError(error) && !isInterrupted) throw error;
       const text = `The outcome of the transaction commit for ${this.id} is unknown`;
       const advice = "Check the transaction's records or committed offsets before retrying it";
       throw new KafkaError('COMMIT_UNKNOWN', `${text}: ${(error as Error).message}. ${advice}`, { cause: error });
@@ -233,6 +236,7 @@ export class TransactionManager {
     const response = await this.#cluster.request(coordinator, TxnOffsetCommit, requestFor, options);
     for (const { partitions } of response.topics) {
       for (const { errorCode } of partitions) {
+        if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID) await this.#cluster.metadata.refresh(byTopic.keys());
         if (errorCode !== ErrorCode.NONE) throw brokerError(`Cannot commit offsets of group ${groupId}`, errorCode);
       }
     }
@@ -242,22 +246,23 @@ export class TransactionManager {
   /**
    * A request without topic IDs stores an offset for whichever topic has the name. If that is a successor of the
    * consumed topic, the transaction must be aborted. The check reads the coordinator's metadata, because another
-   * broker's may be older. If the topic is deleted after the check, the coordinator deletes the pending offset too.
+   * broker's may be older. If the topic is recreated after the check, the offset does not apply to the successor.
    */
   async #checkNotRecreated(
     coordinator: RequestTarget,
     topics: readonly { name: string; topicId: Uuid }[],
   ): Promise<void> {
     const request = { topics: topics.map(({ name }) => ({ name, topicId: zeroUuid })), allowAutoTopicCreation: false };
-    const response = await this.#cluster.request(coordinator, Metadata, request);
+    // The topic ID is valid even if a partition has no leader.
+    const response = await this.#cluster.request(coordinator, Metadata, request, acceptErrorCodes);
     const ids = new Map(response.topics.map(({ name, topicId }) => [name, topicId]));
     const changed = topics.find(({ name, topicId }) => topicId !== zeroUuid && topicId !== ids.get(name));
     if (changed !== undefined) await this.#rejectRecreated(changed.name);
   }
 
-  /** The metadata may not be cached, and may be older or newer than that of the consumer's client. */
+  /** Prefers the ID of the consumed topic, because the lookup of a deleted topic takes seconds. */
   async #topicIdOf(name: string, offsets: readonly OffsetToCommit[]): Promise<string> {
-    const { topicId } = await this.#cluster.topicMetadata(name);
+    const topicId = offsets[0]?.topicId ?? (await this.#cluster.topicMetadata(name)).topicId;
     if (offsets.every((offset) => (offset.topicId ?? topicId) === topicId)) return topicId;
     return await this.#rejectRecreated(name);
   }
