@@ -1,6 +1,8 @@
 /** The consumer's internals. Coordinates partition assignment, initial positions, fetching and offset commits. */
 import { errorMessage, PeriodicTask, randomUuid, sleep, type Millis, type Timer, type Uuid } from '@tidelog/core';
+import { ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Topic } from '../cluster/core/cluster-image.ts';
 import { isRetriableError, KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { AssignedPartitions } from './assigned-partitions.ts';
@@ -21,6 +23,7 @@ import { TimeSlice } from './time-slice.ts';
 import { unassignedCheckMs, UnassignedWatch } from './unassigned-watch.ts';
 
 const patternMs: Millis = 30_000;
+const topicCheckMs: Millis = 1000;
 /**
  * The extra time allowed for the final commit and for leaving the group, after `close` has stopped waiting for
  * handlers.
@@ -163,14 +166,17 @@ export class ConsumerRuntime {
     const { group: id } = this.options;
     const lastResponseAt = this.#membership?.lastResponseAt;
     const { world, metadata } = this.#cluster;
-    const named = this.#membership === undefined ? [] : this.#subscription.named;
+    const missing =
+      this.#membership === undefined
+        ? [...this.buffers.assignment.keys()].filter((name) => isDeleted(this.#cluster, name))
+        : this.#subscription.named.filter((name) => !metadata.image.topics.has(name));
     return healthOf({
       now: world.clock.monotonic(),
       failure: this.#failure,
       buffers: this.buffers.all,
       group: id === undefined || lastResponseAt === undefined ? undefined : { id, lastResponseAt },
       searchingSince: this.#searchingSince,
-      missing: named.filter((name) => !metadata.image.topics.has(name)),
+      missing,
       overdue: [...this.handlers.problems, ...(this.#decoder?.problems ?? []), ...this.#transformProblems],
     });
   }
@@ -218,6 +224,17 @@ export class ConsumerRuntime {
     this.#state = 'running';
     this.#stopListening = this.#cluster.metadata.onUpdate(() => this.#refreshed());
     this.#begin().catch((error: unknown) => this.#fail(error));
+  }
+
+  /** Returns a topic's metadata. A missing topic stops the consumer, unless it is a group member that can wait. */
+  async findTopic(name: string): Promise<Topic> {
+    try {
+      return await this.#cluster.topicMetadata(name);
+    } catch (error) {
+      const canWait = !isManuallyAssigned(this.options) && this.options.stopAtEnd !== true;
+      if (isMissingTopic(error) && !canWait && !this.isEnded) this.#fail(error);
+      throw error;
+    }
   }
 
   /** Creates the decoder for a new loop, stream or run. `isStopped` returns true once that reader is ending. */
@@ -368,6 +385,16 @@ export class ConsumerRuntime {
       this.#startTask(unassignedCheckMs, () => unassigned.check());
     }
     if (groupId !== undefined) this.#startTask(commitIntervalMs, () => this.#commitPeriodically());
+    if (options.stopAtEnd === true) this.#startTask(topicCheckMs, () => this.#checkAwaitedTopics());
+  }
+
+  /** Stops a `stopAtEnd` consumer that would wait forever for the records of a deleted topic. */
+  async #checkAwaitedTopics(): Promise<void> {
+    if (this.isDelivered) return;
+    const { all } = this.buffers;
+    const awaited = all.filter(({ isDeliveredToEnd, bufferedBytes }) => !isDeliveredToEnd && bufferedBytes === 0);
+    const names = all.length === 0 ? this.#subscription.named : awaited.map(({ topic }) => topic.name);
+    await Promise.all(Array.from(new Set(names), (name) => this.findTopic(name)));
   }
 
   /**
@@ -502,6 +529,11 @@ export class ConsumerRuntime {
     this.buffers.filled.wake();
     void this.#fetcher.close().finally(() => this.#ended.resolve());
   }
+}
+
+/** Returns true if the last Metadata response for the topic reported that it does not exist. */
+export function isDeleted({ metadata }: Cluster, topic: string): boolean {
+  return metadata.image.errorOf(topic) === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 /** Returns true if the consumer assigns partitions itself instead of joining a group. */

@@ -60,7 +60,8 @@ export interface ConsumerOptions<Choice = TopicSelector> {
   /**
    * Stops once every partition is processed up to the end offset that it had when the consumer started on it. A
    * member without partitions stops once its group has committed those offsets. The consumer stays in its group,
-   * and keeps its partitions, until it is closed.
+   * and keeps its partitions, until it is closed. It fails with `UNKNOWN_TOPIC_OR_PARTITION` if it has waited about 5
+   * seconds for a topic that is missing or was deleted.
    * @defaultValue false
    */
   readonly stopAtEnd?: boolean | undefined;

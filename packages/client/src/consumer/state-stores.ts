@@ -62,7 +62,7 @@ export class StateStores {
     const cluster = this.#cluster;
     const { name } = this.#changelog;
     await cluster.connect({ topics: [this.#input] });
-    const input = await cluster.topicMetadata(this.#input);
+    const input = await this.#runtime.findTopic(this.#input);
     await createIfMissing(cluster, name, { partitions: input.partitions.length });
     const changelog = await cluster.topicMetadata(name);
     const policy = await topicConfig(cluster, name, 'cleanup.policy');

@@ -619,3 +619,42 @@ test('commitOffsets succeeds for a recreated topic when it is retried', async ()
   await commit(2);
   await eventually(async () => expect(await committed()).toBe(2));
 });
+
+test('health reports a deleted topic with manual assignment, even if it is paused', async () => {
+  const { kafka, consumer, run } = (await recording('reported')).worker({ partitions: [0] });
+  consumer.pause('reported');
+  const running = run();
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 0 }]));
+  await shared.kafka.admin.deleteTopics(['reported']);
+  await kafka.cluster.metadata.refresh();
+  expect(consumer.health().problems).toEqual([expect.stringContaining('Topic reported does not exist')]);
+  await consumer.close();
+  await running;
+});
+
+test.for([
+  ['while-running', { partitions: [0] }],
+  ['from-a-member', {}],
+  ['between-calls', { partitions: [0] }],
+  ['between-calls-with-state', { partitions: [0] }],
+] as const)('stopAtEnd fails if its topic is deleted %s', async ([name, options]) => {
+  const { send, worker } = await recording(name);
+  await send('a');
+  const { kafka, consumer, skipTime } = worker({ ...options, stopAtEnd: true });
+  const producer = kafka.producer({ transactionalId: name });
+  const state = topic(`${name}-changelog`);
+  const run = (handler: () => unknown): Promise<void> =>
+    name.endsWith('state') ? consumer.transform(producer, handler, { state }) : consumer.transform(producer, handler);
+  const deleteInput = async (): Promise<void> => {
+    await shared.kafka.admin.deleteTopics([name]);
+    const topicMetadata = kafka.cluster.topicMetadata.bind(kafka.cluster);
+    vi.spyOn(kafka.cluster, 'topicMetadata').mockImplementation((input) => {
+      const lookup = topicMetadata(input);
+      // A lookup waits 5 seconds before it reports a topic as missing.
+      skipTime(5000);
+      return lookup;
+    });
+  };
+  if (name.startsWith('between')) await run(() => undefined).then(deleteInput);
+  await expect(run(deleteInput)).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
+});

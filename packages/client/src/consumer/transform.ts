@@ -1,6 +1,5 @@
 /** Implements `Consumer.transform`: processes each batch in a transaction that also commits the batch's offsets. */
 import { must, type Uuid } from '@tidelog/core';
-import { ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
@@ -9,7 +8,7 @@ import type { Transaction } from '../producer/transaction.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import { callHandler } from '../telemetry/tracing.ts';
 import type { BatchOptions } from './batch-collector.ts';
-import type { ConsumerRuntime } from './consumer-runtime.ts';
+import { isDeleted, type ConsumerRuntime } from './consumer-runtime.ts';
 import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
 import type { Message, RecordSource } from './message.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
@@ -131,10 +130,6 @@ export function reloadPositions<M>({ runtime, stores }: Transform<M>): void {
     const isTooLow = stores !== undefined && nextCommit < commits.offset;
     runtime.positions.reloadPosition(buffer, buffer, isTooLow ? commits.offset : buffer.nextCommit);
   }
-}
-
-function isDeleted({ metadata }: Cluster, topic: string): boolean {
-  return metadata.image.errorOf(topic) === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 /** Returns the partitions whose position must be committed without waiting for a batch. */
