@@ -83,6 +83,7 @@ interface Download {
 
 class UnknownOutcomeError extends Error {}
 class NoUploadsError extends Error {}
+class LostOriginError extends Error {}
 
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
 const concurrentLogs = 32;
@@ -242,7 +243,9 @@ export class LeaderDownloads {
     const backup = image.remoteTopics.get(log.topicId);
     // In a restored cluster, unlike in a restored topic, the broker's server.properties may be new.
     if (download.plan.isRestore && backup?.originTopicId === log.topicId) {
-      const unsafe = findUnsafeSetting((await this.#load(backup.originKey)).settings, this.#deps.settings);
+      const origin = await this.#load(backup.originKey).catch(objectFault);
+      if (origin instanceof BucketError) return this.#leadWithoutOrigin(download, origin);
+      const unsafe = findUnsafeSetting(origin.settings, this.#deps.settings);
       if (unsafe !== undefined) throw new Error(unsafe);
     }
     const committedEnd = backup?.endOffsets[log.partition] ?? 0;
@@ -266,6 +269,17 @@ export class LeaderDownloads {
       return undefined;
     }
     return entry;
+  }
+
+  /** Throws unless the log is complete and the operator has accepted the loss of the origin. */
+  #leadWithoutOrigin(download: Download, fault: BucketError): undefined {
+    if (download.plan.isComplete !== true) throw fault;
+    if (this.#deps.storage.skipsCorrupt?.() !== true) throw new LostOriginError(fault.message);
+    const { topic, partition } = download.replica;
+    const message =
+      'the checkpoint of the restore is lost; leading without checking the deletion settings and group offsets';
+    this.#log.write('warn', 'origin', { topic, partition, key: fault.key }, message);
+    this.#lead(download);
   }
 
   /** Sets the outcomes of each download, and removes the downloads that must wait for a coordinator or an operator. */
@@ -531,10 +545,16 @@ function adviceFor(error: unknown): string {
       'or set remote.skip.corrupt=true to continue without the lost records'
     );
   }
+  if (error instanceof LostOriginError) {
+    return (
+      'Both copies of the restored checkpoint are lost, but this replica has all its records. Put a copy back, ' +
+      'or set remote.skip.corrupt=true to continue without it (docs/backup.md#the-restored-checkpoint-is-lost)'
+    );
+  }
   if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';
   return parseKey(error.key)?.kind === 'checkpoint'
-    ? 'Both copies of the checkpoint are lost. If this persists after a restore, repeat the restore, ' +
-        'which then uses another checkpoint'
+    ? 'Both copies of the checkpoint are lost. If this persists after a restore, put a copy back, or restore again, ' +
+        'which can lose newer records (docs/backup.md#the-restored-checkpoint-is-lost)'
     : 'Put the object back, or set remote.skip.corrupt=true to continue without its records';
 }
 

@@ -525,3 +525,41 @@ test('another broker completes the first download if an unclean election replace
   await restored.produce('orders', ['after']);
   expect(await restored.consume('orders')).toEqual([...numbers(0, 5), 'after']);
 });
+
+test('a restored cluster whose origin is lost keeps its records once the operator accepts that loss', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket } = lost;
+  await Promise.all(['idle', 'busy'].map((topic) => lost.produce(topic, ['old'])));
+  await lost.kafka.admin.alterConsumerGroupOffsets('billing', { idle: { 0: 1 } });
+  await lost.backedUp();
+  lost.kill();
+
+  await using restored = await BackedUpCluster.restore(bucket, 1, { promotes: false });
+  const { admin } = restored.kafka;
+  await Promise.all([restored.consume('idle'), restored.produce('busy', ['new']), admin.committedOffsets('billing')]);
+  const { time } = must(await verifyBackup(bucket));
+  restored.kill();
+  for (const key of bucket.objects.keys()) if (key.includes(`-${time}-`)) bucket.objects.delete(key);
+  await restored.start();
+  await eventually(() => JSON.stringify(restored.lines)).toContain('set remote.skip.corrupt=true');
+  expect(restored.node().broker?.broker.replicas.get('idle', 0)?.role).toBe('offline');
+
+  await admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  expect(await restored.consume('idle')).toEqual(['old']);
+  expect(await restored.promote({ isForced: true })).toBe('');
+  await restored.backedUp();
+  restored.kill();
+  await using again = await BackedUpCluster.restore(bucket);
+  expect(await Promise.all([again.consume('idle'), again.consume('busy')])).toEqual([['old'], ['old', 'new']]);
+  expect(await again.kafka.admin.committedOffsets('billing')).toEqual({ idle: { 0: 1 } });
+});
+
+test('a partition that lacks restored records never leads without its origin', async () => {
+  await using restored = await BackedUpCluster.create(await copyOfBackup(), 1, { 'remote.skip.corrupt': true });
+  const { objects } = restored.bucket;
+  await restored.restore({ promotes: false });
+  for (const key of objects.keys()) if (key.startsWith('checkpoint')) objects.delete(key);
+  await restored.start();
+  await eventually(() => JSON.stringify(restored.lines)).toContain('restore again');
+  expect(restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('offline');
+});

@@ -15,6 +15,11 @@ export interface DownloadPlan {
   readonly hasLostEnd: boolean;
   /** True if the log has had no leader since its topic was restored. */
   readonly isRestore: boolean;
+  /**
+   * True if a log of a restored cluster has all its records and no open transaction. It needs its origin only for the
+   * deletion settings to check and for the limits of the group offsets.
+   */
+  readonly isComplete?: boolean;
 }
 
 /** Returns true if records that the bucket lacks are missing between the remote end and the local log. */
@@ -76,15 +81,9 @@ export function planDownload(
     neededFrom < Math.min(config.keepsWholeLog ? logStartOffset : localLogStartOffset, Math.max(endOffset, remoteEnd));
   if (hasLostStart || lostOffsetsOf(log) !== undefined)
     return { kind: hasLostEnd ? 'restart' : 'rebuild', hasLostEnd, isRestore };
-  if (!hasLostEnd && (!isRestore || isRestoredTopicComplete(log, offsets))) return undefined;
-  return { kind: logEndOffset < startOffset ? 'restart' : 'append', hasLostEnd, isRestore };
-}
-
-/**
- * Returns true if a log that has all restored records needs nothing else from its origin, which may be lost. In a
- * restored cluster, the origin also provides the deletion settings to check and the limits of the group offsets.
- */
-function isRestoredTopicComplete(log: PartitionLog, backup: RemoteTopicImage | undefined): boolean {
-  if (backup === undefined || backup.originTopicId === log.topicId) return false;
-  return log.activeProducers().every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0);
+  if (!hasLostEnd && !isRestore) return undefined;
+  const isComplete = !hasLostEnd && log.activeProducers().every((one) => one.currentTxnStartOffset < 0);
+  // A restored topic, unlike a restored cluster, needs only records from its origin, which may be lost.
+  if (isComplete && offsets !== undefined && offsets.originTopicId !== log.topicId) return undefined;
+  return { kind: logEndOffset < startOffset ? 'restart' : 'append', hasLostEnd, isRestore, isComplete };
 }
