@@ -8,7 +8,7 @@ const minChunk = 64;
  * allocate many tiny chunks.
  */
 const minDecompressionChunk = 16 * 1024;
-const maxChunk = 1024 * 1024;
+export const maxChunk = 1024 * 1024;
 
 /** Returns the chunk size for compression, whose output is rarely larger than its input. */
 export function compressionChunkSize({ length }: Buffer): number {

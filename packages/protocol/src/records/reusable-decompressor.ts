@@ -8,24 +8,24 @@
 import type { Zlib } from 'node:zlib';
 import { runSteps, type Stepped } from '@tidelog/core';
 import { corrupt, tooLarge } from './compression-errors.ts';
+import { maxChunk } from './output-chunks.ts';
 
 /**
  * The size of the largest output buffer that is kept for reuse. It is slightly larger than the decompression limit
  * under the default maximum batch size, so default configurations always reuse the buffer.
  */
 const maxRetainedBytes = 33 * 1024 * 1024;
-let memory: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
+let memory: Buffer = Buffer.alloc(0);
 
-interface Mode {
-  /** Returns an output buffer of at least this size. */
-  readonly allocate: (bytes: number) => Buffer;
-  /** The maximum output of one step. */
-  readonly stepBytes: number;
-}
+/**
+ * The output space of one call to the handle. libzstd decodes a frame in a single pass if its declared size fits that
+ * space, and as a stream otherwise. The two decoders disagree on malformed frames, so the space must not depend on the
+ * caller or the buffer. Otherwise the broker could accept a batch that the log cleaner cannot read.
+ */
+const stepBytes = maxChunk;
 
-const atOnce: Mode = { allocate: memoryOf, stepBytes: Infinity };
-/** Another decompression can run between two steps, so this mode cannot use the shared buffer. */
-const inSteps: Mode = { allocate: (bytes) => Buffer.allocUnsafeSlow(bytes), stepBytes: 1024 * 1024 };
+/** Returns an output buffer of at least this size. */
+type Allocate = (bytes: number) => Buffer;
 
 interface Engine {
   onerror: (message: string) => void;
@@ -70,28 +70,28 @@ export class ReusableDecompressor {
    * corrupt or the output is too large.
    */
   decompress(bytes: Buffer, declared: number, maxOutputLength: number): Buffer | undefined {
-    return runSteps(this.#run(bytes, declared, maxOutputLength, atOnce));
+    return runSteps(this.#run(bytes, declared, maxOutputLength, memoryOf));
   }
 
   /** Like `decompress`, but yields after each mebibyte of output and returns a buffer that is not shared. */
   decompressInSteps(bytes: Buffer, declared: number, maxOutputLength: number): Stepped<Buffer | undefined> {
-    return this.#run(bytes, declared, maxOutputLength, inSteps);
+    // Another decompression can run between two steps and overwrite the shared buffer.
+    return this.#run(bytes, declared, maxOutputLength, (size) => Buffer.allocUnsafeSlow(size));
   }
 
-  *#run(bytes: Buffer, declared: number, maxOutputLength: number, mode: Mode): Stepped<Buffer | undefined> {
+  *#run(bytes: Buffer, declared: number, maxOutputLength: number, allocate: Allocate): Stepped<Buffer | undefined> {
     const stream = this.#idle ?? this.#open();
     if (stream === undefined) return undefined;
     this.#idle = undefined;
     const { _handle: engine, _writeState: left } = stream;
     const { codec, finish, rejectsTrailingBytes = false } = this.#options;
-    const { allocate, stepBytes } = mode;
     // Allow one extra byte to detect output that exceeds the limit.
     const limit = maxOutputLength + 1;
-    let out = allocate(Math.min(declared + 1, limit));
+    let out = allocate(roundUpToStep(Math.min(declared + 1, limit)));
     let length = 0;
     let consumed = 0;
     for (;;) {
-      const space = Math.min(Math.min(out.length, limit) - length, stepBytes);
+      const space = Math.min(limit - length, stepBytes);
       engine.writeSync(finish, bytes, consumed, bytes.length - consumed, out, length, space);
       if (this.#failure !== undefined) throw this.#fail(engine, this.#failure);
       const [spaceLeft = 0, inputLeft = 0] = left;
@@ -99,7 +99,7 @@ export class ReusableDecompressor {
       consumed = bytes.length - inputLeft;
       if (spaceLeft > 0 || length === limit) break;
       yield;
-      if (length === out.length) out = yield* copyInSteps(out, allocate(Math.min(2 * length, limit)), stepBytes);
+      if (length === out.length) out = yield* copyInSteps(out, allocate(roundUpToStep(Math.min(2 * length, limit))));
     }
     this.#release(stream);
     if (length === limit) throw tooLarge(codec, maxOutputLength);
@@ -137,14 +137,18 @@ function hasEngine(stream: unknown): stream is Stream {
   return typeof engine?.writeSync === 'function' && typeof engine.reset === 'function' && left instanceof Uint32Array;
 }
 
+function roundUpToStep(bytes: number): number {
+  return Math.ceil(bytes / stepBytes) * stepBytes;
+}
+
 function memoryOf(bytes: number): Buffer {
   return bytes <= memory.length ? memory : keep(Buffer.allocUnsafeSlow(bytes));
 }
 
 /** Even a copy needs steps, because the first write to each page of a new buffer causes a page fault. */
-function* copyInSteps(source: Buffer, target: Buffer, stepBytes: number): Stepped<Buffer> {
+function* copyInSteps(source: Buffer, target: Buffer): Stepped<Buffer> {
   for (let at = 0; at < source.length; at += stepBytes) {
-    source.copy(target, at, at, Math.min(at + stepBytes, source.length));
+    source.copy(target, at, at, at + stepBytes);
     yield;
   }
   return target;
