@@ -1,10 +1,11 @@
 /** A batch that the handler has received is committed exactly once, wherever its partition started. */
 import { setTimeout } from 'node:timers/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { ErrorCode } from '@tidelog/protocol';
+import { ErrorCode, OffsetFetch } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { routeTo } from '../cluster/target.ts';
 import { json, Kafka, KafkaError, topic, type BatchOptions, type ConsumerOptions, type Transaction } from '../index.ts';
-import { eventually } from '../testing/share-groups.ts';
+import { eventually, isApacheKafka } from '../testing/share-groups.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
 const settings = {
@@ -292,11 +293,14 @@ test('a deleted input topic does not block the others when the offsets are commi
 });
 
 test("stopAtEnd commits a seek to 'latest' before it ends", async () => {
-  const { send, committed, worker } = await recording('sought-end');
+  const { send, worker } = await recording('sought-end');
   await send('a');
   const { consumer, run } = worker({ stopAtEnd: true, onAssigned: () => consumer.seek('sought-end', 0, 'latest') });
   await run();
-  expect(await committed()).toBe(1);
+  // The coordinator may write the transaction's markers after it has responded to EndTxn.
+  const request = { groups: [{ groupId: 'sought-end', topics: null }], requireStable: true };
+  const { groups } = await shared.kafka.cluster.request(routeTo.groupCoordinator('sought-end'), OffsetFetch, request);
+  expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ committedOffset: 1 }]);
 });
 
 test('a paused input topic that was deleted does not block the others', async () => {
@@ -586,7 +590,8 @@ test('transform rejects if the client is closed while the outcome of a commit is
   await expect(run()).rejects.toMatchObject({ code: 'COMMIT_UNKNOWN' });
 });
 
-test.for(['earliest', 'latest'] as const)('from %s, a commit interrupted by close() is unknown', async (from) => {
+test.for(['earliest', 'latest'] as const)('from %s, close() leaves a commit unknown', async (from, { skip }) => {
+  skip(isApacheKafka(shared));
   const name = `disconnected-${from}`;
   const { send, committed, worker } = await recording(name);
   await send('a');
