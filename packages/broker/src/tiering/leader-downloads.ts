@@ -272,14 +272,14 @@ export class LeaderDownloads {
   }
 
   /** Throws unless the log is complete and the operator has accepted the loss of the origin. */
-  #leadWithoutOrigin(download: Download, fault: BucketError): undefined {
+  async #leadWithoutOrigin(download: Download, fault: BucketError): Promise<undefined> {
     if (download.plan.isComplete !== true) throw fault;
     if (this.#deps.storage.skipsCorrupt?.() !== true) throw new LostOriginError(fault.message);
     const { topic, partition } = download.replica;
-    const message =
-      'the checkpoint of the restore is lost; leading without checking the deletion settings and group offsets';
+    const message = 'the checkpoint of the restore is lost; leading without checking the deletion settings';
     this.#log.write('warn', 'origin', { topic, partition, key: fault.key }, message);
-    this.#lead(download);
+    // The entry has no records to download, but an interrupted start may still have to lower the group offsets.
+    await this.#finish(download, entryAt(download.replica, initialRemotePointer));
   }
 
   /** Sets the outcomes of each download, and removes the downloads that must wait for a coordinator or an operator. */
@@ -470,10 +470,14 @@ export class LeaderDownloads {
       await restored.endTransactions((id, offset) => outcomeOf(download, id, offset), stamp);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
-      const { partitions } = await this.#load(must(image.remoteTopics.get(log.topicId)).originKey);
+      const origin = await this.#load(must(image.remoteTopics.get(log.topicId)).originKey).catch(objectFault);
+      // The metadata has the origin's end offsets until the restored cluster backs up newer records.
+      const restoredEndOf = (topicId: string, index: number): number | undefined =>
+        origin instanceof BucketError
+          ? image.remoteTopics.get(topicId)?.endOffsets[index]
+          : origin.partitions.get(partitionId({ topicId, partition: index }))?.endOffset;
       const endOf = (topicId: string, index: number): number | undefined =>
-        image.topics.partition(topicId, index) &&
-        (partitions.get(partitionId({ topicId, partition: index }))?.endOffset ?? 0);
+        image.topics.partition(topicId, index) && (restoredEndOf(topicId, index) ?? 0);
       const rewind = topic === offsetsTopic ? new OffsetRewind() : new ShareStateRewind();
       const count = await restored.rewind(rewind, { topics: image.topics, endOf, wallNow: stamp.timestamp }, stamp);
       if (count > 0)
@@ -547,8 +551,9 @@ function adviceFor(error: unknown): string {
   }
   if (error instanceof LostOriginError) {
     return (
-      'Both copies of the restored checkpoint are lost, but this replica has all its records. Put a copy back, ' +
-      'or set remote.skip.corrupt=true to continue without it (docs/backup.md#the-restored-checkpoint-is-lost)'
+      'Both copies of the restored checkpoint are lost, but this replica has all its records. Check ' +
+      'remote.storage.url first. Then put a copy back, or set remote.skip.corrupt=true to continue without it ' +
+      '(docs/backup.md#the-restored-checkpoint-is-lost)'
     );
   }
   if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';

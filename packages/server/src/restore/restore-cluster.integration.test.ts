@@ -1,3 +1,4 @@
+import { OffsetRewind } from '@tidelog/coordinator';
 import { BucketError, must } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { CheckpointDraft, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
@@ -562,4 +563,28 @@ test('a partition that lacks restored records never leads without its origin', a
   await restored.start();
   await eventually(() => JSON.stringify(restored.lines)).toContain('restore again');
   expect(restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('offline');
+});
+
+test('an interrupted restore lowers the group offsets even without its origin', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket } = lost;
+  await lost.kafka.admin.createTopics({ orders: {}, scratch: { config: { 'remote.storage.enable': false } } });
+  await Promise.all(['orders', 'scratch'].map((topic) => lost.produce(topic, ['old'])));
+  await lost.kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1 }, scratch: { 0: 1 } });
+  await lost.backedUp();
+  lost.kill();
+
+  await using restored = await BackedUpCluster.create(bucket);
+  await restored.restore({ promotes: false, skipsCorrupt: true });
+  const rewind = vi.spyOn(OffsetRewind.prototype, 'records').mockImplementation(() => {
+    throw new Error('interrupted');
+  });
+  onTestFinished(() => rewind.mockRestore());
+  await restored.start();
+  await eventually(() => rewind).toHaveBeenCalled();
+  await restored.stop(1);
+  rewind.mockRestore();
+  for (const key of bucket.objects.keys()) if (key.startsWith('checkpoint')) bucket.objects.delete(key);
+  await restored.start();
+  expect(await restored.kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 1 }, scratch: { 0: 0 } });
 });
