@@ -226,13 +226,16 @@ export class ConsumerRuntime {
     this.#begin().catch((error: unknown) => this.#fail(error));
   }
 
-  /** Returns a topic's metadata. A missing topic stops the consumer, unless it is a group member that can wait. */
-  async findTopic(name: string): Promise<Topic> {
+  /**
+   * Returns a topic's metadata. A missing topic stops the consumer, unless it is a group member that can wait or
+   * `isNeeded` returns false after the lookup.
+   */
+  async findTopic(name: string, isNeeded = (): boolean => true): Promise<Topic> {
     try {
       return await this.#cluster.topicMetadata(name);
     } catch (error) {
       const canWait = !isManuallyAssigned(this.options) && this.options.stopAtEnd !== true;
-      if (isMissingTopic(error) && !canWait && !this.isEnded) this.#fail(error);
+      if (isMissingTopic(error) && !canWait && !this.isEnded && isNeeded()) this.#fail(error);
       throw error;
     }
   }
@@ -390,11 +393,16 @@ export class ConsumerRuntime {
 
   /** Stops a `stopAtEnd` consumer that would wait forever for the records of a deleted topic. */
   async #checkAwaitedTopics(): Promise<void> {
-    if (this.isDelivered) return;
+    // A lookup takes seconds, during which the topic's partitions may be revoked.
+    const check = (name: string): Promise<Topic> => this.findTopic(name, () => this.#awaitedTopics().has(name));
+    await Promise.all(Array.from(this.#awaitedTopics(), check));
+  }
+
+  #awaitedTopics(): Set<string> {
+    if (this.isDelivered) return new Set();
     const { all } = this.buffers;
     const awaited = all.filter(({ isDeliveredToEnd, bufferedBytes }) => !isDeliveredToEnd && bufferedBytes === 0);
-    const names = all.length === 0 ? this.#subscription.named : awaited.map(({ topic }) => topic.name);
-    await Promise.all(Array.from(new Set(names), (name) => this.findTopic(name)));
+    return new Set(all.length === 0 ? this.#subscription.named : awaited.map(({ topic }) => topic.name));
   }
 
   /**

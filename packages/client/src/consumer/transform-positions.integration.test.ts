@@ -663,3 +663,27 @@ test.for([
   if (name.startsWith('between')) await run(() => undefined).then(deleteInput);
   await expect(run(deleteInput)).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
 });
+
+test('stopAtEnd continues if a deleted topic is revoked during its lookup', async () => {
+  const { handled, send, worker } = await recording('retained');
+  await shared.kafka.admin.createTopics({ dropped: { partitions: 1 } });
+  await Promise.all([send('a'), send('b', 'dropped')]);
+  const topics = ['retained', 'dropped'];
+  const { kafka, consumer, run, skipTime } = worker({ topics, partitions: [0], stopAtEnd: true });
+  for (const name of topics) consumer.pause(name);
+  const running = run();
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 0 }, { processed: 0 }]));
+  await shared.kafka.admin.deleteTopics(['dropped']);
+  await kafka.cluster.metadata.refresh(topics);
+  const topicMetadata = kafka.cluster.topicMetadata.bind(kafka.cluster);
+  vi.spyOn(kafka.cluster, 'topicMetadata').mockImplementation(async (name) => {
+    if (name === 'retained') return await topicMetadata(name);
+    await consumer.subscribe(['retained']);
+    const lookup = topicMetadata(name);
+    // After `timeoutMs`, the first response ends the lookup.
+    skipTime(60_000);
+    return await lookup.finally(() => consumer.resume('retained'));
+  });
+  await running;
+  expect(handled).toEqual(['a']);
+});
