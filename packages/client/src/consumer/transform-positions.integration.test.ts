@@ -687,3 +687,18 @@ test('stopAtEnd continues if a deleted topic is revoked during its lookup', asyn
   await running;
   expect(handled).toEqual(['a']);
 });
+
+test('stopAtEnd fails if its deleted topic is revoked before a fetch reveals the deletion', async () => {
+  const { send, worker } = await recording('vanished');
+  await send('a');
+  const { kafka, consumer, run } = worker({ protocol: 'consumer', stopAtEnd: true });
+  const topicMetadata = kafka.cluster.topicMetadata.bind(kafka.cluster);
+  // A lookup waits 5 seconds by default. One that times out without a response is repeated.
+  vi.spyOn(kafka.cluster, 'topicMetadata').mockImplementation((name) => topicMetadata(name, { timeoutMs: 100 }));
+  consumer.pause('vanished');
+  const outcome = run().catch((error: unknown) => error);
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 0 }]));
+  await shared.kafka.admin.deleteTopics(['vanished']);
+  await eventually(() => expect(consumer.health().problems).toContainEqual(expect.stringContaining('does not exist')));
+  expect(await outcome).toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
+});
