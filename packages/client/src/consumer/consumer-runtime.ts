@@ -393,8 +393,6 @@ export class ConsumerRuntime {
 
   /** Stops a `stopAtEnd` consumer that would wait forever for the records of a deleted topic. */
   async #checkAwaitedTopics(): Promise<void> {
-    // Without partitions, no fetch reveals a deletion.
-    if (this.buffers.all.length === 0 && !this.isDelivered) await this.#cluster.metadata.refresh(this.#awaitedTopics());
     // A lookup takes seconds, during which the topic's partitions may be revoked.
     const check = (name: string): Promise<Topic> => this.findTopic(name, () => this.#awaitedTopics().has(name));
     await Promise.all(Array.from(this.#awaitedTopics(), check));

@@ -12,6 +12,7 @@ import { ClassicSession } from './classic-session.ts';
 import { ConsumerSession } from './consumer-session.ts';
 import type { Session, SessionHost } from './coordinator-channel.ts';
 import { cooperativeSticky } from './core/assignors/sticky.ts';
+import type { Assignment } from './core/assignment.ts';
 import type { HandlerCalls } from './handler-calls.ts';
 import { defaultRebalanceTimeoutMs, type ConsumerOptions } from './options.ts';
 import type { Rebalancer } from './rebalancer.ts';
@@ -98,14 +99,27 @@ export class GroupMembership {
       purpose: `group ${consumerId}`,
       rebalanceTimeoutMs,
       own: (partitions) => rebalancer.assign(partitions),
-      revoke: (partitions) => rebalancer.revoke(partitions),
-      lose: (partitions) => rebalancer.lose(partitions),
+      revoke: (partitions) => {
+        this.#checkForDeletion(partitions);
+        return rebalancer.revoke(partitions);
+      },
+      lose: (partitions) => {
+        this.#checkForDeletion(partitions);
+        rebalancer.lose(partitions);
+      },
       onIdentity: (metadata) => (this.#metadata = metadata),
       onEnd: (error) => this.#onSessionEnded(protocol, error),
     };
     const classic = { assignors, sessionTimeoutMs, heartbeatIntervalMs };
     this.#session = protocol === 'consumer' ? new ConsumerSession(host) : new ClassicSession(host, classic);
     this.subscribe();
+  }
+
+  /** The partitions may have been taken away because their topic was deleted, which no fetch will reveal anymore. */
+  #checkForDeletion(partitions: Assignment): void {
+    if (this.#state !== 'member') return;
+    // After a failure, the periodic refresh notices the deletion.
+    this.#options.cluster.metadata.refresh(partitions.keys()).catch(() => undefined);
   }
 
   #onSessionEnded(protocol: 'consumer' | 'classic', error: unknown): void {

@@ -688,6 +688,18 @@ test('stopAtEnd continues if a deleted topic is revoked during its lookup', asyn
   expect(handled).toEqual(['a']);
 });
 
+test('health reports a deleted topic that is revoked before a fetch reveals the deletion', async () => {
+  const { worker } = await recording('unnoticed');
+  const { consumer, run } = worker({ protocol: 'consumer' });
+  consumer.pause('unnoticed');
+  const running = run();
+  await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 0 }]));
+  await shared.kafka.admin.deleteTopics(['unnoticed']);
+  await eventually(() => expect(consumer.health().problems).toContainEqual(expect.stringContaining('does not exist')));
+  await consumer.close();
+  await running;
+});
+
 test('stopAtEnd fails if its deleted topic is revoked before a fetch reveals the deletion', async () => {
   const { send, worker } = await recording('vanished');
   await send('a');
