@@ -38,6 +38,9 @@ export class RecoveryPoint {
       const parsed = parseKey(key);
       if (parsed?.kind === 'checkpoint' && content !== undefined) this.#writers.set(parsed.time, node);
     });
+    // Without a sample before the first checkpoint, its time would match a later moment after the clock jumped back.
+    // Seed 1402086899 found this case.
+    this.poll();
   }
 
   /** The last sample before the newest recovery point that any node has reported. */
