@@ -18,6 +18,7 @@ export { PrefixOwnership } from './backup/prefix-ownership.ts';
 export {
   choiceRequired,
   deletedTopics,
+  findOmittedTopic,
   readFirstCheckpoint,
   isBackupLive,
   listCheckpoints,

@@ -1,11 +1,13 @@
 /** Finds and reads checkpoints, for a restore and for the commands that inspect the backup. */
 import { BucketError, sleep, type Bucket, type Millis, type Scheduler, type Uuid, type World } from '@tidelog/core';
+import type { TopicImage } from '@tidelog/metadata';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import { readCheckpoint, type Checkpoint } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
 import { checkpointsPrefix, parseCheckpointKey, partitionId, type CheckpointName } from '../format/keys.ts';
 import { readMetadataObject, type MetadataObject } from '../format/metadata-object.ts';
+import { isTiered } from './core/partitions.ts';
 import { reportTimeoutMs } from './core/round.ts';
 
 /** An object that is missing or corrupt. */
@@ -44,6 +46,17 @@ const concurrentImages = 4;
 
 export function damageOf({ key, kind, detail }: BucketError): Damage {
   return { key, problem: kind === 'notFound' ? 'the object is missing' : detail };
+}
+
+/**
+ * A partial checkpoint omits a restored topic whose origin the controller could not read. Returns that damage, because
+ * a restore from this checkpoint would leave the topic empty.
+ */
+export function findOmittedTopic({ checkpoint, image }: StoredBackup, topic: TopicImage): Damage | undefined {
+  const key = image.remoteTopics.get(topic.id)?.originKey ?? '';
+  const hasEntries = checkpoint.partitions.has(partitionId({ topicId: topic.id, partition: 0 }));
+  if (key === '' || hasEntries || !isTiered(image, topic)) return undefined;
+  return { key, problem: `the object was unreadable, so the chosen checkpoint lacks all records of ${topic.name}` };
 }
 
 /** Returns the checkpoints after the key `after`, or all of them, oldest first. */

@@ -10,7 +10,14 @@ import { readProducerSnapshot, readSegment } from '../format/segment-reader.ts';
 import { Manifests } from '../manifests.ts';
 import { restoredEntry } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
-import { damageOf, readBackup, type CheckpointChoice, type Damage, type StoredBackup } from './stored-backup.ts';
+import {
+  damageOf,
+  findOmittedTopic,
+  readBackup,
+  type CheckpointChoice,
+  type Damage,
+  type StoredBackup,
+} from './stored-backup.ts';
 import { readTails } from './tail-reader.ts';
 
 export interface VerifyOptions extends CheckpointChoice {
@@ -70,7 +77,7 @@ export async function verifyCheckpoint(
     Array.from(partitions.keys(), (partition) => restoredEntry(checkpoint, { topicId, partition })),
   );
   const topicOf = ({ topicId }: CheckpointEntry): string => must(image.topics.getById(topicId)).name;
-  const damage: Damage[] = [];
+  const damage = [...image.topics].flatMap((topic) => findOmittedTopic(backup, topic) ?? []);
   const onLoss = (entry: CheckpointEntry, error: BucketError, from: number, to: number): void => {
     const { key, problem } = damageOf(error);
     damage.push({ key, problem: `${problem} (offsets ${from} to ${to - 1} of ${topicOf(entry)}-${entry.partition})` });

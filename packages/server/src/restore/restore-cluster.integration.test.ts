@@ -588,3 +588,18 @@ test('an interrupted restore lowers the group offsets even without its origin', 
   await restored.start();
   expect(await restored.kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 1 }, scratch: { 0: 0 } });
 });
+
+test('a checkpoint that omits a topic whose origin is lost is neither verified nor restored', async () => {
+  await using restored = await BackedUpCluster.create(await copyOfBackup());
+  const { bucket } = restored;
+  await restored.restore();
+  for (const key of bucket.objects.keys()) if (key.startsWith('checkpoint')) bucket.objects.delete(key);
+  await restored.start();
+  await eventually(() => restored.keys('checkpoint').at(-1)).toContain('checkpoints/000002-');
+  const problem = 'the chosen checkpoint lacks all records of orders';
+  expect(await restored.restoreTopic('orders', { newName: 'copy', acceptsPartial: true })).toContain(problem);
+  restored.kill();
+  expect(JSON.stringify((await verifyBackup(bucket, { acceptsPartial: true }))?.damage)).toContain(problem);
+  await using again = await BackedUpCluster.create(bucket);
+  await expect(again.restore({ acceptsPartial: true })).rejects.toThrow(problem);
+});

@@ -8,6 +8,7 @@ import {
   checkpointsUpToHorizon,
   choiceRequired,
   deletedTopics,
+  findOmittedTopic,
   isTiered,
   listCheckpoints,
   NoCheckpointError,
@@ -42,6 +43,9 @@ export async function restoreTopic(
         'time from "tidelog remote history", and add --newest if it is in a partial period',
     );
   }
+  const omitted = findOmittedTopic(backup, origin);
+  if (omitted !== undefined)
+    throw new NoCheckpointError(`${omitted.key}: ${omitted.problem}. Choose an earlier time with --at`);
   const entries = entriesOf(backup, origin);
   const originEpoch = firstFreeEpoch([origin], 1);
   const backupRecords = (topicId: string): MetadataRecord[] => [
