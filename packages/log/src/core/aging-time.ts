@@ -2,7 +2,7 @@
  * Detects forward jumps of the wall clock of more than an hour. The new time may be wrong and deletion is irreversible,
  * so a pending jump does not count toward the age of existing data (see clock-jumps.ts). The aging time is the wall
  * clock minus all pending jumps. A long downtime also counts as a jump, because the two cannot be told apart. A process
- * without a checkpointed time uses its wall clock until another node reports an earlier time.
+ * without a trusted time uses its wall clock until another node reports an earlier time.
  *
  *   wall clock over an hour ahead ─▶ pending ─▶ clock set back, clock confirmed or protection expired ─▶ removed
  *
@@ -33,6 +33,8 @@ const pendingJumpsMax = 32;
 export interface AgingCheckpoint {
   readonly time: Millis;
   readonly jumps: ClockJumps;
+  /** False if the time is based only on this machine's wall clock, which may have been wrong from the start. */
+  readonly isTrusted: boolean;
 }
 
 export interface Clocks {
@@ -50,8 +52,8 @@ export class AgingTime {
   #isTrusted = false;
 
   /**
-   * True if the time comes from a checkpoint, if another node or an operator has confirmed it, or if no other source of
-   * time is available.
+   * True if another node or an operator has confirmed the time, or if no other source of time is available. The
+   * checkpoint keeps this value.
    */
   get isTrusted(): boolean {
     return this.#isTrusted;
@@ -67,10 +69,11 @@ export class AgingTime {
     return this.#known !== undefined && wall < this.#known.time - jumpMs;
   }
 
-  /** Resumes from a checkpointed time. If there are several checkpoints, the latest time wins. */
-  resume({ time, jumps }: AgingCheckpoint, { monotonic }: Clocks): void {
-    this.#isTrusted = true;
-    if (this.#known === undefined || time > this.#known.time) this.#restart(time, monotonic, jumps);
+  /** Resumes from a checkpointed time. If there are several checkpoints, the latest trusted time wins. */
+  resume({ time, jumps, isTrusted }: AgingCheckpoint, { monotonic }: Clocks): void {
+    const wins = isTrusted === this.#isTrusted ? time > (this.#known?.time ?? -Infinity) : isTrusted;
+    this.#isTrusted ||= isTrusted;
+    if (wins) this.#restart(time, monotonic, jumps);
   }
 
   /** Compares the clocks with the previous reading and returns the pending jumps. */
@@ -102,7 +105,8 @@ export class AgingTime {
 
   /** Adopts an earlier time from another node or from stored data. Does nothing if `isTrusted` is already true. */
   adoptIfUntrusted(otherWall: Millis, { monotonic }: Clocks): void {
-    if (!this.#isTrusted) this.#restart(otherWall, monotonic, this.#jumps);
+    const { time, at } = this.#known ?? { time: Infinity, at: monotonic };
+    if (!this.#isTrusted && otherWall < time + monotonic - at) this.#restart(otherWall, monotonic, this.#jumps);
   }
 
   /** Adopts a later time that most nodes report. The next reading treats the wall clock as set back. */

@@ -57,16 +57,22 @@ export function decodeEpochs(text: string): EpochStart[] | undefined {
   return entries;
 }
 
-/** The first entry is the aging time. Each further entry is the time and the size of a pending clock jump. */
-export function encodeAging({ time, jumps }: AgingCheckpoint): string {
-  return encodeLines([String(time), ...jumps.map(({ at, leadMs }) => `${at} ${leadMs}`)]);
+/**
+ * The first entry is the aging time, followed by `untrusted` if that applies. Each further entry is the time and the
+ * size of a pending clock jump.
+ */
+export function encodeAging({ time, jumps, isTrusted }: AgingCheckpoint): string {
+  return encodeLines([
+    isTrusted ? String(time) : `${time} untrusted`,
+    ...jumps.map(({ at, leadMs }) => `${at} ${leadMs}`),
+  ]);
 }
 
 export function decodeAging(text: string): AgingCheckpoint | undefined {
-  const [time, ...lines] = decodeLines(text) ?? [];
-  const fields = lines.map((line) => line.split(' '));
+  const [[time, mark] = [], ...fields] = decodeLines(text)?.map((line) => line.split(' ')) ?? [];
   if (!isCount(time) || !fields.every(([at, leadMs]) => isCount(at) && isCount(leadMs))) return undefined;
-  return { time: Number(time), jumps: fields.map(([at, leadMs]) => ({ at: Number(at), leadMs: Number(leadMs) })) };
+  const jumps = fields.map(([at, leadMs]) => ({ at: Number(at), leadMs: Number(leadMs) }));
+  return { time: Number(time), jumps, isTrusted: mark === undefined };
 }
 
 export function encodePartitionMetadata(topicId: string): string {

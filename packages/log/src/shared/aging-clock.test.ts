@@ -105,6 +105,27 @@ test('a second clock jump is detected after a wrong date was corrected', async (
   expect(await expire()).toEqual(everything);
 });
 
+test('a wrong initial time does not become trusted because a later jump is checkpointed', async () => {
+  const { fixture, world, expire } = await filled();
+  const correct = world.clock.wall();
+  world.wallStart += 8 * dayMs;
+  await fixture.kill();
+  world.wallStart += 8 * dayMs;
+  await world.run(fixture.store.checkpoint());
+  await fixture.kill();
+  fixture.store.aging.compare(correct);
+  expect(await expire()).toEqual(everything);
+});
+
+test("a node's own metadata timestamp does not undo a jump from before its first retention run", async () => {
+  const { fixture, world, expire } = await filled();
+  world.wallStart += 8 * dayMs;
+  await world.run(fixture.store.checkpoint());
+  await fixture.kill();
+  fixture.store.aging.startFrom(world.clock.wall() - 1000);
+  expect(await expire()).toEqual(everything);
+});
+
 test('a node without a time checkpoint uses the earliest time if the other nodes disagree', async () => {
   const { fixture, world, expire } = await filled();
   world.wallStart += 8 * dayMs;

@@ -81,6 +81,7 @@ export class AgingClock {
       time: Math.floor(time / checkpointStepMs) * checkpointStepMs,
       // Round up to minutes, so that clock drift does not change the file.
       jumps: jumps.map(({ at, leadMs }) => ({ at: Math.round(at), leadMs: Math.ceil(leadMs / minuteMs) * minuteMs })),
+      isTrusted: this.#time.isTrusted,
     };
   }
 
@@ -140,8 +141,8 @@ export class AgingClock {
   }
 
   /**
-   * Uses `time` as the baseline for detecting clock jumps if it is earlier than the wall clock. Does nothing if a
-   * checkpoint, another node, an operator or a call to `trust()` has already established the baseline.
+   * Uses `time` as the baseline for detecting clock jumps if it is earlier than the current one. Does nothing if
+   * another node, an operator or a call to `trust()` has already established the baseline, even before a restart.
    */
   startFrom(time: Millis): void {
     const clocks = this.#clocks();

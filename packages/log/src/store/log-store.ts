@@ -272,7 +272,7 @@ export class LogStore {
       const facts = await openDirectory(this.#world.disk, this.#logger, health.path);
       if (facts.agingTime !== undefined) {
         this.aging.resume(facts.agingTime);
-        this.#isAgingTimeSaved = true;
+        this.#isAgingTimeSaved ||= facts.agingTime.isTrusted;
       }
       const clean = facts.cleanBrokerEpoch !== undefined;
       const start = this.#world.clock.monotonic();
