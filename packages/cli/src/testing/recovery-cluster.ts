@@ -102,7 +102,7 @@ export class RecoveryCluster implements AsyncDisposable {
   /** Copies a node's disk, as a volume snapshot does. Returns a function that kills the node and restores the copy. */
   snapshot(id: number): () => void {
     const copy = mkdtempSync(join(this.directory, 'snapshot-'));
-    cpSync(this.logDir(id), copy, { recursive: true });
+    copyLiveDirectory(this.logDir(id), copy);
     return () => {
       this.loseDisks(id);
       cpSync(copy, this.logDir(id), { recursive: true });
@@ -143,5 +143,16 @@ export class RecoveryCluster implements AsyncDisposable {
   #address(nodeId: number): NodeAddress {
     const [port = 0, controllerPort = 0] = this.#ports.slice(2 * nodeId - 2);
     return { nodeId, host, port, controllerPort };
+  }
+}
+
+/** Starts over if the node's thread pool removes a file during the copy. The node can start no new I/O meanwhile. */
+function copyLiveDirectory(from: string, to: string, attemptsLeft = 10): void {
+  try {
+    cpSync(from, to, { recursive: true });
+  } catch (error) {
+    if (attemptsLeft === 1 || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    rmSync(to, { recursive: true });
+    copyLiveDirectory(from, to, attemptsLeft - 1);
   }
 }

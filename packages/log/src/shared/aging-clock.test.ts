@@ -114,6 +114,9 @@ test('a wrong initial time does not become trusted because a later jump is check
   await world.run(fixture.store.checkpoint());
   await fixture.kill();
   fixture.store.aging.compare(correct);
+  await world.run(fixture.store.runRetention());
+  await fixture.kill();
+  expect(fixture.store.aging.isTrusted).toBe(true);
   expect(await expire()).toEqual(everything);
 });
 
