@@ -45,12 +45,17 @@ const conformanceSteps: readonly Step[] = [
 
 /** The slowest integration tests. They run with `npm run conformance -- --all`, to keep CI below 15 minutes. */
 const slowIntegrationFiles = [
+  'packages/cli/src/commands/schemas.integration.test.ts',
   'packages/cli/src/doctor/health-model.integration.test.ts',
+  'packages/client/src/producer/unresponsive-broker.integration.test.ts',
   'packages/console/src/admin/request-quotas.integration.test.ts',
+  'packages/console/src/worker/backend-proxy.integration.test.ts',
+  'packages/server/src/backup/gap-transactions.integration.test.ts',
   'packages/server/src/backup/lost-transactions.integration.test.ts',
   'packages/server/src/backup/partial-loss.integration.test.ts',
   'packages/server/src/backup/rebuild.integration.test.ts',
   'packages/server/src/recovery/lost-segment.integration.test.ts',
+  'packages/server/src/restore/restore-schemas.integration.test.ts',
 ];
 
 async function runSteps(steps: readonly Step[]): Promise<Results> {

@@ -5,7 +5,8 @@ import { runSeed } from './run-seed.ts';
 
 const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
 
-test.each(isAll ? [1, 2] : [1])('seed %i violates no invariant with all features', async (seed) => {
+// CI runs all features only in the next test, which checks the same invariants.
+test.each(isAll ? [1, 2] : [])('seed %i violates no invariant with all features', async (seed) => {
   const { violation, state } = await runSeed({ seed, faultMs: 40_000, settings: withAllFeatures });
   expect(violation, state).toBeUndefined();
 });
