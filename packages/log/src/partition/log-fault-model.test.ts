@@ -244,7 +244,10 @@ class Run {
   async #open(): Promise<Error | undefined> {
     await this.#fixture.openStore();
     // A broker sets aside a log that has lost its topic ID. This test keeps it, and needs space to write the ID.
-    if (this.#fixture.store.get('t', 0)?.topicId === zeroUuid) this.#disk.capacityBytes = Infinity;
+    if (this.#fixture.store.get('t', 0)?.topicId === zeroUuid) {
+      expect(this.#durable, 'the durable records of a log that lost its topic ID').toBe(0);
+      this.#disk.capacityBytes = Infinity;
+    }
     try {
       this.#log = this.#fixture.log();
     } catch (error) {
