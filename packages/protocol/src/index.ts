@@ -55,7 +55,7 @@ export {
   type RecordInput,
 } from './records/batch-builder.ts';
 export { codecId, codecOf, type Codec } from './records/codec.ts';
-export { compress, compressAsync, decompress, decompressAsync } from './records/compression.ts';
+export { compress, compressAsync, decompress, decompressAsync, decompressInSteps } from './records/compression.ts';
 export { isTooLarge } from './records/compression-errors.ts';
 export { readControlMessage, type QuorumMessage, type QuorumRecordName } from './records/control-messages.ts';
 export {

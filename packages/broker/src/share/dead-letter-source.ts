@@ -1,9 +1,10 @@
 /** Reads the archiving records of a share-partition from the log and adds them to a batch of dead letters. */
+import type { Scheduler } from '@tidelog/core';
 import {
   batchHeaderLength,
   BatchRecord,
   buildBatchAsync,
-  decompressAsync,
+  decompressInSteps,
   ErrorCode,
   errorName,
   ProtocolError,
@@ -35,7 +36,7 @@ export function addReferences(
 export async function copyRecords(
   letters: DeadLetterBatch,
   archiving: RangeSet,
-  { log, replica }: { readonly log: ShareLog; readonly replica: Replica },
+  { log, replica, scheduler }: { readonly log: ShareLog; readonly replica: Replica; readonly scheduler: Scheduler },
 ): Promise<Buffer | string> {
   const { logStartOffset } = replica;
   // Use the same decompression limit as Produce, so that every batch can be copied unless the operator has lowered the
@@ -53,7 +54,7 @@ export async function copyRecords(
   let next = from;
   for (const batch of batches) {
     if (archiving.nextOffset(next) > batch.lastOffset) continue;
-    const cursor = await cursorOf(batch, maxBytes);
+    const cursor = await cursorOf(batch, maxBytes, scheduler);
     const isComplete = addBatch(letters, { batch, cursor, offsets: offsetsOf(archiving, next, batch.lastOffset) });
     // Stop after a compressed batch. The dead letters keep its decompressed bytes in memory, and a second batch would
     // add to them.
@@ -76,13 +77,17 @@ function* offsetsOf(archiving: RangeSet, from: number, to: number): Generator<Ar
 }
 
 /** Returns a cursor over the batch's records, or an error message if the batch cannot be decompressed. */
-async function cursorOf({ header, bytes }: ShareBatch, maxBytes: number): Promise<RecordCursor | string> {
+async function cursorOf(
+  { header, bytes }: ShareBatch,
+  maxBytes: number,
+  scheduler: Scheduler,
+): Promise<RecordCursor | string> {
   const { codec, sizeInBytes, recordCount } = header;
   if (codec === 'unknown') return 'its batch has an unknown compression codec';
-  const payload = bytes.contiguous(batchHeaderLength, sizeInBytes - batchHeaderLength);
-  if (codec === 'none' || recordCount === 0) return new RecordCursor(payload, header);
+  const payload = bytes.slice(batchHeaderLength, sizeInBytes);
+  if (codec === 'none' || recordCount === 0) return new RecordCursor(payload.toBuffer(), header);
   try {
-    return new RecordCursor(await decompressAsync(codec, payload, maxBytes), header);
+    return new RecordCursor(await scheduler.run(decompressInSteps(codec, payload, maxBytes)), header);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     return `its batch cannot be decompressed (${error.message})`;

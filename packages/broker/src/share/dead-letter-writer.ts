@@ -5,7 +5,7 @@
  */
 import { overrideOf, type Settings } from '@tidelog/config';
 import type { SharePartitionKey } from '@tidelog/coordinator';
-import { backoffMs, Chunks, type Backoff, type Millis } from '@tidelog/core';
+import { backoffMs, Chunks, Scheduler, type Backoff, type Millis } from '@tidelog/core';
 import type { LogConfig } from '@tidelog/log';
 import type { TopicImage } from '@tidelog/metadata';
 import { ByteBudget, type PeerConnections } from '@tidelog/net';
@@ -151,7 +151,8 @@ export class DeadLetterWriter {
     }
     const copied = this.#copying.then(async () => {
       if (!this.#inFlight.hasCapacity) await new Promise<void>((resolve) => this.#inFlight.waitForCapacity(resolve));
-      return await copyRecords(letters, archiving, { log, replica: source.replica });
+      const scheduler = Scheduler.of(this.#deps.world);
+      return await copyRecords(letters, archiving, { log, replica: source.replica, scheduler });
     });
     this.#copying = copied.then(() => undefined);
     return copied;

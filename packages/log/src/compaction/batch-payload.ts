@@ -1,29 +1,33 @@
-/** Compresses and decompresses batch payloads: small ones synchronously, large ones in the thread pool. */
+/** Compresses and decompresses batch payloads without blocking the event loop. */
 import { Chunks } from '@tidelog/core';
 import {
   batchHeaderLength,
   compress,
   compressAsync,
-  decompressAsync,
+  decompressInSteps,
+  isTooLarge,
   recordsPayload,
   type BatchHeader,
 } from '@tidelog/protocol';
-import { maxStoredPayloadBytes, type LogConfig } from '../core/log-config.ts';
+import { maxStoredPayloadBytes } from '../core/log-config.ts';
+import type { CleaningRun } from './cleaning-run.ts';
 import type { SourceBatch } from './source-reader.ts';
 
-/** The largest compressed batch that is decompressed on the event loop. */
-const maxSyncDecompressBytes = 16 * 1024;
+/** The largest payload that is decompressed in one step. */
+const maxSyncDecompressBytes = 1024 * 1024;
 /** The largest payload that is compressed on the event loop. */
 const maxSyncCompressBytes = 64 * 1024;
 
 /** Returns the decompressed records of a batch. Throws or rejects with ProtocolError if decompression fails. */
-export function payloadOf({ header, bytes }: SourceBatch, config: LogConfig): Buffer | Promise<Buffer> {
-  const maxBytes = maxStoredPayloadBytes(config);
-  const { codec } = header;
-  if (codec === 'none' || codec === 'unknown' || bytes.length <= maxSyncDecompressBytes) {
-    return recordsPayload(Chunks.of(bytes), header, maxBytes);
+export function payloadOf({ header, bytes }: SourceBatch, run: CleaningRun): Buffer | Promise<Buffer> {
+  const maxBytes = maxStoredPayloadBytes(run.state.config);
+  const batch = Chunks.of(bytes);
+  try {
+    return recordsPayload(batch, header, Math.min(maxBytes, maxSyncDecompressBytes));
+  } catch (error) {
+    if (!isTooLarge(error) || header.codec === 'unknown') throw error;
+    return run.scheduler.run(decompressInSteps(header.codec, batch.slice(batchHeaderLength), maxBytes));
   }
-  return decompressAsync(codec, bytes.subarray(batchHeaderLength), maxBytes);
 }
 
 /** Compresses records with the codec of their original batch. */

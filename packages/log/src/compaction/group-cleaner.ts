@@ -159,7 +159,7 @@ export class GroupCleaner {
   #keep(batch: SourceBatch, { needsHorizon }: BatchRetention): Done {
     const { header } = batch;
     if (!needsHorizon || header.hasDeleteHorizon) return this.#copy(batch);
-    const payload = payloadOf(batch, this.#run.state.config);
+    const payload = payloadOf(batch, this.#run);
     const { maxTimestamp, recordCount } = header;
     const write = (bytes: Buffer): Done =>
       this.#write(batch, {
@@ -173,7 +173,7 @@ export class GroupCleaner {
   }
 
   #filter(batch: SourceBatch, retention: BatchRetention): Done {
-    const payload = payloadOf(batch, this.#run.state.config);
+    const payload = payloadOf(batch, this.#run);
     if (!Buffer.isBuffer(payload) || payload.length > this.#run.config.ioBufferBytes / 8) {
       return this.#filterSlowly(batch, retention, payload);
     }

@@ -45,6 +45,18 @@ test('a cleaned log is cleaned again only after enough new records are appended'
   expect(await clean(fixture)).toBe(true);
 });
 
+test.for(['gzip', 'snappy', 'lz4', 'zstd'] as const)('a %s batch of several mebibytes is compacted', async (codec) => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], fileDeleteDelayMs: 0 } });
+  const log = fixture.log();
+  const record = { key: Buffer.from('k0'), value: Buffer.alloc(900_000, 'v'), timestamp: fixture.world.clock.wall() };
+  fixture.append(log, Chunks.of(buildBatch({ records: [record, record, record], codec })));
+  await put(fixture, log, 1);
+  log.tier.rollIfOld(-1);
+  await put(fixture, log, 1);
+  expect(await clean(fixture)).toBe(true);
+  expect((await readBack(fixture, log)).entries.map(({ offset }) => offset)).toEqual([3, 4]);
+});
+
 test('the tail cache does not serve records that compaction removed', async () => {
   const { fixture, log } = await filled(1_000_000);
   const { length } = (await readBack(fixture, log)).entries;

@@ -79,7 +79,7 @@ export class MapBuilder {
     if (isAborted || header.recordCount === 0 || header.lastOffset < this.#plan.firstDirtyOffset) {
       return this.#onSeen(header.lastOffset);
     }
-    const payload = payloadOf({ header, bytes }, this.#run.state.config);
+    const payload = payloadOf({ header, bytes }, this.#run);
     if (!Buffer.isBuffer(payload) || payload.length > this.#run.config.ioBufferBytes / 8) {
       return this.#collectSlowly({ header, bytes }, payload);
     }

@@ -30,26 +30,6 @@ describe.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('decompressInSteps wit
   });
 });
 
-describe('decompressInSteps agrees with decompress on a malformed zstd frame', () => {
-  const empty = compress('zstd', Buffer.alloc(0));
-
-  test.for<[string, () => Buffer]>([
-    ['with a wrong content size', () => frameWithWrongContentSize(3 * mebibyte)],
-    ['that follows another frame', () => Buffer.concat([empty, frameWithWrongContentSize(mebibyte / 2)])],
-  ])('%s', ([, build]) => {
-    const bytes = build();
-    const actual = resultOf(() => runSteps(decompressInSteps('zstd', Chunks.of(bytes), limit)));
-    expect(actual === resultOf(() => decompress('zstd', bytes, limit))).toBe(true);
-  });
-});
-
-/** The frame has no content. The streaming decoder does not check the content size after an empty last block. */
-function frameWithWrongContentSize(contentSize: number): Buffer {
-  const frame = Buffer.from('28b52ffd803800000000010000', 'hex');
-  frame.writeUInt32LE(contentSize, 6);
-  return frame;
-}
-
 function resultOf(run: () => Buffer): string {
   try {
     return run().toString('latin1');

@@ -106,7 +106,7 @@ export async function decompressAsync(codec: Codec, input: Buffer | Chunks, maxO
   }
 }
 
-/** Like `decompress`, but in short steps. */
+/** Like `decompress`, but in short steps. The broker uses it for stored batches, so that it agrees with validation. */
 export function* decompressInSteps(codec: Codec, input: Chunks, maxOutputLength: number): Stepped<Buffer> {
   const bytes = joined(input);
   switch (codec) {

@@ -1,14 +1,16 @@
 /** Tests the validation of malformed batches that have a valid length and CRC, as a malicious client could send. */
-import { Chunks, must, SeededRandom } from '@tidelog/core';
+import zlib from 'node:zlib';
+import { Chunks, must, runSteps, SeededRandom } from '@tidelog/core';
 import { describe, expect, test } from 'vitest';
 import { ErrorCode, errorName, ProtocolError } from '../errors.ts';
 import { buildBatch, type BatchInput } from './batch-builder.ts';
 import { batchHeaderLength, readBatchHeader } from './batch-header.ts';
+import { decompressAsync } from './compression.ts';
 import { buildEndTxnMarker } from './control-records.ts';
 import { recordsOf } from './records-of.ts';
 import { splitAt, forged, inPieces, randomBatch } from './testing/random-batches.ts';
 import { validateClientFrame, validateClientHeader } from './validate-header.ts';
-import { validateRecords, type RecordErrors } from './validate-records.ts';
+import { validateRecords, validateRecordsInSteps, type RecordErrors } from './validate-records.ts';
 import { writeVarint } from './varint.ts';
 import { xxhash32 } from './xxhash32.ts';
 
@@ -221,6 +223,50 @@ test('bytes after a zstd frame are rejected because consumers could not read pas
   const batch = buildBatch({ records: [record('a')], codec: 'zstd' });
   expect(validate(forged(batch, (copy) => Buffer.concat([copy, Buffer.from('no frame')])))).toBe('CORRUPT_MESSAGE');
   expect(validate(batch)).toBe('NONE');
+});
+
+describe('a zstd batch is accepted only if every decoder can read it', () => {
+  const { RAW, RLE } = { RAW: 0, RLE: 1 };
+  const plain = buildBatch({ records: [{ ...record('a'), value: Buffer.alloc(2000, 'x') }] });
+  const payload = plain.subarray(batchHeaderLength);
+  const block = (content: Buffer, { type = RAW, size = content.length, isLast = false } = {}): Buffer => {
+    const header = Buffer.alloc(3);
+    header.writeUIntLE((size << 3) | (type << 1) | Number(isLast), 0, 3);
+    return Buffer.concat([header, content]);
+  };
+  const frame = (blocks: Buffer[], { windowLog = 20, contentSize = payload.length } = {}): Buffer => {
+    const header = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x80, (windowLog - 10) << 3, 0, 0, 0, 0]);
+    header.writeUInt32LE(contentSize, 6);
+    return Buffer.concat([header, ...blocks, block(Buffer.alloc(0), { isLast: true })]);
+  };
+  const whole = [block(payload)];
+  const repeated = block(Buffer.from('x'), { type: RLE, size: 1000 });
+  const withParameter = (name: number, value: number): Buffer =>
+    zlib.zstdCompressSync(payload, { params: { [name]: value } });
+
+  test.for<[string, Buffer, string]>([
+    ['a raw block', frame(whole), 'NONE'],
+    ['an RLE block', frame([block(payload.subarray(0, 500)), repeated, block(payload.subarray(1500))]), 'NONE'],
+    ['a checksum', withParameter(zlib.constants.ZSTD_c_checksumFlag, 1), 'NONE'],
+    ['no content size', withParameter(zlib.constants.ZSTD_c_contentSizeFlag, 0), 'NONE'],
+    ['a block that exceeds the window', frame(whole, { windowLog: 10 }), 'CORRUPT_MESSAGE'],
+    ['a window of 1 GiB', frame(whole, { windowLog: 30 }), 'CORRUPT_MESSAGE'],
+    ['a wrong content size', frame(whole, { contentSize: payload.length + 1 }), 'INVALID_RECORD'],
+    ['a second frame', Buffer.concat([frame([], { contentSize: 0 }), frame(whole)]), 'INVALID_RECORD'],
+    ['a skippable frame', Buffer.concat([Buffer.from('502a4d1800000000', 'hex'), frame(whole)]), 'INVALID_RECORD'],
+  ])('%s', async ([, compressed, expected]) => {
+    const batch = forged(plain, (copy) => {
+      copy.writeInt16BE(4, 21);
+      return Buffer.concat([copy.subarray(0, batchHeaderLength), compressed]);
+    });
+    const chunks = Chunks.of(batch);
+    const options = { requireKeys: false, maxBytes: 1 << 20 };
+    const inSteps = runSteps(validateRecordsInSteps(chunks, must(readBatchHeader(chunks)), options));
+    expect([validate(batch), errorName(inSteps.error)]).toEqual([expected, expected]);
+    if (expected !== 'NONE') return;
+    expect(await decompressAsync('zstd', compressed, payload.length)).toEqual(payload);
+    expect(zlib.zstdDecompressSync(compressed, { chunkSize: 64 })).toEqual(payload);
+  });
 });
 
 test('linked LZ4 blocks are rejected because the Java consumer cannot read them', () => {

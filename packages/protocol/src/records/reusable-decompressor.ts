@@ -17,11 +17,7 @@ import { maxChunk } from './output-chunks.ts';
 const maxRetainedBytes = 33 * 1024 * 1024;
 let memory: Buffer = Buffer.alloc(0);
 
-/**
- * The output space of one call to the handle. libzstd decodes a frame in a single pass if its declared size fits that
- * space, and as a stream otherwise. The two decoders disagree on malformed frames, so the space must not depend on the
- * caller or the buffer. Otherwise the broker could accept a batch that the log cleaner cannot read.
- */
+/** The output space of one call to the handle. */
 const stepBytes = maxChunk;
 
 /** Returns an output buffer of at least this size. */
@@ -52,6 +48,11 @@ export interface ReusableDecompressorOptions {
    * format reject them.
    */
   readonly rejectsTrailingBytes?: boolean;
+  /**
+   * If true, the first call to the handle has space for only one byte. libzstd decodes a frame that fits the space in a
+   * single pass, and then ignores its window. The broker would accept frames that a streaming consumer cannot read.
+   */
+  readonly forcesStreaming?: boolean;
 }
 
 export class ReusableDecompressor {
@@ -84,21 +85,21 @@ export class ReusableDecompressor {
     if (stream === undefined) return undefined;
     this.#idle = undefined;
     const { _handle: engine, _writeState: left } = stream;
-    const { codec, finish, rejectsTrailingBytes = false } = this.#options;
+    const { codec, finish, rejectsTrailingBytes = false, forcesStreaming = false } = this.#options;
     // Allow one extra byte to detect output that exceeds the limit.
     const limit = maxOutputLength + 1;
     let out = allocate(roundUpToStep(Math.min(declared + 1, limit)));
     let length = 0;
     let consumed = 0;
     for (;;) {
-      const space = Math.min(limit - length, stepBytes);
+      const space = forcesStreaming && length === 0 ? 1 : Math.min(limit - length, stepBytes - (length % stepBytes));
       engine.writeSync(finish, bytes, consumed, bytes.length - consumed, out, length, space);
       if (this.#failure !== undefined) throw this.#fail(engine, this.#failure);
       const [spaceLeft = 0, inputLeft = 0] = left;
       length += space - spaceLeft;
       consumed = bytes.length - inputLeft;
       if (spaceLeft > 0 || length === limit) break;
-      yield;
+      if (length % stepBytes === 0) yield;
       if (length === out.length) out = yield* copyInSteps(out, allocate(roundUpToStep(Math.min(2 * length, limit))));
     }
     this.#release(stream);

@@ -9,6 +9,7 @@ import { Chunks, must, runSteps } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { isTooLarge } from './compression-errors.ts';
+import { findZstdIncompatibility } from './compression-zstd.ts';
 import { decompressInSteps, decompressShared } from './compression.ts';
 import { hasLinkedBlocks } from './lz4-frame.ts';
 import { PieceCursor } from './piece-cursor.ts';
@@ -152,9 +153,19 @@ function onDecompressed(
   { decompressed }: ValidationOptions,
 ): RecordErrors | undefined {
   if (decompressed !== undefined) decompressed.bytes += payload.length;
-  if (header.codec !== 'lz4' || !hasLinkedBlocks(batch, batchHeaderLength)) return undefined;
-  const detail = 'lz4: linked blocks are not supported because the Java consumer cannot read them';
-  return rejected(ErrorCode.INVALID_RECORD, detail);
+  const detail = findIncompatibility(batch, header, payload);
+  return detail === undefined ? undefined : rejected(ErrorCode.INVALID_RECORD, detail);
+}
+
+function findIncompatibility(batch: Chunks, { codec, sizeInBytes }: BatchHeader, payload: Buffer): string | undefined {
+  if (codec === 'zstd')
+    return findZstdIncompatibility(
+      batch.contiguous(batchHeaderLength, sizeInBytes - batchHeaderLength),
+      payload.length,
+    );
+  if (codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength))
+    return 'lz4: linked blocks are not supported because the Java consumer cannot read them';
+  return undefined;
 }
 
 function checkRecordSizes(result: RecordErrors, payload: Buffer, options: ValidationOptions): RecordErrors {
