@@ -9,7 +9,7 @@ export {
 } from './backup/core/deletion-settings.ts';
 export { entryAt, remoteTopicRecord, restoredEntry, tailStartOf } from './backup/core/entries.ts';
 export { checkpointsUpToHorizon } from './backup/core/garbage.ts';
-export type { OwnershipState, OwnershipStatus } from './backup/core/ownership.ts';
+export { unrecognizedPrefix, type OwnershipState, type OwnershipStatus } from './backup/core/ownership.ts';
 export { isBackedUp, isTiered } from './backup/core/partitions.ts';
 export { CheckpointDraft } from './backup/core/checkpoint-draft.ts';
 export { CheckpointWriter } from './backup/checkpoint-writer.ts';

@@ -3,16 +3,7 @@
  * Leaders and followers read alike, through the manifest that the controller has committed.
  */
 import type { Settings } from '@tidelog/config';
-import {
-  BucketError,
-  Chunks,
-  RateLimitedLog,
-  type Bucket,
-  type Logger,
-  type Metrics,
-  type Millis,
-  type World,
-} from '@tidelog/core';
+import { BucketError, Chunks, RateLimitedLog, type Logger, type Metrics, type Millis, type World } from '@tidelog/core';
 import {
   maxStoredPayloadBytes,
   type AbortedTransaction,
@@ -24,13 +15,14 @@ import { ErrorCode, ProtocolError } from '@tidelog/protocol';
 import {
   Miss,
   RemoteReader,
-  type Manifests,
+  unrecognizedPrefix,
   type ReadContext,
   type ReadWaiter,
   type TimestampSearch,
 } from '@tidelog/remote';
 import type { Replica, ReplicaRead } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
+import type { RemoteStorage } from '../tiering/tiering-deps.ts';
 
 export interface RemoteReadsDeps {
   readonly world: World;
@@ -39,7 +31,7 @@ export interface RemoteReadsDeps {
   readonly replicas: Replicas;
   readonly settings: Settings;
   /** Undefined unless remote.storage.url is set. */
-  readonly remote?: { readonly bucket: Bucket; readonly manifests: Manifests } | undefined;
+  readonly remote?: Pick<RemoteStorage, 'bucket' | 'manifests' | 'skipsCorrupt'> | undefined;
 }
 
 /**
@@ -152,7 +144,7 @@ export class RemoteReads {
     const manifest = replica.log?.tier.remote?.manifest ?? '';
     if (manifest === '') return undefined;
     const onFailure = (error: BucketError): void => this.#onFailure(replica, error);
-    const skipsCorrupt = this.#deps.settings.current['remote.skip.corrupt'];
+    const skipsCorrupt = this.#deps.remote?.skipsCorrupt?.() === true;
     if (this.#reader !== undefined)
       return attempt(this.#reader, { log: { manifest, skipsCorrupt, onFailure }, waiter });
     const fault = new BucketError('noBucket', manifest, 'remote.storage.url is not set on this broker');
@@ -172,12 +164,16 @@ export class RemoteReads {
       );
     }
     this.#deps.replicas.tiering?.onReadFailed(error.key);
-    const effect = this.#deps.settings.current['remote.skip.corrupt']
-      ? 'consumers skip its offsets, because remote.skip.corrupt is set'
-      : 'reads of its offsets fail with KAFKA_STORAGE_ERROR. Check the bucket with "tidelog remote verify", then ' +
-        'put the object back or set remote.skip.corrupt';
-    const message = `an object in the bucket is missing or corrupt; ${effect}`;
-    this.#log.write('error', 'fault', fields, message);
+    this.#log.write('error', 'fault', fields, `an object in the bucket is missing or corrupt; ${this.#faultEffect()}`);
+  }
+
+  #faultEffect(): string {
+    const { remote, settings } = this.#deps;
+    if (remote?.skipsCorrupt?.() === true) return 'consumers skip its offsets, because remote.skip.corrupt is set';
+    const advice = settings.current['remote.skip.corrupt']
+      ? unrecognizedPrefix
+      : 'Check the bucket with "tidelog remote verify", then put the object back or set remote.skip.corrupt';
+    return `reads of its offsets fail with KAFKA_STORAGE_ERROR. ${advice}`;
   }
 }
 

@@ -16,7 +16,6 @@ import {
   backoffMs,
   BucketError,
   Chunks,
-  must,
   PeriodicTask,
   RateLimitedLog,
   Scheduler,
@@ -40,6 +39,7 @@ import {
   readSegment,
   readTails,
   tailStartOf,
+  unrecognizedPrefix,
   type Checkpoint,
   type CheckpointEntry,
   type EntryTransaction,
@@ -470,14 +470,8 @@ export class LeaderDownloads {
       await restored.endTransactions((id, offset) => outcomeOf(download, id, offset), stamp);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
-      const origin = await this.#load(must(image.remoteTopics.get(log.topicId)).originKey).catch(objectFault);
-      // The metadata has the origin's end offsets until the restored cluster backs up newer records.
-      const restoredEndOf = (topicId: string, index: number): number | undefined =>
-        origin instanceof BucketError
-          ? image.remoteTopics.get(topicId)?.endOffsets[index]
-          : origin.partitions.get(partitionId({ topicId, partition: index }))?.endOffset;
       const endOf = (topicId: string, index: number): number | undefined =>
-        image.topics.partition(topicId, index) && (restoredEndOf(topicId, index) ?? 0);
+        image.topics.partition(topicId, index) && (image.remoteTopics.get(topicId)?.restoredOffsets[index] ?? 0);
       const rewind = topic === offsetsTopic ? new OffsetRewind() : new ShareStateRewind();
       const count = await restored.rewind(rewind, { topics: image.topics, endOf, wallNow: stamp.timestamp }, stamp);
       if (count > 0)
@@ -520,7 +514,9 @@ export class LeaderDownloads {
 
   #onFailed(error: unknown, { replica: { topic, partition }, restored }: Download): undefined {
     if (restored.isCanceled()) return;
-    const advice = adviceFor(error);
+    const isMissing = error instanceof LostOriginError || (error instanceof BucketError && error.isObjectFault);
+    const advice =
+      isMissing && this.#deps.storage.ownership.isRecognized === false ? unrecognizedPrefix : adviceFor(error);
     const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
@@ -551,9 +547,8 @@ function adviceFor(error: unknown): string {
   }
   if (error instanceof LostOriginError) {
     return (
-      'Both copies of the restored checkpoint are lost, but this replica has all its records. Check ' +
-      'remote.storage.url first. Then put a copy back, or set remote.skip.corrupt=true to continue without it ' +
-      '(docs/backup.md#the-restored-checkpoint-is-lost)'
+      'Both copies of the restored checkpoint are lost, but this replica has all its records. Put a copy back, ' +
+      'or set remote.skip.corrupt=true to continue without it (docs/backup.md#the-restored-checkpoint-is-lost)'
     );
   }
   if (!(error instanceof BucketError) || !error.isObjectFault) return 'Retrying';

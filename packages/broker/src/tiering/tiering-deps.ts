@@ -7,8 +7,12 @@ export interface RemoteStorage {
   readonly bucket: Bucket;
   readonly manifests: Manifests;
   /** `generation` is undefined while this cluster must not write to the bucket. */
-  readonly ownership: { readonly generation: number | undefined; readonly status?: OwnershipStatus };
-  /** Returns the value of remote.skip.corrupt. */
+  readonly ownership: {
+    readonly generation: number | undefined;
+    readonly status?: OwnershipStatus;
+    readonly isRecognized?: boolean;
+  };
+  /** Returns true if remote.skip.corrupt is set and the prefix is recognized, so that a wrong URL skips nothing. */
   readonly skipsCorrupt?: () => boolean;
 }
 

@@ -726,6 +726,7 @@ function toWireRemoteTopicRecord(record) {
     originEpoch: wire.checkInt32(record.originEpoch),
     inheritedOffsets: record.inheritedOffsets.map(wire.checkInt64),
     gaps: record.gaps.map(toWireRemoteGap),
+    restoredOffsets: record.restoredOffsets.map(wire.checkInt64),
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
@@ -743,6 +744,8 @@ function fromWireRemoteTopicRecord(message) {
     inheritedOffsets:
       message.inheritedOffsets === undefined ? wire.emptyList : message.inheritedOffsets.map(wire.checkInt64),
     gaps: message.gaps === undefined ? wire.emptyList : message.gaps.map(fromWireRemoteGap),
+    restoredOffsets:
+      message.restoredOffsets === undefined ? wire.emptyList : message.restoredOffsets.map(wire.checkInt64),
   };
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
@@ -3404,6 +3407,9 @@ function encodeRemoteTopicRecord(m, w, q) {
   if (m.gaps != null && m.gaps.length) {
     for (var i = 0; i < m.gaps.length; ++i) encodeRemoteGap(m.gaps[i], w.uint32(74).fork(), q + 1).ldelim();
   }
+  if (m.restoredOffsets != null && m.restoredOffsets.length) {
+    w.uint32(82).sint64s(m.restoredOffsets);
+  }
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -3503,6 +3509,17 @@ function decodeRemoteTopicRecord(r, l, z, q, g) {
         if (u !== 2) break;
         if (!(m.gaps && m.gaps.length)) m.gaps = [];
         m.gaps.push(decodeRemoteGap(r, r.size(), undefined, q + 1));
+        continue;
+      }
+      case 10: {
+        if (u === 2) {
+          if (!(m.restoredOffsets && m.restoredOffsets.length)) m.restoredOffsets = [];
+          r.sint64s(m.restoredOffsets);
+          continue;
+        }
+        if (u !== 0) break;
+        if (!(m.restoredOffsets && m.restoredOffsets.length)) m.restoredOffsets = [];
+        m.restoredOffsets.push(r.sint64());
         continue;
       }
     }

@@ -303,6 +303,11 @@ export interface RemoteTopicRecord extends RecordExtras {
   readonly inheritedOffsets: readonly number[];
   /** The offsets that were lost before their backup. A follower may have their only copy. */
   readonly gaps: readonly RemoteGap[];
+  /**
+   * The end offsets with which the cluster was restored. Empty for newer topics. It outlasts the origin, because a
+   * coordinator can come online much later, and must then lower its group offsets to them.
+   */
+  readonly restoredOffsets: readonly number[];
 }
 
 /** The offsets of a partition from `from` (inclusive) to `to` (exclusive). */

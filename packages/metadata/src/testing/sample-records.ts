@@ -146,6 +146,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     originTopicId: sampleUuid,
     originEpoch: 1009,
     inheritedOffsets: [],
+    restoredOffsets: [],
     gaps: [],
   },
 };

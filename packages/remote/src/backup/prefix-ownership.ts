@@ -2,7 +2,7 @@
  * Tracks whether this node may write to the prefix. Every node lists the claims itself, so that a single node with a
  * wrong URL cannot damage another cluster's prefix either.
  */
-import type { LogLevel, PeriodicTask } from '@tidelog/core';
+import { Scheduler, type LogLevel, type PeriodicTask } from '@tidelog/core';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import { checkpointsPrefix, parseCheckpointKey } from '../format/keys.ts';
 import { padded } from '../format/stamp.ts';
@@ -15,6 +15,7 @@ import {
   type OwnershipStatus,
   type PrefixListing,
 } from './core/ownership.ts';
+import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 
 /** The time between two checks, in units of remote.tail.interval.ms. */
 const intervalsPerCheck = 6;
@@ -36,6 +37,7 @@ export class PrefixOwnership {
   #image = emptyMetadataImage;
   #listing: PrefixListing | undefined;
   #status = ownershipOf(undefined, undefined);
+  #isRecognized = false;
   #checksStarted = 0;
   #latestCheck = 0;
 
@@ -56,6 +58,19 @@ export class PrefixOwnership {
 
   get status(): OwnershipStatus {
     return this.#status;
+  }
+
+  /**
+   * True once the node has seen that the prefix holds this cluster's backup. Until then, a missing object may only mean
+   * that remote.storage.url is wrong.
+   */
+  get isRecognized(): boolean {
+    return this.#isRecognized;
+  }
+
+  /** True if the node treats missing and corrupt objects as a gap in the offsets. */
+  get skipsCorrupt(): boolean {
+    return this.#isRecognized && this.#context.settings.current['remote.skip.corrupt'];
   }
 
   get listing(): PrefixListing | undefined {
@@ -91,15 +106,28 @@ export class PrefixOwnership {
       after: checkpointsPrefix + padded((owner?.generation ?? 0) + 1, 6),
     });
     const hasLaterCheckpoint = later.objects.some(({ key }) => parseCheckpointKey(key) !== undefined);
+    this.#isRecognized ||= claims.some(({ ownerId }) => ownerId === owner?.ownerId);
     if (number < this.#latestCheck) return;
     this.#latestCheck = number;
     this.#listing = { owner, claims, hasLaterCheckpoint };
     this.#update();
     for (const listener of this.#checkListeners) listener();
+    // The claim may be lost.
+    const isDecided = this.#isRecognized || this.#status.state === 'checking' || owner === undefined;
+    if (!isDecided && (await this.#hasOwnTopic())) this.#isRecognized = true;
   }
 
   stop(): void {
     this.#task.stop();
+  }
+
+  /** Returns true if the newest checkpoint has one of this cluster's topic IDs, which survive a restore. */
+  async #hasOwnTopic(): Promise<boolean> {
+    const { world, bucket } = this.#context;
+    const newest = await readFirstCheckpoint(bucket, (await listCheckpoints(bucket)).reverse(), Scheduler.of(world));
+    return (
+      newest?.partitions.values().some(({ topicId }) => this.#image.topics.getById(topicId) !== undefined) ?? false
+    );
   }
 
   #update(): void {

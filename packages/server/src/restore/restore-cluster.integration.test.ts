@@ -570,23 +570,66 @@ test('an interrupted restore lowers the group offsets even without its origin', 
   const { bucket } = lost;
   await lost.kafka.admin.createTopics({ orders: {}, scratch: { config: { 'remote.storage.enable': false } } });
   await Promise.all(['orders', 'scratch'].map((topic) => lost.produce(topic, ['old'])));
-  await lost.kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1 }, scratch: { 0: 1 } });
+  await lost.kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 }, scratch: { 0: 1 } });
   await lost.backedUp();
   lost.kill();
 
   await using restored = await BackedUpCluster.create(bucket);
-  await restored.restore({ promotes: false, skipsCorrupt: true });
+  await restored.restore({ skipsCorrupt: true });
   const rewind = vi.spyOn(OffsetRewind.prototype, 'records').mockImplementation(() => {
     throw new Error('interrupted');
   });
   onTestFinished(() => rewind.mockRestore());
   await restored.start();
   await eventually(() => rewind).toHaveBeenCalled();
+  // The group has not read these records, although the backup has them before its coordinator comes online.
+  await restored.produce('orders', ['new', 'newer']);
+  const { replicas } = must(restored.node().broker).broker;
+  const { id } = must(replicas.image.topics.get('orders'));
+  await eventually(() => replicas.image.remoteTopics.get(id)).toMatchObject({ endOffsets: [3], originKey: '' });
   await restored.stop(1);
   rewind.mockRestore();
-  for (const key of bucket.objects.keys()) if (key.startsWith('checkpoint')) bucket.objects.delete(key);
+  for (const key of bucket.objects.keys()) if (/^checkpoint.*\/000001-/.test(key)) bucket.objects.delete(key);
   await restored.start();
   expect(await restored.kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 1 }, scratch: { 0: 0 } });
+});
+
+test('with a wrong URL, remote.skip.corrupt skips nothing and a promotion takes no other backup over', async () => {
+  const bucket = await copyOfBackup();
+  await using restored = await BackedUpCluster.restore(bucket, 1, { promotes: false, skipsCorrupt: true });
+  await restored.consume('orders');
+  restored.kill();
+  const own = [...bucket.objects];
+  await using unrelated = await BackedUpCluster.start(new MemoryBucket());
+  await unrelated.produce('orders', ['other']);
+  await unrelated.backedUp();
+  unrelated.kill();
+  const restartWith = async (objects: Iterable<[string, Buffer]>): Promise<void> => {
+    restored.kill();
+    bucket.objects.clear();
+    for (const [key, bytes] of objects) bucket.objects.set(key, bytes);
+    await restored.start();
+  };
+
+  await restartWith(unrelated.bucket.objects);
+  await eventually(() => JSON.stringify(restored.lines)).toContain("does not contain this cluster's backup");
+  expect(restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('offline');
+  expect(await restored.promote({ isForced: true })).toContain('the backup of an unrelated cluster');
+
+  // The topic IDs identify a backup that has lost its claim.
+  await restartWith(own.filter(([key]) => !key.startsWith('generations/')));
+  expect(await restored.consume('orders')).toEqual(numbers(0, 10));
+  expect(await restored.promote({ isForced: true })).toBe('');
+  await restored.backedUp();
+  await restored.backedUp();
+
+  restored.lines.length = 0;
+  await restartWith([]);
+  await using consumer = restored.kafka.consumer({ topics: ['orders'], from: 'earliest' });
+  const first = consumer[Symbol.asyncIterator]().next();
+  await eventually(() => JSON.stringify(restored.lines)).toContain('fail with KAFKA_STORAGE_ERROR. The prefix');
+  await restartWith(own);
+  expect(String((await first).value?.value)).toBe('0');
 });
 
 test('a checkpoint that omits a topic whose origin is lost is neither verified nor restored', async () => {

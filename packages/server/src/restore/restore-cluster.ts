@@ -123,7 +123,8 @@ async function restoreFrom(
   const generation = promotes ? next : checkpoint.generation;
   const owner = {
     generation,
-    ownerId: randomUuid(random),
+    // A read-only cluster recognizes the prefix by the old cluster's claim.
+    ownerId: (promotes ? undefined : image.remoteOwner?.ownerId) ?? randomUuid(random),
     state: promotes ? RemoteOwnerState.OWNER : RemoteOwnerState.READ_ONLY,
   };
   if (promotes && !(await tryClaim(bucket, owner, random))) {

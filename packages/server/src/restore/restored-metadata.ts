@@ -54,6 +54,7 @@ export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan 
         originTopicId: topic.id,
         originEpoch: leaderEpoch,
         inheritedOffsets: image.remoteTopics.get(topic.id)?.inheritedOffsets ?? [],
+        restoredOffsets: entriesOf(backup, topic).map(({ endOffset }) => endOffset),
       }),
     ),
     ...Object.entries(settings).map(([name, value]) => ({

@@ -62,7 +62,7 @@ export async function startBroker(parts: NodeParts, health: HealthMonitor): Prom
     settings: config.settings,
     remote: bucket &&
       manifests &&
-      ownership && { bucket, manifests, ownership, skipsCorrupt: () => config.settings.current['remote.skip.corrupt'] },
+      ownership && { bucket, manifests, ownership, skipsCorrupt: () => ownership.skipsCorrupt },
     checkClock: () => checkClock({ nodeId, raft, loader, peers, store, broker }),
     controller: controllerLink('controller', () => broker.controllerLost()),
     // Forwarded requests wait for commits, so they use a separate connection that cannot block heartbeats.

@@ -17,7 +17,7 @@ export interface DownloadPlan {
   readonly isRestore: boolean;
   /**
    * True if a log of a restored cluster has all its records and no open transaction. It needs its origin only for the
-   * deletion settings to check and for the exact limits of the group offsets.
+   * deletion settings to check.
    */
   readonly isComplete?: boolean;
 }

@@ -69,7 +69,8 @@ export class CheckpointDraft {
       if (latest.topics.getById(topic.id) === undefined) continue;
       const isUnstored = round.needsRoot || round.missingOrigins.has(topic.id);
       const keepsOrigin = known !== undefined && (isUnstored || !isComplete || !hasLeaders(topic));
-      const origin = keepsOrigin ? known : { inheritedOffsets: known?.inheritedOffsets ?? [] };
+      const { inheritedOffsets = [], restoredOffsets = [] } = known ?? {};
+      const origin = keepsOrigin ? known : { inheritedOffsets, restoredOffsets };
       const record = remoteTopicRecord(topic.id, entries, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
     }

@@ -93,9 +93,18 @@ export function restoredEntry({ partitions }: Checkpoint, partition: RemoteParti
   return { ...entry, pointer };
 }
 
-type Origin = Pick<RemoteTopicRecord, 'originKey' | 'originTopicId' | 'originEpoch' | 'inheritedOffsets'>;
+type Origin = Pick<
+  RemoteTopicRecord,
+  'originKey' | 'originTopicId' | 'originEpoch' | 'inheritedOffsets' | 'restoredOffsets'
+>;
 
-const noOrigin: Origin = { originKey: '', originTopicId: zeroUuid, originEpoch: 0, inheritedOffsets: [] };
+const noOrigin: Origin = {
+  originKey: '',
+  originTopicId: zeroUuid,
+  originEpoch: 0,
+  inheritedOffsets: [],
+  restoredOffsets: [],
+};
 
 /** Returns the record that publishes the offsets of a topic's entries, which must be in partition order. */
 export function remoteTopicRecord(

@@ -28,6 +28,11 @@ export interface PrefixListing {
   readonly hasLaterCheckpoint: boolean;
 }
 
+/** The advice for a missing object while the node does not recognize its prefix. */
+export const unrecognizedPrefix: string =
+  "The prefix in remote.storage.url does not contain this cluster's backup, so remote.skip.corrupt has no effect. " +
+  'Correct the URL (docs/backup.md#the-url-is-wrong)';
+
 /** Returns the claims of other clusters that prevent `claim` from succeeding. */
 export function rivalsOf(claim: Claim, claims: readonly Claim[]): Claim[] {
   return claims.filter(({ generation, ownerId }) => generation >= claim.generation && ownerId !== claim.ownerId);
