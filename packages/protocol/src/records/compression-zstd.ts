@@ -4,8 +4,9 @@
  * is limited.
  */
 import { promisify } from 'node:util';
-import type { Stepped } from '@tidelog/core';
-import { codecError, tooLarge } from './compression-errors.ts';
+import type { Chunks, Stepped } from '@tidelog/core';
+import { ErrorCode, ProtocolError } from '../errors.ts';
+import { codecError, corrupt, tooLarge } from './compression-errors.ts';
 import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';
 import zlib from 'node:zlib';
@@ -15,10 +16,19 @@ const maxWindowLog = 27;
 /** The assumed compression ratio of a frame that does not declare its content size. */
 const assumedRatio = 4;
 const magic = 0xfd2fb528;
+/** The magic number of a skippable frame, without its last four bits. */
+const skippableMagic = 0x184d2a5;
+const maxFrameHeaderBytes = 18;
 const checksumBytes = 4;
 const blockHeaderBytes = 3;
 /** The type of a block that repeats one byte. */
 const rleBlock = 1;
+const compressedBlock = 2;
+/**
+ * A produced batch may have this many blocks, and one more for each KiB of its size. A block of 16 bytes can make the
+ * decoder rebuild its entropy tables, so one batch could otherwise block the event loop for a second.
+ */
+const maxTinyBlocks = 4096;
 /** The default of Kafka's `compression.zstd.level`. */
 const defaultLevel = 3;
 const params = { [zlib.constants.ZSTD_d_windowLogMax]: maxWindowLog };
@@ -28,6 +38,7 @@ const engine = new ReusableDecompressor({
   finish: zlib.constants.ZSTD_e_end,
   rejectsTrailingBytes: true,
   forcesStreaming: true,
+  windowOf: (bytes) => readFrameHeader(bytes)?.windowDescriptor,
 });
 
 export function zstdCompress(bytes: Buffer, level: number = defaultLevel): Buffer {
@@ -66,27 +77,53 @@ export async function zstdDecompressAsync(bytes: Buffer, maxOutputLength: number
 }
 
 /**
- * Explains why some consumers could not read input that has been decompressed to `length` bytes, or returns undefined.
- * Some decoders read only the first frame. A single-pass decoder also checks the declared content size, which the
- * streaming decoder omits after an empty last block.
+ * Checks the frame and block headers (RFC 8878, 3.1.1.2) of a produced batch before it is decompressed. Only the first
+ * frame may have content, because some consumers read no further. Empty frames may follow it: node:zlib appends one if
+ * the first frame ends exactly at the end of an output chunk.
  */
-export function findZstdIncompatibility(bytes: Buffer, length: number): string | undefined {
-  const header = readFrameHeader(bytes);
-  if (header === undefined || frameLength(bytes, header) !== bytes.length)
-    return 'zstd: a batch must consist of one frame, because some consumers read only the first';
-  const { contentSize = length } = header;
+export function findZstdFramingError(bytes: Buffer): ProtocolError | undefined {
+  const maxBlocks = maxTinyBlocks + (bytes.length >> 10);
+  let blocks = 0;
+  let at = 0;
+  do {
+    const isFirst = at === 0;
+    const header = readFrameHeader(isFirst ? bytes : bytes.subarray(at));
+    if (at + 4 <= bytes.length && bytes.readUInt32LE(at) >>> 4 === skippableMagic) return notOneFrame();
+    if (header === undefined) return corrupt(codec, `invalid frame header at byte ${at}`);
+    if (!isFirst && (header.contentSize || header.windowDescriptor)) return notOneFrame();
+    at += header.length;
+    for (let isLast = false; !isLast;) {
+      if (at + blockHeaderBytes > bytes.length) return corrupt(codec, 'truncated frame');
+      if (++blocks > maxBlocks) return unsupported(`${bytes.length} bytes may have at most ${maxBlocks} blocks`);
+      const block = bytes.readUIntLE(at, blockHeaderBytes);
+      const [type, size] = [(block >> 1) & 3, block >> 3];
+      if (!isFirst && size > 0) return notOneFrame();
+      // The streaming decoder skips such a block, but the single-pass decoder rejects it.
+      if (type === compressedBlock && size === 0) return corrupt(codec, `empty compressed block at byte ${at}`);
+      at += blockHeaderBytes + (type === rleBlock ? 1 : size);
+      isLast = (block & 1) !== 0;
+    }
+    if (header.hasChecksum) at += checksumBytes;
+  } while (at < bytes.length);
+  return at === bytes.length ? undefined : corrupt(codec, 'truncated frame');
+}
+
+/**
+ * Returns a message if the frame declares a content size other than `length`. A single-pass decoder rejects such a
+ * frame, but the streaming decoder omits the check after an empty last block.
+ */
+export function findZstdSizeMismatch(bytes: Chunks, length: number): string | undefined {
+  const header = readFrameHeader(bytes.contiguous(0, Math.min(bytes.byteLength, maxFrameHeaderBytes)));
+  const contentSize = header?.contentSize ?? length;
   return contentSize === length ? undefined : `zstd: the frame declares ${contentSize} bytes, but contains ${length}`;
 }
 
-/** Returns the length of the first frame from its block headers (RFC 8878, 3.1.1.2). */
-function frameLength(bytes: Buffer, header: FrameHeader): number {
-  let at = header.length;
-  while (at + blockHeaderBytes <= bytes.length) {
-    const block = bytes.readUIntLE(at, blockHeaderBytes);
-    at += blockHeaderBytes + (((block >> 1) & 3) === rleBlock ? 1 : block >> 3);
-    if ((block & 1) !== 0) return at + (header.hasChecksum ? checksumBytes : 0);
-  }
-  return Infinity;
+function notOneFrame(): ProtocolError {
+  return unsupported('a batch must consist of one frame, because some consumers read only the first');
+}
+
+function unsupported(detail: string): ProtocolError {
+  return new ProtocolError(ErrorCode.INVALID_RECORD, `${codec}: ${detail}`);
 }
 
 function compressOptions(bytes: Buffer, level: number): zlib.ZstdOptions {
@@ -107,6 +144,8 @@ function declaredSize(bytes: Buffer, maxOutputLength: number): number {
 interface FrameHeader {
   readonly length: number;
   readonly contentSize: number | undefined;
+  /** Undefined if the window is as large as the content. */
+  readonly windowDescriptor: number | undefined;
   readonly hasChecksum: boolean;
 }
 
@@ -122,5 +161,6 @@ function readFrameHeader(bytes: Buffer): FrameHeader | undefined {
   let contentSize: number | undefined;
   if (sizeBytes === 8) contentSize = Number(bytes.readBigUInt64LE(at));
   else if (sizeBytes > 0) contentSize = bytes.readUIntLE(at, sizeBytes) + (sizeBytes === 2 ? 256 : 0);
-  return { length: at + sizeBytes, contentSize, hasChecksum: (descriptor & 4) !== 0 };
+  const windowDescriptor = isSingleSegment ? undefined : bytes[5];
+  return { length: at + sizeBytes, contentSize, windowDescriptor, hasChecksum: (descriptor & 4) !== 0 };
 }

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { ErrorCode, errorName, ProtocolError } from '../errors.ts';
 import { buildBatch, type BatchInput } from './batch-builder.ts';
 import { batchHeaderLength, readBatchHeader } from './batch-header.ts';
-import { decompressAsync } from './compression.ts';
+import { compress, decompressAsync } from './compression.ts';
 import { buildEndTxnMarker } from './control-records.ts';
 import { recordsOf } from './records-of.ts';
 import { splitAt, forged, inPieces, randomBatch } from './testing/random-batches.ts';
@@ -226,7 +226,7 @@ test('bytes after a zstd frame are rejected because consumers could not read pas
 });
 
 describe('a zstd batch is accepted only if every decoder can read it', () => {
-  const { RAW, RLE } = { RAW: 0, RLE: 1 };
+  const { RAW, RLE, COMPRESSED } = { RAW: 0, RLE: 1, COMPRESSED: 2 };
   const plain = buildBatch({ records: [{ ...record('a'), value: Buffer.alloc(2000, 'x') }] });
   const payload = plain.subarray(batchHeaderLength);
   const block = (content: Buffer, { type = RAW, size = content.length, isLast = false } = {}): Buffer => {
@@ -241,6 +241,7 @@ describe('a zstd batch is accepted only if every decoder can read it', () => {
   };
   const whole = [block(payload)];
   const repeated = block(Buffer.from('x'), { type: RLE, size: 1000 });
+  const nothing = Buffer.alloc(0);
   const withParameter = (name: number, value: number): Buffer =>
     zlib.zstdCompressSync(payload, { params: { [name]: value } });
 
@@ -249,6 +250,9 @@ describe('a zstd batch is accepted only if every decoder can read it', () => {
     ['an RLE block', frame([block(payload.subarray(0, 500)), repeated, block(payload.subarray(1500))]), 'NONE'],
     ['a checksum', withParameter(zlib.constants.ZSTD_c_checksumFlag, 1), 'NONE'],
     ['no content size', withParameter(zlib.constants.ZSTD_c_contentSizeFlag, 0), 'NONE'],
+    ['the empty frame that node:zlib can append', Buffer.concat([frame(whole), compress('zstd', nothing)]), 'NONE'],
+    ['an empty compressed block', frame([block(nothing, { type: COMPRESSED }), ...whole]), 'CORRUPT_MESSAGE'],
+    ['too many blocks', frame([...Array.from({ length: 5000 }, () => block(nothing)), ...whole]), 'INVALID_RECORD'],
     ['a block that exceeds the window', frame(whole, { windowLog: 10 }), 'CORRUPT_MESSAGE'],
     ['a window of 1 GiB', frame(whole, { windowLog: 30 }), 'CORRUPT_MESSAGE'],
     ['a wrong content size', frame(whole, { contentSize: payload.length + 1 }), 'INVALID_RECORD'],

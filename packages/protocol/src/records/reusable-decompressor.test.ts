@@ -48,6 +48,15 @@ describe.each(['gzip', 'zstd'] as const)('%s', (codec) => {
   });
 });
 
+test('a zstd match beyond the window is rejected even after a frame with a larger window', () => {
+  const header = Buffer.from('28b52ffd0000', 'hex');
+  const rleBlocksOf1000Bytes = Buffer.from('421f0078'.repeat(7), 'hex');
+  const matchAtDistance5000 = Buffer.from('450000000154000c1d8b13', 'hex');
+  const frame = Buffer.concat([header, rleBlocksOf1000Bytes, matchAtDistance5000]);
+  expect(decompress('zstd', Buffer.from(frame).fill(0x50, 5, 6), cap)).toHaveLength(7032);
+  expect(() => decompress('zstd', frame, cap)).toThrow('the compressed data is corrupt');
+});
+
 test('decompress returns undefined if the runtime does not expose a zlib handle', () => {
   const open = (): zlib.Zlib => ({}) as zlib.Zlib;
   expect(

@@ -19,6 +19,8 @@ let memory: Buffer = Buffer.alloc(0);
 
 /** The output space of one call to the handle. */
 const stepBytes = maxChunk;
+/** Each idle handle can hold as much memory as the window of its last frame. */
+const maxIdleHandles = 3;
 
 /** Returns an output buffer of at least this size. */
 type Allocate = (bytes: number) => Buffer;
@@ -44,8 +46,8 @@ export interface ReusableDecompressorOptions {
   /** The flush flag that marks the end of the input. */
   readonly finish: number;
   /**
-   * If true, trailing bytes after the frame are an error. The zlib handle would ignore them, but other decoders of the
-   * format reject them.
+   * If true, trailing bytes that are not another frame are an error. The zlib handle would ignore them, but other
+   * decoders of the format reject them.
    */
   readonly rejectsTrailingBytes?: boolean;
   /**
@@ -53,12 +55,18 @@ export interface ReusableDecompressorOptions {
    * single pass, and then ignores its window. The broker would accept frames that a streaming consumer cannot read.
    */
   readonly forcesStreaming?: boolean;
+  /**
+   * Identifies the window size of the input. A handle is reused only for the same window size, because libzstd keeps
+   * its window buffer after a reset. A larger buffer would resolve matches beyond the window, so the result would
+   * depend on earlier input.
+   */
+  readonly windowOf?: (bytes: Buffer) => number | undefined;
 }
 
 export class ReusableDecompressor {
   readonly #options: ReusableDecompressorOptions;
-  /** The handle that no decompression is using. */
-  #idle: Stream | undefined;
+  /** The handles that no decompression is using, by window size, least recently used first. */
+  readonly #idle = new Map<number | undefined, Stream>();
   #failure: string | undefined;
 
   constructor(options: ReusableDecompressorOptions) {
@@ -81,9 +89,10 @@ export class ReusableDecompressor {
   }
 
   *#run(bytes: Buffer, declared: number, maxOutputLength: number, allocate: Allocate): Stepped<Buffer | undefined> {
-    const stream = this.#idle ?? this.#open();
+    const window = this.#options.windowOf?.(bytes);
+    const stream = this.#idle.get(window) ?? this.#open();
     if (stream === undefined) return undefined;
-    this.#idle = undefined;
+    this.#idle.delete(window);
     const { _handle: engine, _writeState: left } = stream;
     const { codec, finish, rejectsTrailingBytes = false, forcesStreaming = false } = this.#options;
     // Allow one extra byte to detect output that exceeds the limit.
@@ -97,22 +106,28 @@ export class ReusableDecompressor {
       if (this.#failure !== undefined) throw this.#fail(engine, this.#failure);
       const [spaceLeft = 0, inputLeft = 0] = left;
       length += space - spaceLeft;
+      // Older versions of Node.js stop at the end of each zstd frame.
+      const hasNextFrame = rejectsTrailingBytes && inputLeft > 0 && bytes.length - inputLeft > consumed;
       consumed = bytes.length - inputLeft;
-      if (spaceLeft > 0 || length === limit) break;
+      if ((spaceLeft > 0 && !hasNextFrame) || length === limit) break;
       if (length % stepBytes === 0) yield;
       if (length === out.length) out = yield* copyInSteps(out, allocate(roundUpToStep(Math.min(2 * length, limit))));
     }
-    this.#release(stream);
+    this.#release(stream, window);
     if (length === limit) throw tooLarge(codec, maxOutputLength);
     if (rejectsTrailingBytes && consumed < bytes.length) throw corrupt(codec, 'unexpected bytes after the frame');
     return out.subarray(0, length);
   }
 
-  /** Resets the handle now instead of before its next use, because it can hold as much memory as the frame's window. */
-  #release(stream: Stream): void {
+  #release(stream: Stream, window: number | undefined): void {
     stream._handle.reset();
-    this.#idle?._handle.close();
-    this.#idle = stream;
+    this.#idle.get(window)?._handle.close();
+    this.#idle.set(window, stream);
+    for (const [oldest, { _handle: engine }] of this.#idle) {
+      if (this.#idle.size <= maxIdleHandles) break;
+      engine.close();
+      this.#idle.delete(oldest);
+    }
   }
 
   #open(): Stream | undefined {

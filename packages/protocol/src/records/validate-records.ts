@@ -9,7 +9,7 @@ import { Chunks, must, runSteps } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { isTooLarge } from './compression-errors.ts';
-import { findZstdIncompatibility } from './compression-zstd.ts';
+import { findZstdFramingError, findZstdSizeMismatch } from './compression-zstd.ts';
 import { decompressInSteps, decompressShared } from './compression.ts';
 import { hasLinkedBlocks } from './lz4-frame.ts';
 import { PieceCursor } from './piece-cursor.ts';
@@ -83,7 +83,7 @@ export function validateRecordsUpTo(
   options: ValidationOptions,
   maxStepBytes: number,
 ): RecordErrors | undefined {
-  const wrong = checkHeader(batch, header);
+  const wrong = checkHeaders(batch, header);
   if (wrong !== undefined) return wrong;
   if ((header.attributes & 7) === 0) return validatePayload(batch, batchHeaderLength, header, options);
   const allowed = allowedBytes(options);
@@ -111,7 +111,7 @@ export function* validateRecordsInSteps(
   options: ValidationOptions,
 ): Generator<undefined, RecordErrors, undefined> {
   const { codec } = header;
-  if (codec === 'unknown' || checkHeader(batch, header) !== undefined) return validateRecords(batch, header, options);
+  if (codec === 'unknown' || checkHeaders(batch, header) !== undefined) return validateRecords(batch, header, options);
   if (codec === 'none') return yield* validatePayloadInSteps(batch.slice(batchHeaderLength), header, options);
   const allowed = allowedBytes(options);
   if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
@@ -157,12 +157,8 @@ function onDecompressed(
   return detail === undefined ? undefined : rejected(ErrorCode.INVALID_RECORD, detail);
 }
 
-function findIncompatibility(batch: Chunks, { codec, sizeInBytes }: BatchHeader, payload: Buffer): string | undefined {
-  if (codec === 'zstd')
-    return findZstdIncompatibility(
-      batch.contiguous(batchHeaderLength, sizeInBytes - batchHeaderLength),
-      payload.length,
-    );
+function findIncompatibility(batch: Chunks, { codec }: BatchHeader, payload: Buffer): string | undefined {
+  if (codec === 'zstd') return findZstdSizeMismatch(batch.slice(batchHeaderLength), payload.length);
   if (codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength))
     return 'lz4: linked blocks are not supported because the Java consumer cannot read them';
   return undefined;
@@ -174,13 +170,16 @@ function checkRecordSizes(result: RecordErrors, payload: Buffer, options: Valida
   return findOversizedRecord(payload, maxRecordBytes) ?? result;
 }
 
-function checkHeader(batch: Chunks, header: BatchHeader): RecordErrors | undefined {
+function checkHeaders(batch: Chunks, header: BatchHeader): RecordErrors | undefined {
   if (header.sizeInBytes !== batch.byteLength || batch.byteLength < batchHeaderLength) {
     const detail = `invalid batch size ${header.sizeInBytes}: ${batch.byteLength} bytes were received`;
     return rejected(ErrorCode.CORRUPT_MESSAGE, detail);
   }
   const wrong = validateCounts(header) ?? validateTimestamps(header);
-  return wrong && rejected(wrong.error, wrong.detail);
+  if (wrong !== undefined) return rejected(wrong.error, wrong.detail);
+  if (header.codec !== 'zstd') return undefined;
+  const framingError = findZstdFramingError(batch.contiguous(batchHeaderLength, batch.byteLength - batchHeaderLength));
+  return framingError && rejected(framingError.code, framingError.detail);
 }
 
 const limitSetting = '(max.decompressed.message.bytes)';
