@@ -1,6 +1,6 @@
 import { Chunks, must, SeededRandom } from '@tidelog/core';
 import { defaultLogConfig, Semaphore, validateLargeBatch, validateSmallBatch, type LogConfig } from '@tidelog/log';
-import { buildBatch, ErrorCode, Produce, readBatchHeader, type Codec } from '@tidelog/protocol';
+import { batchHeaderLength, buildBatch, ErrorCode, Produce, readBatchHeader, type Codec } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { produce } from '../testing/client.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -108,6 +108,19 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])(
     expect(await Promise.all(pending)).toMatchObject([{ baseOffset: 10 }, { baseOffset: 20 }]);
   },
 );
+
+test('a gzip batch is validated in steps even if most of it has no output', async () => {
+  const batch = buildBatch({ records: [{ key: null, value: null, timestamp }], codec: 'gzip' });
+  const emptyBlocks = Buffer.alloc(500_000, Buffer.from('000000ffff', 'hex'));
+  const blocksAt = batchHeaderLength + 10;
+  const bytes = Buffer.concat([batch.subarray(0, blocksAt), emptyBlocks, batch.subarray(blocksAt)]);
+  bytes.writeInt32BE(bytes.length - 12, 8);
+  const records = Chunks.of(bytes);
+  const [header, options] = [must(readBatchHeader(records)), { config: defaultLogConfig, wallNow: timestamp }];
+  expect(validateSmallBatch(records, header, options)).toBeUndefined();
+  const [{ error }, steps] = await runAll(validateLargeBatch(records, header, options));
+  expect([error, steps > 10]).toEqual([ErrorCode.NONE, true]);
+});
 
 test('the headers of one record are scanned in steps, with the same result as in one step', async () => {
   const header = { key: Buffer.alloc(0), value: null };

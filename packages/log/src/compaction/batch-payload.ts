@@ -13,8 +13,9 @@ import { maxStoredPayloadBytes } from '../core/log-config.ts';
 import type { CleaningRun } from './cleaning-run.ts';
 import type { SourceBatch } from './source-reader.ts';
 
-/** The largest payload that is decompressed in one step. */
-const maxSyncDecompressBytes = 1024 * 1024;
+/** The largest batch that is decompressed in one step, before and after its decompression. */
+const maxSyncBatchBytes = 32 * 1024;
+const maxSyncPayloadBytes = 1024 * 1024;
 /** The largest payload that is compressed on the event loop. */
 const maxSyncCompressBytes = 64 * 1024;
 
@@ -22,12 +23,16 @@ const maxSyncCompressBytes = 64 * 1024;
 export function payloadOf({ header, bytes }: SourceBatch, run: CleaningRun): Buffer | Promise<Buffer> {
   const maxBytes = maxStoredPayloadBytes(run.state.config);
   const batch = Chunks.of(bytes);
+  const { codec } = header;
+  if (codec === 'none' || codec === 'unknown' || header.recordCount === 0)
+    return recordsPayload(batch, header, maxBytes);
   try {
-    return recordsPayload(batch, header, Math.min(maxBytes, maxSyncDecompressBytes));
+    if (bytes.length <= maxSyncBatchBytes)
+      return recordsPayload(batch, header, Math.min(maxBytes, maxSyncPayloadBytes));
   } catch (error) {
-    if (!isTooLarge(error) || header.codec === 'unknown') throw error;
-    return run.scheduler.run(decompressInSteps(header.codec, batch.slice(batchHeaderLength), maxBytes));
+    if (!isTooLarge(error)) throw error;
   }
+  return run.scheduler.run(decompressInSteps(codec, batch.slice(batchHeaderLength), maxBytes));
 }
 
 /** Compresses records with the codec of their original batch. */

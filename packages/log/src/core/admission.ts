@@ -75,6 +75,8 @@ const maxRecompressedBytes = 2 * 1024 * 1024;
 
 /** Above the default of max.message.bytes, so that ordinary batches are validated in one step. */
 const maxBytesInOneStep = 2 * 1024 * 1024;
+/** gzip is the slowest codec, and its output size does not limit the time that it takes to decompress. */
+const maxGzipBytesInOneStep = 32 * 1024;
 
 /** Validates a client's batch and applies the topic's timestamp type and compression codec. */
 export function checkClientBatch(records: Chunks, config: LogConfig, options: AppendOptions): CheckedBatch | Rejected {
@@ -109,7 +111,7 @@ export function validateSmallBatch(
   header: BatchHeader,
   options: BatchValidation,
 ): RecordErrors | undefined {
-  if (header.sizeInBytes > maxBytesInOneStep) return undefined;
+  if (header.sizeInBytes > (header.codec === 'gzip' ? maxGzipBytesInOneStep : maxBytesInOneStep)) return undefined;
   return validateRecordsUpTo(records, header, validationOf(options.config, options), maxBytesInOneStep);
 }
 

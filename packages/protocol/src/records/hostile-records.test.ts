@@ -225,7 +225,7 @@ test('bytes after a zstd frame are rejected because consumers could not read pas
   expect(validate(batch)).toBe('NONE');
 });
 
-describe('a zstd batch is accepted only if every decoder can read it', () => {
+describe('a zstd batch must suit both streaming and single-pass decoders', () => {
   const { RAW, RLE, COMPRESSED } = { RAW: 0, RLE: 1, COMPRESSED: 2 };
   const plain = buildBatch({ records: [{ ...record('a'), value: Buffer.alloc(2000, 'x') }] });
   const payload = plain.subarray(batchHeaderLength);

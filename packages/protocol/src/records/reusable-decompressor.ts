@@ -19,6 +19,10 @@ let memory: Buffer = Buffer.alloc(0);
 
 /** The output space of one call to the handle. */
 const stepBytes = maxChunk;
+/** The input of one call. A mebibyte of empty deflate blocks has no output, but takes over 100 ms to decode. */
+const stepInputBytes = 32 * 1024;
+/** The value of both Z_NO_FLUSH and ZSTD_e_continue. */
+const noFlush = 0;
 /** Each idle handle can hold as much memory as the window of its last frame. */
 const maxIdleHandles = 3;
 
@@ -82,7 +86,7 @@ export class ReusableDecompressor {
     return runSteps(this.#run(bytes, declared, maxOutputLength, memoryOf));
   }
 
-  /** Like `decompress`, but yields after each mebibyte of output and returns a buffer that is not shared. */
+  /** Like `decompress`, but yields between short steps and returns a buffer that is not shared. */
   decompressInSteps(bytes: Buffer, declared: number, maxOutputLength: number): Stepped<Buffer | undefined> {
     // Another decompression can run between two steps and overwrite the shared buffer.
     return this.#run(bytes, declared, maxOutputLength, (size) => Buffer.allocUnsafeSlow(size));
@@ -102,15 +106,16 @@ export class ReusableDecompressor {
     let consumed = 0;
     for (;;) {
       const space = forcesStreaming && length === 0 ? 1 : Math.min(limit - length, stepBytes - (length % stepBytes));
-      engine.writeSync(finish, bytes, consumed, bytes.length - consumed, out, length, space);
+      const end = Math.min(consumed + stepInputBytes, bytes.length);
+      engine.writeSync(end === bytes.length ? finish : noFlush, bytes, consumed, end - consumed, out, length, space);
       if (this.#failure !== undefined) throw this.#fail(engine, this.#failure);
       const [spaceLeft = 0, inputLeft = 0] = left;
       length += space - spaceLeft;
-      // Older versions of Node.js stop at the end of each zstd frame.
-      const hasNextFrame = rejectsTrailingBytes && inputLeft > 0 && bytes.length - inputLeft > consumed;
-      consumed = bytes.length - inputLeft;
-      if ((spaceLeft > 0 && !hasNextFrame) || length === limit) break;
-      if (length % stepBytes === 0) yield;
+      // The handle leaves input at the end of a gzip stream. Before Node.js 26, it also does after each zstd frame.
+      const isStopped = inputLeft > 0 && (!rejectsTrailingBytes || end - inputLeft === consumed);
+      consumed = end - inputLeft;
+      if ((spaceLeft > 0 && (isStopped || consumed === bytes.length)) || length === limit) break;
+      if (space > 1 || spaceLeft > 0) yield;
       if (length === out.length) out = yield* copyInSteps(out, allocate(roundUpToStep(Math.min(2 * length, limit))));
     }
     this.#release(stream, window);
