@@ -31,7 +31,7 @@ export interface RemoteReadsDeps {
   readonly replicas: Replicas;
   readonly settings: Settings;
   /** Undefined unless remote.storage.url is set. */
-  readonly remote?: Pick<RemoteStorage, 'bucket' | 'manifests' | 'skipsCorrupt'> | undefined;
+  readonly remote?: RemoteStorage | undefined;
 }
 
 /**
@@ -168,11 +168,12 @@ export class RemoteReads {
   }
 
   #faultEffect(): string {
-    const { remote, settings } = this.#deps;
+    const { remote } = this.#deps;
     if (remote?.skipsCorrupt?.() === true) return 'consumers skip its offsets, because remote.skip.corrupt is set';
-    const advice = settings.current['remote.skip.corrupt']
-      ? unrecognizedPrefix
-      : 'Check the bucket with "tidelog remote verify", then put the object back or set remote.skip.corrupt';
+    const advice =
+      remote?.ownership.isRecognized === false
+        ? unrecognizedPrefix
+        : 'Check the bucket with "tidelog remote verify", then put the object back or set remote.skip.corrupt';
     return `reads of its offsets fail with KAFKA_STORAGE_ERROR. ${advice}`;
   }
 }

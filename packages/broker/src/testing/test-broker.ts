@@ -214,7 +214,7 @@ export class TestBroker {
 }
 
 function remoteReadsOf({ bucket }: TestBrokerOptions, deps: RemoteReadsDeps): RemoteReads {
-  const remote = bucket && { bucket, manifests: new Manifests(bucket) };
+  const remote = bucket && { bucket, manifests: new Manifests(bucket), ownership: { generation: undefined } };
   return new RemoteReads({ ...deps, remote });
 }
 

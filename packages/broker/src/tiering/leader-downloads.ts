@@ -515,8 +515,10 @@ export class LeaderDownloads {
   #onFailed(error: unknown, { replica: { topic, partition }, restored }: Download): undefined {
     if (restored.isCanceled()) return;
     const isMissing = error instanceof LostOriginError || (error instanceof BucketError && error.isObjectFault);
-    const advice =
-      isMissing && this.#deps.storage.ownership.isRecognized === false ? unrecognizedPrefix : adviceFor(error);
+    const { isRecognized } = this.#deps.storage.ownership;
+    // The advice depends on the first check of the prefix, so a later attempt logs it.
+    if (isMissing && isRecognized === undefined) return;
+    const advice = isMissing && isRecognized === false ? unrecognizedPrefix : adviceFor(error);
     const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }

@@ -49,6 +49,7 @@ export class ObjectAudit {
   #lostTails = new Map<PartitionLog, number>();
   #lostSegments = 0;
   #partitionsWithGaps = 0;
+  #lacksCheckpoint = false;
   /** The keys of the segments in which a read has found a fault. Each audit reads them again. */
   readonly #suspects = new Set<string>();
   readonly #scrub = new ScrubCursor();
@@ -74,7 +75,7 @@ export class ObjectAudit {
   /** The missing or corrupt objects that are not replaced yet, plus the partitions whose backup has a gap. */
   get lostObjects(): number {
     const tails = [...this.#lostTails].filter(([log, end]) => (log.tier.remote?.endOffset ?? 0) < end);
-    return this.#lostSegments + tails.length + this.#partitionsWithGaps;
+    return this.#lostSegments + tails.length + this.#partitionsWithGaps + Number(this.#lacksCheckpoint);
   }
 
   /** Starts an audit that repairs or reports a segment that a fetch has found missing or corrupt. */
@@ -139,6 +140,7 @@ export class ObjectAudit {
   async #auditTails(key: string): Promise<void> {
     const { world, storage, replicas } = this.#deps;
     const { partitions } = await readCheckpoint(storage.bucket, key, Scheduler.of(world));
+    this.#lacksCheckpoint = false;
     const led = new Map(
       [...replicas.all()].filter(({ role }) => role === 'leader').map((replica) => [partitionId(replica), replica.log]),
     );
@@ -159,8 +161,18 @@ export class ObjectAudit {
       );
   }
 
-  /** Counts a denied checkpoint as a lost object. Rejects after other errors, or if listings are denied too. */
+  /**
+   * Counts a denied checkpoint as a lost object. Rejects after other errors, or if listings are denied too. A missing
+   * checkpoint counts until a retry finds a newer one, which never happens in an outdated copy of the prefix.
+   */
   async #onTailsUnchecked(error: unknown): Promise<number> {
+    if (error instanceof BucketError && error.isObjectFault) {
+      this.#lacksCheckpoint = true;
+      const message =
+        'the newest checkpoint is missing or corrupt. If this persists, remote.storage.url differs between this ' +
+        'broker and the active controller (docs/backup.md#the-url-is-wrong)';
+      this.#log.write('error', 'checkpoint', { key: error.key }, message);
+    }
     if (!(error instanceof BucketError) || error.kind !== 'denied') throw error;
     const { key, message: reason } = error;
     await this.#deps.storage.bucket.list(key);

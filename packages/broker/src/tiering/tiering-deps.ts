@@ -10,7 +10,7 @@ export interface RemoteStorage {
   readonly ownership: {
     readonly generation: number | undefined;
     readonly status?: OwnershipStatus;
-    readonly isRecognized?: boolean;
+    readonly isRecognized?: boolean | undefined;
   };
   /** Returns true if remote.skip.corrupt is set and the prefix is recognized, so that a wrong URL skips nothing. */
   readonly skipsCorrupt?: () => boolean;

@@ -49,7 +49,7 @@ export function addRemote(program: Command): void {
     .addHelpText('after', historyHelp)
     .action(async (flags: BucketFlags) => await (await import('../recovery/inspect-backup.ts')).showHistory(flags));
   withCommonOptions(remote.command('promote').description('make a restored cluster the owner of its bucket'))
-    .option('--force', 'promote even if another cluster is using the bucket, which ends its backup')
+    .option('--force', "promote even if that ends another cluster's backup, or the prefix lacks this cluster's records")
     .addHelpText('after', promoteHelp)
     .action(async (flags: PromoteFlags) => await (await import('../recovery/backup-requests.ts')).promote(flags));
 }

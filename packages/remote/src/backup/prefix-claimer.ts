@@ -48,7 +48,7 @@ export class PrefixClaimer {
     if (owner === undefined || ownership.status.state === 'checking') return ownership.status.message;
     const all = await listCheckpoints(bucket);
     // The garbage collector of the new owner would delete the other cluster's objects.
-    if (!ownership.isRecognized && all.length > 0)
+    if (ownership.isRecognized !== true && all.length > 0)
       return 'remote.storage.url has the backup of an unrelated cluster. Correct the URL, or use an empty prefix';
     const generation = await nextGeneration(bucket, Math.max(owner.generation, all.at(-1)?.generation ?? 0));
     const last = parseCheckpointKey(remoteCheckpoint?.key ?? '');

@@ -2,9 +2,10 @@
  * Tracks whether this node may write to the prefix. Every node lists the claims itself, so that a single node with a
  * wrong URL cannot damage another cluster's prefix either.
  */
-import { Scheduler, type LogLevel, type PeriodicTask } from '@tidelog/core';
-import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
-import { checkpointsPrefix, parseCheckpointKey } from '../format/keys.ts';
+import { BucketError, Scheduler, type LogLevel, type PeriodicTask } from '@tidelog/core';
+import { emptyMetadataImage, RemoteOwnerState, type MetadataImage } from '@tidelog/metadata';
+import { readFault } from '../format/copies.ts';
+import { checkpointsPrefix, parseCheckpointKey, type Claim } from '../format/keys.ts';
 import { padded } from '../format/stamp.ts';
 import { createBackupTask, type BackupContext, type BackupController } from './backup-context.ts';
 import { listClaims } from './claims.ts';
@@ -37,7 +38,6 @@ export class PrefixOwnership {
   #image = emptyMetadataImage;
   #listing: PrefixListing | undefined;
   #status = ownershipOf(undefined, undefined);
-  #isRecognized = false;
   #checksStarted = 0;
   #latestCheck = 0;
 
@@ -61,16 +61,16 @@ export class PrefixOwnership {
   }
 
   /**
-   * True once the node has seen that the prefix holds this cluster's backup. Until then, a missing object may only mean
-   * that remote.storage.url is wrong.
+   * Whether the last check has found this cluster's backup in the prefix, or undefined if that is not known yet. Unless
+   * it is true, a missing object may only mean that remote.storage.url is wrong.
    */
-  get isRecognized(): boolean {
-    return this.#isRecognized;
+  get isRecognized(): boolean | undefined {
+    return this.#listing?.isRecognized;
   }
 
   /** True if the node treats missing and corrupt objects as a gap in the offsets. */
   get skipsCorrupt(): boolean {
-    return this.#isRecognized && this.#context.settings.current['remote.skip.corrupt'];
+    return this.isRecognized === true && this.#context.settings.current['remote.skip.corrupt'];
   }
 
   get listing(): PrefixListing | undefined {
@@ -99,35 +99,37 @@ export class PrefixOwnership {
   /** Lists the prefix now and updates the status. */
   async check(): Promise<void> {
     const { bucket } = this.#context;
-    const { remoteOwner: owner } = this.#image;
+    const image = this.#image;
+    const { remoteOwner: owner } = image;
     const number = ++this.#checksStarted;
     const claims = await listClaims(bucket);
     const later = await bucket.list(checkpointsPrefix, {
       after: checkpointsPrefix + padded((owner?.generation ?? 0) + 1, 6),
     });
     const hasLaterCheckpoint = later.objects.some(({ key }) => parseCheckpointKey(key) !== undefined);
-    this.#isRecognized ||= claims.some(({ ownerId }) => ownerId === owner?.ownerId);
+    const isRecognized = await this.#recognize(image, claims);
     if (number < this.#latestCheck) return;
     this.#latestCheck = number;
-    this.#listing = { owner, claims, hasLaterCheckpoint };
+    this.#listing = { owner, claims, hasLaterCheckpoint, isRecognized };
     this.#update();
     for (const listener of this.#checkListeners) listener();
-    // The claim may be lost.
-    const isDecided = this.#isRecognized || this.#status.state === 'checking' || owner === undefined;
-    if (!isDecided && (await this.#hasOwnTopic())) this.#isRecognized = true;
   }
 
   stop(): void {
     this.#task.stop();
   }
 
-  /** Returns true if the newest checkpoint has one of this cluster's topic IDs, which survive a restore. */
-  async #hasOwnTopic(): Promise<boolean> {
+  /** Searches for the cluster's claim, its last checkpoint or one of its topic IDs. Any of them can be lost. */
+  async #recognize(image: MetadataImage, claims: readonly Claim[]): Promise<boolean | undefined> {
     const { world, bucket } = this.#context;
-    const newest = await readFirstCheckpoint(bucket, (await listCheckpoints(bucket)).reverse(), Scheduler.of(world));
-    return (
-      newest?.partitions.values().some(({ topicId }) => this.#image.topics.getById(topicId) !== undefined) ?? false
-    );
+    const { remoteOwner: owner, remoteCheckpoint, topics } = image;
+    if (owner === undefined || (owner.generation === 1 && owner.state === RemoteOwnerState.CLAIMING)) return undefined;
+    if (claims.some(({ ownerId }) => ownerId === owner.ownerId)) return true;
+    const all = await listCheckpoints(bucket);
+    if (all.some(({ key }) => key === remoteCheckpoint?.key)) return true;
+    const newest = await readFirstCheckpoint(bucket, all.reverse(), Scheduler.of(world)).catch(readFault);
+    if (newest === undefined || newest instanceof BucketError) return false;
+    return newest.partitions.values().some(({ topicId }) => topics.getById(topicId) !== undefined);
   }
 
   #update(): void {

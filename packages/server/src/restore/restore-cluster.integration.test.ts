@@ -625,11 +625,10 @@ test('with a wrong URL, remote.skip.corrupt skips nothing and a promotion takes 
 
   restored.lines.length = 0;
   await restartWith([]);
-  await using consumer = restored.kafka.consumer({ topics: ['orders'], from: 'earliest' });
-  const first = consumer[Symbol.asyncIterator]().next();
+  const values = restored.consume('orders');
   await eventually(() => JSON.stringify(restored.lines)).toContain('fail with KAFKA_STORAGE_ERROR. The prefix');
   await restartWith(own);
-  expect(String((await first).value?.value)).toBe('0');
+  expect(await values).toEqual(numbers(0, 10));
 });
 
 test('a checkpoint that omits a topic whose origin is lost is neither verified nor restored', async () => {

@@ -158,11 +158,11 @@ export class BackedUpCluster implements AsyncDisposable {
     });
   }
 
-  /** Runs `tidelog quorum recover --restored` on node 1. */
-  async recoverQuorum(): Promise<void> {
+  /** Runs `tidelog quorum recover` on node 1, by default with `--restored`. */
+  async recoverQuorum({ isRestored = true } = {}): Promise<void> {
     const world = { ...createNodeWorld(), disk: this.disk(1) };
     const config = nodeConfigOf(toProperties(this.#settingsOf(1)));
-    await recoverQuorum({ world, config, keptVoters: [], isRestored: true });
+    await recoverQuorum({ world, config, keptVoters: [], isRestored });
   }
 
   /** Runs `tidelog storage adopt` on node 1. */

@@ -26,6 +26,8 @@ export interface PrefixListing {
   readonly claims: readonly Claim[];
   /** True if the prefix has a checkpoint of a later generation. It counts even if its claim is lost. */
   readonly hasLaterCheckpoint: boolean;
+  /** Whether the prefix has this cluster's backup. Undefined until the cluster's first claim has succeeded. */
+  readonly isRecognized: boolean | undefined;
 }
 
 /** The advice for a missing object while the node does not recognize its prefix. */
@@ -67,9 +69,10 @@ export function ownershipOf(owner: RemoteOwnerImage | undefined, listing: Prefix
 }
 
 /** Explains why the cluster cannot own the prefix, or returns undefined if it can. */
-function conflictOf({ owner, claims, hasLaterCheckpoint }: PrefixListing): string | undefined {
+function conflictOf({ owner, claims, hasLaterCheckpoint, isRecognized }: PrefixListing): string | undefined {
   const effect = 'This cluster uploads and deletes nothing, so it has no backup';
-  if (owner?.state !== RemoteOwnerState.OWNER) {
+  // A quorum recovery claims the next generation, but only in the prefix that has the earlier ones.
+  if (owner === undefined || (owner.state !== RemoteOwnerState.OWNER && isRecognized !== false)) {
     if (!hasLaterCheckpoint && (owner === undefined ? claims : rivalsOf(owner, claims)).length === 0) return undefined;
     return (
       `remote.storage.url holds the data of another cluster. ${effect}. If that cluster has lost its disks, stop ` +

@@ -1,0 +1,46 @@
+import { must } from '@tidelog/core';
+import { MemoryBucket } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';
+
+test("neither a quorum recovery nor a promotion takes over another cluster's prefix", async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket } = cluster;
+  bucket.objects.clear();
+  await eventually(() => cluster.state).toBe('foreign');
+  await using unrelated = await BackedUpCluster.start(new MemoryBucket());
+  unrelated.kill();
+  bucket.objects.clear();
+  for (const [key, bytes] of unrelated.bucket.objects) bucket.objects.set(key, bytes);
+  expect(await cluster.promote({ isForced: true })).toContain('the backup of an unrelated cluster');
+
+  await cluster.stop(1);
+  await cluster.recoverQuorum({ isRestored: false });
+  await cluster.start();
+  await eventually(() => cluster.state).toBe('foreign');
+  expect(cluster.keys('generation')).toEqual(unrelated.keys('generation'));
+
+  bucket.objects.clear();
+  expect(await cluster.promote({ isForced: true })).toBe('');
+  await cluster.backedUp();
+});
+
+test('a restored cluster recognizes its checkpoint in a prefix that has neither its claim nor its topics', async () => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  lost.kill();
+  lost.bucket.objects.delete(must(lost.keys('generation')[0]));
+  await using restored = await BackedUpCluster.restore(lost.bucket, 1, { promotes: false });
+  expect(await restored.promote({ isForced: true })).toBe('');
+});
+
+test('a broker reports a lost object while it cannot find the checkpoints that the controller writes', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket } = cluster;
+  const lostObjects = (): number | undefined => cluster.node().broker?.broker.replicas.tiering?.lostObjects;
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.startsWith('checkpoint')) bucket.objects.delete(key);
+  };
+  await eventually(lostObjects).toBe(1);
+  bucket.intercept = undefined;
+  await eventually(lostObjects).toBe(0);
+});
