@@ -78,6 +78,14 @@ export class ObjectAudit {
     return this.#lostSegments + tails.length + this.#partitionsWithGaps + Number(this.#lacksCheckpoint);
   }
 
+  /**
+   * True while the newest checkpoint is missing. The broker must then upload nothing, because it may be using an
+   * outdated copy of the prefix. The controller continues to write checkpoints, so a real loss is only a short pause.
+   */
+  get lacksCheckpoint(): boolean {
+    return this.#lacksCheckpoint;
+  }
+
   /** Starts an audit that repairs or reports a segment that a fetch has found missing or corrupt. */
   onReadFailed(key: string): void {
     if (parseKey(key)?.kind === 'segment' && this.#suspect(key)) this.#task.wake();
@@ -169,13 +177,14 @@ export class ObjectAudit {
     if (error instanceof BucketError && error.isObjectFault) {
       this.#lacksCheckpoint = true;
       const message =
-        'the newest checkpoint is missing or corrupt. If this persists, remote.storage.url differs between this ' +
-        'broker and the active controller (docs/backup.md#the-url-is-wrong)';
+        'the newest checkpoint is missing or corrupt, so uploads are paused. If this persists, remote.storage.url ' +
+        'differs between this broker and the active controller (docs/backup.md#the-url-is-wrong)';
       this.#log.write('error', 'checkpoint', { key: error.key }, message);
     }
     if (!(error instanceof BucketError) || error.kind !== 'denied') throw error;
     const { key, message: reason } = error;
     await this.#deps.storage.bucket.list(key);
+    this.#lacksCheckpoint = false;
     const message = 'cannot read the newest checkpoint of the backup; run "tidelog remote verify"';
     this.#log.write('error', 'checkpoint', { key, reason }, message);
     return 1;

@@ -17,7 +17,7 @@ import {
   type World,
 } from '@tidelog/core';
 import type { PartitionLog, RetentionHold } from '@tidelog/log';
-import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
+import { RemoteOwnerState, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
@@ -78,6 +78,7 @@ export class RemoteLogManager {
       sender: this.#sender,
       topicMetrics: replicas.topicMetrics,
       image: () => replicas.image,
+      isPaused: () => this.lacksCheckpoint,
     });
     this.#downloads = new LeaderDownloads(deps);
     this.#audit = new ObjectAudit({ ...deps, replaceRemoteLog: (replica) => this.#uploader.replace(replica) });
@@ -96,6 +97,11 @@ export class RemoteLogManager {
   /** See `ObjectAudit.lostObjects`. */
   get lostObjects(): number {
     return this.#audit.lostObjects;
+  }
+
+  /** See `ObjectAudit.lacksCheckpoint`. */
+  get lacksCheckpoint(): boolean {
+    return this.#audit.lacksCheckpoint;
   }
 
   /** See `LeaderDownloads.pending`. */
@@ -147,7 +153,7 @@ export class RemoteLogManager {
   async runRetention(holdOf: (log: PartitionLog) => RetentionHold | undefined): Promise<void> {
     const { world, logger, storage, replicas } = this.#deps;
     // A restored cluster keeps its records until it is promoted, so that an operator can correct the retention first.
-    if (storage.ownership.status?.state === 'readOnly') return;
+    if (replicas.image.remoteOwner?.state === RemoteOwnerState.READ_ONLY) return;
     const leaders = [...replicas.all()].values();
     // These flags keep a run from waiting for a timeout once per partition while the bucket or the controller is down.
     let isBucketDown = false;

@@ -23,6 +23,7 @@ export interface UploaderDeps {
   readonly sender: PointerSender;
   readonly topicMetrics: TopicMetrics;
   readonly image: () => MetadataImage;
+  readonly isPaused: () => boolean;
   readonly settings: Settings;
 }
 
@@ -90,6 +91,7 @@ export class Uploader {
     const { generation } = this.#deps.storage.ownership;
     if (replica.role !== 'leader' || log?.config.remoteStorageEnable !== true || generation === undefined)
       return undefined;
+    if (this.#deps.isPaused()) return undefined;
     const image = this.#deps.image();
     const partition = image.topics.partition(replica.topicId, replica.partition);
     // The stamps of the new objects contain this image's offset, so wait until the replica has applied the image.

@@ -1,7 +1,7 @@
 import { must } from '@tidelog/core';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test } from 'vitest';
-import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';
+import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 test("neither a quorum recovery nor a promotion takes over another cluster's prefix", async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
@@ -33,7 +33,7 @@ test('a restored cluster recognizes its checkpoint in a prefix that has neither 
   expect(await restored.promote({ isForced: true })).toBe('');
 });
 
-test('a broker reports a lost object while it cannot find the checkpoints that the controller writes', async () => {
+test('a broker reports a lost object and uploads nothing while it cannot find the newest checkpoint', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
   const { bucket } = cluster;
   const lostObjects = (): number | undefined => cluster.node().broker?.broker.replicas.tiering?.lostObjects;
@@ -41,6 +41,18 @@ test('a broker reports a lost object while it cannot find the checkpoints that t
     if (operation === 'get' && key.startsWith('checkpoint')) bucket.objects.delete(key);
   };
   await eventually(lostObjects).toBe(1);
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 5));
+  const progress = () => must(cluster.node().broker?.broker.replicas.image.remoteCheckpoint);
+  const [producedAt, { sequence }] = [Date.now(), progress()];
+  await eventually(() => progress().sequence).toBeGreaterThan(sequence + 3);
+  expect([cluster.keys('segment'), cluster.keys('tail'), progress().recoveryPoint < producedAt]).toEqual([
+    [],
+    [],
+    true,
+  ]);
   bucket.intercept = undefined;
-  await eventually(lostObjects).toBe(0);
+  await cluster.backedUp();
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
+  expect(lostObjects()).toBe(0);
 });

@@ -614,6 +614,7 @@ test('with a wrong URL, remote.skip.corrupt skips nothing and a promotion takes 
   await restartWith(unrelated.bucket.objects);
   await eventually(() => JSON.stringify(restored.lines)).toContain("does not contain this cluster's backup");
   expect(restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('offline');
+  expect(restored.state).toBe('foreign');
   expect(await restored.promote({ isForced: true })).toContain('the backup of an unrelated cluster');
 
   // The topic IDs identify a backup that has lost its claim.

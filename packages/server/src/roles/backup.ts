@@ -58,7 +58,7 @@ export function backUpBroker(
       raft.leaderEndpoint() && (await controller.send(BackupRound, request, { timeoutMs }).catch(() => undefined)),
     leaderOf: ({ topicId, partition }) => {
       const replica = replicas.getById(topicId, partition);
-      if (replica?.log === undefined) return undefined;
+      if (replica?.log === undefined || replicas.tiering?.lacksCheckpoint === true) return undefined;
       const { log, leaderEpoch, core } = replica;
       if (replicas.tiering?.awaitsUpload(replica))
         return {

@@ -8,7 +8,7 @@ export type OwnershipState =
   | 'owner'
   /** The cluster was restored and has not been promoted. */
   | 'readOnly'
-  /** The latest claim is another cluster's, or the prefix lacks this cluster's claim. */
+  /** The latest claim is another cluster's, or the prefix lacks this cluster's claim or backup. */
   | 'foreign';
 
 export interface OwnershipStatus {
@@ -51,6 +51,7 @@ export function isSameOwner(a: RemoteOwnerImage | undefined, b: RemoteOwnerImage
 export function ownershipOf(owner: RemoteOwnerImage | undefined, listing: PrefixListing | undefined): OwnershipStatus {
   const generation = owner?.generation;
   if (owner?.state === RemoteOwnerState.READ_ONLY) {
+    if (listing?.isRecognized === false) return { state: 'foreign', generation, message: unrecognizedPrefix };
     const message =
       'this cluster was restored and only reads from remote.storage.url, so it has no backup. ' +
       'Unless this is a drill, run "tidelog remote promote"';
