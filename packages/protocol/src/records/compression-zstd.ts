@@ -83,6 +83,8 @@ export async function zstdDecompressAsync(bytes: Buffer, maxOutputLength: number
  */
 export function findZstdFramingError(bytes: Buffer): ProtocolError | undefined {
   const maxBlocks = maxTinyBlocks + (bytes.length >> 10);
+  // Handles are reused by the first frame's window size, so a later frame must not grow the window buffer.
+  const maxWindow = readFrameHeader(bytes)?.windowDescriptor ?? Infinity;
   let blocks = 0;
   let at = 0;
   do {
@@ -90,7 +92,7 @@ export function findZstdFramingError(bytes: Buffer): ProtocolError | undefined {
     const header = readFrameHeader(isFirst ? bytes : bytes.subarray(at));
     if (at + 4 <= bytes.length && bytes.readUInt32LE(at) >>> 4 === skippableMagic) return notOneFrame();
     if (header === undefined) return corrupt(codec, `invalid frame header at byte ${at}`);
-    if (!isFirst && (header.contentSize || header.windowDescriptor)) return notOneFrame();
+    if (!isFirst && (header.contentSize || (header.windowDescriptor ?? 0) > maxWindow)) return notOneFrame();
     at += header.length;
     for (let isLast = false; !isLast;) {
       if (at + blockHeaderBytes > bytes.length) return corrupt(codec, 'truncated frame');

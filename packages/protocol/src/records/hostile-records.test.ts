@@ -242,6 +242,7 @@ describe('a zstd batch must suit both streaming and single-pass decoders', () =>
   const whole = [block(payload)];
   const repeated = block(Buffer.from('x'), { type: RLE, size: 1000 });
   const nothing = Buffer.alloc(0);
+  const emptyFrame = (windowLog: number): Buffer => frame([], { windowLog, contentSize: 0 });
   const withParameter = (name: number, value: number): Buffer =>
     zlib.zstdCompressSync(payload, { params: { [name]: value } });
 
@@ -251,6 +252,8 @@ describe('a zstd batch must suit both streaming and single-pass decoders', () =>
     ['a checksum', withParameter(zlib.constants.ZSTD_c_checksumFlag, 1), 'NONE'],
     ['no content size', withParameter(zlib.constants.ZSTD_c_contentSizeFlag, 0), 'NONE'],
     ['the empty frame that node:zlib can append', Buffer.concat([frame(whole), compress('zstd', nothing)]), 'NONE'],
+    ['the empty frame that Deno can append', Buffer.concat([frame(whole), emptyFrame(20)]), 'NONE'],
+    ['an empty frame with a larger window', Buffer.concat([frame(whole), emptyFrame(21)]), 'INVALID_RECORD'],
     ['an empty compressed block', frame([block(nothing, { type: COMPRESSED }), ...whole]), 'CORRUPT_MESSAGE'],
     ['too many blocks', frame([...Array.from({ length: 5000 }, () => block(nothing)), ...whole]), 'INVALID_RECORD'],
     ['a block that exceeds the window', frame(whole, { windowLog: 10 }), 'CORRUPT_MESSAGE'],
