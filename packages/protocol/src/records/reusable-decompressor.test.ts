@@ -1,7 +1,7 @@
 import zlib from 'node:zlib';
-import { SeededRandom } from '@tidelog/core';
+import { Chunks, runSteps, SeededRandom } from '@tidelog/core';
 import { describe, expect, test } from 'vitest';
-import { decompress } from './compression.ts';
+import { decompress, decompressInSteps } from './compression.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';
 
 const cap = 100_000;
@@ -39,6 +39,12 @@ describe.each(['gzip', 'zstd'] as const)('%s', (codec) => {
       const declared = random.below(cap);
       expect(resultOf(() => engine.decompress(bytes, declared, cap))).toEqual(resultOf(() => reference(bytes)));
     }
+  });
+
+  test('decompression in steps allocates no more than the declared size needs', () => {
+    const plain = Buffer.alloc(50_000, 'the tide ');
+    const output = runSteps(decompressInSteps(codec, Chunks.of(compress(plain)), cap));
+    expect([output.equals(plain), output.buffer.byteLength]).toEqual([true, plain.length + 1]);
   });
 
   test('a buffer returned by decompress is not overwritten by the next call', () => {

@@ -101,11 +101,11 @@ export class ReusableDecompressor {
     const { codec, finish, rejectsTrailingBytes = false, forcesStreaming = false } = this.#options;
     // Allow one extra byte to detect output that exceeds the limit.
     const limit = maxOutputLength + 1;
-    let out = allocate(roundUpToStep(Math.min(declared + 1, limit)));
+    let out = allocate(Math.min(declared + 1, limit));
     let length = 0;
     let consumed = 0;
     for (;;) {
-      const space = forcesStreaming && length === 0 ? 1 : Math.min(limit - length, stepBytes - (length % stepBytes));
+      const space = forcesStreaming && length === 0 ? 1 : Math.min(limit - length, out.length - length, stepBytes);
       const end = Math.min(consumed + stepInputBytes, bytes.length);
       engine.writeSync(end === bytes.length ? finish : noFlush, bytes, consumed, end - consumed, out, length, space);
       if (this.#failure !== undefined) throw this.#fail(engine, this.#failure);
@@ -116,7 +116,7 @@ export class ReusableDecompressor {
       consumed = end - inputLeft;
       if ((spaceLeft > 0 && (isStopped || consumed === bytes.length)) || length === limit) break;
       if (space > 1 || spaceLeft > 0) yield;
-      if (length === out.length) out = yield* copyInSteps(out, allocate(roundUpToStep(Math.min(2 * length, limit))));
+      if (length === out.length) out = yield* copyInSteps(out, allocate(Math.min(2 * length + stepBytes, limit)));
     }
     this.#release(stream, window);
     if (length === limit) throw tooLarge(codec, maxOutputLength);
@@ -163,7 +163,7 @@ function roundUpToStep(bytes: number): number {
 }
 
 function memoryOf(bytes: number): Buffer {
-  return bytes <= memory.length ? memory : keep(Buffer.allocUnsafeSlow(bytes));
+  return bytes <= memory.length ? memory : keep(Buffer.allocUnsafeSlow(roundUpToStep(bytes)));
 }
 
 /** Even a copy needs steps, because the first write to each page of a new buffer causes a page fault. */
