@@ -103,6 +103,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #closeCallbacks: (() => void)[] | undefined;
   /** The steps of `inSteps` while they are running. */
   #steps: Promise<unknown> | undefined;
+  #keepsOpen = false;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
   readonly authenticator: SaslServerAuthenticator | undefined;
@@ -179,6 +180,14 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   onClose(callback: () => void): void {
     if (this.closed) callback();
     else if (!this.done) (this.#closeCallbacks ??= []).push(callback);
+  }
+
+  get keepsOpen(): boolean {
+    return this.#keepsOpen && !this.done;
+  }
+
+  keepOpen(): void {
+    this.#keepsOpen = true;
   }
 
   onSent(callback: () => void): void {

@@ -81,6 +81,7 @@ function handleProduce(
   request: ProduceRequest,
   context: RequestContext,
 ): ProduceResponse | NoResponse | Promise<ProduceResponse | NoResponse> {
+  if (request.acks === 0) context.keepOpen();
   const pending = new PendingProduce(deps.replicas.deadlines);
   const finish = (topics: TopicResponses[]): ProduceResponse | NoResponse | Promise<ProduceResponse> => {
     if (request.acks === 0) return closeOnFailure(topics);

@@ -209,6 +209,7 @@ export class TestBroker {
       inSteps: (steps) => this.#scheduler.run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
+      keepOpen: () => undefined,
     };
   }
 }
