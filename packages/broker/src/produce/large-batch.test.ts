@@ -109,7 +109,7 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])(
   },
 );
 
-test('a gzip batch is validated in steps even if most of it has no output', async () => {
+test('a slow gzip batch is validated in steps even if most of it has no output', async () => {
   const batch = buildBatch({ records: [{ key: null, value: null, timestamp }], codec: 'gzip' });
   const emptyBlocks = Buffer.alloc(500_000, Buffer.from('000000ffff', 'hex'));
   const blocksAt = batchHeaderLength + 10;
@@ -117,7 +117,9 @@ test('a gzip batch is validated in steps even if most of it has no output', asyn
   bytes.writeInt32BE(bytes.length - 12, 8);
   const records = Chunks.of(bytes);
   const [header, options] = [must(readBatchHeader(records)), { config: defaultLogConfig, wallNow: timestamp }];
-  expect(validateSmallBatch(records, header, options)).toBeUndefined();
+  let checks = 0;
+  expect(validateSmallBatch(records, header, { ...options, isOverdue: () => ++checks === 3 })).toBeUndefined();
+  expect(validateSmallBatch(records, header, options)?.error).toBe(ErrorCode.NONE);
   const [{ error }, steps] = await runAll(validateLargeBatch(records, header, options));
   expect([error, steps > 10]).toEqual([ErrorCode.NONE, true]);
 });

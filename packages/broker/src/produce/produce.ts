@@ -11,7 +11,14 @@
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
 import type { Chunks, PeakUsage, RateLimitedLog, Stepped, TopicPartition, World } from '@tidelog/core';
-import { mayBeLargeBatch, validateLargeBatch, validateSmallBatch, type LogStore, type Semaphore } from '@tidelog/log';
+import {
+  mayBeLargeBatch,
+  validateLargeBatch,
+  validateSmallBatch,
+  type LogConfig,
+  type LogStore,
+  type Semaphore,
+} from '@tidelog/log';
 import { handler, noResponse, RejectedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
 import {
   ErrorCode,
@@ -75,6 +82,8 @@ const leaderHintsSince = 10;
  * 10:1, whereas a decompression bomb reaches about 30,000:1.
  */
 const decompressedGrowthMax = 32;
+/** No ordinary batch takes this long to decompress in one step, but a batch of empty deflate blocks can. */
+const maxValidationMs = 25;
 
 function handleProduce(
   deps: ProduceDeps,
@@ -129,7 +138,7 @@ function* appendAll(
       if (config !== undefined && records !== null && header !== undefined && mayBeLargeBatch(header, config)) {
         const batch = { records, header, decompressed };
         validated =
-          validateSmallBatch(records, header, { config, decompressed, wallNow: deps.world.clock.wall() }) ??
+          validateAtOnce(deps, config, batch) ??
           (yield* validateInTurn(deps, { topic: name ?? '', partition: index }, batch, context));
         if (validated === undefined && context.closed) return [];
       }
@@ -155,6 +164,23 @@ function* appendAll(
   return topics;
 }
 
+interface BatchToValidate {
+  readonly records: Chunks;
+  readonly header: BatchHeader;
+  readonly decompressed: Decompressed;
+}
+
+/** Returns undefined if the batch is too large or too slow to validate without yielding. */
+function validateAtOnce(
+  { world: { clock } }: ProduceDeps,
+  config: LogConfig,
+  { records, header, decompressed }: BatchToValidate,
+): RecordErrors | undefined {
+  const deadline = clock.monotonic() + maxValidationMs;
+  const isOverdue = (): boolean => clock.monotonic() > deadline;
+  return validateSmallBatch(records, header, { config, decompressed, wallNow: clock.wall(), isOverdue });
+}
+
 /**
  * Validates a large batch. Returns undefined if the log no longer exists, or if the client disconnects while the batch
  * waits for another one. No connection limit would bound the memory of such requests.
@@ -162,7 +188,7 @@ function* appendAll(
 function* validateInTurn(
   { world, replicas, largeBatches }: ProduceDeps,
   { topic, partition }: TopicPartition,
-  { records, header, decompressed }: { records: Chunks; header: BatchHeader; decompressed: Decompressed },
+  { records, header, decompressed }: BatchToValidate,
   context: RequestContext,
 ): Generator<Promise<void> | undefined, RecordErrors | undefined, undefined> {
   // The configuration is read after the wait for the semaphore.

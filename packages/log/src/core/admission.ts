@@ -75,8 +75,6 @@ const maxRecompressedBytes = 2 * 1024 * 1024;
 
 /** Above the default of max.message.bytes, so that ordinary batches are validated in one step. */
 const maxBytesInOneStep = 2 * 1024 * 1024;
-/** gzip is the slowest codec, and its output size does not limit the time that it takes to decompress. */
-const maxGzipBytesInOneStep = 32 * 1024;
 
 /** Validates a client's batch and applies the topic's timestamp type and compression codec. */
 export function checkClientBatch(records: Chunks, config: LogConfig, options: AppendOptions): CheckedBatch | Rejected {
@@ -104,15 +102,16 @@ type BatchValidation = Pick<AppendOptions, 'wallNow' | 'decompressed'> & { reado
 
 /**
  * Validates the records of a batch in one step. Returns undefined if they are too large for that, before or after
- * decompression. The caller passes the result to the append as `validated`.
+ * decompression, or if `isOverdue` returns true meanwhile. The caller passes the result to the append as `validated`.
  */
 export function validateSmallBatch(
   records: Chunks,
   header: BatchHeader,
-  options: BatchValidation,
+  options: BatchValidation & { readonly isOverdue?: () => boolean },
 ): RecordErrors | undefined {
-  if (header.sizeInBytes > (header.codec === 'gzip' ? maxGzipBytesInOneStep : maxBytesInOneStep)) return undefined;
-  return validateRecordsUpTo(records, header, validationOf(options.config, options), maxBytesInOneStep);
+  if (header.sizeInBytes > maxBytesInOneStep) return undefined;
+  const limit = { maxBytes: maxBytesInOneStep, isOverdue: options.isOverdue };
+  return validateRecordsUpTo(records, header, validationOf(options.config, options), limit);
 }
 
 /** Like `validateSmallBatch`, but for a batch of any size, in short steps. */

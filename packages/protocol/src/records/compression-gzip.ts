@@ -31,9 +31,10 @@ export function gunzip(bytes: Buffer, maxOutputLength: number): Buffer {
   }
 }
 
-export function* gunzipInSteps(bytes: Buffer, maxOutputLength: number): Stepped<Buffer> {
+export function* gunzipInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Stepped<Buffer> {
   return (
-    (yield* engine.decompressInSteps(bytes, declaredSize(bytes), maxOutputLength)) ?? gunzip(bytes, maxOutputLength)
+    (yield* engine.decompressInSteps(bytes, declaredSize(bytes), maxOutputLength, isShared)) ??
+    gunzip(bytes, maxOutputLength)
   );
 }
 

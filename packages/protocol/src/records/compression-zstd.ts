@@ -62,9 +62,12 @@ export function zstdDecompress(bytes: Buffer, maxOutputLength: number): Buffer {
   }
 }
 
-export function* zstdDecompressInSteps(bytes: Buffer, maxOutputLength: number): Stepped<Buffer> {
+export function* zstdDecompressInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Stepped<Buffer> {
   const declared = declaredSize(bytes, maxOutputLength);
-  return (yield* engine.decompressInSteps(bytes, declared, maxOutputLength)) ?? zstdDecompress(bytes, maxOutputLength);
+  return (
+    (yield* engine.decompressInSteps(bytes, declared, maxOutputLength, isShared)) ??
+    zstdDecompress(bytes, maxOutputLength)
+  );
 }
 
 export async function zstdDecompressAsync(bytes: Buffer, maxOutputLength: number): Promise<Buffer> {

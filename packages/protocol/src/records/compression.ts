@@ -64,24 +64,18 @@ export async function compressAsync(codec: Codec, input: Buffer | Chunks, level?
 
 /** Decompresses synchronously. Throws a ProtocolError if the input is corrupt or exceeds `maxOutputLength` bytes. */
 export function decompress(codec: Codec, input: Buffer | Chunks, maxOutputLength: number): Buffer {
-  const bytes = decompressShared(codec, input, maxOutputLength);
-  return codec === 'gzip' || codec === 'zstd' ? Buffer.from(bytes) : bytes;
-}
-
-/** Like `decompress`, but may return a shared buffer that is valid only until the next decompression. */
-export function decompressShared(codec: Codec, input: Buffer | Chunks, maxOutputLength: number): Buffer {
   const bytes = joined(input);
   switch (codec) {
     case 'none':
       return bytes;
     case 'gzip':
-      return gunzip(bytes, maxOutputLength);
+      return Buffer.from(gunzip(bytes, maxOutputLength));
     case 'snappy':
       return snappyDecompress(bytes, maxOutputLength);
     case 'lz4':
       return lz4Decompress(bytes, maxOutputLength);
     case 'zstd':
-      return zstdDecompress(bytes, maxOutputLength);
+      return Buffer.from(zstdDecompress(bytes, maxOutputLength));
     default:
       return unreachable(codec);
   }
@@ -106,20 +100,28 @@ export async function decompressAsync(codec: Codec, input: Buffer | Chunks, maxO
   }
 }
 
-/** Like `decompress`, but in short steps. The broker uses it for stored batches, so that it agrees with validation. */
-export function* decompressInSteps(codec: Codec, input: Chunks, maxOutputLength: number): Stepped<Buffer> {
+/**
+ * Like `decompress`, but in short steps. With `isShared`, it may use a buffer that the next decompression overwrites,
+ * so none may run between the steps or while the result is in use.
+ */
+export function* decompressInSteps(
+  codec: Codec,
+  input: Chunks,
+  maxOutputLength: number,
+  { isShared = false }: { readonly isShared?: boolean } = {},
+): Stepped<Buffer> {
   const bytes = joined(input);
   switch (codec) {
     case 'none':
       return bytes;
     case 'gzip':
-      return yield* gunzipInSteps(bytes, maxOutputLength);
+      return yield* gunzipInSteps(bytes, maxOutputLength, isShared);
     case 'snappy':
       return yield* snappyDecompressInSteps(bytes, maxOutputLength);
     case 'lz4':
       return yield* readLz4FrameInSteps(bytes, maxOutputLength);
     case 'zstd':
-      return yield* zstdDecompressInSteps(bytes, maxOutputLength);
+      return yield* zstdDecompressInSteps(bytes, maxOutputLength, isShared);
     default:
       return unreachable(codec);
   }

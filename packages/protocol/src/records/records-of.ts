@@ -52,12 +52,7 @@ export function recordCursor(batch: Chunks, header?: BatchHeader, options: ReadO
 }
 
 /** Returns the decompressed records of a batch. Uncompressed, contiguous records are not copied. */
-export function recordsPayload(
-  batch: Chunks,
-  header: BatchHeader,
-  maxBytes: number,
-  decompressor = decompress,
-): Buffer {
+export function recordsPayload(batch: Chunks, header: BatchHeader, maxBytes: number): Buffer {
   const { codec, sizeInBytes } = header;
   if (codec === 'unknown') {
     throw new ProtocolError(
@@ -66,7 +61,7 @@ export function recordsPayload(
     );
   }
   const payload = batch.contiguous(batchHeaderLength, sizeInBytes - batchHeaderLength);
-  return codec === 'none' || header.recordCount === 0 ? payload : decompressor(codec, payload, maxBytes);
+  return codec === 'none' || header.recordCount === 0 ? payload : decompress(codec, payload, maxBytes);
 }
 
 /**

@@ -86,10 +86,14 @@ export class ReusableDecompressor {
     return runSteps(this.#run(bytes, declared, maxOutputLength, memoryOf));
   }
 
-  /** Like `decompress`, but yields between short steps and returns a buffer that is not shared. */
-  decompressInSteps(bytes: Buffer, declared: number, maxOutputLength: number): Stepped<Buffer | undefined> {
-    // Another decompression can run between two steps and overwrite the shared buffer.
-    return this.#run(bytes, declared, maxOutputLength, (size) => Buffer.allocUnsafeSlow(size));
+  /** Like `decompress`, but yields between short steps. It uses the shared buffer only if `isShared` is true. */
+  decompressInSteps(
+    bytes: Buffer,
+    declared: number,
+    maxOutputLength: number,
+    isShared: boolean,
+  ): Stepped<Buffer | undefined> {
+    return this.#run(bytes, declared, maxOutputLength, isShared ? memoryOf : (size) => Buffer.allocUnsafeSlow(size));
   }
 
   *#run(bytes: Buffer, declared: number, maxOutputLength: number, allocate: Allocate): Stepped<Buffer | undefined> {

@@ -10,12 +10,11 @@ import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { isTooLarge } from './compression-errors.ts';
 import { findZstdFramingError, findZstdSizeMismatch } from './compression-zstd.ts';
-import { decompressInSteps, decompressShared } from './compression.ts';
+import { decompressInSteps } from './compression.ts';
 import { hasLinkedBlocks } from './lz4-frame.ts';
 import { PieceCursor } from './piece-cursor.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { newRecordWalk, walkRecords, walkRecordsInSteps, type RecordWalk } from './record-walk.ts';
-import { recordsPayload } from './records-of.ts';
 import { minTimestamp, validateCounts, validateTimestamps } from './validate-header.ts';
 import { readVarint } from './varint.ts';
 
@@ -66,33 +65,47 @@ export interface TimestampWindow {
 const maxRecordErrors = 1000;
 const bytesPerStep = 256 * 1024;
 const recordsPerStep = 16_384;
+const shared = { isShared: true };
 const noErrors: readonly RecordError[] = [];
 
 /** Validates the records of one batch. `batch` must contain exactly that batch. */
 export function validateRecords(batch: Chunks, header: BatchHeader, options: ValidationOptions): RecordErrors {
-  return must(validateRecordsUpTo(batch, header, options, Infinity));
+  return must(validateRecordsUpTo(batch, header, options, { maxBytes: Infinity }));
+}
+
+/** Limits the decompression of a batch that is validated without yielding. */
+interface StepLimit {
+  readonly maxBytes: number;
+  /** Returns true if the step has taken too long. A small output does not rule that out. */
+  readonly isOverdue?: (() => boolean) | undefined;
 }
 
 /**
- * Like `validateRecords`, but returns undefined if the records decompress to more than `maxStepBytes`. The request's
- * budget is then unchanged, and the caller continues with `validateRecordsInSteps`.
+ * Like `validateRecords`, but returns undefined if the decompression exceeds `limit`. The request's budget is then
+ * unchanged, and the caller continues with `validateRecordsInSteps`.
  */
 export function validateRecordsUpTo(
   batch: Chunks,
   header: BatchHeader,
   options: ValidationOptions,
-  maxStepBytes: number,
+  limit: StepLimit,
 ): RecordErrors | undefined {
   const wrong = checkHeaders(batch, header);
   if (wrong !== undefined) return wrong;
-  if ((header.attributes & 7) === 0) return validatePayload(batch, batchHeaderLength, header, options);
+  const { codec } = header;
+  if (codec === 'none') return validatePayload(batch, batchHeaderLength, header, options);
+  if (codec === 'unknown')
+    return rejected(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, `unknown compression codec ${header.attributes & 7}`);
   const allowed = allowedBytes(options);
   if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
   let payload: Buffer;
   try {
-    payload = recordsPayload(batch, header, Math.min(allowed, maxStepBytes), decompressShared);
+    const steps = decompressInSteps(codec, batch.slice(batchHeaderLength), Math.min(allowed, limit.maxBytes), shared);
+    let step = steps.next();
+    for (; step.done !== true; step = steps.next()) if (limit.isOverdue?.() === true) return undefined;
+    payload = step.value;
   } catch (error) {
-    if (maxStepBytes < allowed && isTooLarge(error)) return undefined;
+    if (limit.maxBytes < allowed && isTooLarge(error)) return undefined;
     return onDecompressionFailed(error, header, options);
   }
   return (
