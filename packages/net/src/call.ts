@@ -182,8 +182,10 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     else if (!this.done) (this.#closeCallbacks ??= []).push(callback);
   }
 
+  /** Also true for a pipelined request that is queued as large, because its handler may still call `keepOpen`. */
   get keepsOpen(): boolean {
-    return this.#keepsOpen && !this.done;
+    const isQueued = this.pipelined && this.#frame !== undefined;
+    return (this.#keepsOpen || isQueued) && !this.done;
   }
 
   keepOpen(): void {
