@@ -90,7 +90,6 @@ function handleProduce(
   request: ProduceRequest,
   context: RequestContext,
 ): ProduceResponse | NoResponse | Promise<ProduceResponse | NoResponse> {
-  if (request.acks === 0) context.keepOpen();
   const pending = new PendingProduce(deps.replicas.deadlines);
   const finish = (topics: TopicResponses[]): ProduceResponse | NoResponse | Promise<ProduceResponse> => {
     if (request.acks === 0) return closeOnFailure(topics);
@@ -120,6 +119,8 @@ function* appendAll(
 ): Generator<Promise<void> | undefined, TopicResponses[], undefined> {
   const { request, context, pending } = state;
   if (deps.quotas.isSet('producer_byte_rate') && !(yield* chargeQuota(deps, state))) return [];
+  // Only after the quota, or a throttled client could leave one request in memory for each connection that it closes.
+  if (request.acks === 0) context.keepOpen();
   const rejection = checkRequest(deps, state);
   const admission =
     rejection === undefined && request.transactionalId !== null ? yield* admissionOf(deps, state) : undefined;
