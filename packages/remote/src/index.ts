@@ -42,6 +42,7 @@ export { readCheckpoint, type Checkpoint, type CheckpointEntry, type EntryTransa
 export { objectFault, readFault } from './format/copies.ts';
 export {
   checkpointsPrefix,
+  copyKey,
   generationKey,
   generationsPrefix,
   manifestKey,

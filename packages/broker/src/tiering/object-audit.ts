@@ -7,6 +7,7 @@ import { BucketError, PeriodicTask, RateLimitedLog, Scheduler, type Logger, type
 import type { PartitionLog } from '@tidelog/log';
 import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
 import {
+  copyKey,
   entriesWithLostTails,
   listAll,
   objectSizeOf,
@@ -39,12 +40,14 @@ type SizeOf = (key: string) => Promise<number | undefined>;
 /** The delays in units of remote.tail.interval.ms. */
 const intervalsUntilFirstAudit = 4;
 const intervalsPerAudit = 60;
+const intervalsPerProbe = 4;
 const maxSuspects = 1024;
 
 export class ObjectAudit {
   readonly #deps: ObjectAuditDeps;
   readonly #log: RateLimitedLog;
   readonly #task: PeriodicTask;
+  readonly #probes: PeriodicTask;
   /** For each log with a lost tail, the offset up to which segments must replace the tails. */
   #lostTails = new Map<PartitionLog, number>();
   #lostSegments = 0;
@@ -69,6 +72,10 @@ export class ObjectAudit {
           'cannot check remote storage for lost objects; retrying',
         );
       },
+    });
+    this.#probes = new PeriodicTask(deps.world, {
+      intervalMs: intervalsPerProbe * this.#intervalMs,
+      run: () => this.#probe(),
     });
   }
 
@@ -98,10 +105,12 @@ export class ObjectAudit {
 
   start(): void {
     this.#task.start(intervalsUntilFirstAudit * this.#intervalMs);
+    this.#probes.start(intervalsPerProbe * this.#intervalMs);
   }
 
   close(): void {
     this.#task.stop();
+    this.#probes.stop();
   }
 
   get #intervalMs(): number {
@@ -115,6 +124,22 @@ export class ObjectAudit {
   /** Returns true if the key was added. */
   #suspect(key: string): boolean {
     return this.#suspects.size < maxSuspects && this.#suspects.size < this.#suspects.add(key).size;
+  }
+
+  /**
+   * Starts an audit if the newest checkpoint is missing. A controller with another remote.storage.url can take over at
+   * any time, and the recovery point must not advance until the next regular audit.
+   */
+  async #probe(): Promise<void> {
+    const { storage, replicas } = this.#deps;
+    const key = replicas.image.remoteCheckpoint?.key ?? '';
+    if (!this.#mayWrite || this.#lacksCheckpoint || key === '') return;
+    try {
+      await storage.bucket.get(copyKey(key), { range: { position: 0, length: 1 } });
+    } catch (error) {
+      if (!(error instanceof BucketError)) throw error;
+      if (error.isObjectFault) this.#task.wake();
+    }
   }
 
   async #run(): Promise<boolean> {

@@ -37,13 +37,19 @@ test('a broker reports a lost object and uploads nothing while it cannot find th
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
   const { bucket } = cluster;
   const lostObjects = (): number | undefined => cluster.node().broker?.broker.replicas.tiering?.lostObjects;
+  const progress = () => must(cluster.node().broker?.broker.replicas.image.remoteCheckpoint);
+  // The first audit succeeds, and the next regular one is 60 rounds later.
+  await eventually(() =>
+    bucket.requests.some(({ operation, key, range }) => operation === 'get' && key.startsWith('checkpoint') && !range),
+  ).toBe(true);
+  const audited = progress().sequence;
   bucket.intercept = ({ operation, key }) => {
     if (operation === 'get' && key.startsWith('checkpoint')) bucket.objects.delete(key);
   };
   await eventually(lostObjects).toBe(1);
+  expect(progress().sequence - audited).toBeLessThan(30);
   await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
   await cluster.produce('orders', numbers(0, 5));
-  const progress = () => must(cluster.node().broker?.broker.replicas.image.remoteCheckpoint);
   const [producedAt, { sequence }] = [Date.now(), progress()];
   await eventually(() => progress().sequence).toBeGreaterThan(sequence + 3);
   expect([cluster.keys('segment'), cluster.keys('tail'), progress().recoveryPoint < producedAt]).toEqual([
