@@ -43,6 +43,8 @@ import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 interface Term {
   readonly epoch: number;
   readonly generation: number;
+  /** True if the term began from a checkpoint that is older than the committed recovery point. */
+  readonly isBaseOutdated: boolean;
   entries: Map<string, CheckpointEntry>;
   settings: readonly Setting[];
   /** True until a checkpoint with the entries that were taken from other checkpoints is stored. */
@@ -121,7 +123,7 @@ export class CheckpointWriter {
 
   /** Loads the newest checkpoint of this cluster. In a new generation, that is the one that the metadata names. */
   async #beginTerm(epoch: number, generation: number): Promise<Term | undefined> {
-    const { bucket, controller } = this.#context;
+    const { bucket, controller, logger } = this.#context;
     const progress = controller.image.remoteCheckpoint ?? noProgress;
     const named = parseCheckpointKey(progress.key);
     const inherited = named?.generation;
@@ -149,7 +151,15 @@ export class CheckpointWriter {
     const entries = new Map(
       base?.partitions.entries().filter(([, { topicId }]) => (remoteTopics.get(topicId)?.originKey ?? '') <= base.key),
     );
-    return { epoch, generation, entries, settings: base?.settings ?? [], needsRoot: true };
+    const isBaseOutdated = (base?.recoveryPoint ?? 0) < progress.recoveryPoint;
+    if (isBaseOutdated) {
+      logger.warn(
+        { key: progress.key },
+        'remote.storage.url lacks the checkpoint of the recovery point. A leader that has lost its log stays offline ' +
+          'until the URL is corrected or remote.skip.corrupt is set (docs/backup.md#the-url-is-wrong)',
+      );
+    }
+    return { epoch, generation, isBaseOutdated, entries, settings: base?.settings ?? [], needsRoot: true };
   }
 
   async #runRound(term: Term): Promise<void> {
@@ -264,6 +274,7 @@ export class CheckpointWriter {
       previous: term.entries,
       needsRoot: term.needsRoot,
       missingOrigins,
+      keepsEnds: term.isBaseOutdated && !ownership.skipsCorrupt,
       unreportedTopics: new Map(
         reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
       ),

@@ -62,3 +62,27 @@ test('a broker reports a lost object and uploads nothing while it cannot find th
   await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
   expect(lostObjects()).toBe(0);
 });
+
+test('a controller with an outdated copy of the prefix keeps an empty replica from leading', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  const { bucket } = cluster;
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]] } });
+  await cluster.backedUp();
+  const outdated = new Set(bucket.objects.keys());
+  await cluster.produce('orders', ['first']);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  await cluster.stop(1);
+  cluster.loseDisk(2);
+  for (const key of bucket.objects.keys()) if (!outdated.has(key)) bucket.objects.delete(key);
+  const checkpoints = cluster.keys('checkpoint').length;
+  await cluster.start(1);
+  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(checkpoints + 1);
+  await cluster.start(2);
+  await eventually(() => cluster.node(2).broker?.broker.replicas.tiering?.pendingLeaders).toHaveLength(1);
+
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  await cluster.backedUp();
+});

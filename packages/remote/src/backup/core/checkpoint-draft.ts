@@ -26,6 +26,8 @@ export interface RoundResult {
   readonly needsRoot: boolean;
   /** The IDs of the restored topics whose leaders have started the round without the entries of the origin. */
   readonly missingOrigins: ReadonlySet<string>;
+  /** True if only a complete entry may lower a committed end offset, because `previous` may be outdated. */
+  readonly keepsEnds?: boolean;
   /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
   readonly wasHeld: boolean;
   readonly committingProducerIds: ReadonlySet<number>;
@@ -71,7 +73,8 @@ export class CheckpointDraft {
       const keepsOrigin = known !== undefined && (isUnstored || !isComplete || !hasLeaders(topic));
       const { inheritedOffsets = [], restoredOffsets = [] } = known ?? {};
       const origin = keepsOrigin ? known : { inheritedOffsets, restoredOffsets };
-      const record = remoteTopicRecord(topic.id, entries, origin);
+      const ends = entries.map((entry) => this.#withKnownEnd(entry, known));
+      const record = remoteTopicRecord(topic.id, ends, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
     }
     for (const [id, entry] of this.partitions) {
@@ -123,6 +126,13 @@ export class CheckpointDraft {
       .filter(({ partition }) => partition === entry.partition)
       .map(({ from, to }) => ({ from, to, ends: [], continuing: [], cleaned: [] }));
     return withGaps(entry, [...entry.gaps, ...known]);
+  }
+
+  /** A replica that has lost its log would otherwise lead without a download, and reuse the offsets of the backup. */
+  #withKnownEnd(entry: CheckpointEntry, known: RemoteTopicImage | undefined): CheckpointEntry {
+    const endOffset = known?.endOffsets[entry.partition] ?? 0;
+    if (this.#round.keepsEnds !== true || entry.isComplete || entry.endOffset >= endOffset) return entry;
+    return { ...entry, endOffset, lastEpoch: known?.lastEpochs[entry.partition] ?? -1 };
   }
 
   #entriesOf({ id: topicId, partitions }: TopicImage): CheckpointEntry[] {
