@@ -11,7 +11,7 @@ import {
   type ReadOutcome,
   type TimestampedOffset,
 } from '@tidelog/log';
-import { ErrorCode, ProtocolError } from '@tidelog/protocol';
+import { buildBatch, ErrorCode, ProtocolError } from '@tidelog/protocol';
 import {
   Miss,
   RemoteReader,
@@ -81,10 +81,16 @@ export class RemoteReads {
     if (offset < (log.tier.remote?.startOffset ?? 0)) return { kind: 'outOfRange' };
     const upTo = Math.min(replica.endOf(options.upTo), log.localLogStartOffset);
     const found = this.#attempt(replica, waiter, (reader, context) => reader.read({ ...options, upTo }, context));
+    const data = { kind: 'data', firstOffset: offset, logStartOffset: log.logStartOffset, fromMemory: false } as const;
+    const skipsToEnd = found === undefined && offset < upTo && upTo === replica.endOf(options.upTo);
+    if (skipsToEnd && this.#deps.remote?.skipsCorrupt?.() === true) {
+      // No later batch can move the consumer past the lost offsets, so an empty one does, as after compaction.
+      const range = { baseOffset: offset, lastOffset: upTo - 1, partitionLeaderEpoch: log.epochAt(upTo - 1) };
+      return { ...data, records: Chunks.of(buildBatch({ ...range, records: [] })), abortedTransactions: () => [] };
+    }
     // The bucket has no batch between the offset and the local log start offset, so continue with the local log. The
     // batches in between were removed by compaction, or lost before they were uploaded.
     if (found === undefined) return replica.read({ ...options, offset: log.localLogStartOffset });
-    const data = { kind: 'data', firstOffset: offset, logStartOffset: log.logStartOffset, fromMemory: false } as const;
     if (found instanceof Miss) {
       if (found.fault === undefined) return { ...data, records: Chunks.empty };
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: found.fault.message };

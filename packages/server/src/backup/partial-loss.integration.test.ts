@@ -472,3 +472,13 @@ test.each([
   await using restored = await BackedUpCluster.restore(bucket);
   expect(await restored.consume('orders')).toEqual(numbers(0, 14));
 });
+
+test('a consumer that skips the lost last segment of an idle partition reaches its end', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, { 'remote.skip.corrupt': true });
+  await cluster.kafka.admin.createTopics({ orders: { config: { 'local.retention.ms': 1 } } });
+  await cluster.produce('orders', ['lost']);
+  const log = must(cluster.node().broker?.broker.replicas.get('orders', 0)?.log);
+  await eventually(() => log.localLogStartOffset).toBe(1);
+  cluster.bucket.objects.delete(must(cluster.keys('segment').at(-1)));
+  expect(await cluster.consume('orders')).toEqual([]);
+});
