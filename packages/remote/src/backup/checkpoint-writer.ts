@@ -43,8 +43,11 @@ import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 interface Term {
   readonly epoch: number;
   readonly generation: number;
-  /** True if the term began from a checkpoint that is older than the committed recovery point. */
-  readonly isBaseOutdated: boolean;
+  /**
+   * The recovery point of the term's base if that is older than the committed one, until a round is consistent. Partial
+   * checkpoints repeat it, so that a successor also knows that their entries may be outdated.
+   */
+  outdatedRecoveryPoint: Millis | undefined;
   entries: Map<string, CheckpointEntry>;
   settings: readonly Setting[];
   /** True until a checkpoint with the entries that were taken from other checkpoints is stored. */
@@ -151,15 +154,16 @@ export class CheckpointWriter {
     const entries = new Map(
       base?.partitions.entries().filter(([, { topicId }]) => (remoteTopics.get(topicId)?.originKey ?? '') <= base.key),
     );
-    const isBaseOutdated = (base?.recoveryPoint ?? 0) < progress.recoveryPoint;
-    if (isBaseOutdated) {
+    const { recoveryPoint = 0 } = base ?? {};
+    const outdatedRecoveryPoint = recoveryPoint < progress.recoveryPoint ? recoveryPoint : undefined;
+    if (outdatedRecoveryPoint !== undefined) {
       logger.warn(
         { key: progress.key },
         'remote.storage.url lacks the checkpoint of the recovery point. A leader that has lost its log stays offline ' +
           'until the URL is corrected or remote.skip.corrupt is set (docs/backup.md#the-url-is-wrong)',
       );
     }
-    return { epoch, generation, isBaseOutdated, entries, settings: base?.settings ?? [], needsRoot: true };
+    return { epoch, generation, outdatedRecoveryPoint, entries, settings: base?.settings ?? [], needsRoot: true };
   }
 
   async #runRound(term: Term): Promise<void> {
@@ -274,7 +278,7 @@ export class CheckpointWriter {
       previous: term.entries,
       needsRoot: term.needsRoot,
       missingOrigins,
-      keepsEnds: term.isBaseOutdated && !ownership.skipsCorrupt,
+      keepsEnds: term.outdatedRecoveryPoint !== undefined && !ownership.skipsCorrupt,
       unreportedTopics: new Map(
         reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
       ),
@@ -311,12 +315,12 @@ export class CheckpointWriter {
     this.#reportIfPartial(draft, cut);
     const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot, dropsTopic };
     const key = checkpointKey(name);
-    const recoveryPoint = isConsistent ? time : before.recoveryPoint;
+    if (isConsistent) term.outdatedRecoveryPoint = undefined;
     const checkpoint: Checkpoint = {
       ...name,
       key,
       round,
-      recoveryPoint,
+      recoveryPoint: isConsistent ? time : (term.outdatedRecoveryPoint ?? before.recoveryPoint),
       imageKey: await this.#uploadImage(term, cut, sequence),
       intervalMs: settings.current['remote.tail.interval.ms'],
       settings: term.settings,
@@ -339,7 +343,7 @@ export class CheckpointWriter {
     if (!(await commit(previousRecoveryPoint))) return false;
     await bucket.put(key, body);
     term.needsRoot = false;
-    return commit(checkpoint.recoveryPoint);
+    return commit(checkpoint.isConsistent ? checkpoint.time : previousRecoveryPoint);
   }
 
   /** A single partial round is normal, for example during a leader election. */

@@ -77,9 +77,13 @@ test('a controller with an outdated copy of the prefix keeps an empty replica fr
   await cluster.stop(1);
   cluster.loseDisk(2);
   for (const key of bucket.objects.keys()) if (!outdated.has(key)) bucket.objects.delete(key);
-  const checkpoints = cluster.keys('checkpoint').length;
-  await cluster.start(1);
-  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(checkpoints + 1);
+  // The second term begins from a checkpoint that the first has written.
+  for (let term = 1; term <= 2; term++) {
+    await cluster.stop(1);
+    const checkpoints = cluster.keys('checkpoint').length;
+    await cluster.start(1);
+    await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(checkpoints + 1);
+  }
   await cluster.start(2);
   await eventually(() => cluster.node(2).broker?.broker.replicas.tiering?.pendingLeaders).toHaveLength(1);
 
