@@ -42,6 +42,9 @@ export type TieredOutcome = ReadOutcome & { readonly abortedTransactions?: () =>
 
 type Attempt<T> = (reader: RemoteReader, context: ReadContext) => T | Miss;
 
+/** The `lastOffsetDelta` of a batch is an int32. */
+const maxOffsetDelta = 0x7fff_ffff;
+
 export class RemoteReads {
   readonly #deps: RemoteReadsDeps;
   readonly #log: RateLimitedLog;
@@ -85,7 +88,8 @@ export class RemoteReads {
     const skipsToEnd = found === undefined && offset < upTo && upTo === replica.endOf(options.upTo);
     if (skipsToEnd && this.#deps.remote?.skipsCorrupt?.() === true) {
       // No later batch can move the consumer past the lost offsets, so an empty one does, as after compaction.
-      const range = { baseOffset: offset, lastOffset: upTo - 1, partitionLeaderEpoch: log.epochAt(upTo - 1) };
+      const lastOffset = Math.min(upTo - 1, offset + maxOffsetDelta);
+      const range = { baseOffset: offset, lastOffset, partitionLeaderEpoch: log.epochAt(lastOffset) };
       return { ...data, records: Chunks.of(buildBatch({ ...range, records: [] })), abortedTransactions: () => [] };
     }
     // The bucket has no batch between the offset and the local log start offset, so continue with the local log. The

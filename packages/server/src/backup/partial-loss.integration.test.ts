@@ -1,5 +1,6 @@
 import { KafkaError } from '@tidelog/client';
-import { BucketError, must } from '@tidelog/core';
+import { BucketError, Chunks, must } from '@tidelog/core';
+import { buildBatch } from '@tidelog/protocol';
 import { MemoryBucket, readCheckpoint, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
@@ -473,12 +474,16 @@ test.each([
   expect(await restored.consume('orders')).toEqual(numbers(0, 14));
 });
 
-test('a consumer that skips the lost last segment of an idle partition reaches its end', async () => {
+test('a consumer that skips the lost last segments of an idle partition reaches its end', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, { 'remote.skip.corrupt': true });
   await cluster.kafka.admin.createTopics({ orders: { config: { 'local.retention.ms': 1 } } });
   await cluster.produce('orders', ['lost']);
   const log = must(cluster.node().broker?.broker.replicas.get('orders', 0)?.log);
-  await eventually(() => log.localLogStartOffset).toBe(1);
-  cluster.bucket.objects.delete(must(cluster.keys('segment').at(-1)));
+  // The lost offsets are more than one batch can cover.
+  const padding = buildBatch({ baseOffset: 1, lastOffset: 2 ** 31 - 1, partitionLeaderEpoch: 0, records: [] });
+  log.append(Chunks.of(padding), { origin: 'replication', leaderEpoch: 0, wallNow: 0 });
+  await cluster.produce('orders', ['lost']);
+  await eventually(() => log.localLogStartOffset).toBe(2 ** 31 + 1);
+  for (const key of cluster.keys('segment')) cluster.bucket.objects.delete(key);
   expect(await cluster.consume('orders')).toEqual([]);
 });
