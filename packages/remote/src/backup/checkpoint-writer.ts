@@ -43,10 +43,7 @@ import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 interface Term {
   readonly epoch: number;
   readonly generation: number;
-  /**
-   * The recovery point of the term's base if that is older than the committed one, until a round is consistent. Partial
-   * checkpoints repeat it, so that a successor also knows that their entries may be outdated.
-   */
+  /** The recovery point of the term's base if its entries may be outdated, until a round is consistent. */
   outdatedRecoveryPoint: Millis | undefined;
   entries: Map<string, CheckpointEntry>;
   settings: readonly Setting[];
@@ -154,12 +151,12 @@ export class CheckpointWriter {
     const entries = new Map(
       base?.partitions.entries().filter(([, { topicId }]) => (remoteTopics.get(topicId)?.originKey ?? '') <= base.key),
     );
-    const { recoveryPoint = 0 } = base ?? {};
-    const outdatedRecoveryPoint = recoveryPoint < progress.recoveryPoint ? recoveryPoint : undefined;
+    const { key = '', recoveryPoint = 0, mayBeOutdated = false } = base ?? {};
+    const outdatedRecoveryPoint = mayBeOutdated || key < progress.key ? recoveryPoint : undefined;
     if (outdatedRecoveryPoint !== undefined) {
       logger.warn(
         { key: progress.key },
-        'remote.storage.url lacks the checkpoint of the recovery point. A leader that has lost its log stays offline ' +
+        'remote.storage.url lacks a committed checkpoint. A leader that has lost its log stays offline ' +
           'until the URL is corrected or remote.skip.corrupt is set (docs/backup.md#the-url-is-wrong)',
       );
     }
@@ -321,6 +318,7 @@ export class CheckpointWriter {
       key,
       round,
       recoveryPoint: isConsistent ? time : (term.outdatedRecoveryPoint ?? before.recoveryPoint),
+      mayBeOutdated: term.outdatedRecoveryPoint !== undefined,
       imageKey: await this.#uploadImage(term, cut, sequence),
       intervalMs: settings.current['remote.tail.interval.ms'],
       settings: term.settings,

@@ -71,6 +71,8 @@ export interface Checkpoint extends CheckpointName {
   readonly round: number;
   /** The time of this checkpoint if it is consistent, or else that of its last consistent ancestor, or 0. */
   readonly recoveryPoint: Millis;
+  /** True if no round has been consistent since a controller could not read the checkpoint that the metadata named. */
+  readonly mayBeOutdated: boolean;
   readonly imageKey: string;
   readonly intervalMs: Millis;
   /** The values of the broker settings that govern deletion. */
@@ -134,6 +136,7 @@ const format = new ObjectFormat(
       key: string(),
       round: int64(),
       recoveryPoint: int64(),
+      mayBeOutdated: boolean(),
       imageKey: string(),
       intervalMs: int32(),
       settings: array({ name: string(), value: string() }),

@@ -64,15 +64,21 @@ test('a broker reports a lost object and uploads nothing while it cannot find th
 });
 
 test('a controller with an outdated copy of the prefix keeps an empty replica from leading', async () => {
-  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 3, { 'min.insync.replicas': 1 });
   const { bucket } = cluster;
   cluster.voters = [1];
   await cluster.start();
   await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]] } });
   await cluster.backedUp();
+  // An offline partition stops the recovery point, so the copy lacks only partial checkpoints.
+  await cluster.kafka.admin.createTopics({ idle: { assignment: [[3]] } });
+  await cluster.stop(3);
+  const stopped = cluster.keys('checkpoint').length;
+  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(stopped + 1);
   const outdated = new Set(bucket.objects.keys());
   await cluster.produce('orders', ['first']);
-  await cluster.backedUp();
+  const produced = cluster.keys('checkpoint').length;
+  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(produced + 2);
   await cluster.stop(2);
   await cluster.stop(1);
   cluster.loseDisk(2);
@@ -84,7 +90,7 @@ test('a controller with an outdated copy of the prefix keeps an empty replica fr
     await cluster.start(1);
     await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(checkpoints + 1);
   }
-  await cluster.start(2);
+  await cluster.start(2, 3);
   await eventually(() => cluster.node(2).broker?.broker.replicas.tiering?.pendingLeaders).toHaveLength(1);
 
   await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });

@@ -24,6 +24,7 @@ const horizon: Checkpoint = {
   ...nameAt(0, 9),
   round: 100,
   recoveryPoint: 0,
+  mayBeOutdated: false,
   imageKey: '',
   intervalMs: 5000,
   settings: [],
