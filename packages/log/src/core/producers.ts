@@ -214,8 +214,9 @@ export class Producers {
     this.clear();
     this.#history = new ProducerHistory(offset);
     for (const entry of entries) this.#entries.set(entry.producerId, entry);
-    // A snapshot does not record the offset of the last marker, so assume the latest possible one.
-    if (this.#entries.size > 0) this.#lastChange = offset - 1;
+    // A snapshot does not record the offset of the last marker, so assume the latest possible one. That applies to an
+    // empty snapshot too, because the marker's producer may have expired.
+    this.#lastChange = offset - 1;
     this.#findOpen();
   }
 

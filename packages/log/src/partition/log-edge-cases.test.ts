@@ -130,6 +130,19 @@ test('aborted transactions survive a power failure in a log that reuses the name
   expect(found.abortedTransactions({ from: 0, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
 });
 
+test('truncating a marker reopens its transaction even if the producer has expired before a restart', async () => {
+  const fixture = await LogFixture.open({ store: { transactionVerification: false } });
+  const log = fixture.log();
+  await fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
+  await abort(fixture, log, 4);
+  for (let pass = 0; pass < 2; pass++) log.expireProducers({ ageOf: () => Infinity });
+  const restarted = await fixture.restart();
+  expect(restarted.activeProducers()).toEqual([]);
+  await fixture.world.run(restarted.truncateTo(1));
+  await abort(fixture, restarted, 4);
+  expect(restarted.abortedTransactions({ from: 0, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
+});
+
 test('a truncation during a read does not fail the read or take the log offline', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
