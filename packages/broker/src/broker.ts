@@ -216,7 +216,7 @@ export class Broker {
         logger,
         controller: forwardingController,
         timeoutMs: settings.current['request.timeout.ms'],
-        maxBytes: () => settings.current['socket.request.max.bytes'],
+        settings,
         hasSessionExpired: () => this.replicas.isolation.hasSessionExpired,
       }),
     });

@@ -21,7 +21,7 @@ export {
 export type { VersionRange } from './schema/plan.ts';
 export { embeddedAssignment, embeddedSubscription } from './consumer-protocol-codec.ts';
 export { checkNameLength, type NameError } from './name-limits.ts';
-export { maxStringBytes } from './schema/reader.ts';
+export { arrayBytesPerElement, maxStringBytes } from './schema/reader.ts';
 export { nextSessionEpoch, SessionEpoch } from './session-epoch.ts';
 export * from './schema/field.ts';
 export { lazyList } from './schema/lazy-list.ts';

@@ -5,7 +5,16 @@ import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
 import { requestFrame } from '@tidelog/net/testing';
 import type { NodeReport } from '@tidelog/operations';
-import { buildBatch, CreateTopics, DeleteTopics, DescribeNode, ErrorCode, Metadata, Produce } from '@tidelog/protocol';
+import {
+  AlterUserScramCredentials,
+  buildBatch,
+  CreateTopics,
+  DeleteTopics,
+  DescribeNode,
+  ErrorCode,
+  Metadata,
+  Produce,
+} from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
 
@@ -31,6 +40,35 @@ test('a request that exceeds the size limit once forwarded does not break the co
   connection.close();
   expect(warnings.filter((text) => text.includes('frame length'))).toEqual([]);
   expect(outcomes).toEqual(['closed', 'responded']);
+});
+
+test('byte arrays count toward socket.request.max.elements, also in the envelope of a forwarded request', async () => {
+  const warnings: string[] = [];
+  await using cluster = await createCluster({
+    brokers: 1,
+    settings: { 'socket.request.max.elements': 1000 },
+    onLog: ({ level, message, fields }) => void (level === 'warn' && warnings.push(message + JSON.stringify(fields))),
+  });
+  const [host = '', port] = cluster.bootstrap.split(':');
+  const options = { world: createNodeWorld(), logger: silentLogger, clientId: 'c', host, port: Number(port) };
+  const upsert = async (length: number, bytes: number): Promise<void> => {
+    const [salt, connection] = [Buffer.alloc(bytes), new Connection(options)];
+    const upsertions = Array.from({ length }, () => ({
+      name: 'a',
+      mechanism: 1,
+      iterations: 4096,
+      salt,
+      saltedPassword: salt,
+    }));
+    await expect(connection.send(AlterUserScramCredentials, { deletions: [], upsertions })).rejects.toThrow(
+      'connection',
+    );
+    connection.close();
+  };
+  await upsert(900, 500);
+  expect(warnings).toEqual([expect.stringMatching(/the forwarded .* exceeds socket.request.max.elements/)]);
+  await upsert(1, 300_000);
+  expect(warnings.filter((text) => text.includes('elements, above the limit of 1000'))).toHaveLength(1);
 });
 
 test('the controller rejects a request for more than 10,000 topics', async () => {

@@ -4,9 +4,11 @@
  * A request whose envelope would exceed the controller's size limit is rejected. A broker whose session has expired
  * closes the connection instead of waiting, because another broker may still reach the controller.
  */
+import type { Settings } from '@tidelog/config';
 import { Chunks, sleep, type Logger, type Millis, type Stepped, type World } from '@tidelog/core';
 import { RejectedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
 import {
+  arrayBytesPerElement,
   DefaultPrincipalData,
   Envelope,
   ErrorCode,
@@ -25,8 +27,8 @@ export interface ForwardingDeps {
   readonly controller: ControllerChannel;
   /** request.timeout.ms */
   readonly timeoutMs: Millis;
-  /** This broker's socket.request.max.bytes. The controller is assumed to have the same limit. */
-  readonly maxBytes: () => number;
+  /** The controller is assumed to have the same request limits as this broker. */
+  readonly settings: Settings;
   readonly hasSessionExpired: () => boolean;
 }
 
@@ -49,14 +51,16 @@ export class ControllerForwarding {
     request: RequestOf<A>,
     context: RequestContext,
   ): Promise<ResponseOf<A> | undefined> {
-    const { world, logger, timeoutMs, maxBytes, hasSessionExpired } = this.#deps;
+    const { world, logger, timeoutMs, settings, hasSessionExpired } = this.#deps;
     const deadline = world.clock.monotonic() + timeoutMs;
     const envelope = toEnvelope(api, request, context);
     const bytes = envelope.requestData.length + envelope.requestPrincipal.length + wrappingBytes;
     // Reject an oversized request here. The controller would close the connection on every attempt, and all forwarded
     // requests share that connection.
-    if (bytes > maxBytes()) {
-      const detail = `the forwarded ${api.name} request of ${bytes} bytes exceeds socket.request.max.bytes`;
+    const sizes = { 'socket.request.max.bytes': bytes, 'socket.request.max.elements': bytes / arrayBytesPerElement };
+    for (const limit of ['socket.request.max.bytes', 'socket.request.max.elements'] as const) {
+      if (sizes[limit] <= settings.current[limit]) continue;
+      const detail = `the forwarded ${api.name} request of ${bytes} bytes exceeds ${limit}`;
       throw new RejectedRequestError('size', `${detail}: split it into smaller requests`);
     }
     for (;;) {

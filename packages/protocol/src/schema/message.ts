@@ -36,7 +36,8 @@ export interface DecodeLimits {
   readonly memoryBudget?: number;
   /**
    * The maximum total number of elements in all arrays, including nested ones. Each full 128 bytes of a string count as
-   * one more element. Above the limit, decoding throws MESSAGE_TOO_LARGE. Unlimited by default.
+   * one more element, and so do 512 bytes of a byte array. Above the limit, decoding throws MESSAGE_TOO_LARGE.
+   * Unlimited by default.
    */
   readonly maxElements?: number;
 }

@@ -6,8 +6,8 @@
  * charged to a per-message budget (CVE-2026-111108). The reader also rejects lengths below -1, nulls in non-nullable
  * fields, and tagged fields whose actual size differs from their declared size.
  *
- * The reader counts the elements of all arrays in a message against one limit, before it decodes them. A long string
- * counts as several elements, so the limit bounds the work that a message causes, whatever its shape.
+ * The reader counts the elements of all arrays in a message against one limit, before it decodes them. A long string or
+ * byte array counts as several elements, so the limit bounds the work that a message causes, whatever its shape.
  */
 import type { Chunks } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
@@ -24,6 +24,8 @@ export interface ReaderLimits {
 
 /** A string counts as one element for each full 128 bytes. */
 const stringBytesPerElement = 128;
+/** A byte array counts too, because it is copied if it spans several input buffers. Records are never copied. */
+export const arrayBytesPerElement = 512;
 
 /** Kafka's maximum string length in bytes, for both compact and non-compact strings. */
 export const maxStringBytes = 0x7fff;
@@ -164,6 +166,8 @@ export class Reader extends ByteReader {
   }
 
   #takeOrNull(length: number): Buffer | null {
+    if (length > this.remaining) throw this.tooShort(length);
+    if (length >= arrayBytesPerElement) this.elements.add(Math.floor(length / arrayBytesPerElement));
     if (length >= 0) return this.take(length);
     if (length === -1) return null;
     throw malformed(`invalid byte array length ${length}`);
