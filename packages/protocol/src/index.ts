@@ -49,6 +49,7 @@ export { batchesOf, type BatchSlice } from './records/batches-of.ts';
 export {
   buildBatch,
   buildBatchAsync,
+  maxOffsetDelta,
   maxSizeOfRecord,
   type BatchInput,
   type HeaderInput,

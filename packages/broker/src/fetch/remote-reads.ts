@@ -11,7 +11,7 @@ import {
   type ReadOutcome,
   type TimestampedOffset,
 } from '@tidelog/log';
-import { buildBatch, ErrorCode, ProtocolError } from '@tidelog/protocol';
+import { buildBatch, ErrorCode, maxOffsetDelta, ProtocolError } from '@tidelog/protocol';
 import {
   Miss,
   RemoteReader,
@@ -41,9 +41,6 @@ export interface RemoteReadsDeps {
 export type TieredOutcome = ReadOutcome & { readonly abortedTransactions?: () => AbortedTransaction[] };
 
 type Attempt<T> = (reader: RemoteReader, context: ReadContext) => T | Miss;
-
-/** The `lastOffsetDelta` of a batch is an int32. */
-const maxOffsetDelta = 0x7fff_ffff;
 
 export class RemoteReads {
   readonly #deps: RemoteReadsDeps;

@@ -99,11 +99,12 @@ export class RestoredLog {
     );
   }
 
-  /** Extends the log to `offset` with an empty batch, so that the offsets of absent records are not used again. */
+  /** Extends the log to `offset` with empty batches, so that the offsets of absent records are not used again. */
   async padTo(offset: number, partitionLeaderEpoch: number): Promise<void> {
-    const baseOffset = this.log.nextOffset;
-    if (baseOffset >= offset) return;
-    await this.append(Chunks.of(buildBatch({ baseOffset, lastOffset: offset - 1, partitionLeaderEpoch, records: [] })));
+    for (let baseOffset = this.log.nextOffset; baseOffset < offset; baseOffset += maxOffsetDelta + 1) {
+      const lastOffset = Math.min(offset - 1, baseOffset + maxOffsetDelta);
+      await this.append(Chunks.of(buildBatch({ baseOffset, lastOffset, partitionLeaderEpoch, records: [] })));
+    }
   }
 
   /**

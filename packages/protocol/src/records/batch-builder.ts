@@ -12,6 +12,9 @@ import { compress, compressAsync } from './compression.ts';
 import { writeBatchHeader } from './write-header.ts';
 import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts';
 
+/** The `lastOffsetDelta` of a batch is an int32. */
+export const maxOffsetDelta = 0x7fff_ffff;
+
 export interface HeaderInput {
   readonly key: Uint8Array | string;
   readonly value: Uint8Array | null;
@@ -98,7 +101,7 @@ interface Derived {
 function writeHeader(batch: Buffer, input: BatchInput, { baseTimestamp, maxTimestamp, lastOffset }: Derived): void {
   const { baseOffset = 0 } = input;
   assert(
-    lastOffset >= baseOffset && lastOffset - baseOffset <= 0x7fff_ffff,
+    lastOffset >= baseOffset && lastOffset - baseOffset <= maxOffsetDelta,
     () => `invalid batch offset range ${baseOffset}..${lastOffset}`,
   );
   writeBatchHeader(batch, {
