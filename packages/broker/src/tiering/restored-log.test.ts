@@ -29,3 +29,8 @@ test('an abort marker has priority in a gap, and a commit marker that does not f
   expect(restored.openTransactions).toMatchObject([{ producerId: 7 }]);
   expect(error.mock.calls).toMatchObject([[{ transactions: [{ producerId: 7, firstOffset: 0 }] }, expect.any(String)]]);
 });
+
+test('a gap can have more offsets than one batch can cover', async () => {
+  await restored.skipTo(2 ** 32 + 10, 0, () => false);
+  expect(restored.log.logEndOffset).toBe(2 ** 32 + 10);
+});

@@ -2,7 +2,7 @@
 import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator';
 import { Chunks, type Logger, type Millis } from '@tidelog/core';
 import type { PartitionLog, ProducerState } from '@tidelog/log';
-import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
+import { batchesOf, buildBatch, buildEndTxnMarker, maxOffsetDelta } from '@tidelog/protocol';
 
 const readBytes = 1024 * 1024;
 const recordsPerBatch = 100;
