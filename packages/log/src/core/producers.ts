@@ -197,7 +197,11 @@ export class Producers {
    */
   revertTo(offset: number): void {
     this.#idleBelow = Math.min(this.#idleBelow, offset);
-    if (this.#lastChange < offset) return;
+    if (this.#lastChange < offset) {
+      // The offsets will be used again, and a failed write must be able to undo those batches.
+      if (!this.#history.reaches(offset)) this.#history = new ProducerHistory(offset);
+      return;
+    }
     this.#lastChange = offset - 1;
     this.#lost ||= !this.#history.reaches(offset);
     if (this.#lost) return;

@@ -143,6 +143,19 @@ test('truncating a marker reopens its transaction even if the producer has expir
   expect(restarted.abortedTransactions({ from: 0, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
 });
 
+test('a log accepts appends after a failed write that follows a truncation below the high watermark', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  for (const value of ['a', 'b']) await fixture.put(log, [value]);
+  log.updateHighWatermark(2);
+  await fixture.world.run(log.truncateTo(1));
+  fixture.world.disk.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
+  await fixture.put(log, ['c'], { ...idempotent, baseSequence: 0 });
+  fixture.world.disk.fault = undefined;
+  await fixture.world.settle();
+  expect(await fixture.put(log, ['c'], { ...idempotent, baseSequence: 0 })).toMatchObject({ kind: 'accepted' });
+});
+
 test('a truncation during a read does not fail the read or take the log offline', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
