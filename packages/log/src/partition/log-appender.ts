@@ -2,8 +2,8 @@
  * Accepts appends: validates the batches, rolls the segment if necessary, assigns offsets and queues the batches for
  * LogWriter. It is synchronous and does no file I/O.
  */
-import type { Chunks } from '@tidelog/core';
-import { ErrorCode, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
+import { must, type Chunks } from '@tidelog/core';
+import { ErrorCode, maxOffsetDelta, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
 import {
   assign,
   checkClientBatch,
@@ -144,22 +144,11 @@ export class LogAppender {
     const gap = options.origin === 'raft' && first.firstOffset !== next;
     if (gap) return this.#rejectGap(first.firstOffset);
     if (first.firstOffset < this.#state.segments.active.baseOffset) this.#beginAt(first, records);
-    let maxTimestamp = -1;
-    let expectedOffset = next;
-    for (const batch of run.batches) {
-      if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
-      if (hasOffsetGap(batch.header, expectedOffset))
-        this.#state.maintenance.mayLackTombstonesBelow(batch.lastOffset + 1);
-      expectedOffset = batch.lastOffset + 1;
-    }
-    const { wallNow } = options;
-    this.#rollFor(first.firstOffset, {
-      sizeInBytes: run.byteLength,
-      lastOffset: last.lastOffset,
-      maxTimestamp,
-      wallNow,
-    });
-    this.#accept(run.batches, records.slice(0, run.byteLength));
+    // The relative offsets in a segment are int32, so a wider range needs several segments.
+    const isTooWide = last.lastOffset - first.firstOffset > maxOffsetDelta;
+    let position = 0;
+    for (const batches of isTooWide ? run.batches.map((batch) => [batch]) : [run.batches])
+      position += this.#appendToOneSegment(batches, records.slice(position), options);
     return {
       kind: 'accepted',
       firstOffset: first.firstOffset,
@@ -167,6 +156,23 @@ export class LogAppender {
       logAppendTimeMs: -1,
       sizeInBytes: run.byteLength,
     };
+  }
+
+  /** Appends the replicated batches at the start of `records`, and returns their size in bytes. */
+  #appendToOneSegment(batches: readonly AdmittedBatch[], records: Chunks, { wallNow }: AppendOptions): number {
+    let sizeInBytes = 0;
+    let maxTimestamp = -1;
+    let expectedOffset = this.#state.offsets.next;
+    for (const batch of batches) {
+      sizeInBytes += batch.sizeInBytes;
+      if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
+      if (hasOffsetGap(batch.header, expectedOffset))
+        this.#state.maintenance.mayLackTombstonesBelow(batch.lastOffset + 1);
+      expectedOffset = batch.lastOffset + 1;
+    }
+    this.#rollFor(must(batches[0]).firstOffset, { sizeInBytes, lastOffset: expectedOffset - 1, maxTimestamp, wallNow });
+    this.#accept(batches, records.slice(0, sizeInBytes));
+    return sizeInBytes;
   }
 
   /**
@@ -220,7 +226,7 @@ export class LogAppender {
     const { segmentLimit, world } = state.context;
     const isOptional = !hasEvictedMany && canPostponeRoll(facts, incoming, state.segments.all.length);
     if (isOptional && !segmentLimit.admit(1, world.clock.monotonic())) return;
-    const follows = incoming.lastOffset - state.offsets.next <= 0x7fff_ffff;
+    const follows = incoming.lastOffset - state.offsets.next <= maxOffsetDelta;
     const fresh = state.newSegment(follows && active.sizeInBytes > 0 ? state.offsets.next : firstOffset);
     if (active.sizeInBytes === 0) {
       // The active segment is empty and its base offset is too low for the batch, so replace it.

@@ -156,6 +156,17 @@ test('a log accepts appends after a failed write that follows a truncation below
   expect(await fixture.put(log, ['c'], { ...idempotent, baseSequence: 0 })).toMatchObject({ kind: 'accepted' });
 });
 
+test('replicated batches that cover more than 2^31 offsets go into separate segments', async () => {
+  const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 } });
+  const records = Chunks.join(
+    [0, 2 ** 31].map((baseOffset) => batch([], { baseOffset, lastOffset: baseOffset + 2 ** 31 - 1 })),
+  );
+  fixture.append(fixture.log(), records, { origin: 'replication' });
+  await fixture.write();
+  const { bytes } = await readAll(fixture.world, await fixture.kill());
+  expect(bytes).toEqual(records.toBuffer());
+});
+
 test('a truncation during a read does not fail the read or take the log offline', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
