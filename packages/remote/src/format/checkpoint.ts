@@ -136,11 +136,11 @@ const format = new ObjectFormat(
       key: string(),
       round: int64(),
       recoveryPoint: int64(),
-      mayBeOutdated: boolean(),
       imageKey: string(),
       intervalMs: int32(),
       settings: array({ name: string(), value: string() }),
       slices: array(bytes()),
+      mayBeOutdated: boolean({ default: false, tag: 0 }),
     },
   }),
 );
