@@ -103,7 +103,6 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #closeCallbacks: (() => void)[] | undefined;
   /** The steps of `inSteps` while they are running. */
   #steps: Promise<unknown> | undefined;
-  #keepsOpen = false;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
   readonly authenticator: SaslServerAuthenticator | undefined;
@@ -180,16 +179,6 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   onClose(callback: () => void): void {
     if (this.closed) callback();
     else if (!this.done) (this.#closeCallbacks ??= []).push(callback);
-  }
-
-  /** Also true for a pipelined request that is queued as large, because its handler may still call `keepOpen`. */
-  get keepsOpen(): boolean {
-    const isQueued = this.pipelined && this.#frame !== undefined;
-    return (this.#keepsOpen || isQueued) && !this.done;
-  }
-
-  keepOpen(): void {
-    this.#keepsOpen = true;
   }
 
   onSent(callback: () => void): void {

@@ -266,7 +266,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
    */
   #onEnd(): void {
     if (this.#frames.hasUnread && this.shared.budgets.requestBytes.hasCapacity) this.#hasPeerEnded = true;
-    else if (this.#pipeline.hasWaiting || this.#pipeline.last?.keepsOpen === true) this.drain();
+    else if (this.#pipeline.hasWaiting) this.drain();
     else this.#end();
   }
 

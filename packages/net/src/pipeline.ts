@@ -53,11 +53,6 @@ export class Pipeline<C extends PipelinedCall> {
     return this.#calls.length > this.#started;
   }
 
-  /** The call that was received last. */
-  get last(): C | undefined {
-    return this.#calls.at(-1);
-  }
-
   add(call: C): void {
     this.#calls.push(call);
   }

@@ -29,11 +29,6 @@ export interface RequestContext {
   /** Calls `callback` once if the connection closes before the response, or immediately if it is already closed. */
   onClose(callback: () => void): void;
   /**
-   * Keeps the connection open until this request completes, even if the client half-closes. A client that expects no
-   * response (Produce with acks=0) may close right after sending.
-   */
-  keepOpen(): void;
-  /**
    * Calls `callback` once after the last byte of the response has been written, when its buffers can be reused. It is
    * never called if the connection closes first, because the kernel may still be reading those buffers.
    */

@@ -1,7 +1,7 @@
 import { newPartition } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, Fetch, Produce } from '@tidelog/protocol';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
 import { StandaloneBroker } from '../testing/standalone-broker.ts';
@@ -95,15 +95,4 @@ test('a producer that ignores its throttle time waits until its quota admits the
   quota('reconnecting', 'producer_byte_rate', 1e9);
   await waiting;
   expect(endOffset()).toBe(before + 2);
-});
-
-test('a request with acks=0 does not keep its connection open while it waits for the quota', async () => {
-  quota('departed', 'producer_byte_rate', 1);
-  await produce('departed');
-  const keepOpen = vi.fn<() => void>();
-  const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf([value]) }] }];
-  const context = { ...as('departed'), closed: true, keepOpen };
-  // The test broker cannot encode the missing response.
-  await Promise.allSettled([standalone.request(Produce, { acks: 0, timeoutMs: 5000, topicData }, context)]);
-  expect(keepOpen).not.toHaveBeenCalled();
 });

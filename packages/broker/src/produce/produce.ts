@@ -119,8 +119,6 @@ function* appendAll(
 ): Generator<Promise<void> | undefined, TopicResponses[], undefined> {
   const { request, context, pending } = state;
   if (deps.quotas.isSet('producer_byte_rate') && !(yield* chargeQuota(deps, state))) return [];
-  // Only after the quota, or a throttled client could leave one request in memory for each connection that it closes.
-  if (request.acks === 0) context.keepOpen();
   const rejection = checkRequest(deps, state);
   const admission =
     rejection === undefined && request.transactionalId !== null ? yield* admissionOf(deps, state) : undefined;

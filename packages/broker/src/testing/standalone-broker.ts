@@ -184,7 +184,6 @@ export class StandaloneBroker {
       inSteps: (steps) => this.#scheduler.run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
-      keepOpen: () => undefined,
       ...context,
     });
     const bytes = api.response.encode(response, apiVersion).toBuffer();

@@ -209,7 +209,6 @@ export class TestBroker {
       inSteps: (steps) => this.#scheduler.run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
-      keepOpen: () => undefined,
     };
   }
 }

@@ -78,7 +78,6 @@ export class ShellHarness {
       inSteps: (steps) => Scheduler.of(this.world).run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
-      keepOpen: () => undefined,
       ...context,
     };
     return (await handler.handle(request as never, whole)) as ResponseInputOf<A>;
