@@ -56,7 +56,12 @@ import {
   type DownloadPlan,
 } from './core/download-plan.ts';
 import { splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
-import { resolveTransactions, type LostTransactionsDeps } from './lost-transactions.ts';
+import {
+  outcomeWithoutMarker,
+  resolveTransactions,
+  UnknownOutcomeError,
+  type LostTransactionsDeps,
+} from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { GapTooSmallError, RestoredLog, type RecordStamp } from './restored-log.ts';
 import { expectsCheckpoints, type RemoteStorage } from './tiering-deps.ts';
@@ -81,7 +86,6 @@ interface Download {
   outcomes: readonly (EntryTransaction & { readonly isCommit: boolean | undefined })[];
 }
 
-class UnknownOutcomeError extends Error {}
 class NoUploadsError extends Error {}
 class LostOriginError extends Error {}
 
@@ -304,16 +308,11 @@ export class LeaderDownloads {
       try {
         const { activeProducerIds, decisions } = await resolution;
         if (download.plan.isRestore) continue;
+        const skipsCorrupt = this.#deps.storage.skipsCorrupt?.() === true;
         download.outcomes = transactions.map((one) => {
           const isCommit = one.isCommitting || decisions.get(one);
           if (isCommit !== undefined || !activeProducerIds.has(one.producerId)) return { ...one, isCommit };
-          // The producer's next marker would end this transaction too, so it cannot stay open. Without a start time,
-          // it began after the recovery point.
-          if (one.startedAt < 0 || this.#deps.storage.skipsCorrupt?.() === true) return { ...one, isCommit: false };
-          throw new UnknownOutcomeError(
-            `${transactionTopic} no longer has the outcome of the transaction of producer ${one.producerId} that ` +
-              `starts at offset ${one.firstOffset}`,
-          );
+          return { ...one, isCommit: outcomeWithoutMarker(one, { skipsCorrupt }) };
         });
       } catch (error) {
         found.delete(download);

@@ -5,6 +5,7 @@ import { must, type TopicPartition } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';
+import type { EntryTransaction } from '@tidelog/remote';
 
 export interface LostTransactionsDeps {
   readonly peers: PeerConnections;
@@ -20,9 +21,11 @@ interface Query<T> {
   readonly transactions?: readonly T[];
 }
 
-interface Resolution<T> {
+export interface Resolution<T> {
   /** The requested producer IDs that a coordinator still has. No marker will ever arrive for the others. */
   readonly activeProducerIds: ReadonlySet<number>;
+  /** The active producer IDs that have no unfinished transaction. All their markers have been written. */
+  readonly idleProducerIds: ReadonlySet<number>;
   /** True for a commit and false for an abort. A transaction is absent if no coordinator has its decision. */
   readonly decisions: ReadonlyMap<T, boolean>;
 }
@@ -46,6 +49,7 @@ export async function resolveTransactions<T extends TransactionIdentity>(
     ([, { leader, partitionEpoch }]) => leader >= 0 || partitionEpoch > 0,
   );
   const activeProducerIds = new Set<number>();
+  const idleProducerIds = new Set<number>();
   const decisions = new Map<T, boolean>();
   for (const [leader, led] of Map.groupBy(shards, ([, partition]) => partition.leader)) {
     const coordinatorPartitions = led.map(([index]) => index);
@@ -63,10 +67,31 @@ export async function resolveTransactions<T extends TransactionIdentity>(
         );
       }
       for (const producerId of response.activeProducerIds) activeProducerIds.add(producerId);
+      for (const producerId of response.idleProducerIds) idleProducerIds.add(producerId);
       for (const { index, isCommit } of response.decisions) decisions.set(must(request.transactions[index]), isCommit);
     }
   }
-  return { activeProducerIds, decisions };
+  return { activeProducerIds, idleProducerIds, decisions };
+}
+
+export class UnknownOutcomeError extends Error {}
+
+/**
+ * Returns the outcome of a transaction that has neither a marker nor a decision, and whose producer ID is in use. It
+ * cannot stay open, because the producer's next marker would end it too. Without a start time, it began after the
+ * recovery point, and is aborted.
+ *
+ * @throws UnknownOutcomeError if the transaction is older, unless the operator has accepted the loss.
+ */
+export function outcomeWithoutMarker(
+  { producerId, firstOffset, startedAt }: Omit<EntryTransaction, 'isCommitting'>,
+  { skipsCorrupt }: { readonly skipsCorrupt: boolean },
+): false {
+  if (startedAt < 0 || skipsCorrupt) return false;
+  throw new UnknownOutcomeError(
+    `${transactionTopic} no longer has the outcome of the transaction of producer ${producerId} that starts at ` +
+      `offset ${firstOffset}`,
+  );
 }
 
 function slicesOf<T>(items: readonly T[] = [], size: number): T[][] {

@@ -27,6 +27,7 @@ import { ObjectAudit } from './object-audit.ts';
 import { PointerSender } from './pointer-sender.ts';
 import { applyTotalRetention, hasRetentionLimit, neededManifest } from './remote-retention.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
+import { TransactionRecovery } from './transaction-recovery.ts';
 import { backupEndOf, Uploader } from './uploader.ts';
 
 /** The replicas of the broker. */
@@ -61,6 +62,7 @@ export class RemoteLogManager {
   readonly #sender: PointerSender;
   readonly #uploader: Uploader;
   readonly #downloads: LeaderDownloads;
+  readonly #transactions: TransactionRecovery;
   readonly #audit: ObjectAudit;
   readonly #checks: PeriodicTask;
   readonly #log: RateLimitedLog;
@@ -81,6 +83,7 @@ export class RemoteLogManager {
       isPaused: () => this.lacksCheckpoint,
     });
     this.#downloads = new LeaderDownloads(deps);
+    this.#transactions = new TransactionRecovery(deps);
     this.#audit = new ObjectAudit({ ...deps, replaceRemoteLog: (replica) => this.#uploader.replace(replica) });
     deps.metrics.gaugeOf(
       {
@@ -104,9 +107,9 @@ export class RemoteLogManager {
     return this.#audit.lacksCheckpoint;
   }
 
-  /** See `LeaderDownloads.pending`. */
+  /** The elected replicas that do not lead yet, because they download records or recover transaction markers. */
   get pendingLeaders(): Replica[] {
-    return this.#downloads.pending;
+    return [...this.#downloads.pending, ...this.#transactions.pending];
   }
 
   /** See `LeaderDownloads.awaitsUpload`. */
@@ -127,7 +130,7 @@ export class RemoteLogManager {
 
   /**
    * Applies a partition's remote pointer before the replica becomes a leader or follower. Returns false if the replica
-   * was elected leader but must first download records.
+   * was elected leader but must first download records or recover transaction markers.
    */
   onAssigned(replica: Replica, image: PartitionImage): boolean {
     const { log, topicId, partition } = replica;
@@ -139,7 +142,8 @@ export class RemoteLogManager {
     // A follower gets its end from the leader instead.
     if (image.leader >= 0 && image.leader !== this.#deps.nodeId) log?.tier.setLostEnd({ isLost: false });
     this.#keepCommitRecords(replica);
-    return image.leader !== this.#deps.nodeId || this.#downloads.mayLead(replica, image);
+    if (image.leader !== this.#deps.nodeId) return true;
+    return this.#downloads.mayLead(replica, image) && this.#transactions.mayLead(replica, image);
   }
 
   /**
@@ -192,6 +196,7 @@ export class RemoteLogManager {
   close(): void {
     this.#checks.stop();
     this.#downloads.close();
+    this.#transactions.close();
     this.#audit.close();
   }
 

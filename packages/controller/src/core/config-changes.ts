@@ -14,7 +14,7 @@ import {
   type ConfigTable,
   type ConfigTexts,
 } from '@tidelog/config';
-import type { MetadataRecord } from '@tidelog/metadata';
+import { isElrEnabled, type MetadataRecord } from '@tidelog/metadata';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
@@ -23,7 +23,7 @@ import { checkQueueConfig } from './job-queue-rules.ts';
 import { checkRegistryTopic } from './schema-registry-rules.ts';
 import { checkTiering, isTieredByDefault, planTieringDisabled, tieringKey } from './tiering-rules.ts';
 import { checkConfigPolicy } from './topic-policy.ts';
-import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
+import { minInSyncReplicasKey } from './topic-settings.ts';
 
 export interface ConfigResource {
   readonly resourceType: number;

@@ -5,6 +5,7 @@
 import type { Uuid } from '@tidelog/core';
 import {
   DirectoryId,
+  isElrEnabled,
   isOnlineDirectory,
   type BrokerImage,
   type MetadataRecord,
@@ -16,7 +17,7 @@ import { isReplicaUncordoned } from './cordoned-directories.ts';
 import type { DecisionContext } from './decision.ts';
 import { without } from './lists.ts';
 import { LeaderRank, noLeader, planPartitionChange, type Election, type PartitionTarget } from './partition-change.ts';
-import { isElrEnabled, minInSyncReplicas, uncleanElectionEnabled } from './topic-settings.ts';
+import { minInSyncReplicas, uncleanElectionEnabled } from './topic-settings.ts';
 
 /** Broker state changes that are part of the current decision and are not in the metadata image yet. */
 interface BrokerOverride {

@@ -7,11 +7,16 @@
  * clients may already have them.
  */
 import type { TopicPartition } from '@tidelog/core';
-import { RemoteOwnerState, type MetadataImage, type MetadataRecord, type PartitionImage } from '@tidelog/metadata';
+import {
+  isElrEnabled,
+  RemoteOwnerState,
+  type MetadataImage,
+  type MetadataRecord,
+  type PartitionImage,
+} from '@tidelog/metadata';
 import { without } from './lists.ts';
 import { noLeader } from './partition-change.ts';
 import { raiseSchemaIdFloor } from './schema-registry-rules.ts';
-import { isElrEnabled } from './topic-settings.ts';
 
 const skippedEpochs = 1000;
 const skippedProducerIds = 1_000_000;

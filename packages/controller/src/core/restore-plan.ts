@@ -11,6 +11,7 @@ import {
   DirectoryId,
   imageToRecords,
   initialRemotePointer,
+  isElrEnabled,
   LeaderRecoveryState,
   newPartition,
   sameRemotePointer,
@@ -25,7 +26,7 @@ import {
 import { sameMembers, without } from './lists.ts';
 import { noLeader } from './partition-change.ts';
 import { Placement } from './placement.ts';
-import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
+import { minInSyncReplicasKey } from './topic-settings.ts';
 
 export interface Restore {
   readonly brokers: readonly number[];

@@ -3,19 +3,12 @@
  * cluster default, server.properties, then Kafka's default. Per-broker configs do not apply.
  */
 import { overrideOf, type BrokerSettings, type TopicConfigValues } from '@tidelog/config';
-import type { MetadataImage } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
 
 type SettingsContext = Pick<DecisionContext, 'image' | 'settings'>;
 
-export const elrFeature = 'eligible.leader.replicas.version';
 export const minInSyncReplicasKey = 'min.insync.replicas';
 const uncleanElectionKey = 'unclean.leader.election.enable';
-
-/** Returns true if the eligible leader replicas feature (KIP-966) is enabled. */
-export function isElrEnabled(image: MetadataImage): boolean {
-  return (image.features.get(elrFeature) ?? 0) > 0;
-}
 
 export function minInSyncReplicas(context: SettingsContext, topic: string): number {
   return settingOf(context, topic, minInSyncReplicasKey);

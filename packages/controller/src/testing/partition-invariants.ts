@@ -1,9 +1,8 @@
 /** Asserts the invariants of every partition in the image. `checkStep` asserts those of a state transition. */
 import { assert } from '@tidelog/core';
-import type { MetadataImage, PartitionImage, TopicImage } from '@tidelog/metadata';
+import { isElrEnabled, type MetadataImage, type PartitionImage, type TopicImage } from '@tidelog/metadata';
 import { hasDuplicates } from '../core/lists.ts';
 import { noLeader } from '../core/partition-change.ts';
-import { isElrEnabled } from '../core/topic-settings.ts';
 
 export function checkImage(image: MetadataImage): void {
   for (const topic of image.topics) {

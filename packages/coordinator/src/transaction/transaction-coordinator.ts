@@ -33,7 +33,7 @@ import type {
   TransactionInput,
 } from './core/transaction-inputs.ts';
 import type { TransactionRecord } from './core/transaction-record-codec.ts';
-import { partitionsBytes, transactionalIdBytes, type Transaction } from './core/transaction.ts';
+import { isIdle, partitionsBytes, transactionalIdBytes, type Transaction } from './core/transaction.ts';
 import { TransactionsCore } from './core/transactions-core.ts';
 import { MarkerWriter, type MarkerWriterDeps } from './marker-writer.ts';
 import type { ProducerIds } from './producer-ids.ts';
@@ -163,18 +163,18 @@ export class TransactionCoordinator {
   async resolve(request: RequestOf<typeof ResolveTransactions>): Promise<ResponseInputOf<typeof ResolveTransactions>> {
     const { world, logger, replicas, settings } = this.#deps;
     const { lostPartitions } = request;
-    const producerIds = new Set(request.producerIds);
+    const producerIds = new Set([...request.producerIds, ...request.transactions.map((one) => one.producerId)]);
     const search = new CommitSearch(request.transactions);
-    const activeProducerIds: number[] = [];
+    const states: Transaction[] = [];
     const bufferBytes = settings.current['transaction.state.log.load.buffer.size'];
     for (const partition of new Set(request.coordinatorPartitions)) {
       // The shard responds when its records are committed, so the search cannot find a commit that is later reverted.
-      const active = await this.#runtime.callPartition<readonly number[] | ErrorCode>(partition, {
+      const active = await this.#runtime.callPartition<readonly Transaction[] | ErrorCode>(partition, {
         input: (to) => ({ type: 'resolve', to, lostPartitions, producerIds }),
         failed: (code) => code,
       });
       if (typeof active === 'number') return { errorCode: active, activeProducerIds: [], decisions: [] };
-      for (const producerId of active) activeProducerIds.push(producerId);
+      for (const state of active) states.push(state);
       if (request.transactions.length === 0) continue;
       const replica = replicas.get(transactionTopic, partition);
       const isCancelled = (): boolean => !this.serves(partition);
@@ -185,11 +185,14 @@ export class TransactionCoordinator {
       if (loaded === undefined)
         return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, activeProducerIds: [], decisions: [] };
     }
+    for (const state of states) if (state.status === 'Ongoing') search.exclude(state);
     const decisions = request.transactions.flatMap((transaction, index) => {
       const isCommit = search.hasCommitted(transaction);
       return isCommit === undefined ? [] : { index, isCommit };
     });
-    return { errorCode: ErrorCode.NONE, activeProducerIds, decisions };
+    const activeProducerIds = states.map(({ producerId }) => producerId);
+    const idleProducerIds = states.filter(isIdle).map(({ producerId }) => producerId);
+    return { errorCode: ErrorCode.NONE, activeProducerIds, idleProducerIds, decisions };
   }
 
   addPartitions(request: RequestFields<AddPartitionsInput>): Promise<ErrorCode> {

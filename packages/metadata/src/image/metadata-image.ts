@@ -72,3 +72,10 @@ export const remoteStorageFeature = 'remote.storage.version';
 export function isRemoteStorageEnabled({ features }: Pick<MetadataImage, 'features'>): boolean {
   return (features.get(remoteStorageFeature) ?? 0) > 0;
 }
+
+export const elrFeature = 'eligible.leader.replicas.version';
+
+/** Returns true if the eligible leader replicas feature (KIP-966) is enabled. */
+export function isElrEnabled(image: MetadataImage): boolean {
+  return (image.features.get(elrFeature) ?? 0) > 0;
+}

@@ -88,9 +88,11 @@ export const ResolveTransactions = api('ResolveTransactions', {
   },
   response: {
     errorCode: int16(),
-    // The requested producer IDs that belong to a transactional ID.
+    // The producer IDs in `producerIds` and `transactions` that belong to a transactional ID.
     activeProducerIds: array(int64()),
     // The decisions that the search has found, by the index in `transactions`.
     decisions: array({ index: int32(), isCommit: boolean() }),
+    // The active producer IDs that have no unfinished transaction.
+    idleProducerIds: array(int64(), { tag: 0 }),
   },
 });

@@ -1,4 +1,5 @@
 import { BucketError, must } from '@tidelog/core';
+import { elrFeature } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
@@ -476,3 +477,86 @@ test('a round reports the transactions that begin or end during it, without a st
   await eventually(() => [...transactions.unfinished()]).toEqual([]);
   expect(ends()).toMatchObject([{ startedAt: -1 }]);
 });
+
+/** Copies the files of `lost`. Call the result to kill node 2 and put the copies back. */
+function takeSnapshot(cluster: BackedUpCluster): () => void {
+  const [disk, { path }] = [cluster.disk(2), logOf(cluster)];
+  const files = disk
+    .list(path)
+    .map((name) => [`${path}/${name}`, Buffer.from(disk.readFile(`${path}/${name}`))] as const);
+  return () => {
+    cluster.kill(2);
+    for (const name of disk.list(path)) disk.remove(`${path}/${name}`);
+    for (const [file, content] of files) disk.replaceFile(file, content);
+    cluster.bucket.intercept = undefined;
+  };
+}
+
+test.each([
+  { version: 2, isCommit: true, isBackedUp: false, hasElr: true },
+  { version: 2, isCommit: false, isBackedUp: true, hasElr: true },
+  { version: 1, isCommit: true, isBackedUp: true, hasElr: false },
+  { version: 1, isCommit: false, isBackedUp: true, hasElr: true },
+])('the next transaction does not decide one whose marker a rollback has lost: %o', async (options) => {
+  const { version, isCommit, isBackedUp, hasElr } = options;
+  await using site = await startCluster(version);
+  const { cluster, producer } = site;
+  if (!hasElr) await cluster.kafka.admin.updateFeatures({ [elrFeature]: 0 }, { downgrade: 'safe' });
+  const end = (commits: boolean) => (commits ? undefined : Promise.reject(new Error('abort')));
+  let rollBack = (): void => undefined;
+  if (!isBackedUp) await site.stopUploadsOfNode2();
+  const first = producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'first' });
+    if (isBackedUp) await site.stopUploadsOfNode2();
+    rollBack = takeSnapshot(cluster);
+    await end(isCommit);
+  });
+  await (isCommit ? first : expect(first).rejects.toThrow('abort'));
+  const second = producer.transaction(async (transaction) => {
+    // The coordinator accepts this only after the first marker, and is then busy with the second transaction.
+    await transaction.send('intact', { value: 'second' });
+    rollBack();
+    await Promise.all([transaction.send('lost', { value: 'second' }), cluster.start(2)]);
+    await end(!isCommit);
+  });
+  await (isCommit ? expect(second).rejects.toThrow('abort') : second);
+  await eventually(() => logOf(cluster).lastStableOffset).toBeGreaterThan(2);
+  expect(await cluster.consume('lost')).toEqual([isCommit ? 'first' : 'second']);
+});
+
+test('a rollback aborts a transaction that has lost its marker and that nothing identifies', async () => {
+  await using site = await startCluster(1);
+  const { cluster, producer, send } = site;
+  let rollBack = (): void => undefined;
+  await site.stopUploadsOfNode2();
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'aborted' });
+    rollBack = takeSnapshot(cluster);
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await send('later');
+  await eventually(() => [...must(cluster.node().broker).broker.transactions.unfinished()]).toEqual([]);
+  rollBack();
+  await cluster.start(2);
+  await cluster.produce('lost', ['next']);
+  expect(await cluster.consume('lost')).toEqual(['next']);
+});
+
+test.each([1, 2])(
+  'a transaction of version %i survives a crash of its leader while the bucket is down',
+  async (version) => {
+    await using site = await startCluster(version);
+    const { cluster, producer } = site;
+    await cluster.backedUp();
+    cluster.bucket.intercept = ({ key }) => {
+      throw new BucketError('unavailable', key, 'the store is down');
+    };
+    await producer.transaction(async (transaction) => {
+      await transaction.send('lost', { value: 'before' });
+      cluster.kill(2);
+      await Promise.all([transaction.send('lost', { value: 'after' }), cluster.start(2)]);
+    });
+    await eventually(() => cluster.consume('lost')).toEqual(['before', 'after']);
+  },
+);

@@ -13,6 +13,7 @@ import type { Uuid } from '@tidelog/core';
 import {
   DirectoryId,
   hasDirectory,
+  isElrEnabled,
   isOnlineDirectory,
   type MetadataRecord,
   type PartitionImage,
@@ -24,7 +25,6 @@ import { isReservedDirectory } from '../directories.ts';
 import { sameList, without } from '../lists.ts';
 import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
-import { isElrEnabled } from '../topic-settings.ts';
 
 export function decideAssignReplicasToDirs(
   context: DecisionContext,

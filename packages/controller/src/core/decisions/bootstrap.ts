@@ -1,9 +1,9 @@
 /** Generates the bootstrap records of a new cluster: the feature levels and the configs that ELR requires (KIP-966). */
 import { ConfigResourceType } from '@tidelog/config';
-import type { MetadataRecord } from '@tidelog/metadata';
+import { elrFeature, type MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
 import { managedFeatures } from '../supported-features.ts';
-import { elrFeature, minInSyncReplicasKey } from '../topic-settings.ts';
+import { minInSyncReplicasKey } from '../topic-settings.ts';
 
 /** The Raft layer stores this feature's level in its own control records. */
 const quorumFeature = 'kraft.version';

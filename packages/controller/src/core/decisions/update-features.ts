@@ -5,6 +5,8 @@
  * unmet dependency between features, and disabling ELR while a partition has an empty ISR.
  */
 import {
+  elrFeature,
+  isElrEnabled,
   remoteStorageFeature,
   schemaRegistryTopic,
   type FeaturesImage,
@@ -19,7 +21,6 @@ import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts'
 import { planInternalTiering, planRegistryUntiered } from '../remote-storage-feature.ts';
 import { managedFeatures, MetadataLevel, metadataLevelOf } from '../supported-features.ts';
 import { isTopicTiered } from '../tiering-rules.ts';
-import { elrFeature, isElrEnabled } from '../topic-settings.ts';
 import { planElrSafety } from './bootstrap.ts';
 
 export type UpdateFeaturesRequest = RequestOf<typeof UpdateFeatures>;

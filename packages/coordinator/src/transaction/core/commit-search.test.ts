@@ -40,3 +40,13 @@ test.each<[string, Partial<Transaction>[], boolean | undefined, boolean | undefi
   }
   expect(wanted.map((one) => search.hasCommitted(one))).toEqual([byStart, byEpoch]);
 });
+
+test('a decision does not count if its transaction was ongoing when the search began', () => {
+  const search = new CommitSearch([ongoing]);
+  const { key, value } = encodeTransaction({ transactionalId: 'app', value: { ...ongoing, ...commit } });
+  search.load({ offset: 0, producerId: -1, key, value });
+  search.exclude({ ...ongoing, producerEpoch: 4, startedAt: 200 });
+  expect(search.hasCommitted(ongoing)).toBe(true);
+  search.exclude(ongoing);
+  expect(search.hasCommitted(ongoing)).toBeUndefined();
+});

@@ -48,6 +48,12 @@ export class CommitSearch {
     if (clientVersion >= 2) this.#set(epochKey(producerId, producerEpoch - 1), isCommit);
   }
 
+  /** Discards the decision for a transaction that was ongoing when the search began, because it may be uncommitted. */
+  exclude(ongoing: Transaction): void {
+    this.#set(transactionKey(ongoing), undefined);
+    this.#set(epochKey(ongoing.producerId, ongoing.producerEpoch), undefined);
+  }
+
   /** Does nothing, because writes to __transaction_state are never transactional. */
   loadMarker(): void {}
 

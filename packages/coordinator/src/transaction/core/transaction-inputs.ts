@@ -55,7 +55,7 @@ export type TransactionInput =
   | ResolveInput
   | { readonly type: 'expire'; readonly to: Requester; readonly skippedMs: number };
 
-/** Aborts the ongoing transactions that include a lost partition. The response lists the `producerIds` in use. */
+/** Aborts the ongoing transactions that include a lost partition. The response has the states of `producerIds`. */
 interface ResolveInput {
   readonly type: 'resolve';
   readonly to: Requester;

@@ -107,8 +107,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
         return ctx.reply(input.to, this.#list());
       case 'resolve': {
         this.#abortIncluding(input.lostPartitions, ctx);
-        const producerIds = this.transactions.values().map(({ producerId }) => producerId);
-        return ctx.reply(input.to, producerIds.filter((id) => input.producerIds.has(id)).toArray());
+        const states = this.transactions.values().filter(({ producerId }) => input.producerIds.has(producerId));
+        return ctx.reply(input.to, states.toArray());
       }
       case 'expire':
         for (const [transactionalId, known] of this.transactions) {

@@ -50,12 +50,16 @@ function downloadFindings(all: readonly NodeRemoteReport[]): Finding[] {
   if (names.length === 0) return [];
   const list = `${names.slice(0, 5).join(', ')}${names.length > 5 ? ' and more' : ''}`;
   const remedy =
-    'Wait for the download. If it fails, the log of the leader names the object ' +
-    '(docs/backup.md#an-object-is-missing-or-corrupt).';
+    'Wait for the download, or for the check for lost transaction markers after a crash. If either fails, the log ' +
+    'of the leader has the reason (docs/backup.md#an-object-is-missing-or-corrupt).';
   return [
-    finding('offline-partitions', `Partitions are offline until they are downloaded from the bucket: ${list}.`, {
-      remedy,
-    }),
+    finding(
+      'offline-partitions',
+      `Partitions are offline until they are checked or downloaded from the bucket: ${list}.`,
+      {
+        remedy,
+      },
+    ),
   ];
 }
 
