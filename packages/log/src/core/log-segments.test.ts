@@ -4,7 +4,7 @@ import { LogSegments, type ListedSegment } from './log-segments.ts';
 
 type Segments = LogSegments<ListedSegment>;
 
-const segment = (baseOffset: number, sizeInBytes = 100): ListedSegment => ({ baseOffset, sizeInBytes });
+const segment = (baseOffset: number): ListedSegment => ({ baseOffset });
 const baseOffsets = (list: readonly ListedSegment[]): number[] => list.map(({ baseOffset }) => baseOffset);
 
 /** Returns a list with segments at offsets 10, 20 and 30. */
@@ -26,7 +26,6 @@ test('an unloaded list has no active segment', () => {
 
 test.each<[string, (segments: Segments) => unknown, number[]]>([
   ['roll adds an active segment', (segments) => segments.roll(segment(40), 40), [10, 20, 30, 40]],
-  ['roll accepts an offset gap', (segments) => segments.roll(segment(50), 40), [10, 20, 30, 50]],
   ['resetTo replaces all segments', (segments) => segments.resetTo(segment(5)), [5]],
   ['truncateAndRoll keeps a partial segment', (segments) => segments.truncateAndRoll(segment(25)), [10, 20, 25]],
   ['truncateAndRoll replaces an emptied segment', (segments) => segments.truncateAndRoll(segment(10)), [10]],
@@ -46,13 +45,6 @@ test('removeAfter returns the removed segments', () => {
   expect(baseOffsets(segments.removeAfter(segments.first))).toEqual([20, 30]);
 });
 
-test('replaceEmptyActive changes the base offset of an empty active segment', () => {
-  const segments = loaded();
-  segments.roll(segment(40, 0), 40);
-  segments.replaceEmptyActive(segment(5_000_000_000, 0));
-  expect(baseOffsets(segments.all)).toEqual([10, 20, 30, 5_000_000_000]);
-});
-
 test('replaceCompacted merges segments, and the list no longer contains the originals', () => {
   const segments = loaded();
   const originals = segments.all.slice(0, 2);
@@ -66,7 +58,7 @@ test.each<[string, (segments: Segments) => unknown]>([
   ['loading twice', (segments) => segments.load([segment(0)])],
   ['rolling at the base offset of the active segment', (segments) => segments.roll(segment(30), 30)],
   ['rolling below the next offset', (segments) => segments.roll(segment(35), 40)],
-  ['replacing an active segment that has records', (segments) => segments.replaceEmptyActive(segment(40))],
+  ['rolling above the next offset', (segments) => segments.roll(segment(50), 40)],
   ['removing after a segment of another log', (segments) => segments.removeAfter(segment(20))],
   ['removing all segments', (segments) => segments.removeOldest(3)],
   ['compacting no segments', (segments) => segments.replaceCompacted([], segment(10))],

@@ -4,8 +4,6 @@ import { assert, must } from '@tidelog/core';
 /** The properties of a segment that the list needs. */
 export interface ListedSegment {
   readonly baseOffset: number;
-  /** The size of all accepted batches, including those that are not written yet. */
-  readonly sizeInBytes: number;
 }
 
 /**
@@ -14,7 +12,7 @@ export interface ListedSegment {
  *
  * - The list is not empty once it is loaded.
  * - Base offsets strictly increase.
- * - A roll does not overlap the records of the previous segment.
+ * - A roll starts the new segment exactly where the previous one ends. Recovery treats any gap as missing data.
  * - Compaction replaces only adjacent inactive segments, and preserves the offset range that they cover.
  */
 export class LogSegments<S extends ListedSegment> {
@@ -78,17 +76,10 @@ export class LogSegments<S extends ListedSegment> {
   /** Adds a new active segment. `nextOffset` is the offset after the last record that the log has accepted. */
   roll(segment: S, nextOffset: number): void {
     assert(
-      segment.baseOffset >= nextOffset,
+      segment.baseOffset === nextOffset,
       () => `cannot roll at offset ${segment.baseOffset}: the log has records up to offset ${nextOffset}`,
     );
     this.#set([...this.#all, segment]);
-  }
-
-  /** Replaces the active segment, which must be empty, to give it another base offset. */
-  replaceEmptyActive(segment: S): void {
-    const { baseOffset, sizeInBytes } = this.active;
-    assert(sizeInBytes === 0, () => `cannot replace the active segment ${baseOffset}: it has ${sizeInBytes} bytes`);
-    this.#set([...this.#all.slice(0, -1), segment]);
   }
 
   /** Replaces all segments with one, when the log restarts at another offset. */

@@ -23,8 +23,8 @@ export interface Incoming {
 }
 
 export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: LogConfig, wallNow: number): boolean {
-  if (incoming.lastOffset - active.baseOffset > int32Max) return true;
   if (active.sizeInBytes === 0) return false;
+  if (incoming.lastOffset - active.baseOffset > int32Max) return true;
   if (active.sizeInBytes + incoming.sizeInBytes > config.segmentBytes) return true;
   const knowsTime = active.firstTimestamp >= 0 && incoming.maxTimestamp >= 0;
   const age = knowsTime ? incoming.maxTimestamp - active.firstTimestamp : wallNow - active.createdAt;

@@ -2,7 +2,7 @@
  * Accepts appends: validates the batches, rolls the segment if necessary, assigns offsets and queues the batches for
  * LogWriter. It is synchronous and does no file I/O.
  */
-import { must, type Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/core';
 import { ErrorCode, maxOffsetDelta, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
 import {
   assign,
@@ -83,7 +83,7 @@ export class LogAppender {
     const known = header.hasProducerId ? this.#validateProducer(header, marker, options) : undefined;
     if (known !== undefined) return known;
     const { next } = this.#state.offsets;
-    this.#rollFor(next, {
+    this.#rollFor({
       sizeInBytes: header.sizeInBytes,
       lastOffset: next + header.lastOffsetDelta,
       maxTimestamp: header.maxTimestamp,
@@ -144,8 +144,8 @@ export class LogAppender {
     const gap = options.origin === 'raft' && first.firstOffset !== next;
     if (gap) return this.#rejectGap(first.firstOffset);
     if (first.firstOffset < this.#state.segments.active.baseOffset) this.#beginAt(first, records);
-    // The relative offsets in a segment are int32, so a wider range needs several segments.
-    const isTooWide = last.lastOffset - first.firstOffset > maxOffsetDelta;
+    // The relative offsets in a segment are int32, so a wider range, including a leading gap, needs several segments.
+    const isTooWide = last.lastOffset - Math.min(next, first.firstOffset) > maxOffsetDelta;
     let position = 0;
     for (const batches of isTooWide ? run.batches.map((batch) => [batch]) : [run.batches])
       position += this.#appendToOneSegment(batches, records.slice(position), options);
@@ -170,7 +170,7 @@ export class LogAppender {
         this.#state.maintenance.mayLackTombstonesBelow(batch.lastOffset + 1);
       expectedOffset = batch.lastOffset + 1;
     }
-    this.#rollFor(must(batches[0]).firstOffset, { sizeInBytes, lastOffset: expectedOffset - 1, maxTimestamp, wallNow });
+    this.#rollFor({ sizeInBytes, lastOffset: expectedOffset - 1, maxTimestamp, wallNow });
     this.#accept(batches, records.slice(0, sizeInBytes));
     return sizeInBytes;
   }
@@ -188,16 +188,23 @@ export class LogAppender {
     return isWithin ? header.baseOffset : next;
   }
 
-  /** Replaces the segment of an empty log with one that starts at the batch. The log start offset is unchanged. */
+  /**
+   * Replaces the segment of an empty log with one that starts at the batch. The log start offset is unchanged. The file
+   * is renamed and never removed, because its name may be the only durable record of the log's position.
+   */
   #beginAt({ firstOffset, sizeInBytes }: AdmittedBatch, records: Chunks): void {
     const state = this.#state;
+    const { disk } = state.context.world;
+    const { active } = state.segments;
     const fresh = state.newSegment(firstOffset);
-    removeSegments(state, state.segments.all, 0);
-    // Write the batch atomically, because the recovery point is inside it, or a sync in flight can move it there.
-    // Otherwise a crash could leave a segment that ends below the recovery point, which recovery treats as data loss.
-    const { path } = fresh;
+    const [from, to] = [active.path, fresh.path];
+    // Write the batch before the rename, because the recovery point is inside it, or a sync in flight can move it
+    // there. Otherwise a crash could leave a segment that ends below the recovery point, which recovery treats as data
+    // loss. Under the old name, recovery truncates the batch, because it starts below the base offset.
     const batch = Buffer.from(records.slice(0, sizeInBytes).toBuffer());
-    state.files.commit(() => state.context.world.disk.replaceFileAsync(path, batch));
+    state.files.commit(() => disk.replaceFileAsync(from, batch));
+    state.files.commit(() => disk.renameAsync(from, to));
+    removeSegments(state, [active], 0);
     state.segments.resetTo(fresh);
   }
 
@@ -209,7 +216,7 @@ export class LogAppender {
     );
   }
 
-  #rollFor(firstOffset: number, incoming: Incoming & { readonly wallNow: number }): void {
+  #rollFor(incoming: Incoming & { readonly wallNow: number }): void {
     const state = this.#state;
     const { active } = state.segments;
     const facts = {
@@ -226,18 +233,9 @@ export class LogAppender {
     const { segmentLimit, world } = state.context;
     const isOptional = !hasEvictedMany && canPostponeRoll(facts, incoming, state.segments.all.length);
     if (isOptional && !segmentLimit.admit(1, world.clock.monotonic())) return;
-    const follows = incoming.lastOffset - state.offsets.next <= maxOffsetDelta;
-    const fresh = state.newSegment(follows && active.sizeInBytes > 0 ? state.offsets.next : firstOffset);
-    if (active.sizeInBytes === 0) {
-      // The active segment is empty and its base offset is too low for the batch, so replace it.
-      state.segments.replaceEmptyActive(fresh);
-      if (state.segments.first === fresh) state.tier.allowStartAt(fresh.baseOffset);
-      removeSegments(state, [active], 0);
-    } else {
-      state.segments.roll(fresh, state.offsets.next);
-      this.#writer.onRoll([...state.producers.entries()]);
-      this.#evictedSinceRoll = 0;
-    }
+    state.segments.roll(state.newSegment(state.offsets.next), state.offsets.next);
+    this.#writer.onRoll([...state.producers.entries()]);
+    this.#evictedSinceRoll = 0;
     state.tier.markStart();
   }
 

@@ -269,10 +269,9 @@ function removeOuterOrphans(state: LogState, names: ReadonlySet<string>, bases: 
  * last batch of each segment that it writes, so compaction leaves gaps only inside a segment.
  */
 function* findGaps(segments: readonly Segment[]): Generator<LostRange> {
-  for (const [index, { baseOffset: to, indexes }] of segments.entries()) {
+  for (const [index, { baseOffset: to }] of segments.entries()) {
     const from = segments[index - 1]?.indexes.nextOffset ?? to;
-    // A follower must start a segment later if its relative offsets would otherwise overflow.
-    if (from < to && indexes.nextOffset - from <= 2 ** 31) yield { from, to };
+    if (from < to) yield { from, to };
   }
 }
 

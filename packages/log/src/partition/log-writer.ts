@@ -15,7 +15,6 @@ import type { Segment } from '../segment/segment.ts';
 import type { DeferredTask } from '../shared/deferred-task-queue.ts';
 import { toOfflineError, type DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogState } from './log-state.ts';
-import { removeFiles } from './segment-files.ts';
 
 export interface Accepted extends Appended {
   readonly ended: readonly EndedTransaction[];
@@ -353,6 +352,7 @@ async function trim(segment: Segment, file: DiskFile): Promise<number> {
 function revertToWritten(state: LogState): void {
   const { end } = state.offsets;
   const last = state.segments.floor(end);
+  // The later segments have no files yet, because a write opens its file only when the log ends in that segment.
   for (const segment of state.segments.removeAfter(last)) segment.close();
   if (last.writtenBytes === 0 && last.baseOffset < end) beginAtEnd(state);
   for (const segment of state.segments.all) {
@@ -366,14 +366,17 @@ function revertToWritten(state: LogState): void {
 }
 
 /**
- * Resets an empty log after it failed to write a first batch that began below the log start offset. The empty segment
- * must be removed, because recovery would consider an empty segment below the recovery point corrupt. A log without
- * segments simply starts at the checkpointed offset.
+ * Resets an empty log after it failed to write a first batch that began below the log start offset. It reverses the
+ * steps of `LogAppender.#beginAt`. The rename comes first, because recovery would consider an empty segment below the
+ * recovery point corrupt.
  */
 function beginAtEnd(state: LogState): void {
+  const { disk } = state.context.world;
   const { active } = state.segments;
+  const fresh = state.newSegment(state.offsets.end);
+  const [from, to] = [active.path, fresh.path];
   active.close();
-  removeFiles(state, [active.path]);
-  state.segments.resetTo(state.newSegment(state.offsets.end));
-  state.segments.active.create();
+  state.files.commit(() => disk.renameAsync(from, to));
+  state.files.commit(() => disk.replaceFileAsync(to, Buffer.alloc(0)));
+  state.segments.resetTo(fresh);
 }

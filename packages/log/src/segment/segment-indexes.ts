@@ -3,7 +3,11 @@
  * the leader epochs. As in Kafka 4.3, index entries are added per batch, whenever more than index.interval.bytes have
  * been written since the last entry. The offset index then gets the batch's last offset and position. The time index
  * gets the largest timestamp so far and its offset.
+ *
+ * Entries store offsets as int32, relative to the base offset. After an offset gap, a segment's first batch can end
+ * beyond that range. Such a batch is the only one in its segment, so it needs no entries.
  */
+import { maxOffsetDelta } from '@tidelog/protocol';
 import type { AdmittedBatch } from '../core/admission.ts';
 import { suffixes } from '../core/segment-names.ts';
 import type { EpochRange, IndexSummary, TimestampOffset } from '../core/segment-summary.ts';
@@ -97,7 +101,7 @@ export class SegmentIndexes {
   /** Adds the largest timestamp to the time index. Kafka expects it in the last entry of an inactive segment. */
   indexNewest(): void {
     const { timestamp, offset } = this.#newest;
-    if (timestamp <= this.#indexedTimestamp) return;
+    if (timestamp <= this.#indexedTimestamp || offset - this.#baseOffset > maxOffsetDelta) return;
     this.times.append(timestamp, offset - this.#baseOffset);
     this.#indexedTimestamp = timestamp;
   }

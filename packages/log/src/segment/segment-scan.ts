@@ -3,7 +3,7 @@
  * incomplete or invalid batch and returns the position and the reason.
  */
 import { Chunks } from '@tidelog/core';
-import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
+import { maxOffsetDelta, readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
 import type { Segment } from './segment.ts';
 
 const sliceBytes = 1024 * 1024;
@@ -59,7 +59,9 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
       const header = readBatchHeader(whole, at);
       if (header === undefined) break;
       if (header.lastOffset >= endOffset) return { end: start + at, problem: undefined };
-      const malformed = problemOf(header, { expected, lowestEpoch });
+      // Only a segment's first batch may end beyond the range of the indexes; see segment-indexes.ts.
+      const maxOffset = start + at === 0 ? Infinity : segment.baseOffset + maxOffsetDelta;
+      const malformed = problemOf(header, { expected, maxOffset, lowestEpoch });
       if (malformed !== undefined) return { end: start + at, problem: malformed };
       if (start + at + header.sizeInBytes > size) return { end: start + at, problem: 'the last batch is incomplete' };
       if (at + header.sizeInBytes > slice.length) break;
@@ -92,12 +94,13 @@ function batchLengthAt(bytes: Chunks): number {
 /** Returns the reason why a batch header is invalid, or undefined if it is valid. */
 function problemOf(
   header: BatchHeader,
-  { expected, lowestEpoch }: { readonly expected: number; readonly lowestEpoch: number },
+  { expected, maxOffset, lowestEpoch }: Readonly<Record<'expected' | 'maxOffset' | 'lowestEpoch', number>>,
 ): string | undefined {
   if (header.magic !== 2) return `unsupported record format version ${header.magic}`;
   if (header.batchLength < 49) return `invalid batch size ${header.sizeInBytes}`;
   if (header.lastOffsetDelta < 0) return `invalid last offset delta ${header.lastOffsetDelta}`;
   if (!(header.baseOffset >= expected)) return `base offset ${header.baseOffset} is below the expected ${expected}`;
+  if (header.lastOffset > maxOffset) return `last offset ${header.lastOffset} is above the maximum ${maxOffset}`;
   const { partitionLeaderEpoch: epoch } = header;
   // Reject a decreasing leader epoch. After a power failure, truncated batches of an older epoch can reappear after the
   // new leader's records.

@@ -1,0 +1,91 @@
+/** Tests replicated batches that do not start at the log end offset. */
+import { Chunks, must } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { batch, LogFixture, readAll } from '../testing/log-fixture.ts';
+
+/** The first offset that the indexes of a segment with base offset 0 cannot store. */
+const far = 2 ** 31;
+const config = { indexIntervalBytes: 1 };
+
+function batchAt(baseOffset: number, lastOffset = baseOffset): Chunks {
+  return batch(['v'], { baseOffset, lastOffset, partitionLeaderEpoch: 0, timestamp: 1000 + baseOffset });
+}
+
+async function replicate(fixture: LogFixture, ...batches: Chunks[]): Promise<void> {
+  expect(fixture.append(fixture.log(), Chunks.join(batches), { origin: 'replication' }).kind).toBe('accepted');
+  await fixture.write();
+  await fixture.world.settle();
+}
+
+test.for(['kill', 'restart'] as const)('batches after a gap of 2^31 offsets survive a %s', async (stop) => {
+  const fixture = await LogFixture.open({ config });
+  const batches = [batchAt(0), batchAt(far + 5), batchAt(far + 6), batchAt(far + 7)];
+  await replicate(fixture, ...batches.slice(0, 1));
+  await replicate(fixture, ...batches.slice(1));
+  const log = await fixture[stop]();
+  expect(log.segments().map(({ baseOffset }) => baseOffset)).toEqual([0, 1, far + 6]);
+  expect((await readAll(fixture.world, log)).bytes).toEqual(Chunks.join(batches).toBuffer());
+  expect((await fixture.world.run(log.offsetForTimestamp(1001, { upTo: far + 8 })))?.offset).toBe(far + 5);
+  expect(fixture.warnings).toEqual([]);
+});
+
+test('a gap of 2^31 offsets after a truncation survives a kill', async () => {
+  const fixture = await LogFixture.open({ config });
+  await replicate(fixture, batchAt(0), batchAt(1));
+  await fixture.world.run(fixture.log().truncateTo(1));
+  await replicate(fixture, batchAt(far + 5));
+  expect((await fixture.kill()).logEndOffset).toBe(far + 6);
+});
+
+test.for(['kill', 'restart'] as const)('appends after a failed write beyond a gap survive a %s', async (stop) => {
+  const fixture = await LogFixture.open({ config });
+  await replicate(fixture, batchAt(0));
+  fixture.world.disk.fault = (operation, path) =>
+    operation === 'write' && path.endsWith('.log') ? 'ENOSPC' : undefined;
+  await replicate(fixture, batchAt(3, far + 1));
+  fixture.world.disk.fault = undefined;
+  await replicate(fixture, batchAt(1, 10));
+  const { offline, logEndOffset } = await fixture[stop]();
+  expect([offline, logEndOffset]).toEqual([undefined, 11]);
+});
+
+test('a lost segment that covers 2^31 offsets is reported', async () => {
+  const fixture = await LogFixture.open({ config });
+  await replicate(fixture, batchAt(0), batchAt(1, far), batchAt(far + 1));
+  const log = await fixture.restart();
+  fixture.world.disk.remove(must(log.segments()[1]).path);
+  expect((await fixture.restart()).tier.lostRange).toEqual({ from: 1, to: far + 1 });
+});
+
+test('recovery truncates a later batch whose corrupt base offset is beyond the range of the indexes', async () => {
+  const fixture = await LogFixture.open({ config });
+  await replicate(fixture, batchAt(0), batchAt(1));
+  const { path } = must(fixture.log().segments()[0]);
+  fixture.world.disk.replaceFile(path, Chunks.join([batchAt(0), batchAt(far + 1)]).toBuffer());
+  expect((await fixture.kill()).logEndOffset).toBe(1);
+});
+
+test.for([
+  ['kill', 'succeeds'],
+  ['kill', 'fails'],
+  ['crash', 'succeeds'],
+  ['crash', 'fails'],
+] as const)('a log that starts inside a batch keeps its position after a %s if the write %s', async ([stop, write]) => {
+  for (let allowed = 0, isDone = false; !isDone; allowed++) {
+    const fixture = await LogFixture.open();
+    const { world } = fixture;
+    await world.run(fixture.log().truncateFullyAndStartAt(10));
+    await world.run(fixture.log().flush());
+    let operations = 0;
+    world.disk.fault = (operation, path) => {
+      if (++operations > allowed) return 'EIO';
+      return write === 'fails' && operation === 'write' && path.endsWith('.log') ? 'ENOSPC' : undefined;
+    };
+    await replicate(fixture, batchAt(8, 12));
+    isDone = operations <= allowed;
+    world.disk.fault = undefined;
+    const { offline, logEndOffset } = await fixture[stop]();
+    expect(offline, `operation ${allowed}`).toBeUndefined();
+    expect([10, 13], `operation ${allowed}`).toContain(logEndOffset);
+  }
+});
