@@ -182,6 +182,8 @@ const foot = `## Storage, configuration and clients
 |---|---|
 | On-disk format | Kafka's tools and Tidelog's read each other's files. Metadata record values use protobuf. |
 | Record format | Record batches with magic 2 only, uncompressed or compressed with gzip, snappy, lz4 or zstd. |
+| gzip batches | The records must be in one member with no bytes after it, as clients write them. |
+| lz4 batches | The records must be in one frame of independent blocks. Only the last block may be empty. |
 | zstd batches | The records must be in one frame of at most 4,096 blocks plus one per KiB, as clients write them. |
 | Configuration | Kafka's keys and defaults. See [Configuration](configuration.md). |
 | Tested clients | kcat (librdkafka), kafkajs, @platformatic/kafka, Kafka's Java clients and tools, Streams, Connect. |

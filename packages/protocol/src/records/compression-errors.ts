@@ -1,13 +1,20 @@
-/** The errors that compression codecs throw for corrupt or oversized input. */
+/** The errors that compression codecs throw for corrupt, unsupported or oversized input. */
 import { errorMessage } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
+
+class TooLargeError extends ProtocolError {}
 
 export function corrupt(codec: string, detail: string, cause?: unknown): ProtocolError {
   return new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `${codec}: ${detail}`, { cause });
 }
 
+/** Returns the error for a produced batch that the broker could decompress, but must not store. */
+export function unsupported(codec: string, detail: string): ProtocolError {
+  return new ProtocolError(ErrorCode.INVALID_RECORD, `${codec}: ${detail}`);
+}
+
 export function tooLarge(codec: string, maxOutputLength: number): ProtocolError {
-  return new ProtocolError(
+  return new TooLargeError(
     ErrorCode.INVALID_RECORD,
     `${codec}: the decompressed size exceeds the limit of ${maxOutputLength} bytes`,
   );
@@ -15,7 +22,7 @@ export function tooLarge(codec: string, maxOutputLength: number): ProtocolError 
 
 /** Returns true if decompression failed because its output exceeds the limit. */
 export function isTooLarge(error: unknown): boolean {
-  return error instanceof ProtocolError && error.code === ErrorCode.INVALID_RECORD;
+  return error instanceof TooLargeError;
 }
 
 /** Converts an error from a compression library to a ProtocolError. */

@@ -1,15 +1,30 @@
-/** gzip (RFC 1952) using node:zlib. Concatenated members are read as one stream, as other gzip readers do. */
+/**
+ * gzip (RFC 1952) using node:zlib. Concatenated members are read as one stream, but a produced batch must be exactly
+ * one member: librdkafka skips the records of later members, and Go's decoder fails on other trailing bytes.
+ */
 import { promisify } from 'node:util';
 import type { Stepped } from '@tidelog/core';
-import { codecError } from './compression-errors.ts';
-import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';
+import { codecError, corrupt, unsupported } from './compression-errors.ts';
+import { compressionChunkSize, decompressionChunkSize, maxChunk } from './output-chunks.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';
 import zlib from 'node:zlib';
 
 const codec = 'gzip';
-/** The minimum size of a gzip member: a 10-byte header and an 8-byte trailer. */
-const minMemberSize = 18;
+/** The two ID bytes and the compression method, which is always deflate. */
+const magic = 0x1f8b08;
+const flags = { headerCrc: 0x02, extra: 0x04, name: 0x08, comment: 0x10, reserved: 0xe0 } as const;
+const fixedHeaderBytes = 10;
+const trailerBytes = 8;
+const minMemberSize = fixedHeaderBytes + trailerBytes;
 const engine = new ReusableDecompressor({ codec, open: () => zlib.createGunzip(), finish: zlib.constants.Z_FINISH });
+/** Decodes the deflate data of one member. A gunzip handle would continue with the next member without reporting it. */
+const memberEngine = new ReusableDecompressor({
+  codec,
+  open: () => zlib.createInflateRaw(),
+  finish: zlib.constants.Z_FINISH,
+  trailingBytesError: () =>
+    unsupported(codec, 'a batch must consist of one member, because some consumers read only the first'),
+});
 
 export function gzip(bytes: Buffer, level?: number): Buffer {
   return zlib.gzipSync(bytes, compressOptions(bytes, level));
@@ -36,6 +51,48 @@ export function* gunzipInSteps(bytes: Buffer, maxOutputLength: number, isShared:
     (yield* engine.decompressInSteps(bytes, declaredSize(bytes), maxOutputLength, isShared)) ??
     gunzip(bytes, maxOutputLength)
   );
+}
+
+/** Like `gunzipInSteps`, but throws INVALID_RECORD if any bytes follow the first member. */
+export function* gunzipMemberInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Stepped<Buffer> {
+  const deflated = bytes.subarray(headerLength(bytes), -trailerBytes);
+  const size = declaredSize(bytes);
+  // The fallback cannot detect an empty first member, but every Node.js version that runs the broker has the handle.
+  const out =
+    (yield* memberEngine.decompressInSteps(deflated, size, maxOutputLength, isShared)) ??
+    gunzip(bytes, maxOutputLength);
+  let crc = 0;
+  for (let at = 0; at < out.length; at += maxChunk) {
+    if (at > 0) yield;
+    crc = zlib.crc32(out.subarray(at, at + maxChunk), crc);
+  }
+  if (out.length !== size) throw corrupt(codec, `the member declares ${size} bytes, but contains ${out.length}`);
+  if (crc !== bytes.readUInt32LE(bytes.length - trailerBytes)) throw corrupt(codec, 'content checksum mismatch');
+  return out;
+}
+
+/** Validates the header of the first member (RFC 1952, 2.3) and returns its length. */
+function headerLength(bytes: Buffer): number {
+  const flag = bytes[3] ?? 0;
+  if (bytes.length <= minMemberSize || bytes.readUIntBE(0, 3) !== magic || (flag & flags.reserved) !== 0)
+    throw corrupt(codec, 'invalid member header');
+  let at = fixedHeaderBytes;
+  if ((flag & flags.extra) !== 0) at += 2 + bytes.readUInt16LE(at);
+  if ((flag & flags.name) !== 0) at = endOfText(bytes, at);
+  if ((flag & flags.comment) !== 0) at = endOfText(bytes, at);
+  const hasCrc = (flag & flags.headerCrc) !== 0;
+  const length = hasCrc ? at + 2 : at;
+  if (length + trailerBytes >= bytes.length) throw corrupt(codec, 'truncated member');
+  if (hasCrc && (zlib.crc32(bytes.subarray(0, at)) & 0xffff) !== bytes.readUInt16LE(at))
+    throw corrupt(codec, 'header checksum mismatch');
+  return length;
+}
+
+/** Returns the position after the zero-terminated header field that starts at `at`. */
+function endOfText(bytes: Buffer, at: number): number {
+  const end = bytes.indexOf(0, at);
+  if (end < 0) throw corrupt(codec, 'truncated member');
+  return end + 1;
 }
 
 export async function gunzipAsync(bytes: Buffer, maxOutputLength: number): Promise<Buffer> {

@@ -5,8 +5,8 @@
  */
 import { promisify } from 'node:util';
 import type { Chunks, Stepped } from '@tidelog/core';
-import { ErrorCode, ProtocolError } from '../errors.ts';
-import { codecError, corrupt, tooLarge } from './compression-errors.ts';
+import type { ProtocolError } from '../errors.ts';
+import { codecError, corrupt, tooLarge, unsupported } from './compression-errors.ts';
 import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';
 import zlib from 'node:zlib';
@@ -36,7 +36,7 @@ const engine = new ReusableDecompressor({
   codec,
   open: () => zlib.createZstdDecompress({ params }),
   finish: zlib.constants.ZSTD_e_end,
-  rejectsTrailingBytes: true,
+  trailingBytesError: () => corrupt(codec, 'unexpected bytes after the frame'),
   forcesStreaming: true,
   windowOf: (bytes) => readFrameHeader(bytes)?.windowDescriptor,
 });
@@ -99,7 +99,7 @@ export function findZstdFramingError(bytes: Buffer): ProtocolError | undefined {
     at += header.length;
     for (let isLast = false; !isLast;) {
       if (at + blockHeaderBytes > bytes.length) return corrupt(codec, 'truncated frame');
-      if (++blocks > maxBlocks) return unsupported(`${bytes.length} bytes may have at most ${maxBlocks} blocks`);
+      if (++blocks > maxBlocks) return unsupported(codec, `${bytes.length} bytes may have at most ${maxBlocks} blocks`);
       const block = bytes.readUIntLE(at, blockHeaderBytes);
       const [type, size] = [(block >> 1) & 3, block >> 3];
       if (!isFirst && size > 0) return notOneFrame();
@@ -124,11 +124,7 @@ export function findZstdSizeMismatch(bytes: Chunks, length: number): string | un
 }
 
 function notOneFrame(): ProtocolError {
-  return unsupported('a batch must consist of one frame, because some consumers read only the first');
-}
-
-function unsupported(detail: string): ProtocolError {
-  return new ProtocolError(ErrorCode.INVALID_RECORD, `${codec}: ${detail}`);
+  return unsupported(codec, 'a batch must consist of one frame, because some consumers read only the first');
 }
 
 function compressOptions(bytes: Buffer, level: number): zlib.ZstdOptions {

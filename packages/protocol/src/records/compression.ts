@@ -6,7 +6,7 @@
 import type { Chunks, Stepped } from '@tidelog/core';
 import { unreachable } from '@tidelog/core';
 import type { Codec } from './codec.ts';
-import { gunzip, gunzipAsync, gunzipInSteps, gzip, gzipAsync } from './compression-gzip.ts';
+import { gunzip, gunzipAsync, gunzipInSteps, gunzipMemberInSteps, gzip, gzipAsync } from './compression-gzip.ts';
 import { lz4Compress, lz4CompressAsync, lz4Decompress, lz4DecompressAsync } from './compression-lz4.ts';
 import {
   snappyCompress,
@@ -102,24 +102,25 @@ export async function decompressAsync(codec: Codec, input: Buffer | Chunks, maxO
 
 /**
  * Like `decompress`, but in short steps. With `isShared`, it may use a buffer that the next decompression overwrites,
- * so none may run between the steps or while the result is in use.
+ * so none may run between the steps or while the result is in use. With `isProduced`, it throws INVALID_RECORD for
+ * gzip and LZ4 input that other consumers cannot read. Stored batches are decompressed without that check.
  */
 export function* decompressInSteps(
   codec: Codec,
   input: Chunks,
   maxOutputLength: number,
-  { isShared = false }: { readonly isShared?: boolean } = {},
+  { isShared = false, isProduced = false }: { readonly isShared?: boolean; readonly isProduced?: boolean } = {},
 ): Stepped<Buffer> {
   const bytes = joined(input);
   switch (codec) {
     case 'none':
       return bytes;
     case 'gzip':
-      return yield* gunzipInSteps(bytes, maxOutputLength, isShared);
+      return yield* (isProduced ? gunzipMemberInSteps : gunzipInSteps)(bytes, maxOutputLength, isShared);
     case 'snappy':
       return yield* snappyDecompressInSteps(bytes, maxOutputLength);
     case 'lz4':
-      return yield* readLz4FrameInSteps(bytes, maxOutputLength);
+      return yield* readLz4FrameInSteps(bytes, maxOutputLength, isProduced);
     case 'zstd':
       return yield* zstdDecompressInSteps(bytes, maxOutputLength, isShared);
     default:

@@ -5,7 +5,8 @@ import { describe, expect, test } from 'vitest';
 import { ErrorCode, errorName, ProtocolError } from '../errors.ts';
 import { buildBatch, type BatchInput } from './batch-builder.ts';
 import { batchHeaderLength, readBatchHeader } from './batch-header.ts';
-import { compress, decompressAsync } from './compression.ts';
+import { codecId, type Codec } from './codec.ts';
+import { compress, decompress, decompressAsync, decompressInSteps } from './compression.ts';
 import { buildEndTxnMarker } from './control-records.ts';
 import { recordsOf } from './records-of.ts';
 import { splitAt, forged, inPieces, randomBatch } from './testing/random-batches.ts';
@@ -47,6 +48,22 @@ function withPayload(payload: Buffer, recordCount = 1): Buffer {
     return Buffer.concat([copy.subarray(0, batchHeaderLength), payload]);
   });
 }
+
+/** Validates `plain` with its records replaced by `compressed`. Validation in steps must have the same result. */
+function checkCompressed(plain: Buffer, codec: Codec, compressed: Buffer): RecordErrors {
+  const batch = forged(plain, (copy) => {
+    copy.writeInt16BE(codecId(codec), 21);
+    return Buffer.concat([copy.subarray(0, batchHeaderLength), compressed]);
+  });
+  const chunks = Chunks.of(batch);
+  const [header, options] = [must(readBatchHeader(chunks)), { requireKeys: false, maxBytes: 4 << 20 }];
+  const result = validateRecords(chunks, header, options);
+  expect(runSteps(validateRecordsInSteps(chunks, header, options))).toEqual(result);
+  return result;
+}
+
+const bytesOf = (...parts: (Buffer | string | number[])[]): Buffer =>
+  Buffer.concat(parts.map((part) => Buffer.from(part)));
 
 test('the unmodified base batches pass validation', () => {
   expect(validate(good)).toBe('NONE');
@@ -262,17 +279,94 @@ describe('a zstd batch must suit both streaming and single-pass decoders', () =>
     ['a second frame', Buffer.concat([frame([], { contentSize: 0 }), frame(whole)]), 'INVALID_RECORD'],
     ['a skippable frame', Buffer.concat([Buffer.from('502a4d1800000000', 'hex'), frame(whole)]), 'INVALID_RECORD'],
   ])('%s', async ([, compressed, expected]) => {
-    const batch = forged(plain, (copy) => {
-      copy.writeInt16BE(4, 21);
-      return Buffer.concat([copy.subarray(0, batchHeaderLength), compressed]);
-    });
-    const chunks = Chunks.of(batch);
-    const options = { requireKeys: false, maxBytes: 1 << 20 };
-    const inSteps = runSteps(validateRecordsInSteps(chunks, must(readBatchHeader(chunks)), options));
-    expect([validate(batch), errorName(inSteps.error)]).toEqual([expected, expected]);
+    expect(errorName(checkCompressed(plain, 'zstd', compressed).error)).toBe(expected);
     if (expected !== 'NONE') return;
     expect(await decompressAsync('zstd', compressed, payload.length)).toEqual(payload);
     expect(zlib.zstdDecompressSync(compressed, { chunkSize: 64 })).toEqual(payload);
+  });
+});
+
+describe('a gzip batch must be exactly one member', () => {
+  const payload = good.subarray(batchHeaderLength);
+  const member = zlib.gzipSync(payload);
+  const empty = zlib.gzipSync('');
+  const headerOf = (flags: number, ...fields: (string | number[])[]): Buffer =>
+    bytesOf([0x1f, 0x8b, 8, flags], Buffer.alloc(6), ...fields);
+  const withHeader = (header: Buffer): Buffer => bytesOf(header, member.subarray(10));
+  const everyField = headerOf(0x1f, [4, 0, 65, 66, 0, 0], 'name\0', 'comment\0');
+  const crc = zlib.crc32(everyField);
+  const flipped = (at: number): Buffer => Buffer.from(member).fill(member.readUInt8(at) ^ 1, at, at + 1);
+
+  test.for<[string, Buffer]>([
+    ['records in two members', bytesOf(zlib.gzipSync(payload.subarray(0, 13)), zlib.gzipSync(payload.subarray(13)))],
+    ['an empty first member', bytesOf(empty, member)],
+    ['an empty last member', bytesOf(member, empty)],
+    ['zero padding', bytesOf(member, [0])],
+    ['trailing bytes that repeat the trailer', bytesOf(member, [0], member.subarray(-8))],
+  ])('%s: rejected, but readable once stored', async ([, compressed]) => {
+    expect(checkCompressed(good, 'gzip', compressed)).toMatchObject({
+      error: ErrorCode.INVALID_RECORD,
+      detail: 'gzip: a batch must consist of one member, because some consumers read only the first',
+    });
+    expect(decompress('gzip', compressed, 1000)).toEqual(payload);
+    expect(runSteps(decompressInSteps('gzip', Chunks.of(compressed), 1000))).toEqual(payload);
+    expect(await decompressAsync('gzip', compressed, 1000)).toEqual(payload);
+  });
+
+  test.for<[string, Buffer, string]>([
+    ['every optional header field', withHeader(bytesOf(everyField, [crc & 0xff, (crc >> 8) & 0xff])), 'NONE'],
+    ['a wrong header checksum', withHeader(bytesOf(everyField, [0, 0])), 'CORRUPT_MESSAGE'],
+    ['an unterminated file name', headerOf(8, 'x'.repeat(20)), 'CORRUPT_MESSAGE'],
+    ['an extra field that overruns the batch', withHeader(headerOf(6, [0xff, 0xff])), 'CORRUPT_MESSAGE'],
+    ['a reserved flag', withHeader(headerOf(0x20)), 'CORRUPT_MESSAGE'],
+    ['another compression method', flipped(2), 'CORRUPT_MESSAGE'],
+    ['a wrong content checksum', flipped(member.length - 8), 'CORRUPT_MESSAGE'],
+    ['a wrong content size', flipped(member.length - 4), 'CORRUPT_MESSAGE'],
+    ['a truncated trailer', member.subarray(0, -1), 'CORRUPT_MESSAGE'],
+  ])('%s', ([, compressed, expected]) => {
+    expect(errorName(checkCompressed(good, 'gzip', compressed).error)).toBe(expected);
+  });
+
+  test('the checksum covers the output of all steps', () => {
+    const plain = buildBatch({ records: [{ ...record('a'), value: Buffer.alloc(5 << 19, 'the tide ') }] });
+    const compressed = compress('gzip', plain.subarray(batchHeaderLength), 1);
+    expect(checkCompressed(plain, 'gzip', compressed).error).toBe(ErrorCode.NONE);
+  });
+});
+
+describe('an LZ4 batch must suit liblz4 and the Java consumer', () => {
+  /** The only record fills a block of the maximum size, and ends with a run of zeros. */
+  const plain = buildBatch({ records: [{ key: null, value: Buffer.alloc(65_525), timestamp: 10_000 }] });
+  const payload = plain.subarray(batchHeaderLength);
+  const block = (content: Buffer, { isCompressed = true } = {}): Buffer =>
+    bytesOf(Buffer.from(Uint32Array.of(content.length + (isCompressed ? 0 : 2 ** 31)).buffer), content);
+  const stored = (from: number, to?: number): Buffer => block(payload.subarray(from, to), { isCompressed: false });
+  /** Encodes the payload from `from` on as literals, one match of distance 1, and the last literals. */
+  const endingWith = (from: number, match: number, lastLiterals: number): Buffer => {
+    const literals = payload.subarray(from, -match - lastLiterals);
+    const more = literals.length - 15;
+    const token = bytesOf([0xf0 | (match - 4)], Buffer.alloc(Math.floor(more / 255), 255), [more % 255]);
+    return block(bytesOf(token, literals, [1, 0, lastLiterals << 4], Buffer.alloc(lastLiterals)));
+  };
+  /** Encodes the whole payload as one block. A long match comes first, so that the block fits its size limit. */
+  const fullBlock = (lastMatch: number): Buffer => {
+    const more = payload.length - 14 - lastMatch - 5 - 19;
+    const longMatch = bytesOf([1, 0], Buffer.alloc(Math.floor(more / 255), 255), [more % 255]);
+    return block(bytesOf([0xef], payload.subarray(0, 14), longMatch, [lastMatch - 4, 1, 0, 0x50], Buffer.alloc(5)));
+  };
+
+  test.for<[string, Buffer[], string]>([
+    ['five last literals', [stored(0, 1000), endingWith(1000, 4, 5)], 'NONE'],
+    ['four last literals', [stored(0, 1000), endingWith(1000, 10, 4)], 'INVALID_RECORD'],
+    ['a match 12 bytes before the maximum block size', [fullBlock(7)], 'NONE'],
+    ['a match 11 bytes before the maximum block size', [fullBlock(6)], 'INVALID_RECORD'],
+    ['an empty last block', [stored(0), stored(0, 0)], 'NONE'],
+    ['records after an empty stored block', [stored(0, 9), stored(0, 0), stored(9)], 'INVALID_RECORD'],
+    ['records after an empty compressed block', [block(bytesOf([0])), stored(0)], 'INVALID_RECORD'],
+  ])('%s', ([, blocks, expected]) => {
+    const frame = bytesOf([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82], ...blocks, Buffer.alloc(4));
+    expect(errorName(checkCompressed(plain, 'lz4', frame).error)).toBe(expected);
+    expect(runSteps(decompressInSteps('lz4', Chunks.of(frame), payload.length)).equals(payload)).toBe(true);
   });
 });
 

@@ -9,8 +9,8 @@
  *   magic | FLG BD [content size u64] [dictionary id u32] HC | { size u32 | block | [checksum] }* | 0 u32 | [checksum]
  *   block  { token: literals 4 bits, match 4 bits | [more literals] | literals | offset u16 | [more match] }*
  */
-import { runSteps, type Chunks } from '@tidelog/core';
-import { corrupt, tooLarge } from './compression-errors.ts';
+import { runSteps, type Stepped } from '@tidelog/core';
+import { corrupt, tooLarge, unsupported } from './compression-errors.ts';
 import { xxhash32 } from './xxhash32.ts';
 
 const codec = 'lz4';
@@ -24,6 +24,10 @@ const flags = {
   rejected: 0x03,
 } as const;
 const minMatch = 4;
+/** liblz4 requires this many literals after the last match of a block. */
+const minLastLiterals = 5;
+/** liblz4 rejects a match that starts within this many bytes of the maximum block size. */
+const matchStartMargin = 12;
 /** Enough for 4 GiB in blocks of the smallest standard size. Tiny blocks would cost far more than their content. */
 const maxBlocks = 65_536;
 /** Above this length, a native copy is faster than a byte loop. */
@@ -47,16 +51,24 @@ interface Frame {
 
 /** Decompresses a frame. Throws a ProtocolError if it is corrupt or its content exceeds `maxOutputLength` bytes. */
 export function readLz4Frame(bytes: Buffer, maxOutputLength: number): Buffer {
-  return runSteps(readLz4FrameInSteps(bytes, maxOutputLength));
+  return runSteps(readLz4FrameInSteps(bytes, maxOutputLength, false));
 }
 
-/** Like `readLz4Frame`, but yields after each block. */
-export function* readLz4FrameInSteps(bytes: Buffer, maxOutputLength: number): Generator<undefined, Buffer, undefined> {
+/**
+ * Like `readLz4Frame`, but yields after each block. With `isProduced`, it also rejects frames that liblz4 or the Java
+ * consumer cannot read.
+ */
+export function* readLz4FrameInSteps(bytes: Buffer, maxOutputLength: number, isProduced: boolean): Stepped<Buffer> {
   const { isIndependent, maxBlock, blocks, contentSize, contentChecksum } = readFrame(bytes);
+  if (isProduced && !isIndependent)
+    throw unsupported(codec, 'linked blocks are not supported because the Java consumer cannot read them');
+  const maxMatchStart = isProduced ? maxBlock - matchStartMargin : undefined;
   let length = 0;
   for (const block of blocks) {
-    const content = block.isCompressed ? contentLengthOf(bytes, block) : block.end - block.start;
+    const content = block.isCompressed ? contentLengthOf(bytes, block, maxMatchStart) : block.end - block.start;
     if (content > maxBlock) throw corrupt(codec, `block size ${content} exceeds the frame's maximum of ${maxBlock}`);
+    if (isProduced && content === 0 && block !== blocks.at(-1))
+      throw unsupported(codec, 'only the last block may be empty, because the Java consumer reads no further');
     length += content;
     if (length > maxOutputLength) throw tooLarge(codec, maxOutputLength);
     yield;
@@ -73,11 +85,6 @@ export function* readLz4FrameInSteps(bytes: Buffer, maxOutputLength: number): Ge
   if (contentChecksum !== undefined && xxhash32(out) !== contentChecksum)
     throw corrupt(codec, 'content checksum mismatch');
   return out;
-}
-
-/** Returns true if the frame at position `at` has linked blocks. The frame must already be validated. */
-export function hasLinkedBlocks(bytes: Chunks, at: number): boolean {
-  return (bytes.contiguous(at + 4, 1).readUInt8(0) & flags.independent) === 0;
 }
 
 function readFrame(bytes: Buffer): Frame {
@@ -120,9 +127,13 @@ function uint32(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at);
 }
 
-/** Computes the decompressed size of a block from its tokens. Throws if they overrun the block. */
-function contentLengthOf(bytes: Buffer, { start, end }: Block): number {
+/**
+ * Computes the decompressed size of a block from its tokens. Throws if they overrun the block. With `maxMatchStart`, it
+ * also checks the end of the block as liblz4 does.
+ */
+function contentLengthOf(bytes: Buffer, { start, end }: Block, maxMatchStart: number | undefined): number {
   let length = 0;
+  let matchStart = -1;
   for (let at = start; at < end;) {
     const token = bytes[at++] as number;
     let literals = token >> 4;
@@ -131,7 +142,12 @@ function contentLengthOf(bytes: Buffer, { start, end }: Block): number {
     }
     at += literals;
     length += literals;
-    if (at === end) return length;
+    if (at === end) {
+      if (maxMatchStart !== undefined && matchStart >= 0 && (literals < minLastLiterals || matchStart > maxMatchStart))
+        throw unsupported(codec, 'the last match is too close to the end of its block, so consumers cannot read it');
+      return length;
+    }
+    matchStart = length;
     at += 2;
     let match = (token & 15) + minMatch;
     if (match === 15 + minMatch) {

@@ -49,11 +49,8 @@ export interface ReusableDecompressorOptions {
   readonly open: () => Zlib;
   /** The flush flag that marks the end of the input. */
   readonly finish: number;
-  /**
-   * If true, trailing bytes that are not another frame are an error. The zlib handle would ignore them, but other
-   * decoders of the format reject them.
-   */
-  readonly rejectsTrailingBytes?: boolean;
+  /** Returns the error for trailing bytes that the zlib handle does not consume. By default, they are ignored. */
+  readonly trailingBytesError?: () => Error;
   /**
    * If true, the first call to the handle has space for only one byte. libzstd decodes a frame that fits the space in a
    * single pass, and then ignores its window. The broker would accept frames that a streaming consumer cannot read.
@@ -102,7 +99,7 @@ export class ReusableDecompressor {
     if (stream === undefined) return undefined;
     this.#idle.delete(window);
     const { _handle: engine, _writeState: left } = stream;
-    const { codec, finish, rejectsTrailingBytes = false, forcesStreaming = false } = this.#options;
+    const { codec, finish, trailingBytesError, forcesStreaming = false } = this.#options;
     // Allow one extra byte to detect output that exceeds the limit.
     const limit = maxOutputLength + 1;
     let out = allocate(Math.min(declared + 1, limit));
@@ -116,7 +113,7 @@ export class ReusableDecompressor {
       const [spaceLeft = 0, inputLeft = 0] = left;
       length += space - spaceLeft;
       // The handle leaves input at the end of a gzip stream. Before Node.js 26, it also does after each zstd frame.
-      const isStopped = inputLeft > 0 && (!rejectsTrailingBytes || end - inputLeft === consumed);
+      const isStopped = inputLeft > 0 && (trailingBytesError === undefined || end - inputLeft === consumed);
       consumed = end - inputLeft;
       if ((spaceLeft > 0 && (isStopped || consumed === bytes.length)) || length === limit) break;
       if (space > 1 || spaceLeft > 0) yield;
@@ -124,7 +121,7 @@ export class ReusableDecompressor {
     }
     this.#release(stream, window);
     if (length === limit) throw tooLarge(codec, maxOutputLength);
-    if (rejectsTrailingBytes && consumed < bytes.length) throw corrupt(codec, 'unexpected bytes after the frame');
+    if (trailingBytesError !== undefined && consumed < bytes.length) throw trailingBytesError();
     return out.subarray(0, length);
   }
 

@@ -11,7 +11,6 @@ import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { isTooLarge } from './compression-errors.ts';
 import { findZstdFramingError, findZstdSizeMismatch } from './compression-zstd.ts';
 import { decompressInSteps } from './compression.ts';
-import { hasLinkedBlocks } from './lz4-frame.ts';
 import { PieceCursor } from './piece-cursor.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { newRecordWalk, walkRecords, walkRecordsInSteps, type RecordWalk } from './record-walk.ts';
@@ -65,7 +64,8 @@ export interface TimestampWindow {
 const maxRecordErrors = 1000;
 const bytesPerStep = 256 * 1024;
 const recordsPerStep = 16_384;
-const shared = { isShared: true };
+const inOneStep = { isProduced: true, isShared: true };
+const inSteps = { isProduced: true };
 const noErrors: readonly RecordError[] = [];
 
 /** Validates the records of one batch. `batch` must contain exactly that batch. */
@@ -100,7 +100,8 @@ export function validateRecordsUpTo(
   if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
   let payload: Buffer;
   try {
-    const steps = decompressInSteps(codec, batch.slice(batchHeaderLength), Math.min(allowed, limit.maxBytes), shared);
+    const maxBytes = Math.min(allowed, limit.maxBytes);
+    const steps = decompressInSteps(codec, batch.slice(batchHeaderLength), maxBytes, inOneStep);
     let step = steps.next();
     for (; step.done !== true; step = steps.next()) if (limit.isOverdue?.() === true) return undefined;
     payload = step.value;
@@ -130,7 +131,7 @@ export function* validateRecordsInSteps(
   if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
   let payload: Buffer;
   try {
-    payload = yield* decompressInSteps(codec, batch.slice(batchHeaderLength), allowed);
+    payload = yield* decompressInSteps(codec, batch.slice(batchHeaderLength), allowed, inSteps);
   } catch (error) {
     return onDecompressionFailed(error, header, options);
   }
@@ -166,15 +167,9 @@ function onDecompressed(
   { decompressed }: ValidationOptions,
 ): RecordErrors | undefined {
   if (decompressed !== undefined) decompressed.bytes += payload.length;
-  const detail = findIncompatibility(batch, header, payload);
+  if (header.codec !== 'zstd') return undefined;
+  const detail = findZstdSizeMismatch(batch.slice(batchHeaderLength), payload.length);
   return detail === undefined ? undefined : rejected(ErrorCode.INVALID_RECORD, detail);
-}
-
-function findIncompatibility(batch: Chunks, { codec }: BatchHeader, payload: Buffer): string | undefined {
-  if (codec === 'zstd') return findZstdSizeMismatch(batch.slice(batchHeaderLength), payload.length);
-  if (codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength))
-    return 'lz4: linked blocks are not supported because the Java consumer cannot read them';
-  return undefined;
 }
 
 function checkRecordSizes(result: RecordErrors, payload: Buffer, options: ValidationOptions): RecordErrors {
