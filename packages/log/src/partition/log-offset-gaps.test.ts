@@ -89,3 +89,14 @@ test.for([
     expect([10, 13], `operation ${allowed}`).toContain(logEndOffset);
   }
 });
+
+test('the cleaner passes a gap that exceeds the offset range of its key map', async () => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], segmentBytes: 100 } });
+  const log = fixture.log();
+  const records = [{ key: Buffer.from('k'), value: Buffer.from('v'), timestamp: 1000 }];
+  for (const baseOffset of [4 * far, 4 * far + 1])
+    await replicate(fixture, batch([], { baseOffset, partitionLeaderEpoch: 0, records }));
+  log.updateHighWatermark(log.logEndOffset);
+  await fixture.world.run(fixture.store.cleaner.cleanFilthiest());
+  expect(log.cleanPoint).toBe(4 * far + 1);
+});

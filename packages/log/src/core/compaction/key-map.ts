@@ -31,7 +31,7 @@ export class KeyMap {
   latestOffset: number;
   size = 0;
   readonly capacity: number;
-  readonly #baseOffset: number;
+  #baseOffset: number;
   readonly #slots: number;
   readonly #table: Int32Array;
   readonly #hash: KeyHash;
@@ -53,6 +53,8 @@ export class KeyMap {
 
   /** Maps the key bytes[start, end) to the offset. Returns false if the map is full or the offset is out of range. */
   put(bytes: Buffer, { start, end, offset }: KeyAt & { readonly offset: number }): boolean {
+    // An offset gap before the first key must not use up the range, or the cleaner could never pass the gap.
+    if (this.size === 0 && offset - this.#baseOffset > relativeMax) this.#baseOffset = offset;
     const relative = offset - this.#baseOffset;
     if (relative > relativeMax) return false;
     const slot = this.#find(bytes, start, end);
