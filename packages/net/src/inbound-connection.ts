@@ -30,6 +30,7 @@ import { Pipeline, type PipelineOwner } from './pipeline.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
 import { rawTokenMinBytes, toRawTokenResponse } from './sasl/raw-tokens.ts';
 import { SaslServerAuthenticator, type ListenerSasl } from './sasl/server-authenticator.ts';
+import type { StalledConnection, StalledConnections } from './stalled-connections.ts';
 import { adviceOn } from './tls/transport-handshake.ts';
 
 /** The size of one socket read, which a paused connection may buffer anyway. */
@@ -55,7 +56,7 @@ export interface ConnectionShared {
   onClosed(connection: InboundConnection): void;
 }
 
-export class InboundConnection implements CallOwner, PipelineOwner<Call>, PartialFrameHolder {
+export class InboundConnection implements CallOwner, PipelineOwner<Call>, PartialFrameHolder, StalledConnection {
   #peer: Peer;
   readonly authenticator: SaslServerAuthenticator | undefined;
   readonly shared: ConnectionShared;
@@ -77,8 +78,10 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #pumping = false;
   /** True once the client has sent a request that a quota can apply to. */
   #isIdentified = false;
-  /** True if the peer half-closed while frames were still buffered. Draining starts once they are all accepted. */
+  /** True once the peer has half-closed. Draining starts when all buffered frames are accepted. */
   #hasPeerEnded = false;
+  /** The budget that this connection is charged to while it is stalled. */
+  #stalledIn: StalledConnections | undefined;
   #disconnectCallbacks: (() => void)[] | undefined;
 
   constructor(socket: Socket, peer: Peer, shared: ConnectionShared) {
@@ -218,6 +221,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   onCompleted(call: Call): void {
     this.#inFlightBytes -= call.frameBytes;
+    this.#stalledIn?.forget(this);
     this.shared.budgets.requestBytes.release(call.frameBytes);
     const response = this.authenticator?.usesRawTokens === true ? toRawTokenResponse(call) : call.response;
     this.#outbox.push(response, call.sentCallbacks ?? []);
@@ -245,6 +249,12 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.close();
   }
 
+  dropStalled(reason: string): void {
+    this.#warn('stalled', `connection closed: ${reason}`, { bytes: this.#inFlightBytes });
+    this.shared.metrics.expiredConnections.add(1, { listener: this.#peer.listenerName });
+    this.close();
+  }
+
   /** Must be called when the peer turns out to be a client or a node. */
   #chooseFrameBudget(): void {
     const { nodeFrames, partialFrames } = this.shared.budgets;
@@ -260,13 +270,14 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 
   /**
-   * Handles a half-close: the peer sends nothing more and may have disconnected. Requests that were received but not
-   * started are still processed, because a producer with acks=0 may close right after sending. If request memory is
-   * exhausted, buffered frames are dropped in favor of clients that are still connected.
+   * Handles a half-close: the peer sends nothing more and may have disconnected. Queued requests are still
+   * processed, within the budget for half-closed connections, because a producer with acks=0 may close right after
+   * sending. If request memory is exhausted, buffered frames are dropped in favor of clients that are still connected.
    */
   #onEnd(): void {
-    if (this.#frames.hasUnread && this.shared.budgets.requestBytes.hasCapacity) this.#hasPeerEnded = true;
-    else if (this.#pipeline.hasWaiting) this.drain();
+    this.#hasPeerEnded = true;
+    if (this.#frames.hasUnread && this.shared.budgets.requestBytes.hasCapacity) this.#pump();
+    else if (this.#pipeline.hasQueued) this.drain();
     else this.#end();
   }
 
@@ -307,10 +318,22 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     if (this.closed) return;
     this.#partialFrames.update(this, this.#frames.partialBytes, frames > 0);
     const paused = this.#isBlocked() || this.#partialFrames.mustWait(this);
+    this.#updateStalled(paused);
     if (this.closed || paused === this.#paused) return;
     this.#paused = paused;
     if (paused) this.#socket.pause();
     else this.#socket.resume();
+  }
+
+  #updateStalled(paused: boolean): void {
+    if (this.closed) return;
+    const { halfClosedConnections, pausedConnections } = this.shared.budgets;
+    let budget: StalledConnections | undefined;
+    if (this.#hasPeerEnded) budget = halfClosedConnections;
+    else if (paused && this.#pipeline.hasQueued && !this.isNode) budget = pausedConnections;
+    if (budget !== this.#stalledIn) this.#stalledIn?.forget(this);
+    this.#stalledIn = budget;
+    budget?.update(this, this.#inFlightBytes);
   }
 
   #accept(frame: Chunks, now: Millis): void {
@@ -414,6 +437,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     deadlines.cancel(this.#mutedUntil);
     requestBytes.cancelWait(this.#onRequestCapacity);
     this.#partialFrames.forget(this);
+    this.#stalledIn?.forget(this);
     this.#frames.clear();
     this.#outbox.discard();
     for (const call of this.#pipeline.clear()) {

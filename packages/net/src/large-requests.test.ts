@@ -1,5 +1,5 @@
 import type { Millis, Timers } from '@tidelog/core';
-import { Metadata, SyncGroup } from '@tidelog/protocol';
+import { Metadata, Produce, SyncGroup } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { bind, handler } from './handler.ts';
 import { LargeRequests, smallRequestBytes, smallRequestElements, type LargeRequest } from './large-requests.ts';
@@ -108,5 +108,18 @@ test('a request with few elements but large opaque fields is queued too', async 
   }
   await until(() => client.frames.length === 2);
   expect(add).toHaveBeenCalledOnce();
+  await listener.stop({ graceMs: 0 });
+});
+
+test('a queued Produce request with acks=0 is handled although the client closes right after sending', async () => {
+  const { bench, log, listener, connect } = await startListener();
+  const partitionData = Array.from({ length: smallRequestElements }, (_, index) => ({ index, records: null }));
+  const frame = requestFrame(Produce, 9, { acks: 0, timeoutMs: 0, topicData: [{ name: 'events', partitionData }] }, 1);
+  for (const client of [connect(), connect(), connect()]) {
+    client.send(frame);
+    client.socket.end();
+  }
+  await until(() => bench.started.length === 3 && listener.connectionCount === 0, 'all requests to be handled');
+  expect(log.warnings).toEqual([]);
   await listener.stop({ graceMs: 0 });
 });

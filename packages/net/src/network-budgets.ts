@@ -5,6 +5,7 @@ import type { FrameLimits } from './frame.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { PartialFrames } from './partial-frames.ts';
 import { PendingAuthentications } from './sasl/pending-authentications.ts';
+import { StalledConnections } from './stalled-connections.ts';
 
 /** Every request frame has at least an API key, an API version and a correlation ID. */
 const requestMinBytes = 8;
@@ -23,6 +24,13 @@ export class NetworkBudgets {
   /** Incomplete frames of unauthenticated connections. */
   readonly unauthenticatedFrames: PartialFrames;
   readonly pendingAuthentications: PendingAuthentications;
+  /** Connections that the peer has half-closed. The limit is too low for them to restrict other clients' pipelining. */
+  readonly halfClosedConnections: StalledConnections;
+  /**
+   * Paused connections with queued requests, on which unread data would hide a half-close. Their clients are usually
+   * still connected, so the limit is far above the point where backpressure starts.
+   */
+  readonly pausedConnections: StalledConnections;
 
   constructor(world: World, limits: Partial<NetworkLimits> = {}) {
     const all = { ...defaultNetworkLimits, ...limits };
@@ -37,6 +45,14 @@ export class NetworkBudgets {
     const unauthenticatedLimits = { ...all, partialFramesMaxBytes: all.unauthenticatedFramesMaxBytes };
     this.unauthenticatedFrames = new PartialFrames(unauthenticatedLimits, world.clock, deadlines);
     this.pendingAuthentications = new PendingAuthentications(all, deadlines);
+    const { pipelinedRequestsMaxBytes, partialFrameTimeoutMs, connectionsMaxIdleMs } = all;
+    this.halfClosedConnections = new StalledConnections(
+      pipelinedRequestsMaxBytes / 2,
+      partialFrameTimeoutMs,
+      deadlines,
+    );
+    const pausedTimeoutMs = Math.max(connectionsMaxIdleMs, partialFrameTimeoutMs);
+    this.pausedConnections = new StalledConnections(pipelinedRequestsMaxBytes * 2, pausedTimeoutMs, deadlines);
   }
 
   /** Applies a new socket.request.max.bytes, also to open connections. */

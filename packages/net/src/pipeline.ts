@@ -53,6 +53,12 @@ export class Pipeline<C extends PipelinedCall> {
     return this.#calls.length > this.#started;
   }
 
+  /** True if a call has not started, or if a pipelined call has not finished its ordered work. */
+  get hasQueued(): boolean {
+    const last = this.#calls.at(-1);
+    return this.hasWaiting || (last !== undefined && last.pipelined && last.isInOrderedWork);
+  }
+
   add(call: C): void {
     this.#calls.push(call);
   }

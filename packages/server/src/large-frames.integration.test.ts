@@ -1,14 +1,19 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { Kafka } from '@tidelog/client';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
+import { requestFrame } from '@tidelog/net/testing';
 import type { NodeReport } from '@tidelog/operations';
 import {
   AlterUserScramCredentials,
+  buildBatch,
   CreateTopics,
   DeleteTopics,
   DescribeNode,
   ErrorCode,
   Metadata,
+  Produce,
 } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
@@ -113,4 +118,17 @@ test('the request limits warn at 80%, and raising them applies to open connectio
   await kafka.admin.alterConfig({ broker: 1 }, raised);
   await expect.poll(nearlyReached, { timeout: 30_000 }).toEqual([]);
   expect((await describeTopics(2000)).topics).toHaveLength(2000);
+});
+
+test('large compressed batches with acks=0 are appended although the client closes right after sending', async () => {
+  await using cluster = await createCluster({ brokers: 1, topics: { events: { partitions: 3 } } });
+  await using kafka = new Kafka(cluster.bootstrap);
+  const record = { key: null, value: Buffer.alloc(900_000), timestamp: Date.now() };
+  const records = Chunks.of(buildBatch({ records: Array.from({ length: 20 }, () => record), codec: 'gzip' }));
+  const topicData = [{ name: 'events', partitionData: [0, 1, 2].map((index) => ({ index, records })) }];
+  const [host = '', port] = cluster.bootstrap.split(':');
+  const socket = connect(Number(port), host).resume();
+  socket.end(requestFrame(Produce, 9, { acks: 0, timeoutMs: 1000, topicData }, 1));
+  await once(socket, 'close');
+  await expect.poll(() => kafka.admin.listOffsets({ events: 'latest' })).toEqual({ events: { 0: 20, 1: 20, 2: 20 } });
 });

@@ -1,7 +1,7 @@
 import { newPartition } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, Fetch, Produce } from '@tidelog/protocol';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
 import { StandaloneBroker } from '../testing/standalone-broker.ts';
@@ -95,4 +95,18 @@ test('a producer that ignores its throttle time waits until its quota admits the
   quota('reconnecting', 'producer_byte_rate', 1e9);
   await waiting;
   expect(endOffset()).toBe(before + 2);
+});
+
+test('a request stops waiting for its quota as soon as its connection closes', async () => {
+  quota('departed', 'producer_byte_rate', 1);
+  await produce('departed');
+  const { deadlines } = standalone.broker.replicas;
+  // The periodic check never runs, so only the close can end the wait.
+  const never = deadlines.after(Infinity, () => undefined);
+  const after = vi.spyOn(deadlines, 'after').mockReturnValue(never);
+  onTestFinished(() => after.mockRestore());
+  const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf([value]) }] }];
+  const context = { ...as('departed'), closed: true, onClose: (callback: () => void) => callback() };
+  const { responses } = await standalone.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, context);
+  expect(responses).toEqual([]);
 });

@@ -181,8 +181,8 @@ function validateAtOnce(
 }
 
 /**
- * Validates a large batch. Returns undefined if the log no longer exists, or if the client disconnects while the batch
- * waits for another one. No connection limit would bound the memory of such requests.
+ * Validates a large batch. Returns undefined if the log no longer exists, or if the connection closes while the batch
+ * waits for another one. No budget would bound the memory of such requests.
  */
 function* validateInTurn(
   { world, replicas, largeBatches }: ProduceDeps,
@@ -201,16 +201,24 @@ function* validateInTurn(
   return yield* largeBatches.runSteps(validate(), (cancel) => context.onClose(cancel));
 }
 
-/** Waits until the quota admits the request, then charges it. Returns false if the client disconnects first. */
+/** Waits until the quota admits the request, then charges it. Returns false if the connection closes first. */
 function* chargeQuota(
   { quotas, replicas }: ProduceDeps,
   { request, context }: ProduceState,
 ): Generator<Promise<void>, boolean, undefined> {
+  let wake: (() => void) | undefined;
   for (;;) {
     const delayMs = quotas.admissionDelayMs('producer_byte_rate', context);
     if (delayMs === 0) break;
-    // Wait at most one second before checking again, so that a raised quota or a closed connection is noticed.
-    yield replicas.deadlines.wait(Math.min(delayMs, 1000));
+    const woken = Promise.withResolvers<void>();
+    const isFirstWait = wake === undefined;
+    wake = woken.resolve;
+    // A closed connection ends the wait immediately, because no budget bounds its request any longer.
+    if (isFirstWait) context.onClose(() => wake?.());
+    // Wait at most one second before checking again, so that a raised quota is noticed.
+    const timer = replicas.deadlines.after(Math.min(delayMs, 1000), wake);
+    yield woken.promise;
+    replicas.deadlines.cancel(timer);
     if (context.closed) return false;
   }
   context.throttle(quotas.charge('producer_byte_rate', context, recordsBytesOf(request)));
