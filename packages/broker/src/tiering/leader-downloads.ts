@@ -530,7 +530,11 @@ function hasLocalCopy({ tier }: PartitionLog, { baseOffset, nextOffset }: Remote
 
 function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {
   // The log's transaction starts later than the listed one if its first records are deleted or lost.
-  const listed = outcomes.findLast((one) => one.producerId === producerId && one.firstOffset <= firstOffset);
+  const listed = outcomes.findLast(
+    (one) =>
+      one.producerId === producerId &&
+      (one.mayHaveEnded === true ? one.firstOffset === firstOffset : one.firstOffset <= firstOffset),
+  );
   // A transaction that is not listed began after the recovery point.
   return listed === undefined ? false : listed.isCommit;
 }

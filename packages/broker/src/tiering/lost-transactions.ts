@@ -17,61 +17,77 @@ interface Query<T> {
   /** The coordinators abort their ongoing transactions that include one of these partitions. */
   readonly lostPartitions?: readonly TopicPartition[];
   readonly producerIds?: readonly number[];
-  /** Each coordinator reads its whole log for these. */
+  /** A coordinator reads its whole log for these, unless its current state has their outcomes. */
   readonly transactions?: readonly T[];
+  /** Omits the search for the transactions of deleted producer IDs, which reads the logs of all coordinators. */
+  readonly skipsDeleted?: boolean;
+  /** Omits the coordinators that have no leader. */
+  readonly skipsOffline?: boolean;
 }
 
 export interface Resolution<T> {
   /** The requested producer IDs that a coordinator still has. No marker will ever arrive for the others. */
-  readonly activeProducerIds: ReadonlySet<number>;
+  readonly activeProducerIds: Set<number>;
   /** The active producer IDs that have no unfinished transaction. All their markers have been written. */
-  readonly idleProducerIds: ReadonlySet<number>;
+  readonly idleProducerIds: Set<number>;
+  /** By producer ID, the epoch of the ongoing transaction, if the epoch identifies it (KIP-890). */
+  readonly ongoingEpochs: Map<number, number>;
   /** True for a commit and false for an abort. A transaction is absent if no coordinator has its decision. */
-  readonly decisions: ReadonlyMap<T, boolean>;
+  readonly decisions: Map<T, boolean>;
 }
+
+/** A search can read 1 GiB, so it may take this multiple of request.timeout.ms. */
+const searchTimeoutFactor = 4;
 
 /** Sends the query to every coordinator. Rejects if one is unavailable. */
 export async function resolveTransactions<T extends TransactionIdentity>(
   { peers, settings, replicas }: LostTransactionsDeps,
   query: Query<T>,
 ): Promise<Resolution<T>> {
-  const timeoutMs = settings.current['request.timeout.ms'];
+  const { skipsDeleted = false, skipsOffline = false } = query;
   const maxItems = Math.floor(settings.current['socket.request.max.elements'] / 8);
-  const empty: Required<Query<T>> = { lostPartitions: [], producerIds: [], transactions: [] };
-  // The aborts come first, so that no transaction can commit after its coordinator has been searched.
-  const requests = [
-    ...slicesOf(query.lostPartitions, maxItems).map((lostPartitions) => ({ ...empty, lostPartitions })),
-    ...slicesOf(query.producerIds, maxItems).map((producerIds) => ({ ...empty, producerIds })),
-    ...slicesOf(query.transactions, maxItems).map((transactions) => ({ ...empty, transactions })),
-  ];
   // After a restore, a partition of the coordinators is empty until it gets its first leader.
   const shards = [...(replicas.image.topics.get(transactionTopic)?.partitions ?? [])].filter(
-    ([, { leader, partitionEpoch }]) => leader >= 0 || partitionEpoch > 0,
+    ([, { leader, partitionEpoch }]) => leader >= 0 || (partitionEpoch > 0 && !skipsOffline),
   );
-  const activeProducerIds = new Set<number>();
-  const idleProducerIds = new Set<number>();
-  const decisions = new Map<T, boolean>();
+  const result: Resolution<T> = {
+    activeProducerIds: new Set(),
+    idleProducerIds: new Set(),
+    ongoingEpochs: new Map(),
+    decisions: new Map(),
+  };
   for (const [leader, led] of Map.groupBy(shards, ([, partition]) => partition.leader)) {
     const coordinatorPartitions = led.map(([index]) => index);
+    const empty = { coordinatorPartitions, lostPartitions: [], producerIds: [], transactions: [] as T[], skipsDeleted };
+    // The aborts come first, so that no transaction can commit after its coordinator has been searched.
+    const requests = [
+      ...slicesOf(query.lostPartitions, maxItems).map((lostPartitions) => ({ ...empty, lostPartitions })),
+      ...slicesOf(query.producerIds, maxItems).map((producerIds) => ({ ...empty, producerIds })),
+      ...slicesOf(query.transactions, maxItems).flatMap((transactions) =>
+        coordinatorPartitions.map((index) => ({ ...empty, coordinatorPartitions: [index], transactions })),
+      ),
+    ];
     for (const request of requests) {
+      const factor = request.transactions.length > 0 ? searchTimeoutFactor : 1;
+      const timeoutMs = factor * settings.current['request.timeout.ms'];
       const response =
         leader < 0
           ? undefined
-          : await peers
-              .to(leader, 'lost-records')
-              .send(ResolveTransactions, { ...request, coordinatorPartitions }, { timeoutMs });
+          : await peers.to(leader, 'lost-records').send(ResolveTransactions, request, { timeoutMs });
       if (response?.errorCode !== ErrorCode.NONE) {
         throw new Error(
-          `cannot end the open transactions: the partitions ${coordinatorPartitions.join(', ')} of ` +
+          `cannot end the open transactions: the partitions ${request.coordinatorPartitions.join(', ')} of ` +
             `${transactionTopic} report ${errorName(response?.errorCode ?? ErrorCode.COORDINATOR_NOT_AVAILABLE)}`,
         );
       }
-      for (const producerId of response.activeProducerIds) activeProducerIds.add(producerId);
-      for (const producerId of response.idleProducerIds) idleProducerIds.add(producerId);
-      for (const { index, isCommit } of response.decisions) decisions.set(must(request.transactions[index]), isCommit);
+      for (const producerId of response.activeProducerIds) result.activeProducerIds.add(producerId);
+      for (const producerId of response.idleProducerIds) result.idleProducerIds.add(producerId);
+      for (const one of response.ongoingEpochs) result.ongoingEpochs.set(one.producerId, one.producerEpoch);
+      for (const { index, isCommit } of response.decisions)
+        result.decisions.set(must(request.transactions[index]), isCommit);
     }
   }
-  return { activeProducerIds, idleProducerIds, decisions };
+  return result;
 }
 
 export class UnknownOutcomeError extends Error {}

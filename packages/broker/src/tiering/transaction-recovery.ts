@@ -8,7 +8,7 @@ import type { TransactionIdentity } from '@tidelog/coordinator';
 import { backoffMs, PeriodicTask, RateLimitedLog, Scheduler, type NextRun } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { isElrEnabled, LeaderRecoveryState, type PartitionImage } from '@tidelog/metadata';
-import { partitionId, readCheckpoint, type Checkpoint } from '@tidelog/remote';
+import { partitionId, readCheckpoint, type EntryTransaction } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
 import type { LeaderDownloadsDeps } from './leader-downloads.ts';
@@ -19,11 +19,16 @@ import {
   type Resolution,
 } from './lost-transactions.ts';
 import { RestoredLog } from './restored-log.ts';
+import { expectsCheckpoints } from './tiering-deps.ts';
 
 interface Recovery {
   readonly replica: Replica;
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
+  /** The partition's transactions in the newest checkpoint. Undefined until that has been read. */
+  backedUp?: readonly EntryTransaction[];
+  /** True if the coordinators cannot identify a transaction without its start time from the checkpoint. */
+  needsCheckpoint?: boolean;
 }
 
 interface OpenTransaction extends TransactionIdentity {
@@ -31,10 +36,14 @@ interface OpenTransaction extends TransactionIdentity {
   readonly isCommitting: boolean;
 }
 
+const checkpointRetryMs = 1000;
+
 export class TransactionRecovery {
   readonly #deps: LeaderDownloadsDeps;
   readonly #log: RateLimitedLog;
   readonly #task: PeriodicTask;
+  /** A separate task, so that a bucket outage delays only the partitions that need the checkpoint. */
+  readonly #checkpointTask: PeriodicTask;
   readonly #waiting = new Map<Replica, Recovery>();
   /** The leader epoch for which each replica has completed a recovery. */
   readonly #recoveredIn = new WeakMap<Replica, number>();
@@ -44,6 +53,7 @@ export class TransactionRecovery {
     this.#deps = deps;
     this.#log = new RateLimitedLog(deps.world, deps.logger);
     this.#task = new PeriodicTask(deps.world, { intervalMs: Infinity, run: () => this.#run() });
+    this.#checkpointTask = new PeriodicTask(deps.world, { intervalMs: Infinity, run: () => this.#readCheckpoint() });
   }
 
   /** Returns true if an elected replica may lead now. Otherwise it is assigned again after the recovery. */
@@ -72,62 +82,96 @@ export class TransactionRecovery {
 
   close(): void {
     this.#task.stop();
+    this.#checkpointTask.stop();
   }
 
   async #run(): Promise<NextRun> {
-    const ready = [...this.#waiting.values()].filter(({ restored }) => hasProducerState(restored.log));
-    // Most transactions have begun after the last checkpoint, so their partitions can lead while the bucket is down.
-    const groups = Map.groupBy(ready, (recovery) => this.#needsCheckpoint(recovery));
-    await Promise.all(Array.from(groups, ([needsCheckpoint, group]) => this.#recoverAll(group, { needsCheckpoint })));
-    for (const { replica, restored } of this.#waiting.values())
+    const open = new Map<Recovery, OpenTransaction[]>();
+    for (const recovery of [...this.#waiting.values()]) {
+      const { replica, restored, needsCheckpoint } = recovery;
       if (restored.isCanceled()) this.#waiting.delete(replica);
-    return { delayMs: this.#waiting.size === 0 ? Infinity : backoffMs(++this.#attempts, tieringBackoff) };
-  }
-
-  #needsCheckpoint({ replica: { topicId, partition }, restored }: Recovery): boolean {
-    const backupEnd = this.#deps.replicas.image.remoteTopics.get(topicId)?.endOffsets[partition] ?? 0;
-    return restored.openTransactions.some(({ currentTxnStartOffset }) => currentTxnStartOffset < backupEnd);
-  }
-
-  async #recoverAll(group: readonly Recovery[], { needsCheckpoint }: { needsCheckpoint: boolean }): Promise<void> {
-    const { world, storage, replicas } = this.#deps;
-    const key = needsCheckpoint ? (replicas.image.remoteCheckpoint?.key ?? '') : '';
-    try {
-      const checkpoint = key === '' ? undefined : await readCheckpoint(storage.bucket, key, Scheduler.of(world));
-      const open = new Map(group.map((recovery) => [recovery, openTransactionsOf(recovery, checkpoint)]));
-      const resolution = await resolveTransactions(this.#deps, { transactions: [...open.values()].flat() });
-      for (const [recovery, transactions] of open)
-        await this.#recover(recovery, transactions, resolution).catch((error) => this.#onFailed(error, recovery));
-    } catch (error) {
-      for (const recovery of group) this.#onFailed(error, recovery);
+      else if (needsCheckpoint === true || !hasProducerState(restored.log)) continue;
+      // This can be a partition of the coordinators, for which the others wait.
+      else if (restored.openTransactions.length === 0) this.#lead(recovery);
+      else open.set(recovery, openTransactionsOf(recovery));
     }
+    const transactions = [...open.values()].flat();
+    const resolution = resolveTransactions(this.#deps, {
+      // This request has a shorter timeout than the search, so an unresponsive coordinator fails sooner.
+      producerIds: transactions.map(({ producerId }) => producerId),
+      transactions,
+      // No marker can arrive for a deleted producer ID, so `OrphanedTransactions` can end its transaction later.
+      skipsDeleted: true,
+      skipsOffline: this.#skipsCorrupt,
+    });
+    for (const [recovery, own] of open) {
+      await resolution
+        .then((result) => this.#recover(recovery, own, result))
+        .catch((error) => this.#warn(error, recovery));
+    }
+    return { delayMs: this.#waiting.size === 0 ? Infinity : backoffMs(++this.#attempts, tieringBackoff) };
   }
 
   async #recover(
     recovery: Recovery,
     transactions: readonly OpenTransaction[],
-    { idleProducerIds, decisions }: Resolution<OpenTransaction>,
+    { activeProducerIds, idleProducerIds, ongoingEpochs, decisions }: Resolution<OpenTransaction>,
   ): Promise<void> {
     const { replica, restored, leaderEpoch } = recovery;
     if (restored.isCanceled() || this.#task.isStopped) return;
-    // By first offset.
-    const outcomes = new Map<number, boolean>();
-    for (const transaction of transactions) {
-      const { producerId, firstOffset, isCommitting } = transaction;
-      const decision = isCommitting || decisions.get(transaction);
-      if (decision !== undefined) outcomes.set(firstOffset, decision);
-      else if (idleProducerIds.has(producerId)) {
-        outcomes.set(firstOffset, outcomeWithoutMarker(transaction, { skipsCorrupt: this.#skipsCorrupt }));
-        this.#deps.logger.warn(
-          { topic: replica.topic, partition: replica.partition, producerId, firstOffset },
-          'aborting a transaction whose marker is lost and whose outcome is unknown. If it has committed, read its ' +
-            'records with isolation.level=read_uncommitted and produce them again',
-        );
-      }
+    const decisionOf = (one: OpenTransaction): boolean | undefined => one.isCommitting || decisions.get(one);
+    const unidentified = transactions.filter(
+      (one) =>
+        decisionOf(one) === undefined &&
+        activeProducerIds.has(one.producerId) &&
+        ongoingEpochs.get(one.producerId) !== one.producerEpoch,
+    );
+    const backupEnd = this.#backupEndOf(replica);
+    if (recovery.backedUp === undefined && unidentified.some(({ firstOffset }) => firstOffset < backupEnd)) {
+      recovery.needsCheckpoint = true;
+      return this.#checkpointTask.wake();
+    }
+    const outcomes = new Map(transactions.map((one) => [one.firstOffset, decisionOf(one)]));
+    for (const transaction of unidentified.filter(({ producerId }) => idleProducerIds.has(producerId))) {
+      const { producerId, firstOffset } = transaction;
+      outcomes.set(firstOffset, outcomeWithoutMarker(transaction, { skipsCorrupt: this.#skipsCorrupt }));
+      this.#deps.logger.warn(
+        { topic: replica.topic, partition: replica.partition, producerId, firstOffset },
+        'aborting a transaction whose marker is lost and whose outcome is unknown. If it has committed, read its ' +
+          'records with isolation.level=read_uncommitted and produce them again',
+      );
     }
     const stamp = { partitionLeaderEpoch: leaderEpoch, timestamp: Math.floor(this.#deps.world.clock.wall()) };
     await restored.endTransactions((_, firstOffset) => outcomes.get(firstOffset), stamp);
     this.#lead(recovery);
+  }
+
+  async #readCheckpoint(): Promise<NextRun> {
+    const { world, storage, replicas } = this.#deps;
+    const waiting = [...this.#waiting.values()].filter(({ needsCheckpoint }) => needsCheckpoint);
+    if (waiting.length === 0) return { delayMs: Infinity };
+    const key = replicas.image.remoteCheckpoint?.key ?? '';
+    const checkpoint = key === '' ? undefined : readCheckpoint(storage.bucket, key, Scheduler.of(world));
+    for (const recovery of waiting) {
+      try {
+        const entry = (await checkpoint)?.partitions.get(partitionId(recovery.replica));
+        // The controller commits an end offset before it writes the checkpoint.
+        if ((entry?.endOffset ?? 0) < this.#backupEndOf(recovery.replica) && expectsCheckpoints(storage))
+          throw new Error('the newest checkpoint is not stored yet');
+        recovery.backedUp = entry?.transactions ?? [];
+      } catch (error) {
+        this.#warn(error, recovery);
+        if (!this.#skipsCorrupt) continue;
+        recovery.backedUp = [];
+      }
+      recovery.needsCheckpoint = false;
+      this.#task.wake();
+    }
+    return { delayMs: checkpointRetryMs };
+  }
+
+  #backupEndOf({ topicId, partition }: Replica): number {
+    return this.#deps.replicas.image.remoteTopics.get(topicId)?.endOffsets[partition] ?? 0;
   }
 
   #lead({ replica, restored, leaderEpoch }: Recovery): void {
@@ -137,20 +181,14 @@ export class TransactionRecovery {
     this.#deps.reassign(replica);
   }
 
-  #onFailed(error: unknown, recovery: Recovery): void {
-    if (recovery.restored.isCanceled()) return;
-    const { topic, partition } = recovery.replica;
-    const fields = { topic, partition, reason: String(error) };
-    if (this.#skipsCorrupt) {
-      this.#log.write('warn', 'skipped', fields, 'leading without checking for lost transaction markers');
-      return this.#lead(recovery);
-    }
+  #warn(error: unknown, { replica: { topic, partition }, restored }: Recovery): void {
+    if (restored.isCanceled()) return;
     this.#log.write(
       error instanceof UnknownOutcomeError ? 'error' : 'warn',
       'failed',
-      fields,
-      'the partition is offline until its leader has checked for lost transaction markers; retrying. To lead without ' +
-        'the check, set remote.skip.corrupt=true (docs/backup.md#transactions-after-a-crash-or-a-rollback)',
+      { topic, partition, reason: String(error) },
+      'the partition is offline until its leader has checked for lost transaction markers. If this persists, see ' +
+        'docs/backup.md#transactions-after-a-crash-or-a-rollback',
     );
   }
 
@@ -165,11 +203,11 @@ function hasProducerState({ tier }: PartitionLog): boolean {
   return tier.unstableTransactions !== undefined;
 }
 
-function openTransactionsOf({ replica, restored }: Recovery, checkpoint: Checkpoint | undefined): OpenTransaction[] {
-  const entry = checkpoint?.partitions.get(partitionId(replica));
+function openTransactionsOf({ restored, backedUp = [] }: Recovery): OpenTransaction[] {
+  const byOffset = new Map(backedUp.map((one) => [one.firstOffset, one]));
   return restored.openTransactions.map(({ producerId, producerEpoch, currentTxnStartOffset: firstOffset }) => {
-    const backedUp = entry !== undefined && firstOffset < entry.endOffset ? entry.transactions : [];
-    const { startedAt = -1, isCommitting = false } = backedUp.find((one) => one.producerId === producerId) ?? {};
+    const listed = byOffset.get(firstOffset);
+    const { startedAt = -1, isCommitting = false } = listed?.producerId === producerId ? listed : {};
     return { producerId, producerEpoch, firstOffset, startedAt, isCommitting };
   });
 }

@@ -157,10 +157,13 @@ export class TransactionCoordinator {
   }
 
   /**
-   * Aborts the ongoing transactions that may have lost records, and then searches the log for the outcome of earlier
-   * ones. The producer has usually started other transactions since, so the current state does not have it.
+   * Aborts the ongoing transactions that may have lost records, and then finds the outcomes of earlier ones. If the
+   * producer has started another transaction since, that requires a search of the whole log.
    */
-  async resolve(request: RequestOf<typeof ResolveTransactions>): Promise<ResponseInputOf<typeof ResolveTransactions>> {
+  async resolve(
+    request: RequestOf<typeof ResolveTransactions>,
+    isAbandoned: () => boolean,
+  ): Promise<ResponseInputOf<typeof ResolveTransactions>> {
     const { world, logger, replicas, settings } = this.#deps;
     const { lostPartitions } = request;
     const producerIds = new Set([...request.producerIds, ...request.transactions.map((one) => one.producerId)]);
@@ -174,10 +177,13 @@ export class TransactionCoordinator {
         failed: (code) => code,
       });
       if (typeof active === 'number') return { errorCode: active, activeProducerIds: [], decisions: [] };
-      for (const state of active) states.push(state);
-      if (request.transactions.length === 0) continue;
+      for (const state of active) {
+        states.push(state);
+        search.loadCurrent(state);
+      }
+      if (!search.needsLog(request.skipsDeleted ? producerIdsOf(active) : undefined)) continue;
       const replica = replicas.get(transactionTopic, partition);
-      const isCancelled = (): boolean => !this.serves(partition);
+      const isCancelled = (): boolean => !this.serves(partition) || isAbandoned();
       const loaded = await (replica && loadShard({ world, replica, core: search, bufferBytes, isCancelled }))?.catch(
         (error: unknown) =>
           logger.warn({ partition, reason: String(error) }, `cannot search ${transactionTopic} for commits`),
@@ -185,14 +191,17 @@ export class TransactionCoordinator {
       if (loaded === undefined)
         return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, activeProducerIds: [], decisions: [] };
     }
-    for (const state of states) if (state.status === 'Ongoing') search.exclude(state);
     const decisions = request.transactions.flatMap((transaction, index) => {
       const isCommit = search.hasCommitted(transaction);
       return isCommit === undefined ? [] : { index, isCommit };
     });
-    const activeProducerIds = states.map(({ producerId }) => producerId);
-    const idleProducerIds = states.filter(isIdle).map(({ producerId }) => producerId);
-    return { errorCode: ErrorCode.NONE, activeProducerIds, idleProducerIds, decisions };
+    return {
+      errorCode: ErrorCode.NONE,
+      activeProducerIds: producerIdsOf(states),
+      idleProducerIds: producerIdsOf(states.filter(isIdle)),
+      ongoingEpochs: states.filter(({ status, clientVersion }) => status === 'Ongoing' && clientVersion >= 2),
+      decisions,
+    };
   }
 
   addPartitions(request: RequestFields<AddPartitionsInput>): Promise<ErrorCode> {
@@ -329,6 +338,10 @@ export class TransactionCoordinator {
     if (freshProducerId !== undefined) return await submit(freshProducerId);
     return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, producerId: -1, producerEpoch: -1 };
   }
+}
+
+function producerIdsOf(states: readonly Transaction[]): number[] {
+  return states.map(({ producerId }) => producerId);
 }
 
 export interface Admission extends ProducerIdentity {

@@ -85,6 +85,8 @@ export const ResolveTransactions = api('ResolveTransactions', {
     producerIds: array(int64()),
     // The coordinator searches its log for these. An unknown epoch or start time is -1.
     transactions: array({ producerId: int64(), producerEpoch: int16(), startedAt: int64() }),
+    // If true, the coordinator does not search for the transactions of producer IDs that it does not have.
+    skipsDeleted: boolean({ default: false, tag: 0 }),
   },
   response: {
     errorCode: int16(),
@@ -94,5 +96,7 @@ export const ResolveTransactions = api('ResolveTransactions', {
     decisions: array({ index: int32(), isCommit: boolean() }),
     // The active producer IDs that have no unfinished transaction.
     idleProducerIds: array(int64(), { tag: 0 }),
+    // The active producers' ongoing transactions that their epoch identifies (KIP-890).
+    ongoingEpochs: array({ producerId: int64(), producerEpoch: int16() }, { tag: 1 }),
   },
 });

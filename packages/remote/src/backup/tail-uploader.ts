@@ -226,7 +226,8 @@ export class TailUploader {
     const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));
     const transactions = unstable.map(({ producerId, firstOffset }) => {
       const same = known.get(firstOffset);
-      return same?.producerId === producerId ? same : { producerId, firstOffset, startedAt: -1, isCommitting: false };
+      const { startedAt = -1, isCommitting = false } = same?.producerId === producerId ? same : {};
+      return { producerId, firstOffset, startedAt, isCommitting };
     });
     tier.pin(entry.endOffset);
     return [
@@ -377,10 +378,14 @@ async function addContinuingTransactions(uploads: Upload[]): Promise<void> {
   }
 }
 
-/** An entry that has not moved keeps its transactions, which may have ended between its end and the high watermark. */
+/** An incomplete entry keeps its transactions, which may have ended between its end and the high watermark. */
 function reportedEntry({ entry, upTo, hasAllCommitted, transactions }: Upload): CheckpointEntry {
   const isComplete = hasAllCommitted && entry.endOffset === upTo;
-  return isComplete || entry.transactions.length === 0 ? { ...entry, isComplete, transactions } : entry;
+  if (isComplete) return { ...entry, isComplete, transactions };
+  if (entry.transactions.some(({ mayHaveEnded }) => mayHaveEnded !== true)) return entry;
+  const open = new Set(transactions.map(({ firstOffset }) => firstOffset));
+  const ended = entry.transactions.filter(({ firstOffset }) => !open.has(firstOffset));
+  return { ...entry, transactions: [...ended, ...transactions] };
 }
 
 /** This broker's metadata can lag behind the controller's at the start of the round. */

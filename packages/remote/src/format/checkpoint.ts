@@ -36,7 +36,7 @@ export interface CheckpointEntry extends RemotePartition {
   readonly leaderEpoch: number;
   /** True if the entry has all records that were committed when this round read the high watermark. */
   readonly isComplete: boolean;
-  /** The transactions that are open at `endOffset`. A download aborts any that is not listed. */
+  /** The transactions that may be open at `endOffset`. A download aborts any that is not listed. */
   readonly transactions: readonly EntryTransaction[];
   /** The markers of the last tail, which the next tail repeats. */
   readonly lastTail: MarkerSummary;
@@ -59,6 +59,8 @@ export interface EntryTransaction {
   readonly startedAt: number;
   /** True if a consistent checkpoint has found it in PrepareCommit. */
   readonly isCommitting: boolean;
+  /** True if it was open at an earlier end of the entry, so that the producer's open transaction may be a later one. */
+  readonly mayHaveEnded?: boolean;
 }
 
 export interface Setting {
@@ -118,7 +120,13 @@ const slice = data('checkpoint entries', {
       }),
       leaderEpoch: int32(),
       isComplete: boolean(),
-      transactions: array({ producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() }),
+      transactions: array({
+        producerId: int64(),
+        firstOffset: int64(),
+        startedAt: int64(),
+        isCommitting: boolean(),
+        mayHaveEnded: boolean({ default: false, tag: 0 }),
+      }),
       lastTail: struct({
         baseOffset: int64(),
         markers: array({ producerId: int64(), offset: int64(), isCommit: boolean() }),

@@ -560,3 +560,59 @@ test.each([1, 2])(
     await eventually(() => cluster.consume('lost')).toEqual(['before', 'after']);
   },
 );
+
+test.each([
+  { version: 1, policy: 'delete', losesDisk: false },
+  { version: 2, policy: 'compact', losesDisk: true },
+])('a segment upload after the last round does not hide a committed transaction: %o', async (options) => {
+  await using site = await startCluster(options.version);
+  const { cluster, producer } = site;
+  await cluster.kafka.admin.alterConfig({ topic: 'lost' }, { 'cleanup.policy': options.policy });
+  const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const rollBack = await producer.transaction(async (transaction) => {
+    await transaction.send('lost', { key: 'transfer', value: 'transfer' });
+    await cluster.backedUp();
+    cluster.bucket.intercept = ({ operation, key }) => {
+      if (operation !== 'put' || !key.startsWith('checkpoints/')) return undefined;
+      paused.resolve();
+      return resumed.promise;
+    };
+    await paused.promise;
+    await cluster.produce('lost', ['plain']);
+    logOf(cluster).tier.rollIfOld(-1);
+    await logOf(cluster).flush();
+    return takeSnapshot(cluster);
+  });
+  await eventually(() => cluster.partition('lost')?.remote?.endOffset).toBe(2);
+  await eventually(() => [...must(cluster.node().broker).broker.transactions.unfinished()]).toEqual([]);
+  rollBack();
+  if (options.losesDisk) cluster.loseDisk(2);
+  const image = () => must(cluster.node().broker).broker.replicas.image;
+  const { sequence } = must(image().remoteCheckpoint);
+  resumed.resolve();
+  await eventually(() => image().remoteCheckpoint?.sequence).toBeGreaterThan(sequence + 1);
+  await cluster.start(2);
+  await cluster.produce('lost', ['next']);
+  expect(await cluster.consume('lost')).toEqual(['transfer', 'plain', 'next']);
+});
+
+test.each([1, 2])('a backed-up transaction of version %i needs the bucket only without KIP-890', async (version) => {
+  await using site = await startCluster(version);
+  const { cluster, producer } = site;
+  await producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'before' });
+    await cluster.backedUp();
+    cluster.bucket.intercept = ({ key }) => {
+      throw new BucketError('unavailable', key, 'the store is down');
+    };
+    cluster.kill(2);
+    await cluster.start(2);
+    if (version === 1) {
+      await eventually(() => JSON.stringify(cluster.lines)).toMatch(/checked for lost transaction markers/);
+      expect(cluster.node(2).broker?.broker.replicas.tiering?.pendingLeaders).toHaveLength(1);
+      await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+    }
+    await transaction.send('lost', { value: 'after' });
+  });
+  await eventually(() => cluster.consume('lost')).toEqual(['before', 'after']);
+});

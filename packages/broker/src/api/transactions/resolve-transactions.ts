@@ -11,6 +11,6 @@ export const resolveTransactions = handler(
     if (!deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource))
       return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, activeProducerIds: [], decisions: [] };
     context.exemptFromQuotas();
-    return await deps.transactions.resolve(request);
+    return await deps.transactions.resolve(request, () => context.closed);
   },
 );

@@ -44,9 +44,19 @@ test.each<[string, Partial<Transaction>[], boolean | undefined, boolean | undefi
 test('a decision does not count if its transaction was ongoing when the search began', () => {
   const search = new CommitSearch([ongoing]);
   const { key, value } = encodeTransaction({ transactionalId: 'app', value: { ...ongoing, ...commit } });
+  search.loadCurrent(ongoing);
   search.load({ offset: 0, producerId: -1, key, value });
-  search.exclude({ ...ongoing, producerEpoch: 4, startedAt: 200 });
-  expect(search.hasCommitted(ongoing)).toBe(true);
-  search.exclude(ongoing);
   expect(search.hasCommitted(ongoing)).toBeUndefined();
+});
+
+test.each<[string, Partial<Transaction>, number, boolean]>([
+  ['the same transaction', {}, 100, false],
+  ['its decision', commit, -1, false],
+  ['a later transaction', { producerEpoch: 4, startedAt: 200 }, -1, true],
+  ['a later transaction without KIP-890', { startedAt: 200, clientVersion: 0 }, 100, true],
+  ['a transaction that nothing identifies', { clientVersion: 0 }, -1, false],
+])('the need for the log if the current state is %s', (_name, state, startedAt, needsLog) => {
+  const search = new CommitSearch([{ producerId: 7, producerEpoch: 3, startedAt }]);
+  search.loadCurrent({ ...ongoing, ...state });
+  expect([search.needsLog(), search.needsLog([8])]).toEqual([needsLog, false]);
 });

@@ -18,14 +18,15 @@ function epochKey(producerId: number, producerEpoch: number): string {
 }
 
 export class CommitSearch {
+  readonly #wanted: ReadonlyMap<number, readonly TransactionIdentity[]>;
   /** Has a key for each known field of each wanted transaction. */
   readonly #decisions = new Map<string, boolean | undefined>();
+  /** The keys that the log cannot change, because the coordinator's current state has settled them. */
+  readonly #settled = new Set<string>();
 
   constructor(wanted: readonly TransactionIdentity[]) {
-    for (const one of wanted) {
-      if (one.startedAt >= 0) this.#decisions.set(transactionKey(one), undefined);
-      if (one.producerEpoch >= 0) this.#decisions.set(epochKey(one.producerId, one.producerEpoch), undefined);
-    }
+    this.#wanted = Map.groupBy(wanted, ({ producerId }) => producerId);
+    for (const key of wanted.flatMap(keysOf)) this.#decisions.set(key, undefined);
   }
 
   /** Returns undefined if the log has no decision, for example because that record is lost or compacted. */
@@ -34,9 +35,33 @@ export class CommitSearch {
     return byEpoch ?? this.#decisions.get(transactionKey(wanted));
   }
 
+  /**
+   * Applies the committed state of a producer before the log is read. An ongoing transaction then stays undecided,
+   * because a decision that the log receives during the search may never be committed.
+   */
+  loadCurrent(state: Transaction): void {
+    this.#apply(state);
+    if (state.status === 'Ongoing') this.#settled.add(transactionKey(state));
+    for (const { producerId, producerEpoch } of this.#wanted.get(state.producerId) ?? [])
+      if (producerEpoch >= state.producerEpoch) this.#settled.add(epochKey(producerId, producerEpoch));
+  }
+
+  /** Returns true if the log may have a decision that is still missing for one of the producers, by default any. */
+  needsLog(producerIds: Iterable<number> = this.#wanted.keys()): boolean {
+    return Array.from(producerIds)
+      .flatMap((producerId) => this.#wanted.get(producerId) ?? [])
+      .some((one) => this.hasCommitted(one) === undefined && keysOf(one).some((key) => !this.#settled.has(key)));
+  }
+
   load({ key, value }: LoadedRecord): void {
     const state = decodeTransaction(key, value)?.value ?? undefined;
-    if (state === undefined) return;
+    if (state !== undefined) this.#apply(state);
+  }
+
+  /** Does nothing, because writes to __transaction_state are never transactional. */
+  loadMarker(): void {}
+
+  #apply(state: Transaction): void {
     const { status, partitions, clientVersion, producerId, producerEpoch } = state;
     // The decided transaction was an earlier one that started in the same millisecond.
     if (status === 'Ongoing') return this.#set(transactionKey(state), undefined);
@@ -48,16 +73,12 @@ export class CommitSearch {
     if (clientVersion >= 2) this.#set(epochKey(producerId, producerEpoch - 1), isCommit);
   }
 
-  /** Discards the decision for a transaction that was ongoing when the search began, because it may be uncommitted. */
-  exclude(ongoing: Transaction): void {
-    this.#set(transactionKey(ongoing), undefined);
-    this.#set(epochKey(ongoing.producerId, ongoing.producerEpoch), undefined);
-  }
-
-  /** Does nothing, because writes to __transaction_state are never transactional. */
-  loadMarker(): void {}
-
   #set(key: string, isCommit: boolean | undefined): void {
-    if (this.#decisions.has(key)) this.#decisions.set(key, isCommit);
+    if (this.#decisions.has(key) && !this.#settled.has(key)) this.#decisions.set(key, isCommit);
   }
+}
+
+function keysOf(wanted: TransactionIdentity): string[] {
+  const byStart = wanted.startedAt >= 0 ? [transactionKey(wanted)] : [];
+  return wanted.producerEpoch >= 0 ? [...byStart, epochKey(wanted.producerId, wanted.producerEpoch)] : byStart;
 }

@@ -51,7 +51,7 @@ function downloadFindings(all: readonly NodeRemoteReport[]): Finding[] {
   const list = `${names.slice(0, 5).join(', ')}${names.length > 5 ? ' and more' : ''}`;
   const remedy =
     'Wait for the download, or for the check for lost transaction markers after a crash. If either fails, the log ' +
-    'of the leader has the reason (docs/backup.md#an-object-is-missing-or-corrupt).';
+    'of the leader has the reason (docs/backup.md#one-disk-was-lost).';
   return [
     finding(
       'offline-partitions',

@@ -2,7 +2,7 @@
 import { assert, zeroUuid, type Uuid } from '@tidelog/core';
 import { coveringRange } from '@tidelog/log';
 import { initialRemotePointer, type RemotePointer, type RemoteTopicRecord } from '@tidelog/metadata';
-import type { Checkpoint, CheckpointEntry, Gap, TailRun } from '../../format/checkpoint.ts';
+import type { Checkpoint, CheckpointEntry, EntryTransaction, Gap, TailRun } from '../../format/checkpoint.ts';
 import { parseKey, partitionId, type RemotePartition } from '../../format/keys.ts';
 import type { Stamp } from '../../format/stamp.ts';
 
@@ -19,7 +19,7 @@ export function entryAt(
   const { endOffset, lastEpoch } = kept !== undefined && kept.endOffset > pointer.endOffset ? kept : pointer;
   const startOffset = Math.max(pointer.startOffset, kept?.startOffset ?? 0);
   const runs = kept?.runs.filter(({ nextOffset }) => nextOffset > pointer.endOffset) ?? [];
-  const transactions = kept?.endOffset === endOffset ? kept.transactions : [];
+  const transactions = kept?.endOffset === endOffset ? kept.transactions : earlierTransactions(kept);
   const lastTail = kept !== undefined && runs.length > 0 ? kept.lastTail : { baseOffset: endOffset, markers: [] };
   const unreported = { leaderEpoch: -1, isComplete: false };
   const entry = { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, transactions, ...unreported };
@@ -66,7 +66,16 @@ export function withTail(entry: CheckpointEntry, written: WrittenRange): Checkpo
   const runs = isContinued
     ? entry.runs.toSpliced(-1, 1, { ...last, lastKey: key, nextOffset })
     : [...entry.runs, { topicId, firstKey: key, lastKey: key, baseOffset, nextOffset, leaderEpoch, segmentOffset }];
-  return { ...entry, runs, endOffset: nextOffset, lastEpoch, transactions: [] };
+  return { ...entry, runs, endOffset: nextOffset, lastEpoch, transactions: earlierTransactions(entry) };
+}
+
+/**
+ * Returns the transactions that an entry keeps when its end moves. Until the entry is complete again, a download needs
+ * their start times to find their outcomes.
+ */
+function earlierTransactions(entry: CheckpointEntry | undefined): EntryTransaction[] {
+  const known = entry?.transactions.filter(({ startedAt, isCommitting }) => startedAt >= 0 || isCommitting) ?? [];
+  return known.map((one) => ({ ...one, mayHaveEnded: true }));
 }
 
 export function stampOfTail(key: string): Stamp {

@@ -75,9 +75,9 @@ test.each([
         TransactionCoordinator.prototype,
         'resolve',
         (original) =>
-          async function (this: TransactionCoordinator, request) {
+          async function (this: TransactionCoordinator, request, isAbandoned) {
             const decisions = request.transactions.map((_, index) => ({ index, isCommit: false }));
-            return { ...(await original.call(this, request)), decisions };
+            return { ...(await original.call(this, request, isAbandoned)), decisions };
           },
       ),
   },
