@@ -100,3 +100,30 @@ test('the cleaner passes a gap that exceeds the offset range of its key map', as
   await fixture.world.run(fixture.store.cleaner.cleanFilthiest());
   expect(log.cleanPoint).toBe(4 * far + 1);
 });
+
+test('the dirty ratio includes the records after a gap that exceeds the range of the key map', async () => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], segmentBytes: 100 } });
+  const log = fixture.log();
+  for (const baseOffset of [0, 1, 2, 3, ...Array.from({ length: 12 }, (_, index) => 4 * far + index)]) {
+    const key = Buffer.from(baseOffset < far ? String(baseOffset) : 'k');
+    const records = [{ key, value: Buffer.from('v'), timestamp: 1000 }];
+    await replicate(fixture, batch([], { baseOffset, partitionLeaderEpoch: 0, records }));
+  }
+  log.updateHighWatermark(log.logEndOffset);
+  for (let pass = 0; pass < 3; pass++) await fixture.world.run(fixture.store.cleaner.cleanFilthiest());
+  expect(log.cleanPoint).toBe(log.logEndOffset - 1);
+});
+
+test.for([20, 33, 60])(
+  'recovery does not truncate durable batches after bit %i of a base offset flips',
+  async (bit) => {
+    const fixture = await LogFixture.open();
+    await replicate(fixture, batchAt(0), batchAt(1), batchAt(2));
+    await fixture.world.run(fixture.log().flush());
+    await fixture.world.run(fixture.store.checkpoint());
+    const { path, sizeInBytes } = must(fixture.log().segments()[0]);
+    fixture.world.disk.flipBit(path, { position: 7 - (bit >> 3), bit: bit & 7 });
+    expect((await fixture.kill()).offline).toBeDefined();
+    expect(fixture.world.disk.readFile(path)).toHaveLength(sizeInBytes);
+  },
+);

@@ -156,7 +156,15 @@ export class LogRecovery {
   /** Adds the batches that the segment's indexes lack to those indexes, the leader epochs and the producer state. */
   #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
     const { state } = this;
-    const onBatch = ({ header, bytes }: ScannedBatch): void => {
+    const onBatch = ({ header, bytes, position }: ScannedBatch): void => {
+      // The CRC does not cover the base offset. If a corrupt one passed the recovery point, the durable batches after
+      // it would look like a torn write. In earlier segments, compaction can put the recovery point inside a gap.
+      const { recoveryPoint } = state.offsets;
+      const passesPoint = this.#end < recoveryPoint && header.lastOffset >= recoveryPoint;
+      if (endOffset === undefined && passesPoint && header.baseOffset > this.#end) {
+        const problem = `the batch at offset ${header.baseOffset} skips the recovery point ${recoveryPoint}`;
+        throw corruptLogError(segment.path, position, problem);
+      }
       this.#noteEpoch(header);
       segment.onWritten(asWritten(header), state.config.indexIntervalBytes);
       const ended = replayProducer(state.producers, header, bytes);

@@ -60,7 +60,7 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
       if (header === undefined) break;
       if (header.lastOffset >= endOffset) return { end: start + at, problem: undefined };
       // Only a segment's first batch may end beyond the range of the indexes; see segment-indexes.ts.
-      const maxOffset = start + at === 0 ? Infinity : segment.baseOffset + maxOffsetDelta;
+      const maxOffset = start + at === 0 ? Number.MAX_SAFE_INTEGER - 1 : segment.baseOffset + maxOffsetDelta;
       const malformed = problemOf(header, { expected, maxOffset, lowestEpoch });
       if (malformed !== undefined) return { end: start + at, problem: malformed };
       if (start + at + header.sizeInBytes > size) return { end: start + at, problem: 'the last batch is incomplete' };

@@ -51,7 +51,7 @@ export function planCleaning(log: CleanableLog): CleaningPlan {
   for (; end < segments.length - 1; end++) {
     const segment = segments[end] as CleanableSegment;
     const nextOffset = (segments[end + 1] as CleanableSegment).baseOffset;
-    if (nextOffset > rewritableEndOffset || segment.baseOffset > firstDirtyOffset + offsetsMax) break;
+    if (nextOffset > rewritableEndOffset) break;
     if (nextOffset <= firstDirtyOffset) {
       cleanBytes += segment.sizeInBytes;
       continue;
@@ -71,9 +71,6 @@ export function planCleaning(log: CleanableLog): CleaningPlan {
     overdueMs: Math.max(0, maxAgeMs - config.maxCompactionLagMs),
   };
 }
-
-/** The largest offset range of one cleaning, because KeyMap stores 32-bit relative offsets. */
-const offsetsMax = 0xffff_0000;
 
 /** Returns true if the log exceeds min.cleanable.dirty.ratio or max.compaction.lag.ms. */
 export function isDue(plan: CleaningPlan, { minCleanableDirtyRatio }: LogConfig): boolean {
