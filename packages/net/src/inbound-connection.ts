@@ -221,7 +221,6 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   onCompleted(call: Call): void {
     this.#inFlightBytes -= call.frameBytes;
-    this.#stalledIn?.forget(this);
     this.shared.budgets.requestBytes.release(call.frameBytes);
     const response = this.authenticator?.usesRawTokens === true ? toRawTokenResponse(call) : call.response;
     this.#outbox.push(response, call.sentCallbacks ?? []);
@@ -249,8 +248,11 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.close();
   }
 
-  dropStalled(reason: string): void {
-    this.#warn('stalled', `connection closed: ${reason}`, { bytes: this.#inFlightBytes });
+  dropStalled(maxBytes: number): void {
+    const text =
+      `connection closed: queued requests exceed ${maxBytes} bytes in total, and this connection has the most. ` +
+      'To pause clients instead, set queued.max.request.bytes below that size';
+    this.#warn('stalled', text, { bytes: this.#inFlightBytes });
     this.shared.metrics.expiredConnections.add(1, { listener: this.#peer.listenerName });
     this.close();
   }
@@ -330,7 +332,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const { halfClosedConnections, pausedConnections } = this.shared.budgets;
     let budget: StalledConnections | undefined;
     if (this.#hasPeerEnded) budget = halfClosedConnections;
-    else if (paused && this.#pipeline.hasQueued && !this.isNode) budget = pausedConnections;
+    else if (paused && this.#pipeline.hasQueued) budget = pausedConnections;
     if (budget !== this.#stalledIn) this.#stalledIn?.forget(this);
     this.#stalledIn = budget;
     budget?.update(this, this.#inFlightBytes);
@@ -396,7 +398,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     if (bufferedBytes > 0 && sentBytes > this.#sentBytesAtIdleCheck) this.#lastActivity = now;
     this.#sentBytesAtIdleCheck = sentBytes;
     const idleMs = now - this.#lastActivity;
-    const isOpen = this.#state === 'open' && !this.#hasPeerEnded;
+    // The client of a paused connection may be gone, because unread data hides a half-close.
+    const isOpen = this.#state === 'open' && !this.#hasPeerEnded && !this.#paused;
     const isAwaitingResponse = isOpen && this.#pipeline.size > 0 && !this.#outbox.isBackpressured;
     const remainingMs = isAwaitingResponse ? limits.connectionsMaxIdleMs : limits.connectionsMaxIdleMs - idleMs;
     if (remainingMs > 0) {

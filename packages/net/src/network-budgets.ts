@@ -45,14 +45,8 @@ export class NetworkBudgets {
     const unauthenticatedLimits = { ...all, partialFramesMaxBytes: all.unauthenticatedFramesMaxBytes };
     this.unauthenticatedFrames = new PartialFrames(unauthenticatedLimits, world.clock, deadlines);
     this.pendingAuthentications = new PendingAuthentications(all, deadlines);
-    const { pipelinedRequestsMaxBytes, partialFrameTimeoutMs, connectionsMaxIdleMs } = all;
-    this.halfClosedConnections = new StalledConnections(
-      pipelinedRequestsMaxBytes / 2,
-      partialFrameTimeoutMs,
-      deadlines,
-    );
-    const pausedTimeoutMs = Math.max(connectionsMaxIdleMs, partialFrameTimeoutMs);
-    this.pausedConnections = new StalledConnections(pipelinedRequestsMaxBytes * 2, pausedTimeoutMs, deadlines);
+    this.halfClosedConnections = new StalledConnections(all.pipelinedRequestsMaxBytes / 2);
+    this.pausedConnections = new StalledConnections(all.pipelinedRequestsMaxBytes * 2);
   }
 
   /** Applies a new socket.request.max.bytes, also to open connections. */

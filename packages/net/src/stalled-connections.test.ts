@@ -1,14 +1,14 @@
 import { must, type Network, type Socket, type SocketHandlers } from '@tidelog/core';
-import { VirtualTime } from '@tidelog/core/testing';
 import { Produce } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { bind, handler, noResponse, type NoResponse } from './handler.ts';
-import { defaultNetworkLimits } from './limits.ts';
+import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { NetworkBudgets } from './network-budgets.ts';
+import { StalledConnections, type StalledConnection } from './stalled-connections.ts';
 import { framed, requestFrame, sleep, startListener, until, world } from './testing/wire.ts';
 
 const kibibyte = 1024;
-const { partialFrameTimeoutMs, connectionsMaxIdleMs, connectionMaxInFlightRequests } = defaultNetworkLimits;
+const { connectionMaxInFlightRequests } = defaultNetworkLimits;
 
 const small = requestFrame(Produce, 9, { acks: 0, timeoutMs: 0, topicData: [] });
 const padded = (bytes: number): Buffer => framed(Buffer.concat([small.subarray(4)], bytes));
@@ -36,6 +36,10 @@ class Client {
     return this;
   }
 
+  reset(): void {
+    must(this.#handlers).onClose(undefined);
+  }
+
   end(): this {
     must(this.#handlers).onEnd?.();
     return this;
@@ -46,10 +50,8 @@ class Client {
  * Starts a listener whose Produce requests wait in their ordered work, as they do for a quota. Half-closed connections
  * may hold 512 KiB and paused ones 2 MiB.
  */
-async function setUp({ isNode = false } = {}) {
-  const time = new VirtualTime();
-  const limits = { pipelinedRequestsMaxBytes: 1024 * kibibyte };
-  const budgets = new NetworkBudgets({ ...world, clock: time.clock, timers: time.timers }, limits);
+async function setUp(overrides: Partial<NetworkLimits> = {}) {
+  const limits = { ...overrides, pipelinedRequestsMaxBytes: 1024 * kibibyte };
   const waiting: (() => void)[] = [];
   let appended = 0;
   const produce = handler(
@@ -73,9 +75,8 @@ async function setUp({ isNode = false } = {}) {
   const { listener, log } = await startListener({
     world: { ...world, network: { listen, connect: () => new Client().socket } },
     handlers: [bind(produce, undefined)],
-    isForNodes: isNode,
     limits,
-    budgets,
+    budgets: new NetworkBudgets(world, limits),
   });
   onTestFinished(() => listener.stop({ graceMs: 0 }));
   const connect = (): Client => {
@@ -91,7 +92,7 @@ async function setUp({ isNode = false } = {}) {
     await until(() => appended > before, 'the append');
     await sleep(0);
   };
-  return { time, log, connect, completeNext };
+  return { log, connect, completeNext };
 }
 
 const openAmong = (clients: readonly Client[]): number[] =>
@@ -105,7 +106,7 @@ test('a waiting request with acks=0 completes after its client has half-closed',
   expect(client.isClosed).toBe(true);
 });
 
-test('above the memory limit, the oldest half-closed connections are closed', async () => {
+test('above the memory limit, half-closed connections are closed', async () => {
   const { connect, log } = await setUp();
   const connected = connect().send(small, small);
   const request = padded(100 * kibibyte);
@@ -127,39 +128,55 @@ test('a single half-closed connection may exceed the memory limit', async () => 
   expect(connect().send(request).end().isClosed).toBe(false);
 });
 
-test('a half-closed connection stays open only while its requests keep completing', async () => {
-  const { time, connect, completeNext } = await setUp();
-  const client = connect().send(small, small).end();
-  await time.advance(partialFrameTimeoutMs - 1);
-  await completeNext();
-  await time.advance(partialFrameTimeoutMs - 1);
-  expect(client.isClosed).toBe(false);
-  await time.advance(1);
-  expect(client.isClosed).toBe(true);
+test('the largest connection is closed first', async () => {
+  const { connect } = await setUp();
+  const clients = [10, 300, 20, 10].map((size) =>
+    connect()
+      .send(padded(size * kibibyte))
+      .end(),
+  );
+  expect(openAmong(clients)).toEqual([0, 2, 3]);
 });
 
-test('paused connections, whose half-close is not visible, are limited in memory and time', async () => {
-  const { time, connect } = await setUp();
+test('a connection that is reset no longer counts', async () => {
+  const { connect } = await setUp();
+  connect()
+    .send(padded(100 * kibibyte))
+    .end()
+    .reset();
+  const clients = [200, 150].map((size) =>
+    connect()
+      .send(padded(size * kibibyte))
+      .end(),
+  );
+  expect(openAmong(clients)).toEqual([0, 1]);
+});
+
+test('paused connections, whose half-close is not visible, are limited in memory', async () => {
+  const { connect } = await setUp();
   const request = padded(600 * kibibyte);
   const clients = Array.from({ length: 6 }, () => connect().send(request, ...fullPipeline));
   expect(openAmong(clients)).toEqual([3, 4, 5]);
-  await time.advance(connectionsMaxIdleMs - 1);
-  expect(openAmong(clients)).toEqual([3, 4, 5]);
-  await time.advance(1);
-  expect(openAmong(clients)).toEqual([]);
 });
 
-test('a paused connection has no deadline once it resumes', async () => {
-  const { time, connect, completeNext } = await setUp();
-  const client = connect().send(...fullPipeline);
-  await completeNext();
-  await time.advance(connectionsMaxIdleMs);
-  expect(client.isClosed).toBe(false);
+test('the idle timeout applies to a waiting request only if its connection is paused or half-closed', async () => {
+  const { connect } = await setUp({ connectionsMaxIdleMs: 50 });
+  const clients = [connect().send(small), connect().send(...fullPipeline), connect().send(small).end()];
+  await until(() => openAmong(clients).length < 2, 'the idle timeout');
+  expect(openAmong(clients)).toEqual([0]);
 });
 
-test('paused connections of other nodes are not limited', async () => {
-  const { connect } = await setUp({ isNode: true });
-  const request = padded(600 * kibibyte);
-  const clients = Array.from({ length: 6 }, () => connect().send(request, ...fullPipeline));
-  expect(openAmong(clients)).toHaveLength(6);
+test('a connection that reports its size while it closes does not cause others to close', () => {
+  const stalled = new StalledConnections(1000 * 64 * kibibyte);
+  const dropped = new Set<StalledConnection>();
+  for (let count = 0; count <= 1000; count++) {
+    const connection: StalledConnection = {
+      dropStalled: () => {
+        dropped.add(connection);
+        stalled.update(connection, 0);
+      },
+    };
+    stalled.update(connection, 0);
+  }
+  expect(dropped.size).toBe(1);
 });

@@ -131,6 +131,8 @@ function* appendAll(
     const error = rejection ?? (name === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : checkTopic(deps, name, context));
     const partitionResponses: PartitionResponse[] = [];
     for (const { index, records, header } of topic.batches) {
+      // No budget bounds the requests of a closed connection.
+      if (context.closed) return [];
       const config = error === ErrorCode.NONE ? deps.replicas.get(name ?? '', index)?.log?.config : undefined;
       const decompressedBefore = decompressed.bytes;
       let validated: RecordErrors | undefined;

@@ -15,6 +15,8 @@ const magic = 0x1f8b08;
 const flags = { headerCrc: 0x02, extra: 0x04, name: 0x08, comment: 0x10, reserved: 0xe0 } as const;
 const fixedHeaderBytes = 10;
 const trailerBytes = 8;
+/** Go's decoders reject a longer file name or comment. */
+const maxTextBytes = 511;
 const minMemberSize = fixedHeaderBytes + trailerBytes;
 const engine = new ReusableDecompressor({ codec, open: () => zlib.createGunzip(), finish: zlib.constants.Z_FINISH });
 /** Decodes the deflate data of one member. A gunzip handle would continue with the next member without reporting it. */
@@ -92,6 +94,8 @@ function headerLength(bytes: Buffer): number {
 function endOfText(bytes: Buffer, at: number): number {
   const end = bytes.indexOf(0, at);
   if (end < 0) throw corrupt(codec, 'truncated member');
+  if (end - at > maxTextBytes)
+    throw unsupported(codec, `a file name or comment may have at most ${maxTextBytes} bytes`);
   return end + 1;
 }
 

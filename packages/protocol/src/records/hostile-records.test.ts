@@ -318,6 +318,8 @@ describe('a gzip batch must be exactly one member', () => {
     ['a wrong header checksum', withHeader(bytesOf(everyField, [0, 0])), 'CORRUPT_MESSAGE'],
     ['an unterminated file name', headerOf(8, 'x'.repeat(20)), 'CORRUPT_MESSAGE'],
     ['an extra field that overruns the batch', withHeader(headerOf(6, [0xff, 0xff])), 'CORRUPT_MESSAGE'],
+    ['a file name of 511 bytes', withHeader(headerOf(8, 'x'.repeat(511), [0])), 'NONE'],
+    ['a file name of 512 bytes', withHeader(headerOf(8, 'x'.repeat(512), [0])), 'INVALID_RECORD'],
     ['a reserved flag', withHeader(headerOf(0x20)), 'CORRUPT_MESSAGE'],
     ['another compression method', flipped(2), 'CORRUPT_MESSAGE'],
     ['a wrong content checksum', flipped(member.length - 8), 'CORRUPT_MESSAGE'],
