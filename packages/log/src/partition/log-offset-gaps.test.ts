@@ -114,16 +114,32 @@ test('the dirty ratio includes the records after a gap that exceeds the range of
   expect(log.cleanPoint).toBe(log.logEndOffset - 1);
 });
 
-test.for([20, 33, 60])(
-  'recovery does not truncate durable batches after bit %i of a base offset flips',
-  async (bit) => {
-    const fixture = await LogFixture.open();
-    await replicate(fixture, batchAt(0), batchAt(1), batchAt(2));
-    await fixture.world.run(fixture.log().flush());
-    await fixture.world.run(fixture.store.checkpoint());
-    const { path, sizeInBytes } = must(fixture.log().segments()[0]);
-    fixture.world.disk.flipBit(path, { position: 7 - (bit >> 3), bit: bit & 7 });
-    expect((await fixture.kill()).offline).toBeDefined();
-    expect(fixture.world.disk.readFile(path)).toHaveLength(sizeInBytes);
-  },
-);
+test.for([
+  { bit: 1, hasRolled: false },
+  { bit: 20, hasRolled: false },
+  { bit: 33, hasRolled: false },
+  { bit: 60, hasRolled: false },
+  { bit: 20, hasRolled: true },
+])('recovery does not truncate durable batches after a bit of a base offset flips: %o', async ({ bit, hasRolled }) => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 4 * batchAt(0).byteLength } });
+  await replicate(fixture, batchAt(0), batchAt(1), batchAt(2));
+  await fixture.world.run(fixture.log().flush());
+  await fixture.world.run(fixture.store.checkpoint());
+  if (hasRolled) for (const offset of [3, 4]) await replicate(fixture, batchAt(offset));
+  const { path, sizeInBytes } = must(fixture.log().segments()[0]);
+  fixture.world.disk.flipBit(path, { position: 7 - (bit >> 3), bit: bit & 7 });
+  expect((await fixture.kill()).offline).toBeDefined();
+  expect(fixture.world.disk.readFile(path)).toHaveLength(sizeInBytes);
+});
+
+test('an intact log whose recovery point is inside a gap stays online', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  await replicate(fixture, batchAt(0), batchAt(20), batchAt(21));
+  log.updateHighWatermark(20);
+  log.incrementLogStartOffset(10, 'leader');
+  await fixture.world.run(log.flush());
+  await fixture.world.run(fixture.store.checkpoint());
+  await fixture.world.run(log.truncateFullyAndStartAt(10));
+  expect((await fixture.crash()).offline).toBeUndefined();
+});

@@ -100,7 +100,7 @@ export class LogRecovery {
       if (mayBeStale) removeFiles(state, [segment.pathOf(suffixes.summary)]);
       const result = await this.#rebuild(segment, next?.baseOffset);
       const isLast = next === undefined;
-      if (this.#end < this.#recoveryPoint && (isLast || result.problem !== undefined)) {
+      if (this.#end < this.#recoveryPoint && (isLast || result.end < segment.sizeInBytes)) {
         const problem = result.problem ?? `the log ends at offset ${this.#end}`;
         throw corruptLogError(segment.path, result.end, `${problem}, but the recovery point is ${this.#recoveryPoint}`);
       }
@@ -154,24 +154,20 @@ export class LogRecovery {
   }
 
   /** Adds the batches that the segment's indexes lack to those indexes, the leader epochs and the producer state. */
-  #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
+  async #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
     const { state } = this;
+    /** Set if the last batch follows a gap that starts below the recovery point. */
+    let afterGap: { readonly position: number; readonly endWithoutGap: number } | undefined;
     const onBatch = ({ header, bytes, position }: ScannedBatch): void => {
-      // The CRC does not cover the base offset. If a corrupt one passed the recovery point, the durable batches after
-      // it would look like a torn write. In earlier segments, compaction can put the recovery point inside a gap.
-      const { recoveryPoint } = state.offsets;
-      const passesPoint = this.#end < recoveryPoint && header.lastOffset >= recoveryPoint;
-      if (endOffset === undefined && passesPoint && header.baseOffset > this.#end) {
-        const problem = `the batch at offset ${header.baseOffset} skips the recovery point ${recoveryPoint}`;
-        throw corruptLogError(segment.path, position, problem);
-      }
+      const followsGap = this.#end < Math.min(this.#recoveryPoint, header.baseOffset);
+      afterGap = followsGap ? { position, endWithoutGap: this.#end + header.lastOffsetDelta + 1 } : undefined;
       this.#noteEpoch(header);
       segment.onWritten(asWritten(header), state.config.indexIntervalBytes);
       const ended = replayProducer(state.producers, header, bytes);
       if (ended?.aborted === true) segment.transactions.add(ended);
       this.#end = header.nextOffset;
     };
-    return scanSegment(segment, {
+    const result = await scanSegment(segment, {
       from: segment.writtenBytes,
       firstOffset: segment.indexes.nextOffset,
       size: segment.sizeInBytes,
@@ -180,6 +176,11 @@ export class LogRecovery {
       endOffset,
       onBatch,
     });
+    // The CRC does not cover the base offset, and a corrupt one makes the durable batches after it look like a torn
+    // write. An intact log can have a gap too, but its next batch does not continue as if there were none.
+    if (afterGap === undefined || result.rejectedOffset !== afterGap.endWithoutGap) return result;
+    const problem = `a batch ends at offset ${this.#end - 1}, but the next one starts at offset ${result.rejectedOffset}`;
+    throw corruptLogError(segment.path, afterGap.position, problem);
   }
 
   #truncateTornWrite(index: number, { end: position, problem }: ScanResult): void {
