@@ -82,8 +82,11 @@ interface Download {
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
   plan: DownloadPlan;
-  /** The open transactions at the end of the backup. Those whose `isCommit` is undefined stay open. */
-  outcomes: readonly (EntryTransaction & { readonly isCommit: boolean | undefined })[];
+  /**
+   * The transactions that may be open at the end of the backup. `outcome` is called only for those that are, because
+   * it can throw. If it returns undefined, the transaction stays open.
+   */
+  outcomes: readonly (EntryTransaction & { readonly outcome: () => boolean | undefined })[];
 }
 
 class NoUploadsError extends Error {}
@@ -291,7 +294,7 @@ export class LeaderDownloads {
     const lost = new Map<Download, (EntryTransaction & TransactionIdentity)[]>();
     for (const [download, { transactions }] of found) {
       const { plan, replica } = download;
-      download.outcomes = transactions.map((one) => ({ ...one, isCommit: one.isCommitting }));
+      download.outcomes = transactions.map((one) => ({ ...one, outcome: () => one.isCommitting }));
       // After the first leader epoch of a restore, an ongoing transaction may have lost records here too.
       const originEpoch = this.#deps.replicas.image.remoteTopics.get(replica.topicId)?.originEpoch ?? 0;
       const isFirstLeader = plan.isRestore && download.leaderEpoch <= originEpoch + 1;
@@ -311,8 +314,8 @@ export class LeaderDownloads {
         const skipsCorrupt = this.#deps.storage.skipsCorrupt?.() === true;
         download.outcomes = transactions.map((one) => {
           const isCommit = one.isCommitting || decisions.get(one);
-          if (isCommit !== undefined || !activeProducerIds.has(one.producerId)) return { ...one, isCommit };
-          return { ...one, isCommit: outcomeWithoutMarker(one, { skipsCorrupt }) };
+          const mustEnd = isCommit === undefined && activeProducerIds.has(one.producerId);
+          return { ...one, outcome: () => (mustEnd ? outcomeWithoutMarker(one, { skipsCorrupt }) : isCommit) };
         });
       } catch (error) {
         found.delete(download);
@@ -536,7 +539,7 @@ function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: numb
       (one.mayHaveEnded === true ? one.firstOffset === firstOffset : one.firstOffset <= firstOffset),
   );
   // A transaction that is not listed began after the recovery point.
-  return listed === undefined ? false : listed.isCommit;
+  return listed === undefined ? false : listed.outcome();
 }
 
 function adviceFor(error: unknown): string {

@@ -2,7 +2,7 @@
 import type { Settings } from '@tidelog/config';
 import { transactionTopic, type TransactionIdentity } from '@tidelog/coordinator';
 import { must, type TopicPartition } from '@tidelog/core';
-import type { MetadataImage } from '@tidelog/metadata';
+import { LeaderRecoveryState, type MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';
 import type { EntryTransaction } from '@tidelog/remote';
@@ -21,17 +21,15 @@ interface Query<T> {
   readonly transactions?: readonly T[];
   /** Omits the search for the transactions of deleted producer IDs, which reads the logs of all coordinators. */
   readonly skipsDeleted?: boolean;
-  /** Omits the coordinators that have no leader. */
+  /** Omits the coordinators that have no leader, or whose leader may still be downloading. */
   readonly skipsOffline?: boolean;
 }
 
 export interface Resolution<T> {
   /** The requested producer IDs that a coordinator still has. No marker will ever arrive for the others. */
   readonly activeProducerIds: Set<number>;
-  /** The active producer IDs that have no unfinished transaction. All their markers have been written. */
-  readonly idleProducerIds: Set<number>;
-  /** By producer ID, the epoch of the ongoing transaction, if the epoch identifies it (KIP-890). */
-  readonly ongoingEpochs: Map<number, number>;
+  /** Has the transactions of active producers whose markers are all written, or whose epoch proves them ongoing. */
+  readonly progress: Map<T, 'completed' | 'ongoing'>;
   /** True for a commit and false for an abort. A transaction is absent if no coordinator has its decision. */
   readonly decisions: Map<T, boolean>;
 }
@@ -48,12 +46,14 @@ export async function resolveTransactions<T extends TransactionIdentity>(
   const maxItems = Math.floor(settings.current['socket.request.max.elements'] / 8);
   // After a restore, a partition of the coordinators is empty until it gets its first leader.
   const shards = [...(replicas.image.topics.get(transactionTopic)?.partitions ?? [])].filter(
-    ([, { leader, partitionEpoch }]) => leader >= 0 || (partitionEpoch > 0 && !skipsOffline),
+    ([, { leader, partitionEpoch, leaderRecoveryState }]) =>
+      skipsOffline
+        ? leader >= 0 && leaderRecoveryState === LeaderRecoveryState.RECOVERED
+        : leader >= 0 || partitionEpoch > 0,
   );
   const result: Resolution<T> = {
     activeProducerIds: new Set(),
-    idleProducerIds: new Set(),
-    ongoingEpochs: new Map(),
+    progress: new Map(),
     decisions: new Map(),
   };
   for (const [leader, led] of Map.groupBy(shards, ([, partition]) => partition.leader)) {
@@ -81,8 +81,8 @@ export async function resolveTransactions<T extends TransactionIdentity>(
         );
       }
       for (const producerId of response.activeProducerIds) result.activeProducerIds.add(producerId);
-      for (const producerId of response.idleProducerIds) result.idleProducerIds.add(producerId);
-      for (const one of response.ongoingEpochs) result.ongoingEpochs.set(one.producerId, one.producerEpoch);
+      for (const progress of ['completed', 'ongoing'] as const)
+        for (const index of response[progress]) result.progress.set(must(request.transactions[index]), progress);
       for (const { index, isCommit } of response.decisions)
         result.decisions.set(must(request.transactions[index]), isCommit);
     }

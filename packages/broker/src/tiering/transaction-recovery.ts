@@ -5,7 +5,7 @@
  * transaction too. See docs/design/backup.md.
  */
 import type { TransactionIdentity } from '@tidelog/coordinator';
-import { backoffMs, PeriodicTask, RateLimitedLog, Scheduler, type NextRun } from '@tidelog/core';
+import { backoffMs, PeriodicTask, RateLimitedLog, Scheduler, type NextRun, type TopicPartition } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { isElrEnabled, LeaderRecoveryState, type PartitionImage } from '@tidelog/metadata';
 import { partitionId, readCheckpoint, type EntryTransaction } from '@tidelog/remote';
@@ -25,13 +25,15 @@ interface Recovery {
   readonly replica: Replica;
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
+  /** The newest checkpoint at the election. The next one has all that the backup will get before the replica leads. */
+  readonly keyAtElection: string;
   /** The partition's transactions in the newest checkpoint. Undefined until that has been read. */
   backedUp?: readonly EntryTransaction[];
   /** True if the coordinators cannot identify a transaction without its start time from the checkpoint. */
   needsCheckpoint?: boolean;
 }
 
-interface OpenTransaction extends TransactionIdentity {
+interface OpenTransaction extends TransactionIdentity, TopicPartition {
   readonly firstOffset: number;
   readonly isCommitting: boolean;
 }
@@ -69,7 +71,8 @@ export class TransactionRecovery {
     // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
     const restored = new RestoredLog(log, () => replica.isClosed || replica.leaderEpoch > leaderEpoch, logger);
     if (hasProducerState(log) && restored.openTransactions.length === 0) return true;
-    this.#waiting.set(replica, { replica, restored, leaderEpoch });
+    const keyAtElection = replicas.image.remoteCheckpoint?.key ?? '';
+    this.#waiting.set(replica, { replica, restored, leaderEpoch, keyAtElection });
     this.#attempts = 0;
     this.#task.wake();
     return false;
@@ -115,16 +118,14 @@ export class TransactionRecovery {
   async #recover(
     recovery: Recovery,
     transactions: readonly OpenTransaction[],
-    { activeProducerIds, idleProducerIds, ongoingEpochs, decisions }: Resolution<OpenTransaction>,
+    { activeProducerIds, progress, decisions }: Resolution<OpenTransaction>,
   ): Promise<void> {
     const { replica, restored, leaderEpoch } = recovery;
     if (restored.isCanceled() || this.#task.isStopped) return;
     const decisionOf = (one: OpenTransaction): boolean | undefined => one.isCommitting || decisions.get(one);
     const unidentified = transactions.filter(
       (one) =>
-        decisionOf(one) === undefined &&
-        activeProducerIds.has(one.producerId) &&
-        ongoingEpochs.get(one.producerId) !== one.producerEpoch,
+        decisionOf(one) === undefined && activeProducerIds.has(one.producerId) && progress.get(one) !== 'ongoing',
     );
     const backupEnd = this.#backupEndOf(replica);
     if (recovery.backedUp === undefined && unidentified.some(({ firstOffset }) => firstOffset < backupEnd)) {
@@ -132,7 +133,7 @@ export class TransactionRecovery {
       return this.#checkpointTask.wake();
     }
     const outcomes = new Map(transactions.map((one) => [one.firstOffset, decisionOf(one)]));
-    for (const transaction of unidentified.filter(({ producerId }) => idleProducerIds.has(producerId))) {
+    for (const transaction of unidentified.filter((one) => progress.get(one) === 'completed')) {
       const { producerId, firstOffset } = transaction;
       outcomes.set(firstOffset, outcomeWithoutMarker(transaction, { skipsCorrupt: this.#skipsCorrupt }));
       this.#deps.logger.warn(
@@ -156,7 +157,8 @@ export class TransactionRecovery {
       try {
         const entry = (await checkpoint)?.partitions.get(partitionId(recovery.replica));
         // The controller commits an end offset before it writes the checkpoint.
-        if ((entry?.endOffset ?? 0) < this.#backupEndOf(recovery.replica) && expectsCheckpoints(storage))
+        const isBehind = (entry?.endOffset ?? 0) < this.#backupEndOf(recovery.replica);
+        if (isBehind && key === recovery.keyAtElection && expectsCheckpoints(storage))
           throw new Error('the newest checkpoint is not stored yet');
         recovery.backedUp = entry?.transactions ?? [];
       } catch (error) {
@@ -203,11 +205,11 @@ function hasProducerState({ tier }: PartitionLog): boolean {
   return tier.unstableTransactions !== undefined;
 }
 
-function openTransactionsOf({ restored, backedUp = [] }: Recovery): OpenTransaction[] {
+function openTransactionsOf({ replica: { topic, partition }, restored, backedUp = [] }: Recovery): OpenTransaction[] {
   const byOffset = new Map(backedUp.map((one) => [one.firstOffset, one]));
   return restored.openTransactions.map(({ producerId, producerEpoch, currentTxnStartOffset: firstOffset }) => {
     const listed = byOffset.get(firstOffset);
     const { startedAt = -1, isCommitting = false } = listed?.producerId === producerId ? listed : {};
-    return { producerId, producerEpoch, firstOffset, startedAt, isCommitting };
+    return { topic, partition, producerId, producerEpoch, firstOffset, startedAt, isCommitting };
   });
 }

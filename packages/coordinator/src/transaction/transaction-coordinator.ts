@@ -6,6 +6,7 @@
 import type { Settings } from '@tidelog/config';
 import {
   monitoredLimit,
+  must,
   type Counter,
   type Logger,
   type Metrics,
@@ -22,7 +23,7 @@ import type { Requester } from '../runtime/core/step-context.ts';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
 import { loadShard } from '../runtime/shard-loader.ts';
 import { CommitHold } from './commit-hold.ts';
-import { CommitSearch, transactionKey, type TransactionStart } from './core/commit-search.ts';
+import { CommitSearch, progressOf, transactionKey, type TransactionStart } from './core/commit-search.ts';
 import type {
   AddPartitionsInput,
   EndInput,
@@ -33,7 +34,7 @@ import type {
   TransactionInput,
 } from './core/transaction-inputs.ts';
 import type { TransactionRecord } from './core/transaction-record-codec.ts';
-import { isIdle, partitionsBytes, transactionalIdBytes, type Transaction } from './core/transaction.ts';
+import { partitionsBytes, transactionalIdBytes, type Transaction } from './core/transaction.ts';
 import { TransactionsCore } from './core/transactions-core.ts';
 import { MarkerWriter, type MarkerWriterDeps } from './marker-writer.ts';
 import type { ProducerIds } from './producer-ids.ts';
@@ -168,7 +169,7 @@ export class TransactionCoordinator {
     const { lostPartitions } = request;
     const producerIds = new Set([...request.producerIds, ...request.transactions.map((one) => one.producerId)]);
     const search = new CommitSearch(request.transactions);
-    const states: Transaction[] = [];
+    const states = new Map<number, Transaction>();
     const bufferBytes = settings.current['transaction.state.log.load.buffer.size'];
     for (const partition of new Set(request.coordinatorPartitions)) {
       // The shard responds when its records are committed, so the search cannot find a commit that is later reverted.
@@ -178,10 +179,10 @@ export class TransactionCoordinator {
       });
       if (typeof active === 'number') return { errorCode: active, activeProducerIds: [], decisions: [] };
       for (const state of active) {
-        states.push(state);
+        states.set(state.producerId, state);
         search.loadCurrent(state);
       }
-      if (!search.needsLog(request.skipsDeleted ? producerIdsOf(active) : undefined)) continue;
+      if (!search.needsLog(request.skipsDeleted ? active.map(({ producerId }) => producerId) : undefined)) continue;
       const replica = replicas.get(transactionTopic, partition);
       const isCancelled = (): boolean => !this.serves(partition) || isAbandoned();
       const loaded = await (replica && loadShard({ world, replica, core: search, bufferBytes, isCancelled }))?.catch(
@@ -195,13 +196,12 @@ export class TransactionCoordinator {
       const isCommit = search.hasCommitted(transaction);
       return isCommit === undefined ? [] : { index, isCommit };
     });
-    return {
-      errorCode: ErrorCode.NONE,
-      activeProducerIds: producerIdsOf(states),
-      idleProducerIds: producerIdsOf(states.filter(isIdle)),
-      ongoingEpochs: states.filter(({ status, clientVersion }) => status === 'Ongoing' && clientVersion >= 2),
-      decisions,
-    };
+    const { completed = [], ongoing = [] } = Object.groupBy(request.transactions.keys(), (index) => {
+      const open = must(request.transactions[index]);
+      const state = states.get(open.producerId);
+      return (state !== undefined && open.topic !== '' ? progressOf(open, state) : undefined) ?? 'unknown';
+    });
+    return { errorCode: ErrorCode.NONE, activeProducerIds: [...states.keys()], decisions, completed, ongoing };
   }
 
   addPartitions(request: RequestFields<AddPartitionsInput>): Promise<ErrorCode> {
@@ -338,10 +338,6 @@ export class TransactionCoordinator {
     if (freshProducerId !== undefined) return await submit(freshProducerId);
     return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, producerId: -1, producerEpoch: -1 };
   }
-}
-
-function producerIdsOf(states: readonly Transaction[]): number[] {
-  return states.map(({ producerId }) => producerId);
 }
 
 export interface Admission extends ProducerIdentity {

@@ -84,7 +84,14 @@ export const ResolveTransactions = api('ResolveTransactions', {
     lostPartitions: array({ topic: string(), partition: int32() }),
     producerIds: array(int64()),
     // The coordinator searches its log for these. An unknown epoch or start time is -1.
-    transactions: array({ producerId: int64(), producerEpoch: int16(), startedAt: int64() }),
+    transactions: array({
+      producerId: int64(),
+      producerEpoch: int16(),
+      startedAt: int64(),
+      // The partition that has the transaction open. The topic is empty if the sender does not need `completed`.
+      topic: string({ default: '', tag: 0 }),
+      partition: int32({ default: 0, tag: 1 }),
+    }),
     // If true, the coordinator does not search for the transactions of producer IDs that it does not have.
     skipsDeleted: boolean({ default: false, tag: 0 }),
   },
@@ -94,9 +101,9 @@ export const ResolveTransactions = api('ResolveTransactions', {
     activeProducerIds: array(int64()),
     // The decisions that the search has found, by the index in `transactions`.
     decisions: array({ index: int32(), isCommit: boolean() }),
-    // The active producer IDs that have no unfinished transaction.
-    idleProducerIds: array(int64(), { tag: 0 }),
-    // The active producers' ongoing transactions that their epoch identifies (KIP-890).
-    ongoingEpochs: array({ producerId: int64(), producerEpoch: int16() }, { tag: 1 }),
+    // The indexes of the active producers' transactions whose markers have all been written.
+    completed: array(int32(), { tag: 0 }),
+    // The indexes of the transactions that are ongoing, if their epoch proves that (KIP-890).
+    ongoing: array(int32(), { tag: 1 }),
   },
 });

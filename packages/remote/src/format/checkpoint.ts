@@ -83,6 +83,8 @@ export interface Checkpoint extends CheckpointName {
   readonly partitions: ReadonlyMap<string, CheckpointEntry>;
 }
 
+const transaction = { producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() };
+
 const slice = data('checkpoint entries', {
   versions: [0, 0],
   flexibleSince: 0,
@@ -120,13 +122,9 @@ const slice = data('checkpoint entries', {
       }),
       leaderEpoch: int32(),
       isComplete: boolean(),
-      transactions: array({
-        producerId: int64(),
-        firstOffset: int64(),
-        startedAt: int64(),
-        isCommitting: boolean(),
-        mayHaveEnded: boolean({ default: false, tag: 0 }),
-      }),
+      transactions: array(transaction),
+      // The transactions with `mayHaveEnded`. An older node must drop them, and not only their flag.
+      earlierTransactions: array(transaction, { tag: 0 }),
       lastTail: struct({
         baseOffset: int64(),
         markers: array({ producerId: int64(), offset: int64(), isCommit: boolean() }),
@@ -160,7 +158,12 @@ const maxSliceBytes = 64 * 1024 * 1024;
 export async function encodeEntries(entries: readonly CheckpointEntry[], scheduler?: Scheduler): Promise<Buffer[]> {
   const slices: Buffer[] = [];
   for (let at = 0; at < entries.length; at += entriesPerSlice) {
-    slices.push(zstdCompressSync(slice.encode({ entries: entries.slice(at, at + entriesPerSlice) }, 0).toBuffer()));
+    const stored = entries.slice(at, at + entriesPerSlice).map((entry) => ({
+      ...entry,
+      transactions: entry.transactions.filter(({ mayHaveEnded }) => mayHaveEnded !== true),
+      earlierTransactions: entry.transactions.filter(({ mayHaveEnded }) => mayHaveEnded === true),
+    }));
+    slices.push(zstdCompressSync(slice.encode({ entries: stored }, 0).toBuffer()));
     if (scheduler?.mustYield) await scheduler.yield();
   }
   return slices;
@@ -174,7 +177,10 @@ export async function decodeEntries(
   const entries = new Map<string, CheckpointEntry>();
   for (const compressed of slices) {
     const encoded = Chunks.of(zstdDecompressSync(compressed, { maxOutputLength: maxSliceBytes }));
-    for (const entry of slice.decode(encoded, 0).entries) entries.set(partitionId(entry), entry);
+    for (const { earlierTransactions, transactions, ...entry } of slice.decode(encoded, 0).entries) {
+      const earlier = earlierTransactions.map((one) => ({ ...one, mayHaveEnded: true }));
+      entries.set(partitionId(entry), { ...entry, transactions: [...earlier, ...transactions] });
+    }
     if (scheduler?.mustYield) await scheduler.yield();
   }
   return entries;

@@ -526,7 +526,7 @@ test.each([
 
 test('a rollback aborts a transaction that has lost its marker and that nothing identifies', async () => {
   await using site = await startCluster(1);
-  const { cluster, producer, send } = site;
+  const { cluster, producer } = site;
   let rollBack = (): void => undefined;
   await site.stopUploadsOfNode2();
   const aborted = producer.transaction(async (transaction) => {
@@ -535,11 +535,12 @@ test('a rollback aborts a transaction that has lost its marker and that nothing 
     throw new Error('abort');
   });
   await expect(aborted).rejects.toThrow('abort');
-  await send('later');
-  await eventually(() => [...must(cluster.node().broker).broker.transactions.unfinished()]).toEqual([]);
-  rollBack();
-  await cluster.start(2);
-  await cluster.produce('lost', ['next']);
+  await producer.transaction(async (transaction) => {
+    await transaction.send('intact', { value: 'later' });
+    rollBack();
+    await cluster.start(2);
+    await cluster.produce('lost', ['next']);
+  });
   expect(await cluster.consume('lost')).toEqual(['next']);
 });
 
@@ -615,4 +616,49 @@ test.each([1, 2])('a backed-up transaction of version %i needs the bucket only w
     await transaction.send('lost', { value: 'after' });
   });
   await eventually(() => cluster.consume('lost')).toEqual(['before', 'after']);
+});
+
+test('an intact replica leads after a crash and the loss of both copies of the newest checkpoint', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1);
+  const { admin } = cluster.kafka;
+  await admin.updateFeatures({ 'transaction.version': 1 }, { downgrade: 'safe' });
+  await admin.createTopics({ orders: { partitions: 1 } });
+  await cluster.kafka.producer({ transactionalId: 'app' }).transaction(async (transaction) => {
+    await transaction.send('orders', { value: 'open' });
+    await cluster.backedUp();
+    const older = new Set(cluster.bucket.objects.keys());
+    await cluster.produce('orders', ['plain']);
+    await cluster.backedUp();
+    cluster.kill();
+    for (const key of cluster.bucket.objects.keys())
+      if (key.startsWith('checkpoints/') && !older.has(key)) cluster.bucket.objects.delete(key);
+    await cluster.start();
+  });
+  await eventually(() => cluster.consume('orders')).toEqual(['open', 'plain']);
+});
+
+test('a download needs no decision for an earlier transaction whose marker is in the backup', async () => {
+  await using site = await startCluster();
+  const { cluster, producer, send } = site;
+  const { replicas } = must(cluster.node().broker).broker;
+  const state = must(replicas.get('__transaction_state', 0)?.log);
+  state.tier.cleanOnlyBefore(Infinity);
+  vi.spyOn(state.tier, 'cleanOnlyBefore').mockReturnValue();
+  const config = { 'segment.ms': 1, 'min.cleanable.dirty.ratio': 0 };
+  await cluster.kafka.admin.alterConfig({ topic: '__transaction_state' }, config);
+  await producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'committed' });
+    await site.stopUploadsOfNode2();
+    await cluster.produce('lost', ['plain']);
+  });
+  await send('later');
+  logOf(cluster).tier.rollIfOld(-1);
+  await cluster.produce('lost', ['not backed up']);
+  const { id } = must(replicas.image.topics.get('lost'));
+  await eventually(() => replicas.image.remoteTopics.get(id)?.endOffsets).toEqual([3]);
+  const { logEndOffset } = state;
+  site.loseNode2();
+  await eventually(() => send('later').then(() => state.cleanPoint)).toBeGreaterThan(logEndOffset);
+  await cluster.start(2);
+  expect(await cluster.consume('lost')).toEqual(['committed', 'plain']);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CommitSearch } from './commit-search.ts';
+import { CommitSearch, progressOf } from './commit-search.ts';
 import { encodeTransaction } from './transaction-record-codec.ts';
 import { noPartitions, type Transaction } from './transaction.ts';
 
@@ -59,4 +59,18 @@ test.each<[string, Partial<Transaction>, number, boolean]>([
   const search = new CommitSearch([{ producerId: 7, producerEpoch: 3, startedAt }]);
   search.loadCurrent({ ...ongoing, ...state });
   expect([search.needsLog(), search.needsLog([8])]).toEqual([needsLog, false]);
+});
+
+test.each<[string, Partial<Transaction>, number, string | undefined]>([
+  ['the same transaction', {}, 100, 'ongoing'],
+  ['the same transaction without KIP-890', { clientVersion: 0 }, 100, undefined],
+  ['its decision', commit, 100, undefined],
+  ['its timeout without KIP-890', { ...abort, clientVersion: 0 }, -1, undefined],
+  ['idle', { status: 'CompleteCommit', partitions: noPartitions }, -1, 'completed'],
+  ['a later epoch', { producerEpoch: 4 }, -1, 'completed'],
+  ['a later start', { startedAt: 200, clientVersion: 0 }, 100, 'completed'],
+  ['a transaction in another partition', { partitions: new Map([['orders', [1]]]) }, -1, 'completed'],
+])('the progress of an open transaction if the current state is %s', (_name, state, startedAt, expected) => {
+  const open = { topic: 'orders', partition: 0, producerId: 7, producerEpoch: 3, startedAt };
+  expect(progressOf(open, { ...ongoing, ...state })).toBe(expected);
 });

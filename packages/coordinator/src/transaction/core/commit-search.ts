@@ -1,7 +1,8 @@
 /** Searches the records of __transaction_state for the decisions to commit or abort some earlier transactions. */
+import type { TopicPartition } from '@tidelog/core';
 import type { LoadedRecord } from '../../runtime/core/shard-core.ts';
 import { decodeTransaction } from './transaction-record-codec.ts';
-import type { Transaction } from './transaction.ts';
+import { isIdle, type Transaction } from './transaction.ts';
 
 /** Identifies one transaction. The producer epoch would not, because older clients keep it between transactions. */
 export type TransactionStart = Pick<Transaction, 'producerId' | 'startedAt'>;
@@ -11,6 +12,22 @@ export type TransactionIdentity = Pick<Transaction, 'producerId' | 'producerEpoc
 
 export function transactionKey({ producerId, startedAt }: TransactionStart): string {
   return `${producerId}/${startedAt}`;
+}
+
+/**
+ * Compares a transaction that is open in a partition with the current state of its producer. Returns undefined if it
+ * may be the producer's unfinished transaction, but its epoch does not prove that.
+ */
+export function progressOf(
+  open: TransactionIdentity & TopicPartition,
+  state: Transaction,
+): 'completed' | 'ongoing' | undefined {
+  const includesPartition = state.partitions.get(open.topic)?.includes(open.partition) === true;
+  const hasOtherStart = open.startedAt >= 0 && open.startedAt !== state.startedAt;
+  if (isIdle(state) || !includesPartition || hasOtherStart) return 'completed';
+  if (state.status !== 'Ongoing') return undefined;
+  if (state.producerEpoch > open.producerEpoch) return 'completed';
+  return state.clientVersion >= 2 && state.producerEpoch === open.producerEpoch ? 'ongoing' : undefined;
 }
 
 function epochKey(producerId: number, producerEpoch: number): string {
