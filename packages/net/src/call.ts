@@ -80,6 +80,8 @@ export interface CallHeader {
 
 /** While a response is being encoded, its memory reservation grows by at least this many bytes at a time. */
 const reservationStepBytes = 64 * 1024;
+/** The approximate heap size of a decoded element and of the handler's state for it. */
+const elementBytes = 512;
 /** Upper bound on the throttle time. Most clients drop a connection after 30 seconds without a response. */
 const maxThrottleMs: Millis = 20_000;
 /** A response up to this size is allowed even if the response memory budget is exhausted. */
@@ -96,6 +98,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #startedAt: Millis = 0;
   #returnedAt: Millis = 0;
   #reservedBytes = 0;
+  #elements = 0;
   /** The budget that holds the reservation. */
   #budget: ByteBudget | undefined;
   /** The queue of a large request. Undefined for a small one. */
@@ -170,6 +173,11 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
 
   get isPrivileged(): boolean {
     return this.#owner.peer.isPrivileged;
+  }
+
+  /** The approximate memory of the request, which grows when it is decoded. */
+  get heldBytes(): number {
+    return this.frameBytes + this.#elements * elementBytes;
   }
 
   get closed(): boolean {
@@ -278,6 +286,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     const decoded = api.request.decodePrefix(this.#frame as Chunks, apiVersion, bodyAt, { maxElements });
     this.#route.usage?.bytes.record(this.frameBytes, now);
     this.#route.usage?.elements.record(decoded.elements, now);
+    this.#elements = decoded.elements;
     return decoded;
   }
 
@@ -368,6 +377,9 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.throttle(this.#cost?.charge(this) ?? 0);
     this.#measure(respondedAt);
     this.reserveResponse(0);
+    // The response stays charged while it waits for earlier responses.
+    for (const piece of response) this.#reservedBytes += piece.length;
+    this.#budget?.acquire(this.#reservedBytes);
     this.#queue?.remove(this);
     this.done = true;
     this.#owner.onCallAdvanced();

@@ -223,6 +223,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#inFlightBytes -= call.frameBytes;
     this.shared.budgets.requestBytes.release(call.frameBytes);
     const response = this.authenticator?.usesRawTokens === true ? toRawTokenResponse(call) : call.response;
+    call.reserveResponse(0);
     this.#outbox.push(response, call.sentCallbacks ?? []);
   }
 
@@ -250,8 +251,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   dropStalled(maxBytes: number): void {
     const text =
-      `connection closed: queued requests exceed ${maxBytes} bytes in total, and this connection has the most. ` +
-      'To pause clients instead, set queued.max.request.bytes below that size';
+      `connection closed: the requests of paused or half-closed connections exceed ${maxBytes} bytes in total. ` +
+      'Check for throttled or overloading clients (docs/design/networking.md#connections-of-departed-clients)';
     this.#warn('stalled', text, { bytes: this.#inFlightBytes });
     this.shared.metrics.expiredConnections.add(1, { listener: this.#peer.listenerName });
     this.close();
@@ -332,10 +333,13 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const { halfClosedConnections, pausedConnections } = this.shared.budgets;
     let budget: StalledConnections | undefined;
     if (this.#hasPeerEnded) budget = halfClosedConnections;
-    else if (paused && this.#pipeline.hasQueued) budget = pausedConnections;
+    // A single running request, such as a follower's fetch, is the normal state under backpressure.
+    else if (paused && (this.#pipeline.hasQueued || this.#pipeline.size > 1)) budget = pausedConnections;
     if (budget !== this.#stalledIn) this.#stalledIn?.forget(this);
     this.#stalledIn = budget;
-    budget?.update(this, this.#inFlightBytes);
+    if (budget === undefined) return;
+    const bytes = this.#pipeline.calls.reduce((sum, call) => sum + call.heldBytes, 0);
+    budget.update(this, bytes, this.#lastActivity);
   }
 
   #accept(frame: Chunks, now: Millis): void {
@@ -400,7 +404,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const idleMs = now - this.#lastActivity;
     // The client of a paused connection may be gone, because unread data hides a half-close.
     const isOpen = this.#state === 'open' && !this.#hasPeerEnded && !this.#paused;
-    const isAwaitingResponse = isOpen && this.#pipeline.size > 0 && !this.#outbox.isBackpressured;
+    // A mute ends by itself, so it is not a lack of progress.
+    const isMuted = this.#mutedUntil !== undefined && !this.closed;
+    const isAwaitingResponse = isMuted || (isOpen && this.#pipeline.size > 0 && !this.#outbox.isBackpressured);
     const remainingMs = isAwaitingResponse ? limits.connectionsMaxIdleMs : limits.connectionsMaxIdleMs - idleMs;
     if (remainingMs > 0) {
       const delayMs = Math.min(remainingMs, limits.connectionsMaxIdleMs / idleChecksPerTimeout);

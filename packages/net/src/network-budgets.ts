@@ -27,8 +27,8 @@ export class NetworkBudgets {
   /** Connections that the peer has half-closed. The limit is too low for them to restrict other clients' pipelining. */
   readonly halfClosedConnections: StalledConnections;
   /**
-   * Paused connections with queued requests, on which unread data would hide a half-close. Their clients are usually
-   * still connected, so the limit is far above the point where backpressure starts.
+   * Paused connections with queued or pipelined requests, on which unread data would hide a half-close. Their clients
+   * are usually still connected, so the limit is far above the point where backpressure starts.
    */
   readonly pausedConnections: StalledConnections;
 

@@ -45,6 +45,10 @@ export class Pipeline<C extends PipelinedCall> {
     return this.#calls.length;
   }
 
+  get calls(): readonly C[] {
+    return this.#calls;
+  }
+
   get hasStarted(): boolean {
     return this.#started > 0;
   }

@@ -1,7 +1,7 @@
 import { must, type Network, type Socket, type SocketHandlers } from '@tidelog/core';
 import { Produce } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';
-import { bind, handler, noResponse, type NoResponse } from './handler.ts';
+import { bind, handler, noResponse } from './handler.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { NetworkBudgets } from './network-budgets.ts';
 import { StalledConnections, type StalledConnection } from './stalled-connections.ts';
@@ -11,6 +11,8 @@ const kibibyte = 1024;
 const { connectionMaxInFlightRequests } = defaultNetworkLimits;
 
 const small = requestFrame(Produce, 9, { acks: 0, timeoutMs: 0, topicData: [] });
+const longPoll = requestFrame(Produce, 9, { acks: 1, timeoutMs: 1, topicData: [] });
+const immediate = requestFrame(Produce, 9, { acks: 1, timeoutMs: 0, topicData: [] });
 const padded = (bytes: number): Buffer => framed(Buffer.concat([small.subarray(4)], bytes));
 /** Enough requests to pause a connection. */
 const fullPipeline = Array.from({ length: connectionMaxInFlightRequests }, () => small);
@@ -47,17 +49,20 @@ class Client {
 }
 
 /**
- * Starts a listener whose Produce requests wait in their ordered work, as they do for a quota. Half-closed connections
- * may hold 512 KiB and paused ones 2 MiB.
+ * Starts a listener whose Produce requests wait in their ordered work, as they do for a quota, unless they are
+ * `longPoll` or `immediate`. Half-closed connections may hold 512 KiB and paused ones 2 MiB.
  */
 async function setUp(overrides: Partial<NetworkLimits> = {}) {
   const limits = { ...overrides, pipelinedRequestsMaxBytes: 1024 * kibibyte };
+  const budgets = new NetworkBudgets(world, limits);
   const waiting: (() => void)[] = [];
   let appended = 0;
   const produce = handler(
     Produce,
     [9, 9],
-    async (_deps: undefined, _request, context): Promise<NoResponse> => {
+    async (_deps: undefined, { acks, timeoutMs }, context) => {
+      if (timeoutMs > 0) await new Promise(() => undefined);
+      if (acks === 1) return { responses: [] };
       function* append(): Generator<Promise<void>, void> {
         yield new Promise<void>((resolve) => waiting.push(resolve));
         if (!context.closed) appended++;
@@ -76,7 +81,7 @@ async function setUp(overrides: Partial<NetworkLimits> = {}) {
     world: { ...world, network: { listen, connect: () => new Client().socket } },
     handlers: [bind(produce, undefined)],
     limits,
-    budgets: new NetworkBudgets(world, limits),
+    budgets,
   });
   onTestFinished(() => listener.stop({ graceMs: 0 }));
   const connect = (): Client => {
@@ -92,7 +97,7 @@ async function setUp(overrides: Partial<NetworkLimits> = {}) {
     await until(() => appended > before, 'the append');
     await sleep(0);
   };
-  return { log, connect, completeNext };
+  return { log, budgets, connect, completeNext };
 }
 
 const openAmong = (clients: readonly Client[]): number[] =>
@@ -111,9 +116,9 @@ test('above the memory limit, half-closed connections are closed', async () => {
   const connected = connect().send(small, small);
   const request = padded(100 * kibibyte);
   const clients = Array.from({ length: 6 }, () => connect().send(request, small).end());
-  expect(openAmong(clients)).toEqual([3, 4, 5]);
+  expect(openAmong(clients)).toHaveLength(3);
   expect(connected.isClosed).toBe(false);
-  expect(log.warnings[0]).toContain('queued requests exceed 524288 bytes');
+  expect(log.warnings[0]).toContain('exceed 524288 bytes');
 });
 
 test('half-closed connections with tiny requests are limited in number', async () => {
@@ -128,14 +133,15 @@ test('a single half-closed connection may exceed the memory limit', async () => 
   expect(connect().send(request).end().isClosed).toBe(false);
 });
 
-test('the largest connection is closed first', async () => {
-  const { connect } = await setUp();
-  const clients = [10, 300, 20, 10].map((size) =>
-    connect()
-      .send(padded(size * kibibyte))
-      .end(),
-  );
-  expect(openAmong(clients)).toEqual([0, 2, 3]);
+test.for([
+  { now: 1, expected: 'large' },
+  { now: 100, expected: 'old' },
+])('the connection with the highest product of size and waiting time is closed: %o', ({ now, expected }) => {
+  const stalled = new StalledConnections(512 * kibibyte);
+  const dropped: string[] = [];
+  stalled.update({ dropStalled: () => dropped.push('old') }, 0, 0);
+  stalled.update({ dropStalled: () => dropped.push('large') }, 400 * kibibyte, now);
+  expect(dropped).toEqual([expected]);
 });
 
 test('a connection that is reset no longer counts', async () => {
@@ -156,7 +162,21 @@ test('paused connections, whose half-close is not visible, are limited in memory
   const { connect } = await setUp();
   const request = padded(600 * kibibyte);
   const clients = Array.from({ length: 6 }, () => connect().send(request, ...fullPipeline));
-  expect(openAmong(clients)).toEqual([3, 4, 5]);
+  expect(openAmong(clients)).toHaveLength(3);
+});
+
+test('paused connections whose requests are all running are limited too', async () => {
+  const { connect } = await setUp();
+  const clients = Array.from({ length: 40 }, () => connect().send(...fullPipeline.map(() => longPoll)));
+  await until(() => openAmong(clients).length < 32, 'closed connections');
+});
+
+test('a response counts as unread while it waits for an earlier one', async () => {
+  const { connect, budgets } = await setUp();
+  const client = connect().send(longPoll, immediate);
+  await until(() => budgets.responseBytes.used > 0, 'the second response');
+  client.reset();
+  expect(budgets.responseBytes.used).toBe(0);
 });
 
 test('the idle timeout applies to a waiting request only if its connection is paused or half-closed', async () => {
@@ -173,10 +193,10 @@ test('a connection that reports its size while it closes does not cause others t
     const connection: StalledConnection = {
       dropStalled: () => {
         dropped.add(connection);
-        stalled.update(connection, 0);
+        stalled.update(connection, 0, 0);
       },
     };
-    stalled.update(connection, 0);
+    stalled.update(connection, 0, 0);
   }
   expect(dropped.size).toBe(1);
 });

@@ -179,7 +179,7 @@ export class LogRecovery {
     // The CRC does not cover the base offset, and a corrupt one makes the durable batches after it look like a torn
     // write. An intact log can have a gap too, but its next batch does not continue as if there were none.
     if (afterGap === undefined || result.rejectedOffset !== afterGap.endWithoutGap) return result;
-    const problem = `a batch ends at offset ${this.#end - 1}, but the next one starts at offset ${result.rejectedOffset}`;
+    const problem = `a batch ends at offset ${this.#end - 1}, but the next starts at ${result.rejectedOffset}`;
     throw corruptLogError(segment.path, afterGap.position, problem);
   }
 
