@@ -120,9 +120,11 @@ test.for([
   { bit: 33, hasRolled: false },
   { bit: 60, hasRolled: false },
   { bit: 20, hasRolled: true },
-])('recovery does not truncate durable batches after a bit of a base offset flips: %o', async ({ bit, hasRolled }) => {
+  { bit: 20, hasRolled: false, gap: 5 },
+])('recovery does not truncate durable batches after a bit of a base offset flips: %o', async (options) => {
+  const { bit, hasRolled, gap = 0 } = options;
   const fixture = await LogFixture.open({ config: { segmentBytes: 4 * batchAt(0).byteLength } });
-  await replicate(fixture, batchAt(0), batchAt(1), batchAt(2));
+  await replicate(fixture, batchAt(0), batchAt(gap + 1), batchAt(gap + 2));
   await fixture.world.run(fixture.log().flush());
   await fixture.world.run(fixture.store.checkpoint());
   if (hasRolled) for (const offset of [3, 4]) await replicate(fixture, batchAt(offset));

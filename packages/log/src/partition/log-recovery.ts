@@ -177,9 +177,13 @@ export class LogRecovery {
       onBatch,
     });
     // The CRC does not cover the base offset, and a corrupt one makes the durable batches after it look like a torn
-    // write. An intact log can have a gap too, but its next batch does not continue as if there were none.
-    if (afterGap === undefined || result.rejectedOffset !== afterGap.endWithoutGap) return result;
-    const problem = `a batch ends at offset ${this.#end - 1}, but the next starts at ${result.rejectedOffset}`;
+    // write. An intact log can have a gap too, but its next batch does not continue as if there were none, and does
+    // not return to a durable offset after the recovery point has been passed.
+    const { rejectedOffset = -1 } = result;
+    if (afterGap === undefined || rejectedOffset < afterGap.endWithoutGap) return result;
+    const returnsToDurable = rejectedOffset <= this.#recoveryPoint && this.#recoveryPoint < this.#end;
+    if (rejectedOffset > afterGap.endWithoutGap && !returnsToDurable) return result;
+    const problem = `a batch ends at offset ${this.#end - 1}, but the next one starts at offset ${rejectedOffset}`;
     throw corruptLogError(segment.path, afterGap.position, problem);
   }
 

@@ -25,7 +25,7 @@ import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
 import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { deletionSettingsOf } from './core/deletion-settings.ts';
 import { entryAt, tailStartOf, withGaps, withTail } from './core/entries.ts';
-import { isBackedUp } from './core/partitions.ts';
+import { hasStaleCoordinator, isBackedUp } from './core/partitions.ts';
 import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type UnfinishedTransaction } from './core/round.ts';
 import { TailMarkers } from './core/tail-markers.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
@@ -152,13 +152,14 @@ export class TailUploader {
       for (const entry of entries) uploads.push(...this.#sample(entry));
       return this.#send({ step, round });
     };
+    const isStale = hasStaleCoordinator(source.image(), settings.nodeId, previous);
     const release = start.holdMs > 0 ? source.holdCommits(start.holdMs) : undefined;
     const stillUnfinished = source.watchUnfinished();
     const sampled =
       (await finishStep(RoundStep.HOLD)) &&
       (await finishStep(RoundStep.OFFSETS, byKind.get(true))) &&
       (await finishStep(RoundStep.RECORDS, byKind.get(false)));
-    const transactions = stillUnfinished();
+    const transactions = isStale ? [] : stillUnfinished();
     const unreportedTopicIds = this.#unreportedTopics(previous, uploads);
     const held = release && this.#within(maxHoldMs, release());
     if (sampled === undefined) return false;
@@ -166,7 +167,7 @@ export class TailUploader {
     await this.#upload(start, uploads);
     const entries = uploads.map(reportedEntry);
     unpin(uploads);
-    const committing = await held;
+    const committing = isStale ? undefined : await held;
     const report = {
       entries: await encodeEntries(entries, scheduler),
       wasHeld: committing !== undefined,
@@ -224,7 +225,9 @@ export class TailUploader {
     const unstable = tier.unstableTransactions;
     if (unstable === undefined) return [];
     const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));
-    const transactions = unstable.map(({ producerId, firstOffset }) => {
+    // The next leader may reuse an offset after `upTo` for another transaction of the same producer.
+    const replicated = unstable.filter(({ firstOffset }) => firstOffset < leader.upTo);
+    const transactions = replicated.map(({ producerId, firstOffset }) => {
       const same = known.get(firstOffset);
       const { startedAt = -1, isCommitting = false } = same?.producerId === producerId ? same : {};
       return { producerId, firstOffset, startedAt, isCommitting };

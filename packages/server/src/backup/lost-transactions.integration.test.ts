@@ -1,7 +1,7 @@
 import { BucketError, must } from '@tidelog/core';
 import { elrFeature } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
-import { MemoryBucket, verifyBackup } from '@tidelog/remote';
+import { MemoryBucket, partitionId, readCheckpoint, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
@@ -661,4 +661,19 @@ test('a download needs no decision for an earlier transaction whose marker is in
   await eventually(() => send('later').then(() => state.cleanPoint)).toBeGreaterThan(logEndOffset);
   await cluster.start(2);
   expect(await cluster.consume('lost')).toEqual(['committed', 'plain']);
+});
+
+test('a checkpoint omits a transaction above the high watermark, whose offset the next leader may reuse', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.admin.createTopics({ orders: { partitions: 1 } });
+  await cluster.produce('orders', ['plain']);
+  const { replicas } = must(cluster.node().broker).broker;
+  const log = must(replicas.get('orders', 0)?.log);
+  const unstable = [0, 1].map((firstOffset) => ({ producerId: 7 + firstOffset, firstOffset }));
+  vi.spyOn(log.tier, 'unstableTransactions', 'get').mockReturnValue(unstable);
+  const readListed = async () => {
+    const { partitions } = await readCheckpoint(cluster.bucket, must(replicas.image.remoteCheckpoint).key);
+    return partitions.get(partitionId(log))?.transactions;
+  };
+  await eventually(readListed).toMatchObject([{ firstOffset: 0 }]);
 });
