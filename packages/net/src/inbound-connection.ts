@@ -329,7 +329,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 
   #updateStalled(paused: boolean): void {
-    if (this.closed) return;
+    // An overload by clients must not close the connections of the quorum.
+    if (this.closed || this.shared.isForNodes) return;
     const { halfClosedConnections, pausedConnections } = this.shared.budgets;
     let budget: StalledConnections | undefined;
     if (this.#hasPeerEnded) budget = halfClosedConnections;
@@ -395,6 +396,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 
   #checkIdle(): void {
+    // A connection that other clients paused is not notified when their requests complete.
+    if (this.#paused && !this.#isBlocked()) this.#pump();
+    if (this.#state === 'closed') return;
     const { world, limits, deadlines, metrics } = this.shared;
     const now = world.clock.monotonic();
     // A client that is slowly receiving a large response is not idle.

@@ -52,7 +52,7 @@ class Client {
  * Starts a listener whose Produce requests wait in their ordered work, as they do for a quota, unless they are
  * `longPoll` or `immediate`. Half-closed connections may hold 512 KiB and paused ones 2 MiB.
  */
-async function setUp(overrides: Partial<NetworkLimits> = {}) {
+async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = false } = {}) {
   const limits = { ...overrides, pipelinedRequestsMaxBytes: 1024 * kibibyte };
   const budgets = new NetworkBudgets(world, limits);
   const waiting: (() => void)[] = [];
@@ -80,6 +80,7 @@ async function setUp(overrides: Partial<NetworkLimits> = {}) {
   const { listener, log } = await startListener({
     world: { ...world, network: { listen, connect: () => new Client().socket } },
     handlers: [bind(produce, undefined)],
+    isForNodes,
     limits,
     budgets,
   });
@@ -199,4 +200,21 @@ test('a connection that reports its size while it closes does not cause others t
     stalled.update(connection, 0, 0);
   }
   expect(dropped.size).toBe(1);
+});
+
+test('a connection that other clients have paused is not idle once their requests are gone', async () => {
+  const { connect } = await setUp({ connectionsMaxIdleMs: 50 });
+  const other = connect().send(framed(Buffer.concat([longPoll.subarray(4)], 1100 * kibibyte)));
+  const waiting = connect().send(longPoll);
+  other.reset();
+  const silent = connect();
+  await until(() => silent.isClosed, 'the idle timeout');
+  expect(waiting.isClosed).toBe(false);
+});
+
+test('the connections of the controller listener are not limited', async () => {
+  const { connect } = await setUp({}, { isForNodes: true });
+  const request = padded(600 * kibibyte);
+  const clients = Array.from({ length: 6 }, () => connect().send(request, ...fullPipeline));
+  expect(openAmong(clients)).toHaveLength(6);
 });

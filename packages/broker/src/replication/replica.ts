@@ -101,11 +101,8 @@ export interface ReplicaOptions extends ReplicaIdentity {
 export class Replica implements ReplicaIdentity {
   readonly #log: PartitionLog | undefined;
   readonly #host: ReplicaHost;
-  /**
-   * The array is replaced instead of modified, because a watcher may unregister while the array is being iterated. The
-   * watching fetches are short-lived, so a Set would not be faster.
-   */
-  #watchers: readonly ReplicaWatcher[] = [];
+  /** The fetches and queues that watch this replica. Adding or removing one must not depend on their number. */
+  readonly #watchers = new Set<ReplicaWatcher>();
   readonly #gaps = new SequenceGaps();
   #effects: PartitionEffect[] = [];
   #performing = false;
@@ -319,11 +316,11 @@ export class Replica implements ReplicaIdentity {
 
   /** Notifies the watcher of every change until `unwatch` is called. */
   watch(watcher: ReplicaWatcher): void {
-    this.#watchers = [...this.#watchers, watcher];
+    this.#watchers.add(watcher);
   }
 
   unwatch(watcher: ReplicaWatcher): void {
-    this.#watchers = this.#watchers.filter((one) => one !== watcher);
+    this.#watchers.delete(watcher);
   }
 
   /** Passes an external event to the core, such as a follower fetch, an AlterPartition response or a timer tick. */

@@ -90,7 +90,7 @@ export class TransactionRecovery {
 
   async #run(): Promise<NextRun> {
     const open = new Map<Recovery, OpenTransaction[]>();
-    for (const recovery of [...this.#waiting.values()]) {
+    for (const recovery of this.#waiting.values()) {
       const { replica, restored, needsCheckpoint } = recovery;
       if (restored.isCanceled()) this.#waiting.delete(replica);
       else if (needsCheckpoint === true || !hasProducerState(restored.log)) continue;
