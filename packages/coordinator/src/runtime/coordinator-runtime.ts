@@ -110,6 +110,11 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
     for (const shard of this.#shards.values()) if (shard.error === ErrorCode.NONE) shard.submit(input);
   }
 
+  /** Returns the leader epoch of each shard on this broker, including those that are still loading. */
+  epochs(): Pick<LedPartition, 'partition' | 'leaderEpoch'>[] {
+    return Array.from(this.#shards.values(), ({ partition, leaderEpoch }) => ({ partition, leaderEpoch }));
+  }
+
   /** Yields the state machines of the active shards, for metrics. */
   *cores(): Generator<State> {
     for (const shard of this.#shards.values()) if (shard.error === ErrorCode.NONE) yield shard.core as State;

@@ -105,6 +105,11 @@ export class TransactionCoordinator {
     return this.#runtime.serves(partition);
   }
 
+  /** Returns the partitions of __transaction_state that this broker coordinates. It may have been replaced since. */
+  epochs(): { readonly partition: number; readonly leaderEpoch: number }[] {
+    return this.#runtime.epochs();
+  }
+
   init(request: RequestFields<InitInput>): Promise<ProducerResult> {
     return this.#withProducerId(request.transactionalId, (to, freshProducerId) => {
       return { ...request, type: 'init', to, freshProducerId };

@@ -25,6 +25,8 @@ export const BackupRound = api('BackupRound', {
       // The topics with a partition that has records and is in its first leader epoch, but is not among the entries.
       unreportedTopicIds: array(uuid()),
       settings: array({ name: string(), value: string() }),
+      // The partitions of __transaction_state that the broker coordinated when its hold began.
+      coordinatorEpochs: array({ partition: int32(), leaderEpoch: int32() }, { tag: 0 }),
     }),
   },
   response: {

@@ -27,7 +27,15 @@ import { CheckpointDraft } from './core/checkpoint-draft.ts';
 import { historySettingNames, leastDeleting } from './core/deletion-settings.ts';
 import { entryAt } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
-import { decodeUnfinished, holdLimitMs, maxHoldMs, reportTimeoutMs, RoundStep, stepTimeoutMs } from './core/round.ts';
+import {
+  currentTransactions,
+  decodeUnfinished,
+  holdLimitMs,
+  maxHoldMs,
+  reportTimeoutMs,
+  RoundStep,
+  stepTimeoutMs,
+} from './core/round.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
 import {
   dropped,
@@ -280,19 +288,19 @@ export class CheckpointWriter {
         reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
       ),
       reported,
-      wasHeld: reports.every(({ wasHeld }) => wasHeld),
       committingProducerIds: new Set(reports.flatMap(({ committingProducerIds }) => committingProducerIds)),
-      transactionStarts: new Map(
-        reports
-          .flatMap((report) => decodeUnfinished(report.transactions))
-          .map((one) => [one.producerId, one.startedAt]),
-      ),
     };
+    const coordinators = reports.map((report) => ({
+      epochs: report.coordinatorEpochs,
+      transactions: decodeUnfinished(report.transactions),
+    }));
     const before = controller.image.remoteCheckpoint ?? noProgress;
     const sequence = before.sequence + 1;
     let draft = undefined as CheckpointDraft | undefined;
     const isCommitted = await controller.commit(epoch, (latest) => {
-      draft = new CheckpointDraft(result, latest);
+      const { starts, isComplete } = currentTransactions(coordinators, latest);
+      const wasHeld = isComplete && reports.every((report) => report.wasHeld);
+      draft = new CheckpointDraft({ ...result, wasHeld, transactionStarts: starts }, latest);
       return [...draft.records, { type: 'remoteCheckpoint', ...before, sequence }];
     });
     if (!isCommitted || draft === undefined || ownership.generation !== generation) return false;

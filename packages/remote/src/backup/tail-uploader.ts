@@ -25,8 +25,8 @@ import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
 import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { deletionSettingsOf } from './core/deletion-settings.ts';
 import { entryAt, tailStartOf, withGaps, withTail } from './core/entries.ts';
-import { hasStaleCoordinator, isBackedUp } from './core/partitions.ts';
-import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type UnfinishedTransaction } from './core/round.ts';
+import { isBackedUp } from './core/partitions.ts';
+import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type CoordinatorReport } from './core/round.ts';
 import { TailMarkers } from './core/tail-markers.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
 
@@ -56,8 +56,10 @@ export interface TailSource {
   readonly isInternal: (topic: string) => boolean;
   /** See `TransactionCoordinator.holdCommits` and `QueueManager.holdAcknowledgements`. */
   readonly holdCommits: (maxMs: Millis) => () => Promise<readonly number[] | undefined>;
+  /** See `TransactionCoordinator.epochs`. */
+  readonly coordinatorEpochs: () => CoordinatorReport['epochs'];
   /** See `TransactionCoordinator.watchUnfinished`. */
-  readonly watchUnfinished: () => () => readonly UnfinishedTransaction[];
+  readonly watchUnfinished: () => () => CoordinatorReport['transactions'];
   /** Sends a request to the active controller. Resolves with undefined if there is none or it does not respond. */
   readonly send: (request: RequestInputOf<typeof BackupRound>, timeoutMs: Millis) => Promise<Response | undefined>;
 }
@@ -152,14 +154,14 @@ export class TailUploader {
       for (const entry of entries) uploads.push(...this.#sample(entry));
       return this.#send({ step, round });
     };
-    const isStale = hasStaleCoordinator(source.image(), settings.nodeId, previous);
+    const coordinatorEpochs = source.coordinatorEpochs();
     const release = start.holdMs > 0 ? source.holdCommits(start.holdMs) : undefined;
     const stillUnfinished = source.watchUnfinished();
     const sampled =
       (await finishStep(RoundStep.HOLD)) &&
       (await finishStep(RoundStep.OFFSETS, byKind.get(true))) &&
       (await finishStep(RoundStep.RECORDS, byKind.get(false)));
-    const transactions = isStale ? [] : stillUnfinished();
+    const transactions = stillUnfinished();
     const unreportedTopicIds = this.#unreportedTopics(previous, uploads);
     const held = release && this.#within(maxHoldMs, release());
     if (sampled === undefined) return false;
@@ -167,12 +169,13 @@ export class TailUploader {
     await this.#upload(start, uploads);
     const entries = uploads.map(reportedEntry);
     unpin(uploads);
-    const committing = isStale ? undefined : await held;
+    const committing = await held;
     const report = {
       entries: await encodeEntries(entries, scheduler),
       wasHeld: committing !== undefined,
       committingProducerIds: committing ?? [],
       transactions: encodeUnfinished(transactions),
+      coordinatorEpochs,
       unreportedTopicIds,
       settings: deletionSettingsOf(settings, source.image()),
     };

@@ -53,6 +53,7 @@ export function backUpBroker(
         return wasHeld ? committing : undefined;
       };
     },
+    coordinatorEpochs: () => transactions.epochs(),
     watchUnfinished: () => transactions.watchUnfinished(),
     send: async (request, timeoutMs) =>
       raft.leaderEndpoint() && (await controller.send(BackupRound, request, { timeoutMs }).catch(() => undefined)),

@@ -1,26 +1,20 @@
-import { must, zeroUuid } from '@tidelog/core';
-import {
-  emptyMetadataImage,
-  imageToRecords,
-  initialRemotePointer,
-  MetadataDelta,
-  type MetadataImage,
-} from '@tidelog/metadata';
+import { zeroUuid } from '@tidelog/core';
+import { emptyMetadataImage, initialRemotePointer, MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { partitionId } from '../../format/keys.ts';
 import { CheckpointDraft } from './checkpoint-draft.ts';
 import { entryAt } from './entries.ts';
-import { hasStaleCoordinator } from './partitions.ts';
+import { currentTransactions } from './round.ts';
 
 const topicId = 'kP3v0mJ5TQe8xYw1nB7aZg';
 
 /** Returns an image with one partition, which broker 1 leads. */
-function imageWith({ leaderEpoch = 0, isTiered = true, name = 'orders', id = topicId }): MetadataImage {
+function imageWith({ leaderEpoch = 0, isTiered = true, name = 'orders' }): MetadataImage {
   const delta = new MetadataDelta(emptyMetadataImage);
-  delta.replay({ type: 'topic', name, topicId: id });
+  delta.replay({ type: 'topic', name, topicId });
   delta.replay({
     type: 'partition',
-    topicId: id,
+    topicId,
     partitionId: 0,
     replicas: [1],
     directories: [zeroUuid],
@@ -98,41 +92,15 @@ test.each([
 });
 
 test.each([
-  { latestEpoch: 0, startedAt: 100 },
-  { latestEpoch: 1, startedAt: -1 },
-])('a start time counts only if no coordinator was replaced during the round: %o', ({ latestEpoch, startedAt }) => {
-  const name = '__transaction_state';
-  const image = imageWith({ name });
-  const delta = new MetadataDelta(image);
-  const ordersId = 'AP3v0mJ5TQe8xYw1nB7aZg';
-  for (const record of imageToRecords(imageWith({ id: ordersId }))) delta.replay(record);
-  const sampled = delta.apply({ offset: 2, epoch: 1 });
-  const transactions = [{ producerId: 7, firstOffset: 5, startedAt: -1, isCommitting: false }];
-  const [shard, orders] = [topicId, ordersId].map((id) => {
-    const entry = entryAt({ topicId: id, partition: 0 }, initialRemotePointer);
-    return [partitionId(entry), { ...entry, endOffset: 10, leaderEpoch: 0, isComplete: true, transactions }] as const;
-  });
-  const round = {
-    image: sampled,
-    startImage: sampled,
-    unreportedTopics: new Map(),
-    previous: new Map(),
-    reported: new Map([must(shard), must(orders)]),
-    needsRoot: false,
-    missingOrigins: new Set<string>(),
-    wasHeld: true,
-    committingProducerIds: new Set<number>(),
-    transactionStarts: new Map([[7, 100]]),
-  };
-  const { partitions } = new CheckpointDraft(round, imageWith({ name, leaderEpoch: latestEpoch }));
-  expect(partitions.get(must(orders)[0])?.transactions).toMatchObject([{ startedAt }]);
-});
-
-test('a broker is a stale coordinator if the round does not give it a partition that it leads', () => {
-  const image = imageWith({ name: '__transaction_state', leaderEpoch: 1 });
-  const entry = { topicId, partition: 0, leaderEpoch: 1 };
-  expect(hasStaleCoordinator(image, 1, [entry])).toBe(false);
-  expect(hasStaleCoordinator(image, 2, [])).toBe(false);
-  expect(hasStaleCoordinator(image, 1, [])).toBe(true);
-  expect(hasStaleCoordinator(image, 1, [{ ...entry, leaderEpoch: 3 }])).toBe(true);
+  { epochs: [1], starts: [[7, 1]], isComplete: true },
+  { epochs: [1, 0], starts: [[7, 1]], isComplete: false },
+  { epochs: [0], starts: [], isComplete: false },
+  { epochs: [], starts: [], isComplete: false },
+])('only the current coordinator supplies start times: %o', ({ epochs, starts, isComplete }) => {
+  const reports = epochs.map((leaderEpoch) => ({
+    epochs: [{ partition: 0, leaderEpoch }],
+    transactions: [{ producerId: 7, startedAt: leaderEpoch }],
+  }));
+  const result = currentTransactions(reports, imageWith({ name: '__transaction_state', leaderEpoch: 1 }));
+  expect({ ...result, starts: [...result.starts] }).toEqual({ starts, isComplete });
 });

@@ -55,9 +55,6 @@ export class CheckpointDraft {
     const coordinators = round.image.topics.get('__transaction_state');
     const shards = coordinators && isBackedUp(round.image, coordinators) ? this.#entriesOf(coordinators) : [];
     this.#followsCoordinatorOutage = shards.some((entry) => this.#followsOutage(entry));
-    // A coordinator that was replaced during the round can report an earlier transaction of a producer.
-    const hasCurrentStarts = shards.every(({ isComplete, leaderEpoch }) => isComplete || leaderEpoch >= 0);
-    const starts = hasCurrentStarts ? round.transactionStarts : undefined;
     for (const topic of round.image.topics) {
       const entries = isTiered(round.image, topic) ? this.#entriesOf(topic).map((one) => this.#withKnownGaps(one)) : [];
       const known = latest.remoteTopics.get(topic.id);
@@ -82,7 +79,7 @@ export class CheckpointDraft {
       if (!entry.isComplete || entry.transactions.length === 0) continue;
       const transactions = entry.transactions.map((one) => ({
         ...one,
-        startedAt: Math.max(starts?.get(one.producerId) ?? -1, one.startedAt),
+        startedAt: Math.max(round.transactionStarts.get(one.producerId) ?? -1, one.startedAt),
         isCommitting: one.isCommitting || (this.isConsistent() && round.committingProducerIds.has(one.producerId)),
       }));
       this.partitions.set(id, { ...entry, transactions });

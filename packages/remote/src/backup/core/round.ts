@@ -1,5 +1,6 @@
 /** The steps, time limits and formats of a round, which the brokers and the active controller must agree on. */
 import { Chunks, type Millis } from '@tidelog/core';
+import type { MetadataImage } from '@tidelog/metadata';
 import { array, data, int64 } from '@tidelog/protocol';
 import type { EntryTransaction } from '../../format/checkpoint.ts';
 
@@ -26,6 +27,12 @@ export function reportTimeoutMs(intervalMs: Millis): Millis {
 /** `startedAt` is -1 if the transaction began or ended while the high watermarks were read. */
 export type UnfinishedTransaction = Pick<EntryTransaction, 'producerId' | 'startedAt'>;
 
+export interface CoordinatorReport {
+  /** The partitions of __transaction_state that the broker coordinated when its hold began. */
+  readonly epochs: readonly { readonly partition: number; readonly leaderEpoch: number }[];
+  readonly transactions: readonly UnfinishedTransaction[];
+}
+
 const unfinished = data('unfinished transactions', {
   versions: [0, 0],
   fields: { transactions: array({ producerId: int64(), startedAt: int64() }) },
@@ -37,4 +44,23 @@ export function encodeUnfinished(transactions: readonly UnfinishedTransaction[])
 
 export function decodeUnfinished(encoded: Buffer): readonly UnfinishedTransaction[] {
   return unfinished.decode(Chunks.of(encoded), 0).transactions;
+}
+
+/**
+ * Merges the reports of the coordinators that are still current. A replaced coordinator can have an earlier transaction
+ * of a producer. `isComplete` is true if every coordinator has reported and none was replaced.
+ */
+export function currentTransactions(
+  reports: readonly CoordinatorReport[],
+  latest: MetadataImage,
+): { readonly starts: Map<number, number>; readonly isComplete: boolean } {
+  const partitions = latest.topics.get('__transaction_state')?.partitions;
+  const current = reports.filter(({ epochs }) =>
+    epochs.every(({ partition, leaderEpoch }) => partitions?.get(partition)?.leaderEpoch === leaderEpoch),
+  );
+  const reported = current.flatMap(({ epochs }) => epochs).length;
+  return {
+    starts: new Map(current.flatMap(({ transactions }) => transactions).map((one) => [one.producerId, one.startedAt])),
+    isComplete: current.length === reports.length && reported === (partitions?.size ?? 0),
+  };
 }
