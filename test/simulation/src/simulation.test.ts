@@ -5,6 +5,7 @@ import { selectedForTests } from './mutating.ts';
 import { detect } from './mutation-search.ts';
 import { testedMutations } from './mutations.ts';
 import { runSeed } from './run-seed.ts';
+import { incidentMutations } from './tiering/incidents/incident-mutations.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';
 
 const mutations = selectedForTests(testedMutations);
@@ -18,5 +19,7 @@ test.each(mutations)('detects the mutation: $name', { timeout: 600_000 }, async 
 });
 
 test.each(exemptions)('a mutation is detected despite the exemption: %s', (exemption) => {
-  expect([...mutations, ...tieringMutations].flatMap(({ despite = [] }) => despite)).toContain(exemption);
+  expect([...mutations, ...tieringMutations, ...incidentMutations].flatMap(({ despite = [] }) => despite)).toContain(
+    exemption,
+  );
 });

@@ -47,6 +47,9 @@ export const exemptions = [
   'release of an undelivered record',
   // An offset or a tombstone expires too early or too late, by no more than the error of the nodes' wall clocks.
   'expiry by a wrong clock',
+  // A commit after the recovery point is lost, because every replica of its coordinator was rolled back to a state that
+  // the backup has not passed. The coordinator cannot distinguish that from a crash before the commit.
+  'rolled-back commit',
 ] as const;
 
 export type Exemption = (typeof exemptions)[number];

@@ -1,12 +1,10 @@
 /** Runs a few incidents, and checks that the backup's invariants detect their mutations. */
-import { LeaderDownloads } from '@tidelog/broker';
-import { CommitHold, TransactionCoordinator } from '@tidelog/coordinator';
 import { SeededRandom } from '@tidelog/core';
-import { CheckpointDraft, listCheckpoints, NodeBackup, parseCheckpointKey } from '@tidelog/remote';
+import { listCheckpoints } from '@tidelog/remote';
 import { expect, test } from 'vitest';
-import { wrap } from '../../mutating.ts';
 import { Violation } from '../../violation.ts';
 import { epochMs } from '../../world/sim-timers.ts';
+import { incidentMutations } from './incident-mutations.ts';
 import { pickIncidentSettings, runIncidents, startSite } from './run-incidents.ts';
 import { Site } from './site.ts';
 
@@ -59,77 +57,7 @@ test('the procedure in the guide erases a deleted topic that shares its tails wi
   expect(secretKeys()).toEqual([]);
 });
 
-test.each([
-  {
-    name: 'a replica leads with less than the bucket has',
-    incident: 'some disks are lost or rolled back',
-    invariant: 'backup shrank',
-    apply: () => wrap(LeaderDownloads.prototype, 'mayLead', () => () => true),
-  },
-  {
-    name: 'ResolveTransactions reports a commit as an abort',
-    incident: 'some disks are lost or rolled back',
-    invariant: 'committed transaction aborted',
-    apply: () =>
-      wrap(
-        TransactionCoordinator.prototype,
-        'resolve',
-        (original) =>
-          async function (this: TransactionCoordinator, request, isAbandoned) {
-            const decisions = request.transactions.map((_, index) => ({ index, isCommit: false }));
-            return { ...(await original.call(this, request, isAbandoned)), decisions };
-          },
-      ),
-  },
-  {
-    name: 'the recovery point advances while a partition is offline',
-    incident: 'the nodes fail one by one',
-    invariant: 'restore lost records',
-    apply: () =>
-      wrap(
-        NodeBackup.prototype,
-        'onMetadata',
-        (original) =>
-          function (this: NodeBackup, image) {
-            const progress = image.remoteCheckpoint;
-            const recoveryPoint = parseCheckpointKey(progress?.key ?? '')?.time ?? 0;
-            return original.call(this, { ...image, remoteCheckpoint: progress && { ...progress, recoveryPoint } });
-          },
-      ),
-  },
-  {
-    name: 'a checkpoint counts as consistent while a partition is offline',
-    incident: 'the nodes fail one by one',
-    invariant: 'transaction restored in part',
-    apply: () => wrap(CheckpointDraft.prototype, 'isConsistent', () => () => true),
-  },
-  {
-    name: 'a checkpoint ignores the transactions that are committing',
-    incident: 'all disks are lost while commits are slow',
-    invariant: 'transaction restored in part',
-    apply: () => wrap(TransactionCoordinator.prototype, 'holdCommits', () => () => () => Promise.resolve([])),
-  },
-  {
-    name: 'a round does not hold the commits',
-    incident: 'all disks are lost while one broker is slow in the rounds',
-    invariant: 'transaction restored in part',
-    apply: () => wrap(CommitHold.prototype, 'defer', () => (action) => action()),
-  },
-  {
-    name: 'a round reads the group offsets after the records',
-    incident: 'all disks are lost while one broker is slow in the rounds',
-    invariant: 'restored group skips work',
-    apply: () =>
-      wrap(
-        NodeBackup.prototype,
-        'addBroker',
-        (original) =>
-          function (this: NodeBackup, source) {
-            return original.call(this, { ...source, isInternal: (topic) => !source.isInternal(topic) });
-          },
-      ),
-  },
-] as const)('detects the mutation: $name', { timeout }, async ({ incident, invariant, apply }) => {
+test.each(incidentMutations)('detects the mutation: $name', { timeout }, async ({ incident, invariant, apply }) => {
   // Not every run has a record in the window that a mutation opens, and any change to the broker reorders the events.
   const violated: string[] = [];
   for (let seed = 1; seed <= 40 && !violated.includes(invariant); seed++) {

@@ -3,14 +3,17 @@
  * under load, and returns what its recovery guarantees.
  */
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
+import { transactionTopic } from '@tidelog/coordinator';
 import { must, type Millis } from '@tidelog/core';
 import { RestoreTopic } from '@tidelog/protocol';
 import { CheckpointWriter, verifyBackup } from '@tidelog/remote';
+import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { pick } from '../../faults/fault.ts';
 import { wrap } from '../../mutating.ts';
 import { Violation } from '../../violation.ts';
 import type { Volume } from '../../world/sim-disk.ts';
 import { epochMs } from '../../world/sim-timers.ts';
+import { leadersOf } from '../disaster.ts';
 import { topics, type Guarantee, type SentRecord } from './records.ts';
 import { commandTimeouts, shutDown, type RestoreChoice, type Site } from './site.ts';
 
@@ -34,13 +37,16 @@ async function loseSomeDisks(site: Site): Promise<Guarantee> {
   const { production, random } = site;
   const subset = 1 + random.below(2 ** production.nodes.length - 1);
   const nodes = production.nodes.filter((_, index) => (subset >> index) % 2 === 1);
-  const damages = nodes
-    .flatMap(({ dataVolumes }) => dataVolumes)
-    .map((volume) => planDamage(volume, random.next() < 0.5));
+  const volumes = nodes.flatMap(({ dataVolumes }) => dataVolumes);
+  const rollbacks = volumes.map(() => random.next() < 0.5);
+  const damages = volumes.map((volume, index) => planDamage(volume, must(rollbacks[index])));
+  const losesAllCoordinators = nodes.length === production.nodes.length && rollbacks.includes(true);
+  const [since, findUnnoticed] = [site.now, watchCoordinators(production)];
   if (production.nodes.length > 1 && random.next() < 0.5)
     damages.push(planDamage(must(nodes[0]).metadataVolume, false));
   await site.sleep(8000 * random.next());
   const { recoveryPoint } = site;
+  const rolledBack = { since, partitions: losesAllCoordinators ? findUnnoticed() : [], exempt: production.exempt };
   production.note(`nodes ${nodes.map(({ id }) => id).join(', ')} lose their disks`);
   for (const node of nodes) node.kill();
   for (const damage of damages) damage();
@@ -49,7 +55,19 @@ async function loseSomeDisks(site: Site): Promise<Guarantee> {
     node.start();
   }
   await crashSometimes(site);
-  return { recoveryPoint, isConsistent: false, keepsLaterCommits: true };
+  return { recoveryPoint, isConsistent: false, keepsLaterCommits: true, rolledBack };
+}
+
+/** Call the result to get the partitions of __transaction_state whose backup has not passed their present end. */
+function watchCoordinators(cluster: SimCluster): () => number[] {
+  const ends = leadersOf(cluster)
+    .filter(({ topic }) => topic === transactionTopic)
+    .map(({ topicId, partition, logEndOffset }) => ({ topicId, partition, logEndOffset }));
+  return () =>
+    ends.flatMap(({ topicId, partition, logEndOffset }) => {
+      const backups = cluster.nodes.map(({ node }) => node?.broker?.broker.replicas.image.remoteTopics.get(topicId));
+      return backups.every((backup) => (backup?.endOffsets[partition] ?? 0) <= logEndOffset) ? partition : [];
+    });
 }
 
 /** A supervisor restarts the nodes before the operator arrives. They must stop without harming the backup. */

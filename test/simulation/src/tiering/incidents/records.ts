@@ -3,14 +3,17 @@
  * requires only those that were acknowledged before the recovery point. It sees the cluster as a client does.
  */
 import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
-import type { Millis } from '@tidelog/core';
+import { coordinatorPartition, type Millis } from '@tidelog/core';
 import { ErrorCode, OffsetCommit } from '@tidelog/protocol';
+import type { Exempt } from '../../oracle/exemptions.ts';
 import { Violation } from '../../violation.ts';
 import type { Application } from '../../workload/application.ts';
 
 /** `transfers` is written in transactions, `results` before each offset commit, and `state` is compacted. */
 export const topics = ['transfers', 'results', 'state'] as const;
 export const partitions = [0, 1, 2];
+/** transaction.state.log.num.partitions */
+export const coordinatorCount = 2;
 const group = 'workers';
 
 export interface SentRecord {
@@ -36,12 +39,22 @@ export interface Guarantee {
   readonly isConsistent: boolean;
   /** A transaction that committed after the recovery point keeps the records that it had written by then. */
   readonly keepsLaterCommits?: boolean;
+  /** Limits `keepsLaterCommits`: these partitions of __transaction_state have lost every decision after `since`. */
+  readonly rolledBack?: { readonly since: Millis; readonly partitions: readonly number[]; readonly exempt: Exempt };
   /** Selects the records that the recovery covers. Defaults to all. */
   readonly covers?: (record: SentRecord) => boolean;
 }
 
+interface Acknowledged {
+  readonly record: SentRecord;
+  readonly time: Millis;
+  /** For a transactional record, the time of its write and its partition of __transaction_state. */
+  readonly writtenAt?: Millis;
+  readonly coordinator?: number;
+}
+
 export class Records {
-  #acknowledged: { readonly record: SentRecord; readonly time: Millis; readonly writtenAt?: Millis }[] = [];
+  #acknowledged: Acknowledged[] = [];
   /** When each value was sent, since the last incident. */
   readonly #sentAt = new Map<string, Millis>();
   readonly #aborted = new Set<string>();
@@ -67,7 +80,7 @@ export class Records {
   }
 
   check({ records, committedResult }: Content, guarantee: Guarantee): void {
-    const { recoveryPoint, at = Infinity, isConsistent, covers = () => true } = guarantee;
+    const { recoveryPoint, at = Infinity, isConsistent, covers = () => true, rolledBack } = guarantee;
     for (const [value, parts] of Map.groupBy(records, (record) => record.value)) {
       const fail = (invariant: string): never => {
         throw new Violation(invariant, parts.map(describe).join(', '));
@@ -81,11 +94,14 @@ export class Records {
     const lastOffsets = new Map(
       records.flatMap(({ topic, key, offset }) => (topic === 'state' ? [[key, offset]] : [])),
     );
-    for (const { record, time, writtenAt = time } of this.#acknowledged) {
+    for (const { record, time, writtenAt = time, coordinator = -1 } of this.#acknowledged) {
       const isOverwritten = record.topic === 'state' && (lastOffsets.get(record.key) ?? -1) > record.offset;
       if (!covers(record) || isOverwritten || present.has(describe(record))) continue;
-      if (guarantee.keepsLaterCommits === true && writtenAt < recoveryPoint && time >= recoveryPoint)
-        throw new Violation('committed transaction aborted', describe(record));
+      if (guarantee.keepsLaterCommits === true && writtenAt < recoveryPoint && time >= recoveryPoint) {
+        if (rolledBack === undefined || time <= rolledBack.since || !rolledBack.partitions.includes(coordinator))
+          throw new Violation('committed transaction aborted', describe(record));
+        rolledBack.exempt('rolled-back commit');
+      }
       if (time >= recoveryPoint) continue;
       const detail = `${describe(record)} was acknowledged at ${time}, and the recovery point is ${recoveryPoint}`;
       throw new Violation('restore lost records', detail);
@@ -125,7 +141,9 @@ export class Records {
 
   async #transfer(application: Application, id: string): Promise<void> {
     const { kafka, random, name } = application;
-    const producer = kafka.producer({ transactionalId: `${name}-${id}`, transactionTimeoutMs: 5000 });
+    const transactionalId = `${name}-${id}`;
+    const coordinator = coordinatorPartition(transactionalId, coordinatorCount);
+    const producer = kafka.producer({ transactionalId, transactionTimeoutMs: 5000 });
     for (;;) {
       await application.sleep(1000 * random.next() ** 3);
       const value = this.#nextValue(application);
@@ -141,7 +159,7 @@ export class Records {
           await application.sleep(300 * random.next() ** 4);
           if (this.#aborted.has(value)) throw new DeliberateAbort();
         });
-        for (const one of written) this.#acknowledged.push({ ...one, time: application.now });
+        for (const one of written) this.#acknowledged.push({ ...one, time: application.now, coordinator });
       } catch (error) {
         if (!(error instanceof DeliberateAbort)) throw error;
       }

@@ -10,7 +10,7 @@ import { pick } from '../../faults/fault.ts';
 import type { RunOptions, RunResult } from '../../run-seed.ts';
 import { Violation } from '../../violation.ts';
 import { incidents, type IncidentName } from './incidents.ts';
-import { partitions, topics } from './records.ts';
+import { coordinatorCount, partitions, topics } from './records.ts';
 import { Site } from './site.ts';
 
 export interface IncidentOptions extends Pick<RunOptions, 'seed' | 'settings' | 'mutation' | 'onLine'> {
@@ -83,7 +83,7 @@ export function pickIncidentSettings(random: SeededRandom): ClusterSettings {
       ...picked.overrides,
       'remote.tail.interval.ms': '1000',
       'remote.history.ms': '40000',
-      'transaction.state.log.num.partitions': '2',
+      'transaction.state.log.num.partitions': String(coordinatorCount),
       'transaction.state.log.replication.factor': String(brokers),
     },
   };

@@ -1,0 +1,84 @@
+/** The bugs that the backup's invariants must detect, each with the incident that exposes it. */
+import { LeaderDownloads } from '@tidelog/broker';
+import { CommitHold, TransactionCoordinator } from '@tidelog/coordinator';
+import { CheckpointDraft, NodeBackup, parseCheckpointKey } from '@tidelog/remote';
+import { wrap, type Mutation } from '../../mutating.ts';
+import type { IncidentName } from './incidents.ts';
+
+interface IncidentMutation extends Pick<Mutation, 'name' | 'despite' | 'apply'> {
+  readonly incident: IncidentName;
+  readonly invariant: string;
+}
+
+export const incidentMutations: readonly IncidentMutation[] = [
+  {
+    name: 'a replica leads with less than the bucket has',
+    incident: 'some disks are lost or rolled back',
+    invariant: 'backup shrank',
+    apply: () => wrap(LeaderDownloads.prototype, 'mayLead', () => () => true),
+  },
+  {
+    name: 'ResolveTransactions reports a commit as an abort',
+    incident: 'some disks are lost or rolled back',
+    invariant: 'committed transaction aborted',
+    despite: ['rolled-back commit'],
+    apply: () =>
+      wrap(
+        TransactionCoordinator.prototype,
+        'resolve',
+        (original) =>
+          async function (this: TransactionCoordinator, request, isAbandoned) {
+            const decisions = request.transactions.map((_, index) => ({ index, isCommit: false }));
+            return { ...(await original.call(this, request, isAbandoned)), decisions };
+          },
+      ),
+  },
+  {
+    name: 'the recovery point advances while a partition is offline',
+    incident: 'the nodes fail one by one',
+    invariant: 'restore lost records',
+    apply: () =>
+      wrap(
+        NodeBackup.prototype,
+        'onMetadata',
+        (original) =>
+          function (this: NodeBackup, image) {
+            const progress = image.remoteCheckpoint;
+            const recoveryPoint = parseCheckpointKey(progress?.key ?? '')?.time ?? 0;
+            return original.call(this, { ...image, remoteCheckpoint: progress && { ...progress, recoveryPoint } });
+          },
+      ),
+  },
+  {
+    name: 'a checkpoint counts as consistent while a partition is offline',
+    incident: 'the nodes fail one by one',
+    invariant: 'transaction restored in part',
+    apply: () => wrap(CheckpointDraft.prototype, 'isConsistent', () => () => true),
+  },
+  {
+    name: 'a checkpoint ignores the transactions that are committing',
+    incident: 'all disks are lost while commits are slow',
+    invariant: 'transaction restored in part',
+    apply: () => wrap(TransactionCoordinator.prototype, 'holdCommits', () => () => () => Promise.resolve([])),
+  },
+  {
+    name: 'a round does not hold the commits',
+    incident: 'all disks are lost while one broker is slow in the rounds',
+    invariant: 'transaction restored in part',
+    apply: () => wrap(CommitHold.prototype, 'defer', () => (action) => action()),
+  },
+  {
+    name: 'a round reads the group offsets after the records',
+    incident: 'all disks are lost while one broker is slow in the rounds',
+    invariant: 'restored group skips work',
+    apply: () =>
+      wrap(
+        NodeBackup.prototype,
+        'addBroker',
+        (original) =>
+          function (this: NodeBackup, source) {
+            return original.call(this, { ...source, isInternal: (topic) => !source.isInternal(topic) });
+          },
+      ),
+  },
+];
