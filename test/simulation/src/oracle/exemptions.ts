@@ -47,8 +47,8 @@ export const exemptions = [
   'release of an undelivered record',
   // An offset or a tombstone expires too early or too late, by no more than the error of the nodes' wall clocks.
   'expiry by a wrong clock',
-  // A commit after the recovery point is lost, because every replica of its coordinator was rolled back to a state that
-  // the backup has not passed. The coordinator cannot distinguish that from a crash before the commit.
+  // A commit after the recovery point is lost, because every replica of its coordinator has lost it, and the new leader
+  // was rolled back to a state that no checkpoint has passed. The leader cannot distinguish that from a crash.
   'rolled-back commit',
 ] as const;
 

@@ -40,13 +40,16 @@ async function loseSomeDisks(site: Site): Promise<Guarantee> {
   const volumes = nodes.flatMap(({ dataVolumes }) => dataVolumes);
   const rollbacks = volumes.map(() => random.next() < 0.5);
   const damages = volumes.map((volume, index) => planDamage(volume, must(rollbacks[index])));
-  const losesAllCoordinators = nodes.length === production.nodes.length && rollbacks.includes(true);
-  const [since, findUnnoticed] = [site.now, watchCoordinators(production)];
+  const snapshots = volumes.filter((_, index) => nodes.length === production.nodes.length && rollbacks[index]);
+  const [since, findUnnoticed] = [site.now, watchCoordinators(production, snapshots)];
+  site.downloadedCoordinators.clear();
   if (production.nodes.length > 1 && random.next() < 0.5)
     damages.push(planDamage(must(nodes[0]).metadataVolume, false));
   await site.sleep(8000 * random.next());
   const { recoveryPoint } = site;
-  const rolledBack = { since, partitions: losesAllCoordinators ? findUnnoticed() : [], exempt: production.exempt };
+  const unnoticed = findUnnoticed();
+  const includes = (partition: number) => unnoticed.includes(partition) && !site.downloadedCoordinators.has(partition);
+  const rolledBack = { since, includes, exempt: production.exempt };
   production.note(`nodes ${nodes.map(({ id }) => id).join(', ')} lose their disks`);
   for (const node of nodes) node.kill();
   for (const damage of damages) damage();
@@ -58,10 +61,15 @@ async function loseSomeDisks(site: Site): Promise<Guarantee> {
   return { recoveryPoint, isConsistent: false, keepsLaterCommits: true, rolledBack };
 }
 
-/** Call the result to get the partitions of __transaction_state whose backup has not passed their present end. */
-function watchCoordinators(cluster: SimCluster): () => number[] {
+/**
+ * Call the result to get the partitions of __transaction_state that have a replica on one of the volumes, and whose
+ * backup has not passed their present end.
+ */
+function watchCoordinators(cluster: SimCluster, volumes: readonly Volume[]): () => number[] {
+  const hasReplica = (partition: number): boolean =>
+    volumes.some((one) => one.withoutFaults(() => one.disk.stat(`${one.mountPoint}/${transactionTopic}-${partition}`)));
   const ends = leadersOf(cluster)
-    .filter(({ topic }) => topic === transactionTopic)
+    .filter(({ topic, partition }) => topic === transactionTopic && hasReplica(partition))
     .map(({ topicId, partition, logEndOffset }) => ({ topicId, partition, logEndOffset }));
   return () =>
     ends.flatMap(({ topicId, partition, logEndOffset }) => {

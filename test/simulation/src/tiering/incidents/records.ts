@@ -40,7 +40,11 @@ export interface Guarantee {
   /** A transaction that committed after the recovery point keeps the records that it had written by then. */
   readonly keepsLaterCommits?: boolean;
   /** Limits `keepsLaterCommits`: these partitions of __transaction_state have lost every decision after `since`. */
-  readonly rolledBack?: { readonly since: Millis; readonly partitions: readonly number[]; readonly exempt: Exempt };
+  readonly rolledBack?: {
+    readonly since: Millis;
+    readonly includes: (partition: number) => boolean;
+    readonly exempt: Exempt;
+  };
   /** Selects the records that the recovery covers. Defaults to all. */
   readonly covers?: (record: SentRecord) => boolean;
 }
@@ -98,7 +102,7 @@ export class Records {
       const isOverwritten = record.topic === 'state' && (lastOffsets.get(record.key) ?? -1) > record.offset;
       if (!covers(record) || isOverwritten || present.has(describe(record))) continue;
       if (guarantee.keepsLaterCommits === true && writtenAt < recoveryPoint && time >= recoveryPoint) {
-        if (rolledBack === undefined || time <= rolledBack.since || !rolledBack.partitions.includes(coordinator))
+        if (rolledBack === undefined || time <= rolledBack.since || !rolledBack.includes(coordinator))
           throw new Violation('committed transaction aborted', describe(record));
         rolledBack.exempt('rolled-back commit');
       }

@@ -24,6 +24,8 @@ export class Site {
   readonly clusters: SimCluster[] = [];
   /** The messages with which nodes have exited. */
   readonly exits: string[] = [];
+  /** The partitions of __transaction_state whose leaders have noticed a loss and downloaded them. */
+  readonly downloadedCoordinators: Set<number> = new Set();
   readonly #settings: ClusterSettings;
   readonly #onLine: (line: LogLine) => void;
   /** The transactions that a broker has reported as hanging since a coordinator lost its state. */
@@ -40,7 +42,10 @@ export class Site {
     this.#settings = settings;
     this.#onLine = (line) => {
       if (line.message.includes('exits with a fatal error')) this.exits.push(line.message);
-      this.#hasLostCoordinator ||= line.message.includes('coordinator has lost its latest state');
+      if (line.message.includes('coordinator has lost its latest state')) {
+        this.#hasLostCoordinator = true;
+        this.downloadedCoordinators.add(Number(line.fields['partition']));
+      }
       if (this.#hasLostCoordinator && line.message.includes('a transaction hangs')) this.#hanging.push(line.fields);
       onLine(line);
     };
