@@ -80,6 +80,8 @@ export interface CallHeader {
 
 /** While a response is being encoded, its memory reservation grows by at least this many bytes at a time. */
 const reservationStepBytes = 64 * 1024;
+/** The approximate heap size of a call and of the handler's state for it. */
+const callBytes = 4096;
 /** The approximate heap size of a decoded element and of the handler's state for it. */
 const elementBytes = 512;
 /** Upper bound on the throttle time. Most clients drop a connection after 30 seconds without a response. */
@@ -175,9 +177,14 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     return this.#owner.peer.isPrivileged;
   }
 
-  /** The approximate memory of the request, which grows when it is decoded. */
+  /** The approximate memory of the request's elements. It is 0 until the call starts. */
+  get decodedBytes(): number {
+    return this.#elements * elementBytes;
+  }
+
+  /** The approximate memory of the request, and of its response while that waits for earlier ones. */
   get heldBytes(): number {
-    return this.frameBytes + this.#elements * elementBytes;
+    return callBytes + this.frameBytes + this.decodedBytes + (this.done ? this.#reservedBytes : 0);
   }
 
   get closed(): boolean {

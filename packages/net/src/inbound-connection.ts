@@ -17,6 +17,7 @@ import type { Chunks, Deadline, Deadlines, Millis, RateLimitedLog, Socket, World
 import type { ByteBudget } from './byte-budget.ts';
 import type { Call, CallOwner, CallStage } from './call.ts';
 import type { ClientThrottle } from './client-throttle.ts';
+import type { ConnectionBudget, EvictableConnection } from './connection-budget.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import type { FlushScheduler } from './flush-scheduler.ts';
 import { FrameError, FrameReader } from './frame.ts';
@@ -30,7 +31,6 @@ import { Pipeline, type PipelineOwner } from './pipeline.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
 import { rawTokenMinBytes, toRawTokenResponse } from './sasl/raw-tokens.ts';
 import { SaslServerAuthenticator, type ListenerSasl } from './sasl/server-authenticator.ts';
-import type { StalledConnection, StalledConnections } from './stalled-connections.ts';
 import { adviceOn } from './tls/transport-handshake.ts';
 
 /** The size of one socket read, which a paused connection may buffer anyway. */
@@ -56,7 +56,7 @@ export interface ConnectionShared {
   onClosed(connection: InboundConnection): void;
 }
 
-export class InboundConnection implements CallOwner, PipelineOwner<Call>, PartialFrameHolder, StalledConnection {
+export class InboundConnection implements CallOwner, PipelineOwner<Call>, PartialFrameHolder, EvictableConnection {
   #peer: Peer;
   readonly authenticator: SaslServerAuthenticator | undefined;
   readonly shared: ConnectionShared;
@@ -71,6 +71,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #mutedUntil: Deadline | undefined;
   #idleCheck: Deadline;
   #lastActivity: Millis;
+  /** The last activity at which the socket had no unsent bytes. */
+  #drainedAt: Millis = 0;
   #sentBytesAtIdleCheck = 0;
   /** Total frame size of the requests that have no response yet. */
   #inFlightBytes = 0;
@@ -80,8 +82,6 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #isIdentified = false;
   /** True once the peer has half-closed. Draining starts when all buffered frames are accepted. */
   #hasPeerEnded = false;
-  /** The budget that this connection is charged to while it is stalled. */
-  #stalledIn: StalledConnections | undefined;
   #disconnectCallbacks: (() => void)[] | undefined;
 
   constructor(socket: Socket, peer: Peer, shared: ConnectionShared) {
@@ -155,6 +155,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   onNodeRequest(): void {
     const { nodeResponseBytes } = this.shared.budgets;
     if (this.isNode) return;
+    this.#connectionBudget.forget(this);
+    this.shared.budgets.halfClosedConnections.forget(this);
     this.#responseBytes = nodeResponseBytes;
     this.#outbox.chargeTo(nodeResponseBytes);
     this.#chooseFrameBudget();
@@ -210,8 +212,12 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   mayStart(): boolean {
     if (this.#mutedUntil !== undefined || this.closed || this.#outbox.isBackpressured) return false;
+    if (!this.#pipeline.hasStarted) return true;
     // While the response memory budget is exhausted, each connection runs only one request at a time.
-    return !this.#pipeline.hasStarted || this.#responseBytes.hasCapacity;
+    if (!this.#responseBytes.hasCapacity) return false;
+    let decodedBytes = 0;
+    for (const call of this.#pipeline.calls) decodedBytes += call.decodedBytes;
+    return decodedBytes < this.shared.limits.connectionMaxDecodedBytes;
   }
 
   onCallAdvanced(): void {
@@ -249,11 +255,12 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.close();
   }
 
-  dropStalled(maxBytes: number): void {
+  evict(maxBytes: number): void {
+    if (this.#state === 'closed') return;
     const text =
-      `connection closed: the requests of paused or half-closed connections exceed ${maxBytes} bytes in total. ` +
-      'Check for throttled or overloading clients (docs/design/networking.md#connections-of-departed-clients)';
-    this.#warn('stalled', text, { bytes: this.#inFlightBytes });
+      `connection closed: requests and unsent responses exceed ${maxBytes} bytes in total. ` +
+      'Check for throttled, slow or overloading clients (docs/design/networking.md#connection-memory)';
+    this.#warn('evicted', text, { requestBytes: this.#inFlightBytes, responseBytes: this.#socket.bufferedBytes });
     this.shared.metrics.expiredConnections.add(1, { listener: this.#peer.listenerName });
     this.close();
   }
@@ -294,6 +301,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #progress(): void {
     if (this.#paused || this.#pipeline.hasWaiting) this.#pump();
     this.#endWhenDrained();
+    this.#chargeMemory();
   }
 
   /**
@@ -318,29 +326,36 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
       this.#pumping = false;
     }
     if (this.#hasPeerEnded && !this.#frames.hasUnread) this.drain();
-    if (this.closed) return;
-    this.#partialFrames.update(this, this.#frames.partialBytes, frames > 0);
+    if (!this.closed) this.#pauseOrResume(frames > 0);
+    this.#chargeMemory();
+  }
+
+  #pauseOrResume(hasCompletedFrame: boolean): void {
+    this.#partialFrames.update(this, this.#frames.partialBytes, hasCompletedFrame);
     const paused = this.#isBlocked() || this.#partialFrames.mustWait(this);
-    this.#updateStalled(paused);
     if (this.closed || paused === this.#paused) return;
     this.#paused = paused;
     if (paused) this.#socket.pause();
     else this.#socket.resume();
   }
 
-  #updateStalled(paused: boolean): void {
-    // An overload by clients must not close the connections of the quorum.
-    if (this.closed || this.shared.isForNodes) return;
-    const { halfClosedConnections, pausedConnections } = this.shared.budgets;
-    let budget: StalledConnections | undefined;
-    if (this.#hasPeerEnded) budget = halfClosedConnections;
-    // A single running request, such as a follower's fetch, is the normal state under backpressure.
-    else if (paused && (this.#pipeline.hasQueued || this.#pipeline.size > 1)) budget = pausedConnections;
-    if (budget !== this.#stalledIn) this.#stalledIn?.forget(this);
-    this.#stalledIn = budget;
-    if (budget === undefined) return;
-    const bytes = this.#pipeline.calls.reduce((sum, call) => sum + call.heldBytes, 0);
-    budget.update(this, bytes, this.#lastActivity);
+  get #connectionBudget(): ConnectionBudget {
+    return this.isNode ? this.shared.budgets.nodeConnections : this.shared.budgets.clientConnections;
+  }
+
+  /** Reports the connection's memory to its budgets, which may close this connection or others. */
+  #chargeMemory(): void {
+    if (this.#state === 'closed' || this.#pumping) return;
+    const { calls } = this.#pipeline;
+    const { bufferedBytes } = this.#socket;
+    if (bufferedBytes === 0) this.#drainedAt = this.#lastActivity;
+    let requestBytes = this.#paused || this.#hasPeerEnded ? smallRequestBytes : 0;
+    for (const call of calls) requestBytes += call.heldBytes;
+    // A client can cause activity at any time, so the wait starts with its oldest request or unsent response.
+    const since = Math.min(this.#drainedAt, calls[0]?.receivedAt ?? Infinity);
+    this.#connectionBudget.update(this, requestBytes + bufferedBytes, since);
+    if (!this.#hasPeerEnded || this.closed || this.isNode) return;
+    this.shared.budgets.halfClosedConnections.update(this, requestBytes, this.#lastActivity);
   }
 
   #accept(frame: Chunks, now: Millis): void {
@@ -393,6 +408,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#state = 'ending';
     this.#abandon();
     this.#socket.end();
+    this.#chargeMemory();
   }
 
   #checkIdle(): void {
@@ -439,6 +455,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#outbox.onClosed();
     this.authenticator?.onClosed();
     this.shared.deadlines.cancel(this.#idleCheck);
+    this.#connectionBudget.forget(this);
     this.#abandon();
     runCallbacks(this.#disconnectCallbacks ?? [], this.#peer, this.shared.log);
     this.shared.onClosed(this);
@@ -450,7 +467,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     deadlines.cancel(this.#mutedUntil);
     requestBytes.cancelWait(this.#onRequestCapacity);
     this.#partialFrames.forget(this);
-    this.#stalledIn?.forget(this);
+    budgets.halfClosedConnections.forget(this);
     this.#frames.clear();
     this.#outbox.discard();
     for (const call of this.#pipeline.clear()) {

@@ -17,6 +17,8 @@ export interface NetworkLimits extends ConnectionLimits {
   readonly connectionMaxInFlightRequests: number;
   /** Maximum total size of the in-flight requests of one connection. The last request accepted may exceed it. */
   readonly connectionMaxInFlightBytes: number;
+  /** While the decoded elements of a connection's requests take this much memory, no further request starts on it. */
+  readonly connectionMaxDecodedBytes: number;
   /**
    * While the in-flight requests of all connections exceed this many bytes, each connection is limited to one request
    * at a time, as in Kafka.
@@ -56,6 +58,7 @@ export const defaultNetworkLimits: NetworkLimits = {
   queuedMaxRequestBytes: Infinity,
   connectionMaxInFlightRequests: 100,
   connectionMaxInFlightBytes: 16_777_216,
+  connectionMaxDecodedBytes: 16_777_216,
   pipelinedRequestsMaxBytes: 268_435_456,
   connectionMaxUnreadBytes: 1_048_576,
   unreadResponsesMaxBytes: 268_435_456,

@@ -1,14 +1,16 @@
 /** The memory and connection budgets shared by all listeners of a process. */
-import { Deadlines, type Metrics, type World } from '@tidelog/core';
+import { Deadlines, type Metrics, type Millis, type World } from '@tidelog/core';
 import { ByteBudget } from './byte-budget.ts';
+import { ConnectionBudget } from './connection-budget.ts';
 import type { FrameLimits } from './frame.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { PartialFrames } from './partial-frames.ts';
 import { PendingAuthentications } from './sasl/pending-authentications.ts';
-import { StalledConnections } from './stalled-connections.ts';
 
 /** Every request frame has at least an API key, an API version and a correlation ID. */
 const requestMinBytes = 8;
+/** A request or response normally completes within this time, even on a busy broker. */
+const normalWaitMs: Millis = 5000;
 
 export class NetworkBudgets {
   readonly #limits: NetworkLimits;
@@ -24,13 +26,12 @@ export class NetworkBudgets {
   /** Incomplete frames of unauthenticated connections. */
   readonly unauthenticatedFrames: PartialFrames;
   readonly pendingAuthentications: PendingAuthentications;
-  /** Connections that the peer has half-closed. The limit is too low for them to restrict other clients' pipelining. */
-  readonly halfClosedConnections: StalledConnections;
-  /**
-   * Paused connections with queued or pipelined requests, on which unread data would hide a half-close. Their clients
-   * are usually still connected, so the limit is far above the point where backpressure starts.
-   */
-  readonly pausedConnections: StalledConnections;
+  /** All client connections. The limit is far above the point where backpressure starts. */
+  readonly clientConnections: ConnectionBudget;
+  /** The connections of other nodes, which an overload by clients must not close. */
+  readonly nodeConnections: ConnectionBudget;
+  /** Clients that have half-closed. The limit is too low for them to restrict other clients' pipelining. */
+  readonly halfClosedConnections: ConnectionBudget;
 
   constructor(world: World, limits: Partial<NetworkLimits> = {}) {
     const all = { ...defaultNetworkLimits, ...limits };
@@ -45,8 +46,12 @@ export class NetworkBudgets {
     const unauthenticatedLimits = { ...all, partialFramesMaxBytes: all.unauthenticatedFramesMaxBytes };
     this.unauthenticatedFrames = new PartialFrames(unauthenticatedLimits, world.clock, deadlines);
     this.pendingAuthentications = new PendingAuthentications(all, deadlines);
-    this.halfClosedConnections = new StalledConnections(all.pipelinedRequestsMaxBytes / 2);
-    this.pausedConnections = new StalledConnections(all.pipelinedRequestsMaxBytes * 2);
+    const { clock } = world;
+    const maxBytes = 2 * all.pipelinedRequestsMaxBytes + all.unreadResponsesMaxBytes;
+    this.clientConnections = new ConnectionBudget({ clock, maxBytes, minWaitMs: normalWaitMs });
+    this.nodeConnections = new ConnectionBudget({ clock, maxBytes, minWaitMs: normalWaitMs });
+    const halfClosedBytes = all.pipelinedRequestsMaxBytes / 2;
+    this.halfClosedConnections = new ConnectionBudget({ clock, maxBytes: halfClosedBytes, minWaitMs: 1 });
   }
 
   /** Applies a new socket.request.max.bytes, also to open connections. */
@@ -61,5 +66,8 @@ export class NetworkBudgets {
     const nodeHelp = 'Size of the responses that other nodes have not read yet, including those being prepared.';
     const name = 'tidelog_network_unread_node_response_bytes';
     metrics.gaugeOf({ name, help: nodeHelp }, () => this.nodeResponseBytes.used);
+    const heldHelp = 'Estimated memory of the requests and unsent responses of client connections.';
+    const held = { name: 'tidelog_network_connection_memory_bytes', help: heldHelp };
+    metrics.gaugeOf(held, () => this.clientConnections.used);
   }
 }

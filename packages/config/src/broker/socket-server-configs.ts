@@ -28,7 +28,11 @@ export const socketServerConfigs = {
     update: 'cluster-wide',
     doc: 'Maximum number of new connections accepted per second.',
   }),
-  'max.connections': int(intMax, { min: 0, update: 'cluster-wide', doc: 'Maximum number of concurrent connections.' }),
+  'max.connections': int(intMax, {
+    min: 0,
+    update: 'cluster-wide',
+    doc: 'Maximum number of concurrent connections. If unset, one per 64 KiB of memory.limit.bytes.',
+  }),
   'max.connections.per.ip': int(intMax, {
     min: 0,
     update: 'cluster-wide',

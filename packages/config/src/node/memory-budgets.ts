@@ -1,4 +1,5 @@
 /** Scales a node's buffer budgets to `memory.limit.bytes`. See "Memory" in docs/deployment.md. */
+import { intMax } from '../config-spec.ts';
 import { configDefinitions } from '../config-tables.ts';
 import type { Properties } from './properties.ts';
 
@@ -8,6 +9,9 @@ export const memoryLimitKey = 'memory.limit.bytes';
 const fullBudgetsBytes = 4 * 2 ** 30;
 /** Smaller budgets would reject or stall ordinary traffic. */
 const minScale = 1 / 8;
+
+/** The memory per connection that the default of `max.connections` allows. An idle TLS connection needs about half. */
+const connectionBytes = 64 * 1024;
 
 /** The budgets that have a configuration key. */
 const budgetKeys = [
@@ -26,7 +30,10 @@ export function memoryScale(texts: Properties): number {
 /** Adds scaled values for the budget keys that are not set, so that DescribeConfigs reports the values in effect. */
 export function withMemoryBudgets(texts: Properties): Properties {
   const scale = memoryScale(texts);
-  if (scale === 1) return texts;
   const scaled = (key: string): string => `${Math.floor(Number(configDefinitions.broker.get(key)?.default) * scale)}`;
-  return new Map([...budgetKeys.map((key) => [key, scaled(key)] as const), ...texts]);
+  const budgets = new Map(scale === 1 ? [] : budgetKeys.map((key) => [key, scaled(key)]));
+  const memoryBytes = Math.max(Number(texts.get(memoryLimitKey)), fullBudgetsBytes * minScale);
+  const connections = Math.floor(memoryBytes / connectionBytes);
+  if (connections < intMax) budgets.set('max.connections', `${connections}`);
+  return new Map([...budgets, ...texts]);
 }

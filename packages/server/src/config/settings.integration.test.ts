@@ -51,6 +51,15 @@ test.each([
   expect(memoryScale).toBe(responses / 256);
 });
 
+test.each([
+  [{ 'memory.limit.bytes': `${2 ** 31}` }, 32_768],
+  [{ 'memory.limit.bytes': '1000' }, 8192],
+  [{ 'memory.limit.bytes': `${2 ** 60}` }, 2 ** 31 - 1],
+  [{ 'memory.limit.bytes': '1000', 'max.connections': '50000' }, 50_000],
+])('the default of max.connections follows the memory: %o', (texts, expected) => {
+  expect(networkLimits(nodeConfigOf(new Map(Object.entries(texts)))).maxConnections).toBe(expected);
+});
+
 test('a configured budget is not scaled', () => {
   const texts = new Map(Object.entries({ 'memory.limit.bytes': '1000', 'log.cleaner.dedupe.buffer.size': '99999999' }));
   expect(logStoreConfig(nodeConfigOf(texts)).cleaner?.dedupeBufferBytes).toBe(99_999_999);

@@ -1,10 +1,10 @@
 import { must, type Network, type Socket, type SocketHandlers } from '@tidelog/core';
 import { Produce } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';
+import { ConnectionBudget, type EvictableConnection } from './connection-budget.ts';
 import { bind, handler, noResponse } from './handler.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { NetworkBudgets } from './network-budgets.ts';
-import { StalledConnections, type StalledConnection } from './stalled-connections.ts';
 import { framed, requestFrame, sleep, startListener, until, world } from './testing/wire.ts';
 
 const kibibyte = 1024;
@@ -13,7 +13,14 @@ const { connectionMaxInFlightRequests } = defaultNetworkLimits;
 const small = requestFrame(Produce, 9, { acks: 0, timeoutMs: 0, topicData: [] });
 const longPoll = requestFrame(Produce, 9, { acks: 1, timeoutMs: 1, topicData: [] });
 const immediate = requestFrame(Produce, 9, { acks: 1, timeoutMs: 0, topicData: [] });
-const padded = (bytes: number): Buffer => framed(Buffer.concat([small.subarray(4)], bytes));
+const fromNodeMs = 2;
+const fromNode = requestFrame(Produce, 9, { acks: 1, timeoutMs: fromNodeMs, topicData: [] });
+const topicData = Array.from({ length: 950 }, () => ({ name: '', partitionData: [] }));
+/** 3 KB on the wire and 475 KiB when decoded. */
+const wideLongPoll = requestFrame(Produce, 9, { acks: 1, timeoutMs: 1, topicData });
+const forLargeResponse = requestFrame(Produce, 9, { acks: -1, timeoutMs: 0, topicData: [] });
+const largeResponses = Array.from({ length: 30 }, () => ({ name: 'x'.repeat(30_000), partitionResponses: [] }));
+const padded = (bytes: number, request = small): Buffer => framed(Buffer.concat([request.subarray(4)], bytes));
 /** Enough requests to pause a connection. */
 const fullPipeline = Array.from({ length: connectionMaxInFlightRequests }, () => small);
 
@@ -21,12 +28,13 @@ const fullPipeline = Array.from({ length: connectionMaxInFlightRequests }, () =>
 class Client {
   isClosed = false;
   #handlers: SocketHandlers | undefined;
-  readonly socket: Socket = {
+  /** Like a client that never reads, the socket keeps everything that is written. */
+  readonly socket: Socket & { bufferedBytes: number } = {
     remoteAddress: '10.0.0.7',
     remotePort: 1,
     bufferedBytes: 0,
     handle: (handlers) => void (this.#handlers = handlers),
-    write: () => undefined,
+    write: (pieces) => void (this.socket.bufferedBytes += Buffer.concat(pieces).length),
     pause: () => undefined,
     resume: () => undefined,
     end: () => void (this.isClosed = true),
@@ -50,19 +58,23 @@ class Client {
 
 /**
  * Starts a listener whose Produce requests wait in their ordered work, as they do for a quota, unless they are
- * `longPoll` or `immediate`. Half-closed connections may hold 512 KiB and paused ones 2 MiB.
+ * `longPoll` or `immediate`. Half-closed connections may hold 512 KiB and all connections 3 MiB.
  */
 async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = false } = {}) {
-  const limits = { ...overrides, pipelinedRequestsMaxBytes: 1024 * kibibyte };
+  const limits = { ...overrides, pipelinedRequestsMaxBytes: 1024 * kibibyte, unreadResponsesMaxBytes: 1024 * kibibyte };
   const budgets = new NetworkBudgets(world, limits);
   const waiting: (() => void)[] = [];
   let appended = 0;
+  let started = 0;
   const produce = handler(
     Produce,
     [9, 9],
     async (_deps: undefined, { acks, timeoutMs }, context) => {
+      started++;
+      if (timeoutMs === fromNodeMs) context.exemptFromQuotas();
       if (timeoutMs > 0) await new Promise(() => undefined);
       if (acks === 1) return { responses: [] };
+      if (acks === -1) return { responses: largeResponses };
       function* append(): Generator<Promise<void>, void> {
         yield new Promise<void>((resolve) => waiting.push(resolve));
         if (!context.closed) appended++;
@@ -98,7 +110,7 @@ async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = fals
     await until(() => appended > before, 'the append');
     await sleep(0);
   };
-  return { log, budgets, connect, completeNext };
+  return { log, budgets, connect, completeNext, started: () => started };
 }
 
 const openAmong = (clients: readonly Client[]): number[] =>
@@ -115,7 +127,7 @@ test('a waiting request with acks=0 completes after its client has half-closed',
 test('above the memory limit, half-closed connections are closed', async () => {
   const { connect, log } = await setUp();
   const connected = connect().send(small, small);
-  const request = padded(100 * kibibyte);
+  const request = padded(90 * kibibyte);
   const clients = Array.from({ length: 6 }, () => connect().send(request, small).end());
   expect(openAmong(clients)).toHaveLength(3);
   expect(connected.isClosed).toBe(false);
@@ -124,7 +136,7 @@ test('above the memory limit, half-closed connections are closed', async () => {
 
 test('half-closed connections with tiny requests are limited in number', async () => {
   const { connect } = await setUp();
-  const clients = Array.from({ length: 100 }, () => connect().send(small, small).end());
+  const clients = Array.from({ length: 100 }, () => connect().send(small).end());
   expect(openAmong(clients)).toHaveLength(7);
 });
 
@@ -135,14 +147,23 @@ test('a single half-closed connection may exceed the memory limit', async () => 
 });
 
 test.for([
-  { now: 1, expected: 'large' },
-  { now: 100, expected: 'old' },
-])('the connection with the highest product of size and waiting time is closed: %o', ({ now, expected }) => {
-  const stalled = new StalledConnections(512 * kibibyte);
-  const dropped: string[] = [];
-  stalled.update({ dropStalled: () => dropped.push('old') }, 0, 0);
-  stalled.update({ dropStalled: () => dropped.push('large') }, 400 * kibibyte, now);
-  expect(dropped).toEqual([expected]);
+  { now: 1, minWaitMs: 1, expected: 'large' },
+  { now: 100, minWaitMs: 1, expected: 'old' },
+  { now: 100, minWaitMs: 5000, expected: 'large' },
+])('the connection with the highest product of size and waiting time is closed: %o', ({ now, minWaitMs, expected }) => {
+  const budget = new ConnectionBudget({ clock: { ...world.clock, monotonic: () => now }, maxBytes: 1000, minWaitMs });
+  const evicted: string[] = [];
+  budget.update({ evict: () => evicted.push('old') }, 300, 0);
+  budget.update({ evict: () => evicted.push('large') }, 400, now);
+  budget.update({ evict: () => evicted.push('new') }, 350, now);
+  expect(evicted).toEqual([expected]);
+});
+
+test('in an overload, new connections do not displace those that are about to finish', () => {
+  const budget = new ConnectionBudget({ clock: { ...world.clock, monotonic: () => 9 }, maxBytes: 1000, minWaitMs: 10 });
+  const evicted: number[] = [];
+  for (let since = 0; since < 6; since++) budget.update({ evict: () => evicted.push(since) }, 300, since);
+  expect(evicted).toEqual([3, 4, 5]);
 });
 
 test('a connection that is reset no longer counts', async () => {
@@ -161,7 +182,7 @@ test('a connection that is reset no longer counts', async () => {
 
 test('paused connections, whose half-close is not visible, are limited in memory', async () => {
   const { connect } = await setUp();
-  const request = padded(600 * kibibyte);
+  const request = padded(900 * kibibyte);
   const clients = Array.from({ length: 6 }, () => connect().send(request, ...fullPipeline));
   expect(openAmong(clients)).toHaveLength(3);
 });
@@ -188,18 +209,18 @@ test('the idle timeout applies to a waiting request only if its connection is pa
 });
 
 test('a connection that reports its size while it closes does not cause others to close', () => {
-  const stalled = new StalledConnections(1000 * 64 * kibibyte);
-  const dropped = new Set<StalledConnection>();
-  for (let count = 0; count <= 1000; count++) {
-    const connection: StalledConnection = {
-      dropStalled: () => {
-        dropped.add(connection);
-        stalled.update(connection, 0, 0);
+  const budget = new ConnectionBudget({ clock: world.clock, maxBytes: 1050, minWaitMs: 1 });
+  const evicted = new Set<EvictableConnection>();
+  for (let count = 0; count < 11; count++) {
+    const connection: EvictableConnection = {
+      evict: () => {
+        evicted.add(connection);
+        budget.update(connection, 100, 0);
       },
     };
-    stalled.update(connection, 0, 0);
+    budget.update(connection, 100, 0);
   }
-  expect(dropped.size).toBe(1);
+  expect([evicted.size, budget.used]).toEqual([1, 1000]);
 });
 
 test('a connection that other clients have paused is not idle once their requests are gone', async () => {
@@ -212,9 +233,49 @@ test('a connection that other clients have paused is not idle once their request
   expect(waiting.isClosed).toBe(false);
 });
 
-test('the connections of the controller listener are not limited', async () => {
+test.for([
+  { kind: 'one large request', frames: [padded(900 * kibibyte, longPoll)], open: 3 },
+  { kind: 'many decoded elements', frames: [wideLongPoll, wideLongPoll], open: 3 },
+  { kind: 'many small requests', frames: Array.from({ length: 99 }, () => longPoll), open: 7 },
+])('connections that stay open are limited in memory: $kind', async ({ frames, open }) => {
+  const { connect, budgets } = await setUp();
+  const consumer = connect().send(longPoll);
+  const clients = Array.from({ length: 12 }, () => connect().send(...frames));
+  expect(openAmong(clients)).toHaveLength(open);
+  expect(consumer.isClosed).toBe(false);
+  for (const client of [consumer, ...clients]) client.reset();
+  expect(budgets.clientConnections.used).toBe(0);
+});
+
+test('connections that do not read their response are limited in memory', async () => {
+  const { connect } = await setUp();
+  const clients = Array.from({ length: 12 }, () => connect().send(forLargeResponse));
+  await until(() => openAmong(clients).length <= 3, 'closed connections');
+  expect(openAmong(clients)).toHaveLength(3);
+});
+
+test('a request that is larger than the limit is served beside other clients', async () => {
+  const { connect } = await setUp();
+  const clients = [connect().send(longPoll), connect().send(padded(4096 * kibibyte, longPoll))];
+  expect(openAmong(clients)).toEqual([0, 1]);
+});
+
+test('a connection starts no further request while its decoded elements exceed the limit', async () => {
+  const { connect, started } = await setUp({ connectionMaxDecodedBytes: 900 * kibibyte });
+  connect().send(wideLongPoll, wideLongPoll, wideLongPoll);
+  expect(started()).toBe(2);
+});
+
+test('an overload by clients does not close the connection of another node', async () => {
+  const { connect } = await setUp();
+  const follower = connect().send(padded(1200 * kibibyte, fromNode));
+  const clients = Array.from({ length: 6 }, () => connect().send(padded(900 * kibibyte, longPoll)));
+  expect([follower.isClosed, openAmong(clients).length]).toEqual([false, 3]);
+});
+
+test('an overload of the controller listener does not close the small requests of the quorum', async () => {
   const { connect } = await setUp({}, { isForNodes: true });
-  const request = padded(600 * kibibyte);
-  const clients = Array.from({ length: 6 }, () => connect().send(request, ...fullPipeline));
-  expect(openAmong(clients)).toHaveLength(6);
+  const voter = connect().send(longPoll);
+  const clients = Array.from({ length: 6 }, () => connect().send(padded(900 * kibibyte, longPoll)));
+  expect([voter.isClosed, openAmong(clients).length]).toEqual([false, 3]);
 });
