@@ -91,7 +91,7 @@ test('a response that arrives after the coordinator was replaced is ignored (KAF
 test('a marker for a local partition is written without a request, after the EndTxn response', async () => {
   const seen: string[] = [];
   const peer = new Peer(2);
-  await new Promise<void>((resolve) => {
+  await new Promise((resolve) => {
     const write = ({ producerId, producerEpoch }: TransactionMarker): Promise<ErrorCode>[] => {
       seen.push(`marker ${producerId}@${producerEpoch}`);
       return [Promise.resolve<ErrorCode>(ErrorCode.NONE)];
@@ -115,7 +115,7 @@ test('a marker is sent to the new leader after a leader change', async () => {
     return [Promise.resolve<ErrorCode>(ErrorCode.NOT_LEADER_OR_FOLLOWER)];
   };
   const writer = writerOf(peer, { nodeId: 1, markers: { write } }, controller);
-  await new Promise<void>((onWritten) => writer.write(jobOf({ isCancelled: () => false, onWritten })));
+  await new Promise((onWritten) => writer.write(jobOf({ isCancelled: () => false, onWritten })));
   expect(peer.requestCount).toBe(1);
 });
 
@@ -131,7 +131,7 @@ async function withUnresponsiveBroker(clientVersion: 0 | 2) {
   const job = jobOf({ isCancelled: () => false, onWritten: () => undefined });
   writer.write({ ...job, ending: { ...job.ending, clientVersion } });
   await expect.poll(() => done.splice(0)).toEqual(['connect broker-1', 'WriteTxnMarkers']);
-  const second = new Promise<void>((onWritten) => writer.write({ ...job, onWritten }));
+  const second = new Promise((onWritten) => writer.write({ ...job, onWritten }));
   for (let turn = 0; turn < 3; turn++) await new Promise<void>((resolve) => world.timers.endOfTurn(resolve));
   return { controller, writer, done, second };
 }
@@ -173,8 +173,6 @@ test('a transaction is complete only after its last marker, which waits for a le
   };
   const writer = writerOf(new Peer(2), { nodeId: 1, markers: { write } }, controller);
   const partitions = new Map(Object.entries({ t: [0], u: [0] }));
-  await new Promise<void>((onWritten) =>
-    writer.write({ ...jobOf({ isCancelled: () => false, onWritten }), partitions }),
-  );
+  await new Promise((onWritten) => writer.write({ ...jobOf({ isCancelled: () => false, onWritten }), partitions }));
   expect(seen).toEqual(['t', 'u']);
 });

@@ -25,13 +25,14 @@ export interface MarkerJob extends PreparedTransaction {
   /** The leader epoch of the __transaction_state partition. Partition leaders use it to fence older coordinators. */
   readonly coordinatorEpoch: number;
   readonly isCancelled: () => boolean;
-  readonly onWritten: () => void;
+  /** `isOutdated` is true if a partition has rejected its marker because it has a newer producer epoch. */
+  readonly onWritten: (result: { readonly isOutdated: boolean }) => void;
 }
 
 interface Marker extends TopicPartition {
   readonly job: MarkerJob;
-  /** The number of the job's markers that are not written yet. All of its markers share this object. */
-  readonly left: { count: number };
+  /** `count` is the number of the job's markers that are not written yet. All of its markers share this object. */
+  readonly left: { count: number; isOutdated: boolean };
 }
 
 type Request = RequestInputOf<typeof WriteTxnMarkers>;
@@ -86,7 +87,7 @@ export class MarkerWriter {
     this.#decided = [];
     for (const job of jobs) {
       const markers: Marker[] = [];
-      const left = { count: 0 };
+      const left = { count: 0, isOutdated: false };
       for (const [topic, partitions] of job.partitions) {
         for (const partition of partitions) markers.push({ job, topic, partition, left });
       }
@@ -167,11 +168,15 @@ export class MarkerWriter {
     const { transactionalId } = job;
     const text = 'transaction marker rejected: fenced by a newer coordinator epoch or producer epoch';
     this.#deps.logger.warn({ transactionalId, topic, partition, error: errorName(error) }, text);
+    if (error === ErrorCode.INVALID_PRODUCER_EPOCH) {
+      marker.left.isOutdated = true;
+      this.#written(marker);
+    }
     return true;
   }
 
   #written({ job, left }: Marker): void {
-    if (--left.count === 0 && !job.isCancelled()) job.onWritten();
+    if (--left.count === 0 && !job.isCancelled()) job.onWritten({ isOutdated: left.isOutdated });
   }
 }
 

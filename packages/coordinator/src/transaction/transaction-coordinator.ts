@@ -125,11 +125,13 @@ export class TransactionCoordinator {
 
   /**
    * Keeps transactions from entering or leaving PrepareCommit, for at most `maxMs`. Call the result to end the hold.
-   * It resolves with the producers in that state, or with undefined if they are unknown or may have changed.
+   * It resolves with the producers in that state, or with undefined if they are unknown, may have changed or may
+   * be outdated.
    */
   holdCommits(maxMs: Millis): () => Promise<number[] | undefined> {
     const hold = new CommitHold(this.#deps.world.timers, maxMs);
     this.#hold = hold;
+    const cores = [...this.#runtime.cores()];
     // A shard responds only when the state that it has listed is committed.
     const listing = this.#runtime.callAll<readonly ListedTransaction[] | undefined>({
       input: (to) => ({ type: 'list', to }),
@@ -140,10 +142,9 @@ export class TransactionCoordinator {
       if (!hold.release()) return undefined;
       const lists = await listing;
       if (!lists.every((list) => list !== undefined)) return undefined;
-      return lists
-        .flat()
-        .filter(({ transaction }) => transaction.status === 'PrepareCommit')
-        .map(({ transaction }) => transaction.producerId);
+      const commits = lists.flat().flatMap(({ transaction: one }) => (one.status === 'PrepareCommit' ? one : []));
+      if (commits.some((one) => cores.some((core) => core.isLoadedCommit(one)))) return undefined;
+      return commits.map(({ producerId }) => producerId);
     };
   }
 
@@ -308,10 +309,11 @@ export class TransactionCoordinator {
           ...ending,
           coordinatorEpoch,
           isCancelled: () => !this.#runtime.isServedBy(partition, core),
-          onWritten: () =>
+          onWritten: ({ isOutdated }) =>
             this.#afterHold(() => {
               if (!this.#runtime.isServedBy(partition, core)) return;
-              this.#runtime.submit(partition, { type: 'markersWritten', transactionalId, ending: transaction });
+              const type = isOutdated ? 'markerOutdated' : 'markersWritten';
+              this.#runtime.submit(partition, { type, transactionalId, ending: transaction });
             }),
         });
       },

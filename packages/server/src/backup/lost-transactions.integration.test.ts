@@ -478,9 +478,9 @@ test('a round reports the transactions that begin or end during it, without a st
   expect(ends()).toMatchObject([{ startedAt: -1 }]);
 });
 
-/** Copies the files of `lost`. Call the result to kill node 2 and put the copies back. */
-function takeSnapshot(cluster: BackedUpCluster): () => void {
-  const [disk, { path }] = [cluster.disk(2), logOf(cluster)];
+/** Copies the files of a topic. Call the result to kill node 2 and put the copies back. */
+function takeSnapshot(cluster: BackedUpCluster, topic = 'lost'): () => void {
+  const [disk, { path }] = [cluster.disk(2), logOf(cluster, topic)];
   const files = disk
     .list(path)
     .map((name) => [`${path}/${name}`, Buffer.from(disk.readFile(`${path}/${name}`))] as const);
@@ -522,6 +522,50 @@ test.each([
   await (isCommit ? expect(second).rejects.toThrow('abort') : second);
   await eventually(() => logOf(cluster).lastStableOffset).toBeGreaterThan(2);
   expect(await cluster.consume('lost')).toEqual([isCommit ? 'first' : 'second']);
+});
+
+test('the outdated commit of a rolled-back coordinator does not commit a later transaction', async () => {
+  await using site = await startCluster();
+  const { cluster, producer, send } = site;
+  const { bucket } = cluster;
+  await cluster.kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [2] } });
+  await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([2]);
+  await cluster.backedUp();
+  const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  bucket.intercept = ({ operation, key }) => {
+    if (operation !== 'put' || !key.startsWith('checkpoints/')) return undefined;
+    paused.resolve();
+    return resumed.promise;
+  };
+  await paused.promise;
+  const rejectMarkers = () =>
+    vi
+      .spyOn(must(cluster.node().broker?.broker.replicas.get('intact', 0)), 'append')
+      .mockReturnValue({ kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] });
+  const append = await producer.transaction((open) => open.send('intact', { value: 'committed' }).then(rejectMarkers));
+  const rollBack = takeSnapshot(cluster, '__transaction_state');
+  append.mockRestore();
+  await new Promise((resolve, reject) => {
+    const stayOpen = () => new Promise(() => undefined);
+    producer.transaction((open) => open.send('intact', { value: 'open' }).then(resolve).then(stayOpen)).catch(reject);
+  });
+  rollBack();
+  const awaitRounds = async (): Promise<void> => {
+    const count = cluster.keys('checkpoint').length;
+    await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(count + 5);
+  };
+  // Some rounds see the outdated commit before a partition has rejected its marker.
+  const delayed = rejectMarkers();
+  await cluster.start(2);
+  resumed.resolve();
+  await eventually(() => delayed).toHaveBeenCalled();
+  await awaitRounds();
+  delayed.mockRestore();
+  await awaitRounds();
+  await using restored = await BackedUpCluster.restore(bucket, 1, { promotes: false });
+  expect(await restored.consume('intact')).not.toContain('open');
+  await eventually(() => JSON.stringify(cluster.lines)).toContain('a transaction hangs');
+  await send('restarted', cluster.kafka.producer({ transactionalId: 'app' }));
 });
 
 test('a rollback aborts a transaction that has lost its marker and that nothing identifies', async () => {

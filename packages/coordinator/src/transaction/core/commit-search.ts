@@ -85,7 +85,10 @@ export class CommitSearch {
     const isCommit = status === 'PrepareCommit' || status === 'CompleteCommit';
     // An abort without partitions repeats the start time of the previous transaction, which may have committed.
     if (!isCommit && (status !== 'PrepareAbort' || partitions.size === 0)) return;
-    this.#set(transactionKey(state), isCommit);
+    // After a rollback of the coordinator, a checkpoint can give an outdated start time to a later transaction.
+    const lastEpoch = clientVersion >= 2 ? producerEpoch - 1 : producerEpoch;
+    const isLater = (one: TransactionIdentity) => one.startedAt === state.startedAt && one.producerEpoch > lastEpoch;
+    if (this.#wanted.get(producerId)?.some(isLater) !== true) this.#set(transactionKey(state), isCommit);
     // With KIP-890, the decision bumps the epoch.
     if (clientVersion >= 2) this.#set(epochKey(producerId, producerEpoch - 1), isCommit);
   }

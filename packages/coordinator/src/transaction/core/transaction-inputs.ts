@@ -49,7 +49,11 @@ export type TransactionInput =
   | InitInput
   | AddPartitionsInput
   | EndInput
-  | { readonly type: 'markersWritten'; readonly transactionalId: string; readonly ending: Transaction }
+  | {
+      readonly type: 'markersWritten' | 'markerOutdated';
+      readonly transactionalId: string;
+      readonly ending: Transaction;
+    }
   | { readonly type: 'describe'; readonly to: Requester; readonly transactionalId: string }
   | { readonly type: 'list'; readonly to: Requester }
   | ResolveInput

@@ -43,7 +43,10 @@ import {
 
 export interface TransactionsCoreOptions {
   readonly settings: Settings;
-  /** Writes the markers of a transaction whose prepare record is committed. Must submit `markersWritten` when done. */
+  /**
+   * Writes the markers of a transaction whose prepare record is committed. Must submit `markersWritten` when done, or
+   * `markerOutdated` if a partition has a newer producer epoch.
+   */
   readonly writeMarkers: (ending: PreparedTransaction) => void;
   /** Reads the clock by which transactional IDs expire. */
   readonly expiryClock: () => ExpiryClock;
@@ -81,6 +84,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
    * transaction version 2 a duplicate marker could end the producer's next transaction.
    */
   readonly #markersInFlight = new WeakSet<Transaction>();
+  readonly #loadedCommits = new WeakSet<Transaction>();
   #abortAt: Millis = Infinity;
   #expireAt: Millis = Infinity;
   /** The monotonic time at which to retry prepared transactions, or Infinity if no retry is scheduled. */
@@ -101,6 +105,9 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       case 'markersWritten':
         this.#markersInFlight.delete(input.ending);
         return this.#complete(input.transactionalId, input.ending, ctx);
+      case 'markerOutdated':
+        this.#markersInFlight.delete(input.ending);
+        return this.#retire(input.transactionalId, input.ending, ctx);
       case 'describe':
         return ctx.reply(input.to, this.transactions.get(input.transactionalId) ?? null);
       case 'list':
@@ -178,10 +185,16 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     this.#expireAt = ctx.now + current['transaction.remove.expired.transaction.cleanup.interval.ms'];
     this.#endPrepared(ctx);
     for (const [transactionalId, known] of this.transactions) {
+      if (known.status === 'PrepareCommit') this.#loadedCommits.add(known);
       if (known.status !== 'Ongoing') continue;
       const leftMs = Math.min(known.timeoutMs, Math.max(0, known.startedAt + known.timeoutMs - ctx.wall));
       this.transactions.set(transactionalId, { ...known, timeoutAt: ctx.now + leftMs });
     }
+  }
+
+  /** Returns true for an earlier coordinator's PrepareCommit. It is outdated if the log has lost later records. */
+  isLoadedCommit(transaction: Transaction): boolean {
+    return this.#loadedCommits.has(transaction);
   }
 
   /** Schedules a retry of prepared transactions, because the rollback may have undone a completion record. */
@@ -385,6 +398,16 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     ctx.appendLater({ transactionalId, value: next });
     for (const deferred of this.#deferred.get(transactionalId)?.inputs ?? []) this.#addPartitions(deferred, ctx);
     this.#deferred.delete(transactionalId);
+  }
+
+  /**
+   * Deletes a transactional ID whose later transactions this log has lost. Otherwise the backup would take the
+   * outdated transaction for a later one that is still open. A replaced coordinator cannot commit the deletion.
+   */
+  #retire(transactionalId: string, ending: Transaction, ctx: TransactionContext): void {
+    if (this.transactions.get(transactionalId) !== ending) return;
+    this.timeline.delete(this.transactions, transactionalId);
+    ctx.append({ transactionalId, value: null });
   }
 
   #abortTimedOut(ctx: TransactionContext): void {
