@@ -32,4 +32,5 @@ export { topicSettingsOf } from './topic-settings.ts';
 export { isInternalTopic } from './internal-topics.ts';
 export { lostOffsetsOf } from './tiering/core/download-plan.ts';
 export { LeaderDownloads } from './tiering/leader-downloads.ts';
+export { RestoredLog } from './tiering/restored-log.ts';
 export { schemaRegistryMinIsr } from './topics/coordinator-topics.ts';

@@ -4,7 +4,7 @@
  */
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
 import { transactionTopic } from '@tidelog/coordinator';
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis, type SeededRandom } from '@tidelog/core';
 import { RestoreTopic } from '@tidelog/protocol';
 import { CheckpointWriter, verifyBackup } from '@tidelog/remote';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
@@ -13,7 +13,6 @@ import { wrap } from '../../mutating.ts';
 import { Violation } from '../../violation.ts';
 import type { Volume } from '../../world/sim-disk.ts';
 import { epochMs } from '../../world/sim-timers.ts';
-import { leadersOf } from '../disaster.ts';
 import { topics, type Guarantee, type SentRecord } from './records.ts';
 import { commandTimeouts, shutDown, type RestoreChoice, type Site } from './site.ts';
 
@@ -33,8 +32,11 @@ export const incidents = {
 export type IncidentName = keyof typeof incidents;
 
 /** Affects any subset of the data disks, and a minority of the metadata disks. */
-async function loseSomeDisks(site: Site): Promise<Guarantee> {
-  const { production, random } = site;
+async function loseSomeDisks(
+  site: Site,
+  random: Pick<SeededRandom, 'next' | 'below'> = site.random,
+): Promise<Guarantee> {
+  const { production } = site;
   const subset = 1 + random.below(2 ** production.nodes.length - 1);
   const nodes = production.nodes.filter((_, index) => (subset >> index) % 2 === 1);
   const volumes = nodes.flatMap(({ dataVolumes }) => dataVolumes);
@@ -48,11 +50,15 @@ async function loseSomeDisks(site: Site): Promise<Guarantee> {
   await site.sleep(8000 * random.next());
   const { recoveryPoint } = site;
   const unnoticed = findUnnoticed();
-  const includes = (partition: number) => unnoticed.includes(partition) && !site.downloadedCoordinators.has(partition);
+  // The broker's report of a download can only narrow the exemption, because a bug can omit it.
+  const includes = (partition: number) =>
+    unnoticed.some((one) => one.partition === partition && one.nodeId === site.firstCoordinators.get(partition)) &&
+    !site.downloadedCoordinators.has(partition);
   const rolledBack = { since, includes, exempt: production.exempt };
   production.note(`nodes ${nodes.map(({ id }) => id).join(', ')} lose their disks`);
   for (const node of nodes) node.kill();
   for (const damage of damages) damage();
+  site.firstCoordinators.clear();
   for (const node of nodes) {
     await site.sleep(12_000 * random.next() ** 2);
     node.start();
@@ -62,19 +68,20 @@ async function loseSomeDisks(site: Site): Promise<Guarantee> {
 }
 
 /**
- * Call the result to get the partitions of __transaction_state that have a replica on one of the volumes, and whose
- * backup has not passed their present end.
+ * Call the result to get the replicas of __transaction_state that are on one of the volumes, and whose backup has not
+ * passed their present end.
  */
-function watchCoordinators(cluster: SimCluster, volumes: readonly Volume[]): () => number[] {
-  const hasReplica = (partition: number): boolean =>
-    volumes.some((one) => one.withoutFaults(() => one.disk.stat(`${one.mountPoint}/${transactionTopic}-${partition}`)));
-  const ends = leadersOf(cluster)
-    .filter(({ topic, partition }) => topic === transactionTopic && hasReplica(partition))
-    .map(({ topicId, partition, logEndOffset }) => ({ topicId, partition, logEndOffset }));
+function watchCoordinators(cluster: SimCluster, volumes: readonly Volume[]) {
+  const ends = cluster.nodes.flatMap(({ id: nodeId, node, dataVolumes }) => {
+    const mountPoints = dataVolumes.filter((one) => volumes.includes(one)).map(({ mountPoint }) => `${mountPoint}/`);
+    return [...(node?.broker?.broker.replicas.all() ?? [])]
+      .filter(({ topic, log }) => topic === transactionTopic && mountPoints.some((one) => log?.path.startsWith(one)))
+      .map(({ topicId, partition, logEndOffset }) => ({ nodeId, topicId, partition, logEndOffset }));
+  });
   return () =>
-    ends.flatMap(({ topicId, partition, logEndOffset }) => {
+    ends.filter(({ topicId, partition, logEndOffset }) => {
       const backups = cluster.nodes.map(({ node }) => node?.broker?.broker.replicas.image.remoteTopics.get(topicId));
-      return backups.every((backup) => (backup?.endOffsets[partition] ?? 0) <= logEndOffset) ? partition : [];
+      return backups.every((backup) => (backup?.endOffsets[partition] ?? 0) <= logEndOffset);
     });
 }
 

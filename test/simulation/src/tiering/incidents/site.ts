@@ -1,5 +1,6 @@
 /** One bucket and the clusters that use it, with the actions of their operator. The clusters advance in lockstep. */
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
+import { transactionTopic } from '@tidelog/coordinator';
 import { must, silentLogger, type Millis, type SeededRandom } from '@tidelog/core';
 import { PromoteCluster, WriteTxnMarkers } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
@@ -26,6 +27,8 @@ export class Site {
   readonly exits: string[] = [];
   /** The partitions of __transaction_state whose leaders have noticed a loss and downloaded them. */
   readonly downloadedCoordinators: Set<number> = new Set();
+  /** The first node that has led each partition of __transaction_state since this map was cleared. */
+  readonly firstCoordinators: Map<number, number> = new Map();
   readonly #settings: ClusterSettings;
   readonly #onLine: (line: LogLine) => void;
   /** The transactions that a broker has reported as hanging since a coordinator lost its state. */
@@ -86,6 +89,12 @@ export class Site {
       }
       const ages = this.#production.nodes.map(({ node }) => node?.backup?.recoveryPointAgeMs() ?? Infinity);
       this.#recoveryPoint = Math.max(this.#recoveryPoint, this.#now - Math.min(...ages) - 1);
+      for (const { id, node } of this.#production.nodes) {
+        for (const { topic, partition, role } of node?.broker?.broker.replicas.all() ?? []) {
+          const isFirst = topic === transactionTopic && role === 'leader' && !this.firstCoordinators.has(partition);
+          if (isFirst) this.firstCoordinators.set(partition, id);
+        }
+      }
     }
   }
 
