@@ -14,7 +14,7 @@ export interface CheckpointFlags {
 export function withCheckpointOptions(command: Command): Command {
   return command
     .option('--at <time>', 'use the backup as of a time such as 2026-03-01T14:05:00Z, or an age such as 30m', pastTime)
-    .option('--newest', 'also accept a partial checkpoint, which has newer records but may split transactions');
+    .option('--newest', 'also accept a partial checkpoint, which is newer but may split transactions or skip work');
 }
 
 /** A future time is rejected, because a wrong time zone would otherwise select the state after the mistake. */
