@@ -236,8 +236,8 @@ async function restoreAroundGap(site: Site): Promise<Guarantee> {
   if (!/^tails|segment$/.test(key)) throw new Violation('restore lost records', `the backup depends on ${key}`);
   const gaps = damage.map(({ problem }) => must(/offsets (\d+) to (\d+) of (\S+)\)/.exec(problem) ?? undefined));
   const covers = ({ topic, partition, offset }: SentRecord): boolean => {
-    // A gap also affects a transaction whose marker it hides, and the earlier values of compacted keys.
-    const reach = { transfers: 50, state: Infinity }[topic] ?? 0;
+    // The log cleaner may have removed earlier values in favor of those in the gap.
+    const reach = topic === 'state' ? Infinity : 0;
     return !gaps.some(
       ([, first, last, name]) =>
         name === `${topic}-${partition}` && offset >= Number(first) - reach && offset <= Number(last),
