@@ -45,6 +45,8 @@ export interface BrokerFetcherDeps {
   readonly onCaughtUp: (replica: Replica) => void;
   /** Called when a follower cannot append fetched records because its disk is nearly full. */
   readonly onDiskFull: (replica: Replica) => void;
+  /** Called whenever the leader has responded with data or offsets for the replica. */
+  readonly onFetched: (replica: Replica) => void;
   /** Called when a follower discards its log because compaction may have removed records that it needs. */
   readonly onRefetch: (replica: Replica, logEndOffset: number) => void;
 }
@@ -230,6 +232,7 @@ export class BrokerFetcher {
       logger: this.#deps.logger,
       remoteStorage: this.#deps.remoteStorage,
     });
+    this.#deps.onFetched(replica);
     const applied = (as: ApplyResult): void => this.submit({ type: 'applied', followed, result: as });
     if (result.kind === 'appended') {
       quotas.record('follower', replica, result.sizeInBytes);

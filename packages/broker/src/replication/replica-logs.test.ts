@@ -347,3 +347,18 @@ test('a log that an operator has moved to another directory is not lost', async 
   renameSync(`${root}/a/events-0`, `${root}/b/events-0`);
   expect(await restartAndOpenLog(first)).toMatchObject({ directoryId: second, logEndOffset: 1 });
 });
+
+test.each([
+  [gone, 'responds'],
+  [gone, 'is gone'],
+  [DirectoryId.EMPTY, 'is gone'],
+])('an empty follower that replaces %s reports its directory when its leader %s', async (assigned, event) => {
+  const logs = await open();
+  const directories = [assigned, second];
+  const log = openLog(logs, { directories });
+  logs.onAssigned(assignedPartition({ directories }));
+  expect(await reports()).toEqual([]);
+  if (event === 'responds') logs.reportIfDeferred(log);
+  else logs.onAssigned(assignedPartition({ directories, leader: -1 }));
+  await expect.poll(() => reported).toEqual([first]);
+});

@@ -39,6 +39,8 @@ export class ReplicaLogs {
   readonly #offline = new Set<string>();
   /** The logs that have changed their directory since this broker started. */
   readonly #moved = new WeakSet<PartitionLog>();
+  /** The emptied logs whose directory is reported only when their leader responds or is gone. */
+  readonly #unreported = new WeakSet<PartitionLog>();
   /** The replicas that have lost their records and whose logs have not been recreated, by topic ID and partition. */
   readonly #lost = new Set<string>();
   /** True if a configured log directory was unreadable, so that its ID and contents are unknown. */
@@ -84,9 +86,9 @@ export class ReplicaLogs {
       this.#deps.store.logDirs.forgetLostLog(log);
       log.reconfigure(settings.log);
       const isLost = this.reportIfLost(assignedPartition);
-      if (mayJoin && !isLost && log.directoryId !== assigned) {
-        assignments.report({ topicId, partition, directoryId: log.directoryId });
-      }
+      if (!mayJoin || isLost || log.directoryId === assigned) return log;
+      if (this.#isEmptiedFollower(log, image)) this.#unreported.add(log);
+      else this.#reportDirectory(log);
       return log;
     } catch (cause) {
       const fields = { topic, partition, cause: String(cause) };
@@ -117,14 +119,28 @@ export class ReplicaLogs {
    * Lets the store delete the original of a moved log once the metadata has the new directory. If the metadata has
    * another directory, for example because an earlier report arrived late, reports the new one again.
    */
-  onAssigned({ topic, topicId, partition, image }: AssignedPartition): void {
-    const { store, assignments } = this.#deps;
+  onAssigned({ topic, partition, image }: AssignedPartition): void {
+    const { store } = this.#deps;
     const assigned = this.#assignedTo(image);
     store.moves.onAssigned({ topic, partition }, assigned);
     const log = store.get(topic, partition);
+    if (log !== undefined && !this.#isEmptiedFollower(log, image)) this.reportIfDeferred(log);
     if (log === undefined || !this.#moved.has(log) || log.offline !== undefined) return;
     if (assigned === log.directoryId || isUnhealthyDirectoryId(assigned)) return;
-    assignments.report({ topicId, partition, directoryId: log.directoryId });
+    this.#reportDirectory(log);
+  }
+
+  /**
+   * Returns true if an emptied follower has not reported its directory yet. Its leader may be dead but not yet fenced.
+   * The controller would then accept the directory, and an unclean election could not tell that the replica is empty.
+   */
+  awaitsFirstFetch(log: PartitionLog | undefined): boolean {
+    return log !== undefined && this.#unreported.has(log);
+  }
+
+  /** Reports the directory of a log that `awaitsFirstFetch`. */
+  reportIfDeferred(log: PartitionLog | undefined): void {
+    if (log !== undefined && this.#unreported.delete(log)) this.#reportDirectory(log);
   }
 
   /** Reports the new directory of a moved log. A degraded replica reports it later, when it has caught up. */
@@ -212,6 +228,16 @@ export class ReplicaLogs {
     // These IDs hide the replica's real directory, so the controller cannot tell that its disk was replaced.
     const isHidden = assigned === DirectoryId.LOST || assigned === DirectoryId.FULL;
     return isHidden && image.isr.length === 0 && this.#deps.store.get(topic, partition) === undefined;
+  }
+
+  #isEmptiedFollower(log: PartitionLog, image: PartitionImage): boolean {
+    const assigned = this.#assignedTo(image);
+    const isEmptied = assigned === DirectoryId.EMPTY || !(reserved.has(assigned) || this.#known.has(assigned));
+    return isEmptied && log.logEndOffset === 0 && image.leader >= 0 && this.#othersHaveAll(image);
+  }
+
+  #reportDirectory({ topicId, partition, directoryId }: PartitionLog): void {
+    this.#deps.assignments.report({ topicId, partition, directoryId });
   }
 
   #assignedTo(image: PartitionImage): string {

@@ -101,6 +101,7 @@ export class Replicas {
       remoteStorage: storage,
       gapOf: (replica) => this.#gapOf(replica),
       onCaughtUp: (replica) => this.degraded.onCaughtUp(replica),
+      onFetched: ({ log }) => this.#logs.reportIfDeferred(log),
       onDiskFull: (replica) => this.degraded.onDegraded(replica),
       onRefetch: ({ topic, partition, leaderId }, logEndOffset) => {
         refetches.add(1);
@@ -333,8 +334,8 @@ export class Replicas {
     const isRecreated = former !== undefined && !isReplaced && this.#logs.mayRecreate(assignedPartition);
     if (isRecreated) this.#close(former);
     const replica = former === undefined || isReplaced || isRecreated ? this.#open(assignedPartition) : former;
-    if (replica === former) this.degraded.onAssigned(replica, image);
-    else this.#table.add(replica);
+    if (replica !== former) this.#table.add(replica);
+    else if (!this.#logs.awaitsFirstFetch(replica.log)) this.degraded.onAssigned(replica, image);
     this.#logs.onAssigned(assignedPartition);
     // Retention can run before the first fetch.
     if (image.leader !== this.#deps.settings.nodeId) replica.log?.tier.setGap(this.#gapOf(replica));

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { BucketError, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/core';
+import { DirectoryId } from '@tidelog/metadata';
 import { ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
@@ -378,3 +379,22 @@ function* filesIn(disk: Disk, directory: string): Generator<[string, Buffer]> {
     else yield [path, disk.readFile(path)];
   }
 }
+
+test('an unclean election avoids a replica that returned empty while its dead leader was not yet fenced', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 4, { 'offsets.topic.replication.factor': 1 });
+  cluster.voters = [1];
+  await cluster.start();
+  const plain = { assignment: [[4, 2, 3]], config: { 'remote.storage.enable': false } };
+  await cluster.kafka.admin.createTopics({ plain });
+  await cluster.produce('plain', numbers(0, 5));
+  cluster.kill();
+  cluster.loseDisk(2);
+  cluster.loseDisk(4);
+  await cluster.start(1);
+  await cluster.start(3, 2);
+  await cluster.start(4);
+  await eventually(() => cluster.partition('plain')?.directories[0]).toBe(DirectoryId.EMPTY);
+  await cluster.kafka.admin.electLeaders('unclean');
+  await eventually(() => cluster.partition('plain')?.isr).toHaveLength(3);
+  expect(await cluster.consume('plain')).toEqual(numbers(0, 5));
+}, 60_000);
