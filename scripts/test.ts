@@ -54,6 +54,7 @@ const slowIntegrationFiles = [
   'packages/server/src/backup/lost-transactions.integration.test.ts',
   'packages/server/src/backup/partial-loss.integration.test.ts',
   'packages/server/src/backup/rebuild.integration.test.ts',
+  'packages/server/src/backup/recovery-point.integration.test.ts',
   'packages/server/src/recovery/lost-segment.integration.test.ts',
   'packages/server/src/restore/restore-schemas.integration.test.ts',
 ];

@@ -56,6 +56,7 @@ export class ObjectAudit {
   /** The keys of the segments in which a read has found a fault. Each audit reads them again. */
   readonly #suspects = new Set<string>();
   readonly #scrub = new ScrubCursor();
+  readonly #manifestScrub = new ScrubCursor();
 
   constructor(deps: ObjectAuditDeps) {
     this.#deps = deps;
@@ -152,6 +153,7 @@ export class ObjectAudit {
     );
     const cleared = new Set(this.#suspects);
     this.#scrub.beginAudit();
+    this.#manifestScrub.beginAudit();
     for (const ofTopic of Map.groupBy(replicas.all(), ({ topicId }) => topicId).values()) {
       // The pointers must be older than the listing.
       const { image } = replicas;
@@ -165,6 +167,7 @@ export class ObjectAudit {
       }
     }
     this.#scrub.endAudit();
+    this.#manifestScrub.endAudit();
     for (const suspect of cleared) this.#suspects.delete(suspect);
     this.#lostSegments = lost;
     return true;
@@ -234,7 +237,7 @@ export class ObjectAudit {
     const pointer = image.topics.partition(replica.topicId, replica.partition)?.remote;
     if (pointer === undefined || !hasRemoteData(pointer) || replica.isClosed || !this.#mayWrite) return 0;
     const manifest = await manifests.load(pointer.manifest);
-    if (replica.role === 'leader') await manifests.repair(manifest, sizeOf);
+    if (replica.role === 'leader') await manifests.repair(manifest, sizeOf, { reads: this.#manifestScrub.visit(0) });
     let lost = 0;
     for await (const segment of manifests.segments(manifest, pointer.startOffset)) {
       const { key, nextOffset } = segment;

@@ -1,6 +1,12 @@
 /** Runs the rounds of the backup on the active controller, and writes their checkpoints. See docs/design/backup.md. */
 import { BucketError, must, Scheduler, type Millis, type PeriodicTask } from '@tidelog/core';
-import { initialRemotePointer, samePartition, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
+import {
+  initialRemotePointer,
+  samePartition,
+  type MetadataImage,
+  type PartitionImage,
+  type RemoteCheckpointRecord,
+} from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import {
   decodeEntries,
@@ -12,15 +18,8 @@ import {
   type Setting,
 } from '../format/checkpoint.ts';
 import { putWithCopy, readFault } from '../format/copies.ts';
-import {
-  checkpointKey,
-  copyKey,
-  metadataKey,
-  metadataPrefix,
-  parseCheckpointKey,
-  partitionId,
-} from '../format/keys.ts';
-import { encodeMetadataObject } from '../format/metadata-object.ts';
+import { checkpointKey, copyKey, metadataKey, parseCheckpointKey, partitionId } from '../format/keys.ts';
+import { encodeMetadataObject, hasIntactMetadataObject } from '../format/metadata-object.ts';
 import { Stamps } from '../format/stamp.ts';
 import { BackupConflictError, createBackupTask } from './backup-context.ts';
 import { CheckpointDraft } from './core/checkpoint-draft.ts';
@@ -46,13 +45,16 @@ import {
   type RoundResponse,
 } from './round-barrier.ts';
 import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
+import { checkObjectsExist } from './verify-backup.ts';
 
 /** What one active controller carries from round to round within one generation. */
 interface Term {
   readonly epoch: number;
   readonly generation: number;
-  /** The recovery point of the term's base if its entries may be outdated, until a round is consistent. */
-  outdatedRecoveryPoint: Millis | undefined;
+  /** The time of the last consistent ancestor. The reported recovery point is earlier if that checkpoint is lost. */
+  recoveryPoint: Millis;
+  /** See `Checkpoint.mayBeOutdated`. */
+  mayBeOutdated: boolean;
   entries: Map<string, CheckpointEntry>;
   settings: readonly Setting[];
   /** True until a checkpoint with the entries that were taken from other checkpoints is stored. */
@@ -139,7 +141,7 @@ export class CheckpointWriter {
       .filter((one) => one.generation === generation || (one.generation === inherited && one.key <= progress.key))
       .reverse();
     // The commit proves that no successor had written checkpoints when they were listed.
-    if (!(await controller.commit(epoch, () => [{ type: 'remoteCheckpoint', ...progress }]))) return undefined;
+    if (!(await controller.commit(epoch, (latest) => [progressRecord(latest)]))) return undefined;
     if (own[0] !== undefined && own[0].sequence > progress.sequence) {
       throw new BackupConflictError(
         `remote.storage.url has checkpoint ${own[0].sequence}, but this cluster's metadata ends at checkpoint ` +
@@ -159,16 +161,16 @@ export class CheckpointWriter {
     const entries = new Map(
       base?.partitions.entries().filter(([, { topicId }]) => (remoteTopics.get(topicId)?.originKey ?? '') <= base.key),
     );
-    const { key = '', recoveryPoint = 0, mayBeOutdated = false } = base ?? {};
-    const outdatedRecoveryPoint = mayBeOutdated || key < progress.key ? recoveryPoint : undefined;
-    if (outdatedRecoveryPoint !== undefined) {
+    const { key = '', recoveryPoint = 0, settings = [] } = base ?? {};
+    const mayBeOutdated = base?.mayBeOutdated === true || key < progress.key;
+    if (mayBeOutdated) {
       logger.warn(
         { key: progress.key },
         'remote.storage.url lacks a committed checkpoint. A leader that has lost its log stays offline ' +
           'until the URL is corrected or remote.skip.corrupt is set (docs/backup.md#the-url-is-wrong)',
       );
     }
-    return { epoch, generation, outdatedRecoveryPoint, entries, settings: base?.settings ?? [], needsRoot: true };
+    return { epoch, generation, recoveryPoint, mayBeOutdated, entries, settings, needsRoot: true };
   }
 
   async #runRound(term: Term): Promise<void> {
@@ -283,7 +285,7 @@ export class CheckpointWriter {
       previous: term.entries,
       needsRoot: term.needsRoot,
       missingOrigins,
-      keepsEnds: term.outdatedRecoveryPoint !== undefined && !ownership.skipsCorrupt,
+      keepsEnds: term.mayBeOutdated && !ownership.skipsCorrupt,
       unreportedTopics: new Map(
         reports.map(({ brokerId, unreportedTopicIds }) => [brokerId, new Set(unreportedTopicIds)]),
       ),
@@ -294,14 +296,13 @@ export class CheckpointWriter {
       epochs: report.coordinatorEpochs,
       transactions: decodeUnfinished(report.transactions),
     }));
-    const before = controller.image.remoteCheckpoint ?? noProgress;
-    const sequence = before.sequence + 1;
+    const sequence = (controller.image.remoteCheckpoint ?? noProgress).sequence + 1;
     let draft = undefined as CheckpointDraft | undefined;
     const isCommitted = await controller.commit(epoch, (latest) => {
       const { starts, isComplete } = currentTransactions(coordinators, latest);
       const wasHeld = isComplete && reports.every((report) => report.wasHeld);
       draft = new CheckpointDraft({ ...result, wasHeld, transactionStarts: starts }, latest);
-      return [...draft.records, { type: 'remoteCheckpoint', ...before, sequence }];
+      return [...draft.records, { ...progressRecord(latest), sequence }];
     });
     if (!isCommitted || draft === undefined || ownership.generation !== generation) return false;
     const history = historySettingNames.map((name) => ({
@@ -316,40 +317,48 @@ export class CheckpointWriter {
     // An absent broker may have the values that delete least.
     const absent = reports.length < image.cluster.brokers.size || reports.length === 0 ? term.settings : [];
     term.settings = [...leastDeleting([...reports.flatMap((report) => report.settings), ...absent]), ...history];
-    const isConsistent = draft.isConsistent();
+    // The pointers can refer to objects that an outdated copy of the prefix lacks.
+    const isConsistent = draft.isConsistent() && (!result.keepsEnds || (await this.#hasObjects(draft)));
     this.#reportIfPartial(draft, cut);
     const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot, dropsTopic };
     const key = checkpointKey(name);
-    if (isConsistent) term.outdatedRecoveryPoint = undefined;
+    if (isConsistent) term.mayBeOutdated = false;
     const checkpoint: Checkpoint = {
       ...name,
       key,
       round,
-      recoveryPoint: isConsistent ? time : (term.outdatedRecoveryPoint ?? before.recoveryPoint),
-      mayBeOutdated: term.outdatedRecoveryPoint !== undefined,
+      recoveryPoint: isConsistent ? time : term.recoveryPoint,
+      mayBeOutdated: term.mayBeOutdated,
       imageKey: await this.#uploadImage(term, cut, sequence),
       intervalMs: settings.current['remote.tail.interval.ms'],
       settings: term.settings,
       partitions,
     };
-    return this.#publish(term, checkpoint, before.recoveryPoint);
+    return this.#publish(term, checkpoint);
+  }
+
+  async #hasObjects(draft: CheckpointDraft): Promise<boolean> {
+    const fault = await checkObjectsExist(this.#context.bucket, draft).catch(readFault);
+    if (fault !== undefined) this.#context.onBucketError('audit', fault);
+    return fault === undefined;
   }
 
   /**
    * An upload can take effect after this controller has been replaced. The key is therefore committed before a listing
    * can show the checkpoint, and a successor continues from its copy. Returns false once the epoch has ended.
    */
-  async #publish(term: Term, checkpoint: Checkpoint, previousRecoveryPoint: Millis): Promise<boolean> {
+  async #publish(term: Term, checkpoint: Checkpoint): Promise<boolean> {
     const { bucket, controller } = this.#context;
-    const { sequence, key } = checkpoint;
-    const commit = (recoveryPoint: Millis): Promise<boolean> =>
-      controller.commit(term.epoch, () => [{ type: 'remoteCheckpoint', sequence, key, recoveryPoint }]);
+    const { key, recoveryPoint } = checkpoint;
+    const commit = (change: Partial<RemoteCheckpointRecord>): Promise<boolean> =>
+      controller.commit(term.epoch, (latest) => [{ ...progressRecord(latest), ...change }]);
     const body = await encodeCheckpoint(checkpoint, this.#scheduler);
     await bucket.put(copyKey(key), body);
-    if (!(await commit(previousRecoveryPoint))) return false;
+    if (!(await commit({ key }))) return false;
     await bucket.put(key, body);
     term.needsRoot = false;
-    return commit(checkpoint.isConsistent ? checkpoint.time : previousRecoveryPoint);
+    term.recoveryPoint = recoveryPoint;
+    return commit(checkpoint.isConsistent ? { recoveryPoint } : {});
   }
 
   /** A single partial round is normal, for example during a leader election. */
@@ -380,15 +389,19 @@ export class CheckpointWriter {
     const { world, bucket, clusterId } = this.#context;
     const { uploaded, generation } = term;
     if (uploaded !== undefined && hasSameContent(uploaded.image, image)) {
-      if (sequence % roundsPerImageCheck !== 0) return uploaded.key;
-      const { objects } = await bucket.list(metadataPrefix, { after: uploaded.key.slice(0, -1) });
-      if (objects.filter(({ key }) => key.startsWith(uploaded.key)).length === 2) return uploaded.key;
+      const { key } = uploaded;
+      if (sequence % roundsPerImageCheck !== 0 || (await hasIntactMetadataObject(bucket, key))) return key;
     }
     const key = metadataKey(this.#stamps.next({ generation, offset: round }));
     await putWithCopy(bucket, key, await encodeMetadataObject(world, { clusterId, image }));
     term.uploaded = { image, key };
     return key;
   }
+}
+
+/** Returns a record that repeats the committed progress, whose recovery point `RecoveryPointAudit` can change too. */
+function progressRecord({ remoteCheckpoint = noProgress }: MetadataImage): RemoteCheckpointRecord {
+  return { type: 'remoteCheckpoint', ...remoteCheckpoint };
 }
 
 /** Compares two images, except for the pointers and offsets that a checkpoint has itself. */

@@ -22,7 +22,7 @@ import { Manifests } from '../manifests.ts';
 import { createBackupTask } from './backup-context.ts';
 import { checkpointsUpToHorizon, Garbage } from './core/garbage.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
-import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
+import { consistentAncestors, listCheckpoints, readFirstCheckpoint, readLastBackup } from './stored-backup.ts';
 
 const concurrentRequests = 16;
 const keysPerBatch = 1000;
@@ -118,6 +118,9 @@ export class GarbageCollector {
       const checkpoint = await readFirstCheckpoint(bucket, names, scheduler);
       if (checkpoint !== undefined) await this.#keep(garbage, checkpoint, { mayGrow: false });
     }
+    // A restore falls back to an earlier checkpoint if a later one or its image is lost.
+    const restored = await readLastBackup(bucket, await consistentAncestors(bucket, all, scheduler), scheduler);
+    if (restored !== undefined) await this.#keep(garbage, restored.checkpoint, { mayGrow: false });
     const { remoteTopics, topics } = controller.image;
     for (const key of new Set(Array.from(remoteTopics.values(), ({ originKey }) => originKey).filter(Boolean))) {
       const origin = await readCheckpoint(bucket, key, scheduler).catch(objectFault);

@@ -7,6 +7,7 @@ import { CheckpointWriter } from './checkpoint-writer.ts';
 import { GarbageCollector } from './garbage-collector.ts';
 import { PrefixClaimer } from './prefix-claimer.ts';
 import { PrefixOwnership } from './prefix-ownership.ts';
+import { RecoveryPointAudit } from './recovery-point-audit.ts';
 import { TailUploader, type TailSource } from './tail-uploader.ts';
 
 export interface NodeBackupOptions extends Omit<BackupContext, 'onBucketError'> {
@@ -31,6 +32,7 @@ const failures: Readonly<Record<BackupOperation, string>> = {
   tail: 'cannot back up the latest records',
   checkpoint: 'cannot write a checkpoint of the backup',
   collect: 'cannot collect garbage in remote storage',
+  audit: 'cannot confirm that the backup can be restored',
 };
 
 export class NodeBackup {
@@ -46,7 +48,7 @@ export class NodeBackup {
     const log = new RateLimitedLog(world, logger);
     const errors = metrics.counter({
       name: 'tidelog_remote_backup_errors_total',
-      help: 'Failed attempts to upload a tail or a checkpoint, to collect garbage or to check the ownership.',
+      help: 'Failed attempts to upload a tail or a checkpoint, to collect garbage or to check the bucket.',
       labels: ['operation'],
     });
     this.#options = options;
@@ -102,6 +104,7 @@ export class NodeBackup {
       claimer: new PrefixClaimer(context),
       checkpoints: new CheckpointWriter(context),
       collector: new GarbageCollector(context),
+      audit: new RecoveryPointAudit(context),
     };
     return { ...tasks, stop: () => Object.values(tasks).forEach((task) => task.stop()) };
   }

@@ -94,21 +94,16 @@ export async function readBackup(
   // The exact time of a checkpoint selects it, so that a time from a command's output can be used.
   const inTime = all.filter(({ time, durationMs }) => time + durationMs <= at || time === at);
   const skipped = new Map<string, Damage>();
-  for (const { key } of (acceptsPartial ? inTime : await consistentAncestors(bucket, inTime, scheduler)).toReversed()) {
-    try {
-      const checkpoint = await readCheckpoint(bucket, key, scheduler);
-      if (skipped.has(checkpoint.imageKey)) continue;
-      const metadata = await readMetadataObject(bucket, checkpoint.imageKey, scheduler);
-      const later = inTime.filter((one) => one.key > key);
-      const { time: latestTime } = later.at(-1) ?? checkpoint;
-      if (!acceptsPartial && later.length > maxImplicitRounds && latestTime - checkpoint.time > maxImplicitLossMs)
-        throw choiceRequired(checkpoint.time, latestTime);
-      const recoveryPoint = checkpoint.recoveryPoint === 0 ? null : checkpoint.recoveryPoint;
-      return { ...metadata, checkpoint, recoveryPoint, latestTime, skipped: [...skipped.values()] };
-    } catch (error) {
-      const damage = damageOf(objectFault(error));
-      skipped.set(damage.key, damage);
-    }
+  const candidates = acceptsPartial ? inTime : await consistentAncestors(bucket, inTime, scheduler);
+  const found = await readLastBackup(bucket, candidates, scheduler, skipped);
+  if (found !== undefined) {
+    const { checkpoint } = found;
+    const later = inTime.filter(({ key }) => key > checkpoint.key);
+    const { time: latestTime } = later.at(-1) ?? checkpoint;
+    if (!acceptsPartial && later.length > maxImplicitRounds && latestTime - checkpoint.time > maxImplicitLossMs)
+      throw choiceRequired(checkpoint.time, latestTime);
+    const recoveryPoint = checkpoint.recoveryPoint === 0 ? null : checkpoint.recoveryPoint;
+    return { ...found, recoveryPoint, latestTime, skipped: [...skipped.values()] };
   }
   const [damage] = skipped.values();
   if (damage !== undefined)
@@ -119,11 +114,31 @@ export async function readBackup(
   throw new NoCheckpointError(`the history begins at ${oldest}: choose a time that "tidelog remote history" lists`);
 }
 
+/** Returns the last of the checkpoints that is readable together with its metadata. Adds the faults to `skipped`. */
+export async function readLastBackup(
+  bucket: Bucket,
+  names: readonly CheckpointName[],
+  scheduler?: Scheduler,
+  skipped: Map<string, Damage> = new Map(),
+): Promise<(MetadataObject & Pick<StoredBackup, 'checkpoint'>) | undefined> {
+  for (const { key } of names.toReversed()) {
+    try {
+      const checkpoint = await readCheckpoint(bucket, key, scheduler);
+      if (skipped.has(checkpoint.imageKey)) continue;
+      return { ...(await readMetadataObject(bucket, checkpoint.imageKey, scheduler)), checkpoint };
+    } catch (error) {
+      const damage = damageOf(objectFault(error));
+      skipped.set(damage.key, damage);
+    }
+  }
+  return undefined;
+}
+
 /**
  * Returns the consistent checkpoints that the last one continues. Those of an earlier generation can also be from a
  * cluster whose promotion was undone, or from after the time that was restored.
  */
-async function consistentAncestors(
+export async function consistentAncestors(
   bucket: Bucket,
   names: readonly CheckpointName[],
   scheduler?: Scheduler,

@@ -157,7 +157,7 @@ function includes({ writer, first, last }: RunBounds, stamp: Stamp): boolean {
 }
 
 /** Returns the existing tails of the entries' runs, in the order in which they were written. */
-async function listTails(bucket: Bucket, entries: readonly CheckpointEntry[]): Promise<ListedTail[]> {
+export async function listTails(bucket: Bucket, entries: readonly CheckpointEntry[]): Promise<ListedTail[]> {
   const tails: ListedTail[] = [];
   const all = entries.flatMap(({ runs }) => runs);
   for (const [prefix, runs] of Map.groupBy(all, ({ firstKey }) => firstKey.slice(0, firstKey.lastIndexOf('/') + 1))) {

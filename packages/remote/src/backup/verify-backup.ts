@@ -1,9 +1,10 @@
 /** Reads everything that the leaders download after a restore, for `tidelog restore` and `tidelog remote verify`. */
 import { BucketError, must, type Bucket, type Millis } from '@tidelog/core';
+import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
-import type { CheckpointEntry } from '../format/checkpoint.ts';
+import type { Checkpoint, CheckpointEntry } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
-import { partitionPrefix } from '../format/keys.ts';
+import { partitionPrefix, tailsPrefix, topicsPrefix } from '../format/keys.ts';
 import { manifestRange } from '../format/manifest.ts';
 import { objectSizeOf, type RemoteSegment } from '../format/segment-format.ts';
 import { readProducerSnapshot, readSegment } from '../format/segment-reader.ts';
@@ -18,7 +19,7 @@ import {
   type Damage,
   type StoredBackup,
 } from './stored-backup.ts';
-import { readTails } from './tail-reader.ts';
+import { entriesWithLostTails, readTails } from './tail-reader.ts';
 
 export interface VerifyOptions extends CheckpointChoice {
   /** If false, reads only the end of each segment that stays in the bucket after a restore. Defaults to true. */
@@ -121,6 +122,23 @@ export async function verifyCheckpoint(
     damage: damage.sort((a, b) => a.key.localeCompare(b.key)),
     skipped,
   };
+}
+
+/**
+ * Rejects with a BucketError if a tail, manifest or segment of the checkpoint is missing. It reads only listings and
+ * manifests, so a running controller can afford it.
+ */
+export async function checkObjectsExist(bucket: Bucket, checkpoint: Pick<Checkpoint, 'partitions'>): Promise<void> {
+  const entries = Array.from(checkpoint.partitions.values(), (entry) => restoredEntry(checkpoint, entry));
+  if ((await entriesWithLostTails(bucket, entries)).length > 0)
+    throw new BucketError('notFound', tailsPrefix(), 'a tail is missing');
+  const manifests = new Manifests(bucket);
+  const sizes = new Map<string, number>();
+  for await (const segments of loadAhead(entries, concurrentPartitions, (entry) => segmentsOf(manifests, entry)))
+    for (const segment of segments) sizes.set(segment.key, objectSizeOf(segment));
+  for await (const { key, size } of listAll(bucket, topicsPrefix)) if (size >= (sizes.get(key) ?? 0)) sizes.delete(key);
+  const [missing] = sizes.keys();
+  if (missing !== undefined) throw new BucketError('notFound', missing, 'a segment is missing or truncated');
 }
 
 /** Returns true for compacted and internal topics. */

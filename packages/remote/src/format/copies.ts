@@ -25,6 +25,16 @@ export async function readEitherCopy<T>(
   throw original.isObjectFault && !copy.isObjectFault ? copy : original;
 }
 
+/** Returns false if the object or its copy is missing, corrupt or denied. A listing shows only the first of these. */
+export async function hasIntactCopies(
+  bucket: Bucket,
+  key: string,
+  format: { decode(key: string, bytes: Buffer): unknown },
+): Promise<boolean> {
+  const read = async (one: string): Promise<unknown> => format.decode(key, await bucket.get(one));
+  return !((await Promise.all([read(key), read(copyKey(key))]).catch(readFault)) instanceof BucketError);
+}
+
 /** Like `objectFault`, but also returns a denial. A store can deny a single object, such as an archived one. */
 export function readFault(error: unknown): BucketError {
   return error instanceof BucketError && error.kind === 'denied' ? error : objectFault(error);

@@ -3,7 +3,7 @@ import { emptyMetadataImage, initialRemotePointer, MetadataDelta, type MetadataI
 import { expect, test } from 'vitest';
 import { partitionId } from '../../format/keys.ts';
 import { CheckpointDraft } from './checkpoint-draft.ts';
-import { entryAt } from './entries.ts';
+import { entryAt, remoteTopicRecord } from './entries.ts';
 import { currentTransactions } from './round.ts';
 
 const topicId = 'kP3v0mJ5TQe8xYw1nB7aZg';
@@ -103,4 +103,36 @@ test.each([
   }));
   const result = currentTransactions(reports, imageWith({ name: '__transaction_state', leaderEpoch: 1 }));
   expect({ ...result, starts: [...result.starts] }).toEqual({ starts, isComplete });
+});
+
+test.each([
+  { uploadedEnd: 4, isConsistent: false },
+  { uploadedEnd: 10, isConsistent: true },
+])('an outdated prefix must regain the end of a topic whose uploads are disabled: %o', (situation) => {
+  const empty = entryAt({ topicId, partition: 0 }, initialRemotePointer);
+  const delta = new MetadataDelta(imageWith({}));
+  delta.replay({
+    type: 'config',
+    resourceType: 2,
+    resourceName: 'orders',
+    name: 'remote.log.copy.disable',
+    value: 'true',
+  });
+  delta.replay(remoteTopicRecord(topicId, [{ ...empty, endOffset: 10 }], {}));
+  const image = delta.apply({ offset: 2, epoch: 1 });
+  const round = {
+    image,
+    startImage: image,
+    unreportedTopics: new Map(),
+    previous: new Map([[partitionId(empty), { ...empty, endOffset: situation.uploadedEnd }]]),
+    reported: new Map(),
+    needsRoot: false,
+    missingOrigins: new Set<string>(),
+    keepsEnds: true,
+    wasHeld: true,
+    committingProducerIds: new Set<number>(),
+    transactionStarts: new Map(),
+  };
+  const draft = new CheckpointDraft(round, image);
+  expect([draft.isConsistent(), draft.records]).toEqual([situation.isConsistent, []]);
 });

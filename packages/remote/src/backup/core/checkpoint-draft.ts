@@ -63,7 +63,11 @@ export class CheckpointDraft {
         continue;
       }
       for (const entry of entries) this.partitions.set(partitionId(entry), entry);
-      const isComplete = !isBackedUp(round.image, topic) || entries.every((entry) => entry.isComplete);
+      const ends = entries.map((entry) => this.#withKnownEnd(entry, known));
+      // A topic whose uploads are disabled needs only the records that its backup already had.
+      const isComplete = isBackedUp(round.image, topic)
+        ? entries.every((entry) => entry.isComplete)
+        : entries.every((entry, index) => entry === ends[index]);
       const isUndecided = entries.some((entry) => this.#hasHangingTransaction(entry));
       if (!isComplete || isUndecided) this.incompleteTopics.push(topic.name);
       if (latest.topics.getById(topic.id) === undefined) continue;
@@ -71,7 +75,6 @@ export class CheckpointDraft {
       const keepsOrigin = known !== undefined && (isUnstored || !isComplete || !hasLeaders(topic));
       const { inheritedOffsets = [], restoredOffsets = [] } = known ?? {};
       const origin = keepsOrigin ? known : { inheritedOffsets, restoredOffsets };
-      const ends = entries.map((entry) => this.#withKnownEnd(entry, known));
       const record = remoteTopicRecord(topic.id, ends, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
     }

@@ -90,7 +90,10 @@ export function tailStartOf({ startOffset, pointer }: CheckpointEntry): number {
 }
 
 /** Returns what a restore gives a partition. A partition that was not tiered is empty. */
-export function restoredEntry({ partitions }: Checkpoint, partition: RemotePartition): CheckpointEntry {
+export function restoredEntry(
+  { partitions }: Pick<Checkpoint, 'partitions'>,
+  partition: RemotePartition,
+): CheckpointEntry {
   const entry = partitions.get(partitionId(partition)) ?? entryAt(partition, initialRemotePointer);
   // `manifestOffset` is reset, because it can be an offset of another metadata log.
   const pointer = {

@@ -1,0 +1,99 @@
+/**
+ * Keeps the reported recovery point at the checkpoint that a restore would use. While it does not advance, no round
+ * replaces that checkpoint, and the brokers audit only the newest one. It runs on the active controller.
+ */
+import { Scheduler, type Millis, type PeriodicTask } from '@tidelog/core';
+import type { Checkpoint } from '../format/checkpoint.ts';
+import { readFault } from '../format/copies.ts';
+import { readTail } from '../format/tail.ts';
+import { createBackupTask } from './backup-context.ts';
+import type { ControllerContext } from './prefix-ownership.ts';
+import { consistentAncestors, listCheckpoints, readLastBackup } from './stored-backup.ts';
+import { listTails } from './tail-reader.ts';
+import { checkObjectsExist } from './verify-backup.ts';
+
+/** The delays in units of remote.tail.interval.ms. */
+const intervalsPerPoll = 4;
+const intervalsPerAudit = 60;
+/** A whole day of checkpoints can share one lost image, and reading them all would delay the report. */
+const maxFallbacks = 1000;
+const tailBytesPerAudit = 32 * 1024 * 1024;
+/** Limits the number of requests for small tails. */
+const minChargedBytes = 256 * 1024;
+/** The earliest possible time. 0 would mean that the backup is only starting, which nodes report as a small age. */
+const lostRecoveryPoint: Millis = 1;
+
+export class RecoveryPointAudit {
+  readonly #context: ControllerContext;
+  readonly #task: PeriodicTask;
+  /** The recovery point at the previous poll. */
+  #polled: Millis | undefined;
+  /** The index of the next tail to read. It stays at a corrupt tail, so that every audit finds that one again. */
+  #nextTail = 0;
+
+  constructor(context: ControllerContext) {
+    const intervalMs = context.settings.current['remote.tail.interval.ms'];
+    this.#context = context;
+    this.#task = createBackupTask(context, {
+      step: async () => ((await this.#audit()) ? intervalsPerAudit : intervalsPerPoll) * intervalMs,
+      retryMs: intervalsPerPoll * intervalMs,
+      onBucketError: (error) => context.onBucketError('audit', error),
+    });
+    this.#task.start(0);
+  }
+
+  stop(): void {
+    this.#task.stop();
+  }
+
+  /** Returns false if there is nothing to audit. */
+  async #audit(): Promise<boolean> {
+    const { controller, ownership, logger } = this.#context;
+    const { activeEpoch, image } = controller;
+    const { key = '', recoveryPoint: reported = 0 } = image.remoteCheckpoint ?? {};
+    const isStalled = reported !== 0 && reported === this.#polled;
+    this.#polled = reported;
+    if (!isStalled || activeEpoch === undefined || ownership.generation === undefined) return false;
+    const recoveryPoint = await this.#findRecoveryPoint(key);
+    if (recoveryPoint === reported || this.#task.isStopped) return true;
+    if (recoveryPoint < reported) {
+      const message = 'the checkpoint of the recovery point cannot be restored; run "tidelog remote verify"';
+      logger.error({ reported, recoveryPoint }, message);
+    }
+    this.#polled = recoveryPoint;
+    // A consistent round may have finished in the meantime.
+    return await controller.commit(activeEpoch, ({ remoteCheckpoint: latest }) =>
+      latest?.recoveryPoint === reported ? [{ type: 'remoteCheckpoint', ...latest, recoveryPoint }] : [],
+    );
+  }
+
+  async #findRecoveryPoint(newestKey: string): Promise<Millis> {
+    const { world, bucket, onBucketError } = this.#context;
+    const scheduler = Scheduler.of(world);
+    const names = (await listCheckpoints(bucket)).filter(({ key }) => key <= newestKey);
+    try {
+      const candidates = await consistentAncestors(bucket, names, scheduler);
+      const backup = await readLastBackup(bucket, candidates.slice(-maxFallbacks), scheduler);
+      if (backup === undefined) return lostRecoveryPoint;
+      await checkObjectsExist(bucket, backup.checkpoint);
+      await this.#readNextTails(backup.checkpoint);
+      return backup.checkpoint.time;
+    } catch (error) {
+      onBucketError('audit', readFault(error));
+      return lostRecoveryPoint;
+    }
+  }
+
+  /** Rejects with a BucketError if one of them is corrupt. No segment replaces the tails of this checkpoint. */
+  async #readNextTails({ partitions }: Checkpoint): Promise<void> {
+    const { bucket } = this.#context;
+    let leftBytes = tailBytesPerAudit;
+    for (const tail of (await listTails(bucket, [...partitions.values()])).slice(this.#nextTail)) {
+      if (leftBytes <= 0) return;
+      for (const part of await readTail(bucket, tail, () => true)) if (part.previous === undefined) throw part.batches;
+      leftBytes -= Math.max(tail.size, minChargedBytes);
+      this.#nextTail++;
+    }
+    this.#nextTail = 0;
+  }
+}

@@ -1,0 +1,160 @@
+import { BucketError, must } from '@tidelog/core';
+import { copyKey, MemoryBucket, parseCheckpointKey, readBackup, verifyBackup } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
+
+const yearMs = 365 * 86_400_000;
+
+/** Node 1 is the controller. Node 2 has the only replica of `orders`, with one segment and a tail in the bucket. */
+async function startCluster(): Promise<BackedUpCluster> {
+  const cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'remote.tail.interval.ms': 10 });
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2]], config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 5));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
+  await cluster.backedUp();
+  return cluster;
+}
+
+const imageOf = (cluster: BackedUpCluster) => must(cluster.node().broker).broker.replicas.image;
+const reportedBy = (cluster: BackedUpCluster) => must(imageOf(cluster).remoteCheckpoint).recoveryPoint;
+
+async function awaitRounds(cluster: BackedUpCluster, count: number): Promise<void> {
+  const sequence = (): number => must(imageOf(cluster).remoteCheckpoint).sequence;
+  await eventually(sequence).toBeGreaterThan(sequence() + count);
+}
+
+/** Deletes an object and its copy. Returns a function that puts them back. */
+function lose({ objects }: MemoryBucket, key: string): () => void {
+  const lost = [...objects].filter(([one]) => one === key || one === copyKey(key));
+  for (const [one] of lost) objects.delete(one);
+  return () => lost.forEach(([one, bytes]) => objects.set(one, bytes));
+}
+
+/** Flips a bit near the end of an object. Returns a function that repairs it. */
+function corrupt({ objects }: MemoryBucket, key: string): () => void {
+  const bytes = must(objects.get(key));
+  const flip = (): void => void bytes.writeUInt8(bytes.readUInt8(bytes.length - 2) ^ 1, bytes.length - 2);
+  flip();
+  return flip;
+}
+
+/** Stops node 2, so that the rounds are partial. The last consistent checkpoints have a newer image than the others. */
+async function stallRecoveryPoint(cluster: BackedUpCluster): Promise<void> {
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'retention.ms': yearMs });
+  await cluster.backedUp();
+  await cluster.stop(2);
+  await awaitRounds(cluster, 2);
+}
+
+test('a stalled recovery point follows the checkpoint that a restore would use', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await stallRecoveryPoint(cluster);
+  const chosen = async () => must(await readBackup(bucket)).checkpoint;
+  lose(bucket, (await chosen()).key);
+  await eventually(() => reportedBy(cluster)).toBe((await chosen()).time);
+
+  await cluster.stop(1);
+  lose(bucket, (await chosen()).key);
+  await cluster.start(1);
+  await eventually(() => reportedBy(cluster)).toBe((await chosen()).time);
+
+  const { time, partitions } = await chosen();
+  const { runs, pointer } = must([...partitions.values()][0]);
+  const tail = must(runs.at(-1)).lastKey;
+  const faults = [tail, pointer.manifest, must(cluster.keys('segment')[0])].map((key) => () => lose(bucket, key));
+  for (const inject of [...faults, () => corrupt(bucket, tail)]) {
+    const putBack = inject();
+    await eventually(() => cluster.node().backup?.recoveryPointAgeMs()).toBeGreaterThan(yearMs);
+    putBack();
+    await eventually(() => reportedBy(cluster)).toBe(time);
+  }
+  await cluster.start(2);
+  await cluster.backedUp();
+});
+
+test('the garbage collector keeps the checkpoint that a restore falls back to after a lost image', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await stallRecoveryPoint(cluster);
+  const lost = must(await readBackup(bucket)).checkpoint;
+  lose(bucket, lost.imageKey);
+  const { time } = must(await readBackup(bucket)).checkpoint;
+  await cluster.stop(1);
+  cluster.settings = { ...cluster.settings, 'remote.history.ms': 0, 'remote.gc.delay.ms': 10 };
+  await cluster.start(1);
+  const isExpired = (key: string): boolean => key < lost.key && parseCheckpointKey(key)?.time !== time;
+  await eventually(() => cluster.keys('checkpoint').filter(isExpired)).toEqual([]);
+  await awaitRounds(cluster, 10);
+  expect(await verifyBackup(bucket)).toMatchObject({ time, damage: [] });
+  await eventually(() => reportedBy(cluster)).toBe(time);
+});
+
+test('an image or manifest is written again if its copies are listed but corrupt or archived', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  const { manifest } = must(cluster.partition('orders')?.remote);
+  // The audit has the manifest in its cache.
+  const listings = (): number => bucket.requests.filter(({ key }) => /^topics\/[^/]+\/$/.test(key)).length;
+  await eventually(listings).toBeGreaterThan(listings());
+  const keys = async () => [manifest, must(await readBackup(bucket)).checkpoint.imageKey];
+  for (const key of (await keys()).flatMap((one) => [one, copyKey(one)])) corrupt(bucket, key);
+  await eventually(async () => (await verifyBackup(bucket))?.damage).toEqual([]);
+  await eventually(async () => (await verifyBackup(bucket))?.skipped).toEqual([]);
+
+  const [, imageKey] = await keys();
+  const archived = new Set((await keys()).map(copyKey));
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put') archived.delete(key);
+    if (operation === 'get' && archived.has(key)) throw new BucketError('denied', key, 'InvalidObjectState');
+  };
+  await eventually(() => archived.has(copyKey(manifest))).toBe(false);
+  await eventually(async () => (await keys())[1]).not.toBe(imageKey);
+});
+
+test('an outdated copy of the prefix keeps its own recovery point until it has all objects', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  const outdated = new Set(bucket.objects.keys());
+  const { time } = must(parseCheckpointKey(must(cluster.keys('checkpoint').findLast((key) => /consistent/.test(key)))));
+  await cluster.produce('orders', numbers(5, 9));
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(8);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  await cluster.stop(1);
+  const newer = [...bucket.objects].filter(([key]) => !outdated.has(key));
+  for (const [key] of newer) bucket.objects.delete(key);
+  await cluster.start();
+  await eventually(() => cluster.node(2).broker?.broker.replicas.tiering?.lostObjects).toBe(1);
+  await awaitRounds(cluster, 10);
+  expect(await verifyBackup(bucket)).toMatchObject({ time, damage: [] });
+  await eventually(() => reportedBy(cluster)).toBe(time);
+
+  for (const [key, bytes] of newer) if (key.startsWith('topics/')) bucket.objects.set(key, bytes);
+  await cluster.backedUp();
+  expect(await verifyBackup(bucket)).toMatchObject({ partitions: [{ endOffset: 9 }], damage: [] });
+});
+
+test('an outdated copy of the prefix does not shrink the backup of a topic whose uploads are disabled', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  const outdated = new Set(bucket.objects.keys());
+  await cluster.produce('orders', ['5']);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  await cluster.kafka.admin.alterConfig(
+    { topic: 'orders' },
+    { 'remote.log.copy.disable': true, 'local.retention.bytes': -2 },
+  );
+  await awaitRounds(cluster, 2);
+  await cluster.stop(1);
+  for (const key of bucket.objects.keys()) if (!outdated.has(key)) bucket.objects.delete(key);
+  await cluster.start(1);
+  await awaitRounds(cluster, 5);
+  expect([...imageOf(cluster).remoteTopics.values()]).toMatchObject([{ endOffsets: [6] }]);
+  await cluster.start(2);
+  await cluster.backedUp();
+  expect(await verifyBackup(bucket)).toMatchObject({ partitions: [{ endOffset: 6 }], damage: [] });
+});
