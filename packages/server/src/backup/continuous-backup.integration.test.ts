@@ -144,9 +144,11 @@ test('nothing of a partition is collected while its manifest is corrupt, and ver
   await cluster.produce('orders', numbers(0, 6));
   await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(4);
   const manifest = must(cluster.partition('orders')?.remote).manifest;
-  for (const key of [manifest, `${manifest}.copy`]) bucket.objects.set(key, Buffer.from('overwritten'));
   await cluster.backedUp();
-  bucket.intercept = undefined;
+  // The audit would repair a manifest that is overwritten only once.
+  bucket.intercept = ({ key }) => {
+    if (key.startsWith(manifest)) bucket.objects.set(key, Buffer.from('overwritten'));
+  };
   await eventually(() => cluster.lines.some(({ fields }) => fields['key'] === manifest)).toBe(true);
   expect(cluster.keys('segment')).toHaveLength(1);
   expect((await verifyBackup(bucket))?.damage).toMatchObject([{ key: manifest }]);
