@@ -12,7 +12,7 @@ import { decodeEpochs } from '../core/checkpoint-text.ts';
 import { LeaderEpochs } from '../core/leader-epochs.ts';
 import type { Producers } from '../core/producers.ts';
 import { suffixes } from '../core/segment-names.ts';
-import { decodeSummary, indexFilesOf } from '../core/segment-summary.ts';
+import { decodeSummary, indexFilesOf, type SegmentSummary } from '../core/segment-summary.ts';
 import { scanSegment, type ScannedBatch } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
@@ -67,12 +67,13 @@ function loadIndexes({ context }: LogState, segment: Segment): string | undefine
  * Loads the indexes of the part of a segment that its summary describes, if that part ends at or below `durableEnd`.
  * Otherwise it clears the indexes, so that recovery reads the whole segment. Throws DiskError.
  */
-export function restoreCheckpointedPrefix({ context, files }: LogState, segment: Segment, durableEnd: number): void {
+export function restoreCheckpointedPrefix(state: LogState, segment: Segment, durableEnd: number): void {
+  const { context, files } = state;
   const { disk } = context.world;
   const read = (path: string): Buffer => (disk.stat(path) === undefined ? Buffer.alloc(0) : disk.readFile(path));
   segment.resetDerivedState();
-  const summary = decodeSummary(read(segment.pathOf(suffixes.summary)));
-  if (summary?.baseOffset !== segment.baseOffset) return;
+  const summary = readSummary(state, segment);
+  if (summary === undefined) return;
   if (summary.nextOffset > durableEnd || summary.sizeInBytes > segment.sizeInBytes) return;
   for (const [suffix, { size, crc }] of indexFilesOf(summary)) {
     const path = segment.pathOf(suffix);
@@ -82,6 +83,14 @@ export function restoreCheckpointedPrefix({ context, files }: LogState, segment:
   }
   const aborted = read(segment.pathOf(suffixes.txnIndex)).subarray(0, summary.txnIndex.size);
   if (segment.transactions.load(aborted, summary.txnIndex)) segment.loadSummary(summary);
+}
+
+/** Returns undefined if the segment's summary is missing or corrupt. Throws DiskError. */
+export function readSummary({ context }: LogState, segment: Segment): SegmentSummary | undefined {
+  const { disk } = context.world;
+  const path = segment.pathOf(suffixes.summary);
+  const summary = disk.stat(path) === undefined ? undefined : decodeSummary(disk.readFile(path));
+  return summary?.baseOffset === segment.baseOffset ? summary : undefined;
 }
 
 /** Rebuilds all three indexes. `producers` is the state at the segment's base offset, and is advanced to its end. */

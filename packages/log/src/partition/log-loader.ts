@@ -18,6 +18,8 @@ import type { Segment } from '../segment/segment.ts';
 /** The entries for one log, from its directory's checkpoint files. */
 export interface LogCheckpoints {
   readonly clean: boolean;
+  /** True if `logStartOffset` is from a clean shutdown, so that no deletion can be newer. */
+  readonly isStartFinal: boolean;
   readonly recoveryPoint: number | undefined;
   readonly logStartOffset: number | undefined;
   readonly highWatermark: number | undefined;
@@ -75,6 +77,10 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   let hasUnsavedState = isRecovered && (found > localStart || state.segments.active.sizeInBytes > 0);
   if (localStart > found) restartAt(state, localStart);
   const end = Math.max(localStart, found);
+  if (end < highWatermark) {
+    const problem = `${state.name} has lost the committed offsets ${end} to ${highWatermark - 1}`;
+    state.context.logger.warn({ log: state.name }, `${problem}. Only another replica or a backup can restore them`);
+  }
   state.offsets.loaded({
     start,
     localStart,
@@ -174,10 +180,12 @@ function loadSegments(
   state.tier.loadMarkers(names, logStartOffset);
   // If all segments are lost, start at the highest checkpointed offset, so that no offset is assigned twice.
   const [firstBase = Math.max(logStartOffset, recoveryPoint)] = bases;
-  const lost = { from: Math.max(logStartOffset, state.tier.markedStart ?? Infinity), to: firstBase };
+  const isStartKnown = facts.isStartFinal && bases.length > 0 && state.identity.topic !== '__cluster_metadata';
+  const knownStart = state.tier.markedStart ?? (isStartKnown ? logStartOffset : undefined);
+  const lost = { from: Math.max(logStartOffset, knownStart ?? Infinity), to: firstBase };
   // Below a remote marker, the pointer shows whether the records are lost.
   if (lost.from < lost.to && state.tier.marker === undefined) state.tier.onSegmentLost(lost);
-  if ((state.tier.markedStart ?? state.tier.marker) === undefined && logStartOffset < firstBase)
+  if ((knownStart ?? state.tier.marker) === undefined && logStartOffset < firstBase)
     state.tier.setUnexplained({ from: logStartOffset, to: firstBase });
   // The first write creates the file, so that a restart before then notices the loss again.
   if (segments.length === 0) segments.push(state.newSegment(firstBase));

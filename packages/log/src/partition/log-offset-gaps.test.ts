@@ -145,3 +145,66 @@ test('an intact log whose recovery point is inside a gap stays online', async ()
   await fixture.world.run(log.truncateFullyAndStartAt(10));
   expect((await fixture.crash()).offline).toBeUndefined();
 });
+
+async function makeDurable(fixture: LogFixture): Promise<void> {
+  await fixture.world.run(fixture.log().flush());
+  await fixture.world.run(fixture.store.checkpoint());
+}
+
+/** Overwrites the base offset of a batch in the first segment, whose batches must all have the same size. */
+function corruptBaseOffset(fixture: LogFixture, { index, offset }: { index: number; offset: number }): void {
+  const { path } = must(fixture.log().segments()[0]);
+  const bytes = Buffer.from(fixture.world.disk.readFile(path));
+  bytes.writeBigInt64BE(BigInt(offset), index * batchAt(0).byteLength);
+  fixture.world.disk.replaceFile(path, bytes);
+}
+
+test('recovery detects a corrupt base offset in the last durable batch', async () => {
+  const fixture = await LogFixture.open();
+  await replicate(fixture, batchAt(0), batchAt(1), batchAt(2));
+  await makeDurable(fixture);
+  corruptBaseOffset(fixture, { index: 2, offset: 3 });
+  expect((await fixture.kill()).offline?.message).toContain('does not agree with the recovery point 3');
+});
+
+test.for([
+  { index: 2, offset: 7 },
+  { index: 2, offset: 4 },
+  { index: 1, offset: 6 },
+])('a batch with a corrupt base offset is never served after a clean shutdown: %o', async (corruption) => {
+  for (const operation of ['read', 'scrub']) {
+    const fixture = await LogFixture.open();
+    await replicate(fixture, batchAt(0), batchAt(1), batchAt(6));
+    await fixture.restart();
+    corruptBaseOffset(fixture, corruption);
+    const log = await fixture.restart();
+    if (operation === 'read') await expect(readAll(fixture.world, log)).rejects.toThrow('out of order');
+    else await fixture.world.run(log.scrubNext());
+    expect(log.corruption, operation).toBeDefined();
+  }
+});
+
+test('a torn header that continues as if there were no gap is a torn write', async () => {
+  const fixture = await LogFixture.open();
+  await replicate(fixture, batchAt(0), batchAt(257));
+  await makeDurable(fixture);
+  await replicate(fixture, batchAt(258), batchAt(259));
+  // The sector with the first seven bytes of the header was not written.
+  corruptBaseOffset(fixture, { index: 2, offset: 258 % 256 });
+  const { offline, logEndOffset } = await fixture.kill();
+  expect([offline, logEndOffset]).toEqual([undefined, 258]);
+});
+
+test('a last segment stays online if the cleaner has removed the batch at the recovery point', async () => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], segmentBytes: 300 } });
+  const log = fixture.log();
+  const records = [{ key: Buffer.from('k'), value: Buffer.from('v'), timestamp: 1000 }];
+  for (const baseOffset of [0, 1, 2, 3, 4]) {
+    await replicate(fixture, batch([], { baseOffset, partitionLeaderEpoch: 0, records }));
+    if (baseOffset === 1) await makeDurable(fixture);
+  }
+  log.updateHighWatermark(5);
+  expect(await fixture.world.run(fixture.store.cleaner.cleanFilthiest())).toBe(true);
+  fixture.world.disk.remove(must(log.segments()[1]).path);
+  for (let kills = 0; kills < 2; kills++) expect((await fixture.kill()).offline).toBeUndefined();
+});

@@ -9,7 +9,7 @@ import { batchHeaderLength, ErrorCode } from '@tidelog/protocol';
 import type { ReadData, ReadOptions, ReadOutcome } from '../core/outcomes.ts';
 import type { AheadRead, FileBytes } from '../memory/read-ahead.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
-import { scanSegment } from '../segment/segment-scan.ts';
+import { scanSegment, type ScannedBatch } from '../segment/segment-scan.ts';
 import { isMissing, type ReadPosition, type Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import { corruptionAt, CorruptLogError } from '../shared/log-offline-error.ts';
@@ -61,9 +61,7 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
 export function readFromPageCache(state: LogState, options: ReadOptions): ReadData | undefined {
   if (options.allowCachedRead !== true || state.status.isClosed) return undefined;
   try {
-    const { all } = state.segments;
-    const index = state.segments.floorIndex(options.offset);
-    return new SegmentRead(state, { segment: must(all[index]), next: all[index + 1] }, options).runCached();
+    return new SegmentRead(state, state.segments.floor(options.offset), options).runCached();
   } catch (error) {
     if (error instanceof DiskError || error instanceof CorruptLogError) return undefined;
     throw error;
@@ -103,8 +101,16 @@ export async function scrubNext(state: LogState): Promise<boolean> {
   if (segment === undefined || from === undefined) return false;
   const view = state.view(segment);
   if (from === 0) await segment.indexes.read();
-  const until = ({ position }: { readonly position: number }): boolean => position >= from + scrubStepBytes;
-  const { end, problem } = await scanSegment(segment, { from, checkCrc: true, until });
+  const { writtenBytes: size } = segment;
+  const { nextOffset } = segment.indexes;
+  const isMisplaced = ({ header, position }: ScannedBatch): boolean =>
+    position + header.sizeInBytes === size && header.nextOffset !== nextOffset;
+  let misplaced: string | undefined;
+  const until = (batch: ScannedBatch): boolean => {
+    if (isMisplaced(batch)) misplaced = `the last batch ends at offset ${batch.header.nextOffset}, not ${nextOffset}`;
+    return misplaced !== undefined || batch.position >= from + scrubStepBytes;
+  };
+  const { end, problem = misplaced } = await scanSegment(segment, { from, size, checkCrc: true, until });
   if (view.isStale) return true;
   segment.checked.add(from, end);
   if (problem !== undefined) status.reportCorruption(corruptionAt(segment.path, end, problem));
@@ -127,7 +133,7 @@ async function readSegments(state: LogState, options: ReadOptions): Promise<Read
   for (let index = state.segments.floorIndex(offset); index < segments.length; index++) {
     const segment = must(segments[index]);
     if (segment.baseOffset >= upTo) break;
-    const reader = new SegmentRead(state, { segment, next: segments[index + 1] }, options);
+    const reader = new SegmentRead(state, segment, options);
     const found = await reader.run();
     if (!state.segments.contains(segment)) return readAgain(state, options);
     if (found !== undefined) return found;
@@ -157,17 +163,14 @@ class SegmentRead {
    */
   #mustPrecede = false;
 
-  /** The bounds for the offsets of the next batch, which `rechecks` verifies because the CRC does not cover them. */
+  /** True if the read verifies the offsets of the batches, which the CRC does not cover. */
+  readonly #checksOffsets: boolean;
+  /** The lowest base offset that the next batch may have. */
   #lowestOffset: number;
-  readonly #nextSegmentOffset: number;
 
-  constructor(
-    state: LogState,
-    { segment, next }: { segment: Segment; next: Segment | undefined },
-    options: ReadOptions,
-  ) {
+  constructor(state: LogState, segment: Segment, options: ReadOptions) {
+    this.#checksOffsets = options.rechecks === true || segment.checked.next !== undefined;
     this.#lowestOffset = segment.baseOffset;
-    this.#nextSegmentOffset = next?.baseOffset ?? Infinity;
     this.#state = state;
     this.#segment = segment;
     this.#options = options;
@@ -185,7 +188,7 @@ class SegmentRead {
     const { offset, maxBytes } = this.#options;
     const { cachedReads, readBuffers, stats } = this.#state.context;
     const segment = this.#segment;
-    const length = Math.min(maxBytes + (isIndexed ? slackBytes : 0), segment.writtenBytes - position);
+    const length = Math.min(maxBytes + (isIndexed ? slackBytes : this.#lookaheadBytes), segment.writtenBytes - position);
     if (length <= 0 || length >= largeReadBytes || !cachedReads.take(Math.max(length, minReadCostBytes)))
       return undefined;
     const pooled = readBuffers.acquire(length);
@@ -261,7 +264,7 @@ class SegmentRead {
 
   /** Only the following header shows that a batch's offsets are not too high. */
   get #lookaheadBytes(): number {
-    return this.#options.rechecks === true ? batchHeaderLength : 0;
+    return this.#checksOffsets ? batchHeaderLength : 0;
   }
 
   #isWhole(scan: BatchScan, position: number): boolean {
@@ -273,17 +276,18 @@ class SegmentRead {
     return position + bytes.length >= this.#segment.writtenBytes;
   }
 
-  /** With `rechecks`, returns false unless the batch lies within its segment and between its neighbors. */
-  #hasValidOffsets(scan: BatchScan): boolean {
-    if (this.#options.rechecks !== true) return true;
+  /** Returns false unless the batch lies between its neighbors. The last batch must end where the segment does. */
+  #hasValidOffsets(scan: BatchScan, position: number): boolean {
+    if (!this.#checksOffsets) return true;
+    const { indexes, writtenBytes } = this.#segment;
     const following = new BatchScan(scan.bytes, scan.at + scan.sizeInBytes);
-    const end = Math.min(this.#nextSegmentOffset, this.#state.offsets.next);
-    if (scan.baseOffset < this.#lowestOffset || scan.lastOffset >= end) return false;
+    if (scan.baseOffset < this.#lowestOffset || scan.lastOffset >= indexes.nextOffset) return false;
+    if (position + following.at === writtenBytes) return scan.lastOffset + 1 === indexes.nextOffset;
     return !following.readHeader() || following.baseOffset > scan.lastOffset;
   }
 
   #checkOffsets(scan: BatchScan, position: number): void {
-    if (this.#hasValidOffsets(scan)) return;
+    if (this.#hasValidOffsets(scan, position)) return;
     const problem = `the batch with base offset ${scan.baseOffset} or the next one is out of order`;
     throw corruptionAt(this.#segment.path, position + scan.at, problem);
   }
@@ -336,7 +340,7 @@ class SegmentRead {
     let next = offset;
     while (scan.readHeader()) {
       if (scan.baseOffset >= upTo || scan.at + scan.sizeInBytes - start > limit) break;
-      if (!this.#isWhole(scan, position) || !this.#hasValidOffsets(scan)) break;
+      if (!this.#isWhole(scan, position) || !this.#hasValidOffsets(scan, position)) break;
       if (!isChecked && !scan.hasValidCrc) {
         if (scan.at > start) break;
         const problem = `the batch at offset ${scan.baseOffset} has an invalid CRC`;

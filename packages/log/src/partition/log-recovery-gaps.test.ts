@@ -121,3 +121,48 @@ test('an empty segment before a lost one is a torn write, so the next recovery k
   const { logEndOffset, tier } = await fixture.kill();
   expect([logEndOffset, tier.lostRange, strayOffsets(fixture)]).toEqual([end, undefined, [3, 4]]);
 });
+
+/** Shuts the store down cleanly, changes its files and reopens it. */
+async function restartAfter(fixture: LogFixture, change: () => void): Promise<void> {
+  await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
+  change();
+  await fixture.openStore();
+}
+
+test('a log without tiering finds the loss of its first segment and start marker after a clean shutdown', async () => {
+  const fixture = await fill(false);
+  await restartAfter(fixture, () => {
+    lose(fixture, 0, '');
+    fixture.world.disk.remove('/data/t-0/local-start.0');
+  });
+  expect(fixture.log().tier.lostRange).toEqual({ from: 0, to: 4 });
+  expect((await fixture.kill()).tier.lostRange).toEqual({ from: 0, to: 4 });
+});
+
+test('a clean shutdown does not turn a checkpoint that predates a deletion into a loss', async () => {
+  const fixture = await fill(false);
+  // Retention on a full disk leaves the same files.
+  lose(fixture, 0, '');
+  fixture.world.disk.remove('/data/t-0/local-start.0');
+  await fixture.kill();
+  expect((await fixture.restart()).tier.lostRange).toBeUndefined();
+});
+
+test('a shutdown does not count as clean if the recovery points are lost', async () => {
+  const fixture = await fill(false);
+  await restartAfter(fixture, () => {
+    lose(fixture, 12, '');
+    fixture.world.disk.remove('/data/recovery-point-offset-checkpoint');
+  });
+  expect([fixture.log().logEndOffset, fixture.store.previousBrokerEpoch]).toEqual([12, -1]);
+});
+
+test('a log that ends below its checkpointed high watermark reports the lost offsets', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  await fixture.put(log, ['a', 'b']);
+  log.updateHighWatermark(2);
+  await fixture.world.run(fixture.store.checkpoint());
+  await fixture.crash();
+  expect(fixture.warnings).toContainEqual(expect.stringContaining('t-0 has lost the committed offsets 0 to 1'));
+});

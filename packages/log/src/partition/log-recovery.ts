@@ -16,6 +16,7 @@ import { suffixes } from '../core/segment-names.ts';
 import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
+import { readSummary } from './derived-files.ts';
 import { asWritten } from './index-rebuild.ts';
 import type { LogState } from './log-state.ts';
 import type { SegmentStart } from './log-writer.ts';
@@ -97,8 +98,8 @@ export class LogRecovery {
       const next = state.segments.all[index + 1];
       // An unused summary may predate a truncation. It would look valid once the recovery point has passed it again.
       const mayBeStale = segment.writtenBytes === 0 && (next?.baseOffset ?? Infinity) > state.offsets.recoveryPoint;
-      if (mayBeStale) removeFiles(state, [segment.pathOf(suffixes.summary)]);
       const result = await this.#rebuild(segment, next?.baseOffset);
+      if (mayBeStale && !result.needsSummary) removeFiles(state, [segment.pathOf(suffixes.summary)]);
       const isLast = next === undefined;
       if (this.#end < this.#recoveryPoint && (isLast || result.end < segment.sizeInBytes)) {
         const problem = result.problem ?? `the log ends at offset ${this.#end}`;
@@ -153,19 +154,27 @@ export class LogRecovery {
     epochs.assign(epoch, noted >= this.#end && noted < baseOffset ? noted : baseOffset);
   }
 
-  /** Adds the batches that the segment's indexes lack to those indexes, the leader epochs and the producer state. */
-  async #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
+  /**
+   * Adds the batches that the segment's indexes lack to those indexes, the leader epochs and the producer state.
+   * `needsSummary` is true if the next recovery needs the summary to explain why no batch ends at the recovery point.
+   */
+  async #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult & { readonly needsSummary: boolean }> {
     const { state } = this;
-    /** Set if the last batch follows a gap that starts below the recovery point. */
-    let afterGap: { readonly position: number; readonly endWithoutGap: number } | undefined;
+    const recoveryPoint = this.#recoveryPoint;
+    const summary = this.#end < recoveryPoint ? readSummary(state, segment) : undefined;
+    /** The batch that reaches the recovery point, if it follows a gap. */
+    let afterGap: { readonly position: number; readonly nextOffset: number } | undefined;
+    let matchesSummary = false;
     const onBatch = ({ header, bytes, position }: ScannedBatch): void => {
-      const followsGap = this.#end < Math.min(this.#recoveryPoint, header.baseOffset);
-      afterGap = followsGap ? { position, endWithoutGap: this.#end + header.lastOffsetDelta + 1 } : undefined;
+      const { baseOffset, nextOffset } = header;
+      if (this.#end < Math.min(recoveryPoint, baseOffset) && nextOffset >= recoveryPoint)
+        afterGap = { position, nextOffset };
+      matchesSummary ||= nextOffset === summary?.nextOffset && position + header.sizeInBytes === summary.sizeInBytes;
       this.#noteEpoch(header);
       segment.onWritten(asWritten(header), state.config.indexIntervalBytes);
       const ended = replayProducer(state.producers, header, bytes);
       if (ended?.aborted === true) segment.transactions.add(ended);
-      this.#end = header.nextOffset;
+      this.#end = nextOffset;
     };
     const result = await scanSegment(segment, {
       from: segment.writtenBytes,
@@ -176,15 +185,23 @@ export class LogRecovery {
       endOffset,
       onBatch,
     });
-    // The CRC does not cover the base offset, and a corrupt one makes the durable batches after it look like a torn
-    // write. An intact log can have a gap too, but its next batch does not continue as if there were none, and does
-    // not return to a durable offset after the recovery point has been passed.
-    const { rejectedOffset = -1 } = result;
-    if (afterGap === undefined || rejectedOffset < afterGap.endWithoutGap) return result;
-    const returnsToDurable = rejectedOffset <= this.#recoveryPoint && this.#recoveryPoint < this.#end;
-    if (rejectedOffset > afterGap.endWithoutGap && !returnsToDurable) return result;
-    const problem = `a batch ends at offset ${this.#end - 1}, but the next one starts at offset ${rejectedOffset}`;
+    if (afterGap === undefined) return { ...result, needsSummary: false };
+    // The CRC does not cover the base offset, but exactly one batch ends at the recovery point. Only the cleaner can
+    // remove that batch. It leaves a summary, and a synced segment that is normally not the last.
+    const isPassed = afterGap.nextOffset > recoveryPoint;
+    const isCleaned = matchesSummary || (endOffset !== undefined && result.problem === undefined);
+    const isCorrupt = isPassed ? !isCleaned : await this.#hasDurableBatch(segment, result.end);
+    if (!isCorrupt) return { ...result, needsSummary: isPassed && matchesSummary };
+    const problem = `the base offset of the batch does not agree with the recovery point ${recoveryPoint}`;
     throw corruptLogError(segment.path, afterGap.position, problem);
+  }
+
+  /** Returns true if the batches from the position on lead to one that ends at the recovery point. */
+  async #hasDurableBatch(segment: Segment, from: number): Promise<boolean> {
+    let end = -1;
+    const until = ({ header }: ScannedBatch): boolean => (end = header.nextOffset) >= this.#recoveryPoint;
+    await scanSegment(segment, { from, size: segment.sizeInBytes, checkCrc: true, until });
+    return end === this.#recoveryPoint;
   }
 
   #truncateTornWrite(index: number, { end: position, problem }: ScanResult): void {

@@ -137,17 +137,15 @@ export class LogTruncation {
    * recovery scans the segment. The scan is needed to detect truncated data that reappears after a power failure.
    */
   #newLastSegmentBase(offset: number): number {
-    const { segments, offsets } = this.#state;
-    return offset > offsets.start ? segments.floor(offset).baseOffset : offset;
+    return Math.min(offset, this.#state.segments.floor(offset).baseOffset);
   }
 
   /**
    * A crash during a restart inside the log can leave the segment of the offset as the last one. If it is compacted, it
-   * can end below the offset, so the offset itself cannot be the recovery point.
+   * may have no batch that ends at the offset, so the offset itself cannot be the recovery point.
    */
   #planRestart(offset: number, unless: () => boolean): Truncation {
-    const { localStart, end } = this.#state.offsets;
-    const isInside = offset > localStart && offset < end;
+    const isInside = offset < this.#state.offsets.end;
     return this.#plan({ offset, recoveryPoint: isInside ? this.#newLastSegmentBase(offset) : offset }, unless);
   }
 

@@ -108,6 +108,10 @@ export class TierState {
     this.#unexplained = missing;
   }
 
+  get hasUnexplainedStart(): boolean {
+    return this.#unexplained !== undefined;
+  }
+
   /** Returns the unexplained offsets that were neither deleted nor uploaded. Only the first call can return any. */
   takeLostStart(): LostRange | undefined {
     const { config, identity } = this.#log;

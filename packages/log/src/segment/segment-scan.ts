@@ -39,8 +39,6 @@ export interface ScanResult {
   readonly end: number;
   /** The reason why the data at `end` is invalid, or undefined if the scan ended normally. */
   readonly problem: string | undefined;
-  /** The base offset of the batch at `end`, if its header is invalid. */
-  readonly rejectedOffset?: number;
 }
 
 export async function scanSegment(segment: Segment, options: ScanOptions): Promise<ScanResult> {
@@ -64,7 +62,7 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
       // Only a segment's first batch may end beyond the range of the indexes; see segment-indexes.ts.
       const maxOffset = start + at === 0 ? Number.MAX_SAFE_INTEGER - 1 : segment.baseOffset + maxOffsetDelta;
       const malformed = problemOf(header, { expected, maxOffset, lowestEpoch });
-      if (malformed !== undefined) return { end: start + at, problem: malformed, rejectedOffset: header.baseOffset };
+      if (malformed !== undefined) return { end: start + at, problem: malformed };
       if (start + at + header.sizeInBytes > size) return { end: start + at, problem: 'the last batch is incomplete' };
       if (at + header.sizeInBytes > slice.length) break;
       if (options.checkCrc === true && !verifyCrc(whole, at, header)) {

@@ -33,6 +33,10 @@ export interface DirectoryState {
   readonly agingTime: AgingCheckpoint | undefined;
   /** True if an offset checkpoint is missing or was rejected, as in a new directory. */
   readonly lacksCheckpoints: boolean;
+  /** True if the recovery points are unknown, so that a log can have lost its last segments unnoticed. */
+  readonly lacksRecoveryPoints: boolean;
+  /** True if the clean shutdown marker confirms that `logStarts` has the final log start offsets. */
+  readonly hasFinalLogStarts: boolean;
 }
 
 /** Locks the directory and reads the state of the previous process. Throws LogOfflineError or DiskError. */
@@ -45,14 +49,14 @@ export async function openDirectory(disk: Disk, logger: Logger, path: string): P
   const markerPath = `${path}/${directoryFiles.cleanShutdown}`;
   const markerText = readIfExists(disk, markerPath);
   const marker = markerText === undefined ? undefined : decodeCleanShutdown(markerText);
-  let lacksCheckpoints = false;
+  const lacking = new Set<string>();
   const read = (name: keyof typeof offsetCheckpoints): Offsets => {
     const file = `${path}/${name}`;
     const found = readOffsets(disk, file, marker?.checksums[name]);
     if (typeof found !== 'string') return found;
     // The cleaner checkpoint does not exist until the first compaction.
     if (found === 'is missing' && name === directoryFiles.cleaner && !marker?.checksums[name]) return new Map();
-    lacksCheckpoints = true;
+    lacking.add(name);
     const hasLogs = disk.list(path).some((entry) => parsePartitionDirectory(entry) !== undefined);
     if (hasLogs) logger.warn({ path: file }, `${file} ${found}; starting without it. ${offsetCheckpoints[name]}`);
     return new Map();
@@ -63,7 +67,10 @@ export async function openDirectory(disk: Disk, logger: Logger, path: string): P
     highWatermarks: read(directoryFiles.highWatermarks),
     logStarts: read(directoryFiles.logStarts),
     cleanPoints: read(directoryFiles.cleaner),
-    lacksCheckpoints,
+    lacksCheckpoints: lacking.size > 0,
+    lacksRecoveryPoints: lacking.has(directoryFiles.recoveryPoints),
+    hasFinalLogStarts:
+      marker?.checksums[directoryFiles.logStarts] !== undefined && !lacking.has(directoryFiles.logStarts),
     agingTime: decodeAging(readIfExists(disk, `${path}/${directoryFiles.agingTime}`) ?? ''),
   };
   if (marker !== undefined) {
@@ -81,9 +88,14 @@ export function closeDirectory(disk: Disk, path: string): void {
 }
 
 /** Writes the clean shutdown marker. All logs must be closed and all checkpoints written first. */
-export function writeCleanMarker(disk: Disk, path: string, brokerEpoch: number): void {
+export function writeCleanMarker(
+  disk: Disk,
+  path: string,
+  { brokerEpoch, hasFinalLogStarts }: { readonly brokerEpoch: number; readonly hasFinalLogStarts: boolean },
+): void {
   const checksums: Record<string, number> = {};
   for (const name of Object.keys(offsetCheckpoints)) {
+    if (name === directoryFiles.logStarts && !hasFinalLogStarts) continue;
     const text = readIfExists(disk, `${path}/${name}`);
     if (text !== undefined) checksums[name] = crc32c(Buffer.from(text));
   }

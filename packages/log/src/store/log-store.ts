@@ -119,7 +119,7 @@ export class LogStore {
     const { recoveryConcurrency = 2 } = options.config;
     await Promise.all(store.logDirs.all.map((health) => store.#checkpointSegments(health, recoveryConcurrency)));
     await store.logDirs.refresh();
-    const known = found.flatMap((facts) => facts?.cleanBrokerEpoch ?? []);
+    const known = found.flatMap((facts) => (facts?.lacksRecoveryPoints === false ? (facts.cleanBrokerEpoch ?? []) : []));
     if (known.length === found.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
     return store;
   }
@@ -128,7 +128,7 @@ export class LogStore {
     return this.#context.producerRules;
   }
 
-  /** The broker epoch of the previous process, or -1 unless all directories were shut down cleanly. */
+  /** The broker epoch of the previous process, or -1 unless all directories prove a clean shutdown. */
   get previousBrokerEpoch(): number {
     return this.#previousBrokerEpoch;
   }
@@ -378,10 +378,11 @@ export class LogStore {
     // The shutdown is unclean if a log has failed, because the next startup must recover it. The same applies to an
     // unresolved duplicate, which has no checkpoint entries.
     const isUnclean = logs.some((one) => one.state.status.hasFailed || duplicates.includes(one));
+    const hasFinalLogStarts = logs.every(({ state }) => !state.tier.hasUnexplainedStart);
     try {
       await forEachConcurrently(logs, 8, ({ log }) => log.close());
       if ((await this.#checkpoints.trySave(health)) && !isUnclean)
-        writeCleanMarker(this.#world.disk, health.path, brokerEpoch);
+        writeCleanMarker(this.#world.disk, health.path, { brokerEpoch, hasFinalLogStarts });
     } catch (error) {
       this.#logger.error({ directory: health.path, error: String(error) }, 'failed to close a log directory cleanly');
     }

@@ -94,6 +94,7 @@ export async function loadOne(load: LoadDirectory, log: TopicPartition): Promise
   const state = new LogState({ ...log, topicId }, load.config, context, health);
   const unsaved = await loadLog(state, {
     clean: facts.cleanBrokerEpoch !== undefined,
+    isStartFinal: facts.cleanBrokerEpoch !== undefined && facts.hasFinalLogStarts && facts.recoveryPoints.has(name),
     recoveryPoint: facts.recoveryPoints.get(name),
     logStartOffset: facts.logStarts.get(name),
     highWatermark: facts.highWatermarks.get(name),
