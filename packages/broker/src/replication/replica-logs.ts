@@ -82,7 +82,6 @@ export class ReplicaLogs {
       const log = this.#usableLog(assignedPartition) ?? this.#create(assignedPartition, assigned);
       if (log === undefined) return undefined;
       this.#deps.store.logDirs.forgetLostLog(log);
-      log.reconfigure(settings.log);
       const isLost = this.reportIfLost(assignedPartition);
       if (mayJoin && !isLost && log.directoryId !== assigned) {
         assignments.report({ topicId, partition, directoryId: log.directoryId });
@@ -218,10 +217,12 @@ export class ReplicaLogs {
     return image.directories[image.replicas.indexOf(this.#deps.nodeId)] ?? DirectoryId.UNASSIGNED;
   }
 
-  #usableLog({ topic, topicId, partition, image }: AssignedPartition): PartitionLog | undefined {
+  #usableLog({ topic, topicId, partition, image, settings }: AssignedPartition): PartitionLog | undefined {
     const log = this.#deps.store.get(topic, partition);
     if (log === undefined) return undefined;
     if (log.topicId !== topicId) return this.#markStray(log, `the topic was recreated with ID ${topicId}`);
+    // The config can reveal corruption.
+    log.reconfigure(settings.log);
     const isCorrupt = (log.offline ?? log.corruption) !== undefined && !this.#offline.has(log.directoryId);
     if (!isCorrupt || !this.#othersHaveAll(image)) return log;
     return this.#markStray(log, 'the log is corrupt and will be replicated again from the leader');

@@ -208,3 +208,14 @@ test('a last segment stays online if the cleaner has removed the batch at the re
   fixture.world.disk.remove(must(log.segments()[1]).path);
   for (let kills = 0; kills < 2; kills++) expect((await fixture.kill()).offline).toBeUndefined();
 });
+
+test.for(['delete', 'compact'] as const)(
+  'only compaction explains a gap before the last unsynced batch: cleanup.policy=%s',
+  async (policy) => {
+    const fixture = await LogFixture.open({ config: { cleanupPolicy: [policy] } });
+    await replicate(fixture, batchAt(0), batchAt(1));
+    corruptBaseOffset(fixture, { index: 1, offset: 3 });
+    const { offline, corruption } = await fixture.kill();
+    expect([offline, corruption !== undefined]).toEqual([undefined, policy === 'delete']);
+  },
+);

@@ -188,7 +188,10 @@ class SegmentRead {
     const { offset, maxBytes } = this.#options;
     const { cachedReads, readBuffers, stats } = this.#state.context;
     const segment = this.#segment;
-    const length = Math.min(maxBytes + (isIndexed ? slackBytes : this.#lookaheadBytes), segment.writtenBytes - position);
+    const length = Math.min(
+      maxBytes + (isIndexed ? slackBytes : this.#lookaheadBytes),
+      segment.writtenBytes - position,
+    );
     if (length <= 0 || length >= largeReadBytes || !cachedReads.take(Math.max(length, minReadCostBytes)))
       return undefined;
     const pooled = readBuffers.acquire(length);

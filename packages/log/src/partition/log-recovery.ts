@@ -15,7 +15,7 @@ import { Producers } from '../core/producers.ts';
 import { suffixes } from '../core/segment-names.ts';
 import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
-import { corruptLogError } from '../shared/log-offline-error.ts';
+import { corruptionAt, corruptLogError } from '../shared/log-offline-error.ts';
 import { readSummary } from './derived-files.ts';
 import { asWritten } from './index-rebuild.ts';
 import type { LogState } from './log-state.ts';
@@ -34,6 +34,8 @@ export class LogRecovery {
   #end = 0;
   /** The highest epoch of the batches so far. It ignores the checkpoint, which must never cause a truncation. */
   #epoch = -1;
+  /** Set if the last batch so far follows a gap above the recovery point, so that nothing confirms its offset. */
+  #unconfirmed: { readonly path: string; readonly position: number; readonly from: number } | undefined;
   /** The segments whose predecessor's file is known to be lost. */
   readonly #afterLostFile: ReadonlySet<Segment | undefined>;
   /** The producer state at the start of each segment that may follow a loss, because a replay cannot rebuild it. */
@@ -74,6 +76,15 @@ export class LogRecovery {
     this.#epoch = durableEpochs.reduce((highest, { epoch }) => Math.max(highest, epoch), -1);
     await this.#readFrom(first);
     state.epochFile.write();
+    if (this.#unconfirmed !== undefined) {
+      const { path, position, from } = this.#unconfirmed;
+      const error = corruptionAt(
+        path,
+        position,
+        `the last batch starts after offset ${from}, but the topic is not compacted`,
+      );
+      state.status.onTrailingGap({ error, from, logEndOffset: this.#end, view: state.view() });
+    }
     return this.#end;
   }
 
@@ -169,6 +180,8 @@ export class LogRecovery {
       const { baseOffset, nextOffset } = header;
       if (this.#end < Math.min(recoveryPoint, baseOffset) && nextOffset >= recoveryPoint)
         afterGap = { position, nextOffset };
+      const isUnconfirmed = baseOffset > this.#end && this.#end >= recoveryPoint;
+      this.#unconfirmed = isUnconfirmed ? { path: segment.path, position, from: this.#end } : undefined;
       matchesSummary ||= nextOffset === summary?.nextOffset && position + header.sizeInBytes === summary.sizeInBytes;
       this.#noteEpoch(header);
       segment.onWritten(asWritten(header), state.config.indexIntervalBytes);

@@ -8,6 +8,7 @@
  * files are unchanged and the rest of the log stays available.
  */
 import { assert } from '@tidelog/core';
+import type { LogConfig } from '../core/log-config.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import type { CorruptLogError, LogOfflineError } from '../shared/log-offline-error.ts';
@@ -26,6 +27,14 @@ export interface StatusListener {
   onCorruption(error: CorruptLogError): void;
 }
 
+/** An offset gap that recovery has found before the last batch. The CRC does not cover that batch's base offset. */
+interface TrailingGap {
+  readonly error: CorruptLogError;
+  readonly from: number;
+  readonly logEndOffset: number;
+  readonly view: { readonly isTruncated: boolean };
+}
+
 export class LogStatus {
   readonly #log: StatusHost;
   #listener: StatusListener | undefined;
@@ -33,6 +42,7 @@ export class LogStatus {
   #failure: LogOfflineError | undefined;
   #corruption: CorruptLogError | undefined;
   #hasLostSegments = false;
+  #trailingGap: TrailingGap | undefined;
 
   constructor(log: StatusHost) {
     this.#log = log;
@@ -99,6 +109,23 @@ export class LogStatus {
     this.#listener?.onCorruption(error);
   }
 
+  /** Returns the log end offset, or the start of the trailing gap if the log still ends with the batch after it. */
+  confirmedEnd(logEndOffset: number): number {
+    const gap = this.#trailingGap;
+    return gap?.logEndOffset === logEndOffset && !gap.view.isTruncated ? gap.from : logEndOffset;
+  }
+
+  onTrailingGap(gap: TrailingGap): void {
+    this.#trailingGap = gap;
+  }
+
+  /** Reports the trailing gap as corruption, unless compaction explains it. The cleanup policy is unknown during recovery. */
+  onConfigured({ cleanupPolicy }: LogConfig): void {
+    if (cleanupPolicy.includes('compact')) this.#trailingGap = undefined;
+    if (this.#trailingGap !== undefined && this.#corruption === undefined)
+      this.reportCorruption(this.#trailingGap.error);
+  }
+
   onSegmentsLost(): void {
     assert(this.#listener === undefined, 'lost segments are detected only while the log is loading');
     this.#hasLostSegments = true;
@@ -106,6 +133,8 @@ export class LogStatus {
 
   onRestarted(): void {
     assert(!this.#isClosed, 'cannot restart a closed log');
+    if (this.#corruption === this.#trailingGap?.error) this.#corruption = undefined;
+    this.#trailingGap = undefined;
     this.#hasLostSegments = false;
   }
 }

@@ -172,6 +172,11 @@ export class LogTier {
     return Math.max(start, this.remote?.endOffset ?? 0) < localStart;
   }
 
+  /** The log end offset, without a last batch whose base offset recovery has found to be corrupt. */
+  get confirmedEndOffset(): number {
+    return this.#state.status.confirmedEnd(this.#state.offsets.next);
+  }
+
   /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */
   reportLoss(): void {
     const { path, status } = this.#state;

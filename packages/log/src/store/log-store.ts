@@ -119,7 +119,9 @@ export class LogStore {
     const { recoveryConcurrency = 2 } = options.config;
     await Promise.all(store.logDirs.all.map((health) => store.#checkpointSegments(health, recoveryConcurrency)));
     await store.logDirs.refresh();
-    const known = found.flatMap((facts) => (facts?.lacksRecoveryPoints === false ? (facts.cleanBrokerEpoch ?? []) : []));
+    const known = found.flatMap((facts) =>
+      facts?.lacksRecoveryPoints === false ? (facts.cleanBrokerEpoch ?? []) : [],
+    );
     if (known.length === found.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
     return store;
   }

@@ -1,4 +1,4 @@
-import { BucketError, must } from '@tidelog/core';
+import { BucketError, must, type MemoryDisk } from '@tidelog/core';
 import { elrFeature } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { MemoryBucket, partitionId, readCheckpoint, verifyBackup } from '@tidelog/remote';
@@ -676,4 +676,29 @@ test('a checkpoint omits a transaction above the high watermark, whose offset th
     return partitions.get(partitionId(log))?.transactions;
   };
   await eventually(readListed).toMatchObject([{ firstOffset: 0 }]);
+});
+
+test('a replica that cannot write a lost marker is reported as offline until retention has freed space', async () => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  const { admin } = cluster.kafka;
+  const config = { 'internal.segment.bytes': 300, 'file.delete.delay.ms': 0 };
+  await admin.createTopics({ filler: { assignment: [[2]], config } });
+  await cluster.produce('filler', numbers(0, 6));
+  await site.stopUploadsOfNode2();
+  const rollBack = await producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'committed' });
+    return takeSnapshot(cluster);
+  });
+  await eventually(() => logOf(cluster).logEndOffset).toBe(2);
+  const filler = must(logOf(cluster, 'filler').segments()[0]).path;
+  rollBack();
+  const disk = cluster.disk(2) as MemoryDisk;
+  disk.fault = (operation, path) =>
+    operation === 'write' && path.includes('/lost-0/') && disk.stat(filler) !== undefined ? 'ENOSPC' : undefined;
+  await cluster.start(2);
+  await eventually(() => JSON.stringify(cluster.lines)).toMatch(/check the disk and its free space/);
+  expect(cluster.node(2).broker?.broker.replicas.tiering?.pendingLeaders).toMatchObject([{ topic: 'lost' }]);
+  await admin.alterConfig({ topic: 'filler' }, { 'retention.ms': 1 });
+  await eventually(() => cluster.consume('lost')).toEqual(['committed']);
 });

@@ -378,3 +378,15 @@ function* filesIn(disk: Disk, directory: string): Generator<[string, Buffer]> {
     else yield [path, disk.readFile(path)];
   }
 }
+
+test('the only replica downloads an unsynced last batch whose base offset is corrupt', async () => {
+  await using cluster = await startBackedUp();
+  const { path, sizeInBytes } = must(logOf(cluster).segments().at(-1));
+  cluster.kill();
+  const bytes = Buffer.from(cluster.disk(1).readFile(path));
+  bytes.writeBigInt64BE(15n, sizeInBytes / 2);
+  cluster.disk(1).replaceFile(path, bytes);
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+  expect([logOf(cluster).logEndOffset, logOf(cluster).corruption]).toEqual([14, undefined]);
+});

@@ -65,7 +65,9 @@ export function planDownload(
   const isFromOldCluster =
     isRestore && logEndOffset > Math.max(endOffset, logStartOffset) && log.latestEpoch < backup.originEpoch;
   const comparison = tier.compareWithRemote();
-  if (comparison === 'incomplete' || (comparison === 'diverged' && isUnclean) || isFromOldCluster) {
+  // The backup has the last batch too, with its correct offset.
+  const hasMovedBatch = tier.confirmedEndOffset < Math.min(logEndOffset, Math.max(endOffset, remoteEnd));
+  if (comparison === 'incomplete' || (comparison === 'diverged' && isUnclean) || isFromOldCluster || hasMovedBatch) {
     return { kind: 'restart', hasLostEnd: true, isRestore };
   }
   const hasDiverged =
