@@ -65,7 +65,7 @@ export class ReplicaLogs {
    * `mayJoin: false` skips that report.
    */
   open(assignedPartition: AssignedPartition, { mayJoin }: { readonly mayJoin: boolean }): PartitionLog | undefined {
-    const { topic, topicId, partition, image, settings } = assignedPartition;
+    const { topic, topicId, partition, image } = assignedPartition;
     const { logger, assignments } = this.#deps;
     const assigned = this.#assignedTo(image);
     this.#resolveDuplicates(assignedPartition, assigned);

@@ -27,7 +27,7 @@ export interface StatusListener {
   onCorruption(error: CorruptLogError): void;
 }
 
-/** An offset gap that recovery has found before the last batch. The CRC does not cover that batch's base offset. */
+/** An offset gap that recovery has found before the last batch, whose base offset may be corrupt. */
 interface TrailingGap {
   readonly error: CorruptLogError;
   readonly from: number;
