@@ -119,7 +119,7 @@ export class LogStatus {
     this.#trailingGap = gap;
   }
 
-  /** Reports the trailing gap as corruption, unless compaction explains it. The cleanup policy is unknown during recovery. */
+  /** Reports the trailing gap as corruption unless the topic is compacted, which recovery does not know. */
   onConfigured({ cleanupPolicy }: LogConfig): void {
     if (cleanupPolicy.includes('compact')) this.#trailingGap = undefined;
     if (this.#trailingGap !== undefined && this.#corruption === undefined)
