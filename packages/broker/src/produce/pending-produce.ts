@@ -68,7 +68,7 @@ export class PendingProduce {
 
   /** Resolves when all partitions have completed. After `timeoutMs`, the rest fail with REQUEST_TIMED_OUT. */
   wait(timeoutMs: Millis): Promise<void> {
-    if (timeoutMs !== Infinity) this.#deadline = this.#deadlines.after(timeoutMs, () => this.#expire());
+    if (timeoutMs !== Infinity) this.#deadline = this.#deadlines.after(timeoutMs, () => this.expire());
     return new Promise((resolve) => (this.#resolve = resolve));
   }
 
@@ -79,8 +79,8 @@ export class PendingProduce {
     this.#resolve();
   }
 
-  #expire(): void {
-    this.#deadline = undefined;
+  /** Fails the partitions that are still waiting with REQUEST_TIMED_OUT. */
+  expire(): void {
     for (const waiter of this.#waiters) waiter.onAcknowledged(ErrorCode.REQUEST_TIMED_OUT);
   }
 }

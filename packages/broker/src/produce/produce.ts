@@ -95,6 +95,8 @@ function handleProduce(
     if (request.acks === 0) return closeOnFailure(topics);
     if (pending.isDone) return respond(deps, topics, context);
     const acknowledged = pending.wait(request.acks === -1 ? request.timeoutMs : Infinity);
+    // The wait holds the request in memory.
+    context.onClose(() => pending.expire());
     return acknowledged.then(() => {
       closeIfStale(deps, topics);
       return respond(deps, topics, context);

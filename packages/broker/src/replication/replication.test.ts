@@ -36,6 +36,16 @@ test('an acks=all produce completes when every in-sync replica has the records',
   expect(await contentOf(3)).toEqual(['0:a', '1:b']);
 });
 
+test('an acks=all produce stops waiting for a stopped follower when its connection closes', async () => {
+  await start();
+  await cluster.stopBroker(3);
+  const connection = new AbortController();
+  const response = produce(cluster.broker(1), { topicId, timeoutMs: 3_600_000, closed: connection.signal });
+  await until(() => cluster.broker(2).replicas.get('events', 0)?.logEndOffset === 1, 'the running follower');
+  connection.abort();
+  expect([(await response).errorCode, isr()]).toEqual([ErrorCode.REQUEST_TIMED_OUT, [1, 2, 3]]);
+});
+
 test('followers roll segments by segment.ms like the leader when records have no timestamps', async () => {
   await start({ log: { segmentMs: 1 } });
   const records = [{ key: null, value: Buffer.from('a'), timestamp: -1 }];
