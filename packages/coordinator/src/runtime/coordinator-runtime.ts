@@ -26,6 +26,8 @@ export interface CoordinatorRuntimeDeps<Input, Rec, State extends ShardCore<Inpu
 export interface ShardCall<Input, Response> {
   readonly input: (to: Requester) => Input;
   readonly failed: (error: ErrorCode) => Response;
+  /** Registers a callback that ends the wait and frees the caller's request. The shard still processes the input. */
+  readonly onCancel?: (cancel: () => void) => void;
 }
 
 /** The number of shards that load concurrently: enough to keep the disk busy without starving the event loop. */
@@ -61,18 +63,24 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
     return this.callPartition(partition, request);
   }
 
-  callPartition<Response>(partition: number, { input, failed }: ShardCall<Input, Response>): Promise<Response> {
+  callPartition<Response>(partition: number, call: ShardCall<Input, Response>): Promise<Response> {
     const shard = this.#shards.get(partition);
     const error = shard?.error ?? ErrorCode.NOT_COORDINATOR;
-    if (shard === undefined || error !== ErrorCode.NONE) return Promise.resolve(failed(error));
-    return new Promise((resolve) => {
-      const request: ShardRequest = {
-        id: ++this.#requests,
-        respond: (response) => resolve(response as Response),
-        fail: (code) => resolve(failed(code)),
-      };
-      shard.submit(input(request), request);
-    });
+    if (shard === undefined || error !== ErrorCode.NONE) return Promise.resolve(call.failed(error));
+    const { promise, resolve } = Promise.withResolvers<Response>();
+    // The shard keeps `request` until it responds, so that must not refer to a canceled call.
+    let failed: typeof call.failed | undefined = call.failed;
+    const request: ShardRequest = {
+      id: ++this.#requests,
+      respond: (response) => resolve(response as Response),
+      fail: (code) => {
+        if (failed !== undefined) resolve(failed(code));
+        failed = undefined;
+      },
+    };
+    shard.submit(call.input(request), request);
+    call.onCancel?.(() => request.fail(ErrorCode.NOT_COORDINATOR));
+    return promise;
   }
 
   /** Sends a request to every shard on this broker, including those that are still loading. */

@@ -36,6 +36,7 @@ export const joinGroup = handler(
     const response = await coordinator.call<JoinResponse>(groupId, {
       input: (to) => ({ type: 'join', request, client, apiVersion, uuid: coordinator.newUuid(), to }),
       failed,
+      onCancel: (cancel) => context.onClose(cancel),
     });
     return forVersion(response, apiVersion);
   },
@@ -68,6 +69,7 @@ export const syncGroup = handler(
     return coordinator.call<SyncResponse>(groupId, {
       input: (to) => ({ type: 'sync', request, to }),
       failed: syncError,
+      onCancel: (cancel) => context.onClose(cancel),
     });
   },
 );
