@@ -108,6 +108,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #closeCallbacks: (() => void)[] | undefined;
   /** The steps of `inSteps` while they are running. */
   #steps: Promise<unknown> | undefined;
+  #isHandling = false;
+  #onHandled: (() => void) | undefined;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
   readonly authenticator: SaslServerAuthenticator | undefined;
@@ -235,6 +237,14 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     else void this.#steps.then(action, action);
   }
 
+  /** Charges the request until its handler ends, because the handler holds it even after its connection has closed. */
+  chargeWhileHandling(budget: ByteBudget): void {
+    if (!this.#isHandling) return;
+    const bytes = this.heldBytes;
+    budget.acquire(bytes);
+    this.#onHandled = () => budget.release(bytes);
+  }
+
   throttle(delayMs: Millis): void {
     if (delayMs <= 0) return;
     this.throttleMs = Math.min(Math.max(this.throttleMs, delayMs), maxThrottleMs);
@@ -301,11 +311,11 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     const { handle } = this.#route.handler;
     this.#frame = undefined;
     let reply: unknown;
+    this.#isHandling = true;
     try {
       reply = handle(request as never, this);
     } catch (error) {
-      this.#owner.onCallFailed(this, 'handle', error);
-      return;
+      return this.#fail(error);
     }
     this.#cost?.end();
     this.#returnedAt = this.#route.clock.monotonic();
@@ -316,8 +326,18 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     }
     reply.then(
       (value) => this.#respond(value, this.#route.clock.monotonic()),
-      (error: unknown) => this.#owner.onCallFailed(this, 'handle', error),
+      (error: unknown) => this.#fail(error),
     );
+  }
+
+  #endHandling(): void {
+    this.#isHandling = false;
+    this.#onHandled?.();
+  }
+
+  #fail(error: unknown): void {
+    this.#endHandling();
+    this.#owner.onCallFailed(this, 'handle', error);
   }
 
   /** Releases the call's memory after its connection closed early. Returns the `onClose` callbacks to run. */
@@ -331,6 +351,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   #respond(reply: unknown, respondedAt: Millis): void {
+    this.#endHandling();
     if (this.#owner.closed) return;
     this.#closeCallbacks = undefined;
     if ((reply as NoResponse) === noResponse) return this.#finish([], respondedAt);

@@ -72,7 +72,7 @@ async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = fals
     async (_deps: undefined, { acks, timeoutMs }, context) => {
       started++;
       if (timeoutMs === fromNodeMs) context.exemptFromQuotas();
-      if (timeoutMs > 0) await new Promise(() => undefined);
+      if (timeoutMs > 0) await new Promise<void>((resolve) => context.onClose(resolve));
       if (acks === 1) return { responses: [] };
       if (acks === -1) return { responses: largeResponses };
       function* append(): Generator<Promise<void>, void> {
@@ -110,7 +110,8 @@ async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = fals
     await until(() => appended > before, 'the append');
     await sleep(0);
   };
-  return { log, budgets, connect, completeNext, started: () => started };
+  const resumeAll = (): void => waiting.splice(0).forEach((resume) => resume());
+  return { log, budgets, connect, completeNext, resumeAll, started: () => started };
 }
 
 const openAmong = (clients: readonly Client[]): number[] =>
@@ -240,7 +241,9 @@ test.for([
 ])('connections that stay open are limited in memory: $kind', async ({ frames, open }) => {
   const { connect, budgets } = await setUp();
   const consumer = connect().send(longPoll);
-  const clients = Array.from({ length: 12 }, () => connect().send(...frames));
+  const clients: Client[] = [];
+  // The handlers of a closed connection end before the next client connects.
+  for (; clients.length < 12; await sleep(0)) clients.push(connect().send(...frames));
   expect(openAmong(clients)).toHaveLength(open);
   expect(consumer.isClosed).toBe(false);
   for (const client of [consumer, ...clients]) client.reset();
@@ -264,6 +267,21 @@ test('a connection starts no further request while its decoded elements exceed t
   const { connect, started } = await setUp({ connectionMaxDecodedBytes: 900 * kibibyte });
   connect().send(wideLongPoll, wideLongPoll, wideLongPoll);
   expect(started()).toBe(2);
+});
+
+test('a client waits while the handlers of closed connections hold too much memory, but a node does not', async () => {
+  const { connect, started, resumeAll } = await setUp();
+  const follower = connect().send(fromNode);
+  for (let count = 0; count < 5; count++)
+    connect()
+      .send(padded(300 * kibibyte))
+      .reset();
+  connect().send(immediate);
+  expect(started()).toBe(3);
+  follower.send(immediate);
+  expect(started()).toBe(4);
+  resumeAll();
+  await until(() => started() === 5, 'the waiting request');
 });
 
 test('an overload by clients does not close the connection of another node', async () => {

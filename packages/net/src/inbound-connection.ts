@@ -210,8 +210,13 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     else (this.#disconnectCallbacks ??= []).push(callback);
   }
 
-  mayStart(): boolean {
+  mayStart(next: Call): boolean {
     if (this.#mutedUntil !== undefined || this.closed || this.#outbox.isBackpressured) return false;
+    const abandoned = this.#abandonedRequestsLike(next);
+    if (!abandoned.hasCapacity) {
+      abandoned.waitForCapacity(this.#onRequestCapacity);
+      return false;
+    }
     if (!this.#pipeline.hasStarted) return true;
     // While the response memory budget is exhausted, each connection runs only one request at a time.
     if (!this.#responseBytes.hasCapacity) return false;
@@ -343,6 +348,10 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     return this.isNode ? this.shared.budgets.nodeConnections : this.shared.budgets.clientConnections;
   }
 
+  #abandonedRequestsLike({ apiName }: Call): ByteBudget {
+    return this.shared.budgets.abandonedRequests(apiName, this.isNode);
+  }
+
   /** Reports the connection's memory to its budgets, which may close this connection or others. */
   #chargeMemory(): void {
     if (this.#state === 'closed' || this.#pumping) return;
@@ -471,6 +480,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#frames.clear();
     this.#outbox.discard();
     for (const call of this.#pipeline.clear()) {
+      const abandoned = this.#abandonedRequestsLike(call);
+      abandoned.cancelWait(this.#onRequestCapacity);
+      call.chargeWhileHandling(abandoned);
       runCallbacks(call.abandon(), this.#peer, this.shared.log);
       call.afterSteps(() => requestBytes.release(call.frameBytes));
     }

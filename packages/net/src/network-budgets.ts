@@ -32,6 +32,8 @@ export class NetworkBudgets {
   readonly nodeConnections: ConnectionBudget;
   /** Clients that have half-closed. The limit is too low for them to restrict other clients' pipelining. */
   readonly halfClosedConnections: ConnectionBudget;
+  readonly #abandonedByClients = new Map<string, ByteBudget>();
+  readonly #abandonedByNodes = new Map<string, ByteBudget>();
 
   constructor(world: World, limits: Partial<NetworkLimits> = {}) {
     const all = { ...defaultNetworkLimits, ...limits };
@@ -52,6 +54,15 @@ export class NetworkBudgets {
     this.nodeConnections = new ConnectionBudget({ clock, maxBytes, minWaitMs: normalWaitMs });
     const halfClosedBytes = all.pipelinedRequestsMaxBytes / 2;
     this.halfClosedConnections = new ConnectionBudget({ clock, maxBytes: halfClosedBytes, minWaitMs: 1 });
+  }
+
+  /** The requests of one API whose connections have closed but whose handlers are still running. */
+  abandonedRequests(apiName: string, isNode: boolean): ByteBudget {
+    const budgets = isNode ? this.#abandonedByNodes : this.#abandonedByClients;
+    let budget = budgets.get(apiName);
+    if (budget === undefined)
+      budgets.set(apiName, (budget = new ByteBudget(this.#limits.pipelinedRequestsMaxBytes / 2)));
+    return budget;
   }
 
   /** Applies a new socket.request.max.bytes, also to open connections. */

@@ -21,8 +21,8 @@ export interface PipelinedCall {
 }
 
 export interface PipelineOwner<C> {
-  /** Returns whether another call may start now. The owner must call advance() when this becomes true again. */
-  mayStart(): boolean;
+  /** Returns whether the call may start now. The owner must call advance() when this becomes true again. */
+  mayStart(call: C): boolean;
   /** Receives each completed call, in arrival order. */
   onCompleted(call: C): void;
 }
@@ -74,7 +74,7 @@ export class Pipeline<C extends PipelinedCall> {
     try {
       for (;;) {
         const next = this.#calls[this.#started];
-        if (next === undefined || !this.#owner.mayStart()) return;
+        if (next === undefined || !this.#owner.mayStart(next)) return;
         const previous = this.#started > 0 ? this.#calls[this.#started - 1] : undefined;
         if (previous !== undefined && (this.#exclusive || !next.pipelined || previous.isInOrderedWork)) return;
         this.#started++;
