@@ -35,9 +35,12 @@ export interface ForwardingDeps {
 const retryMs = 50;
 /** An upper bound on the envelope's overhead: its header, length fields and client address. */
 const wrappingBytes = 128;
+/** A sent envelope stays in memory even if its client disconnects, so further ones wait above this total size. */
+const maxInFlightBytes = 4 * 1024 * 1024;
 
 export class ControllerForwarding {
   readonly #deps: ForwardingDeps;
+  #inFlightBytes = 0;
 
   constructor(deps: ForwardingDeps) {
     this.#deps = deps;
@@ -68,7 +71,7 @@ export class ControllerForwarding {
       if (remainingMs <= 0 || context.closed) return undefined;
       if (hasSessionExpired())
         throw new RejectedRequestError('noController', `cannot forward ${api.name}: no active controller is reachable`);
-      const response = await this.#send(envelope, remainingMs);
+      const response = this.#inFlightBytes < maxInFlightBytes ? await this.#send(envelope, remainingMs) : undefined;
       if (response === 'rejected') return undefined;
       if (response !== undefined) return await context.inSteps(decodeResponse(api, response, context.apiVersion));
       logger.debug({ api: api.name }, 'no active controller responded to a forwarded request; retrying');
@@ -77,6 +80,7 @@ export class ControllerForwarding {
   }
 
   async #send(envelope: EnvelopeRequest, timeoutMs: Millis): Promise<Buffer | 'rejected' | undefined> {
+    this.#inFlightBytes += envelope.requestData.length;
     try {
       const { errorCode, responseData } = await this.#deps.controller.send(Envelope, envelope, { timeoutMs });
       if (errorCode === ErrorCode.NONE && responseData !== null) return responseData;
@@ -86,6 +90,8 @@ export class ControllerForwarding {
     } catch (error) {
       this.#deps.logger.debug({ err: error }, 'failed to forward a request to the controller');
       return undefined;
+    } finally {
+      this.#inFlightBytes -= envelope.requestData.length;
     }
   }
 }

@@ -1,0 +1,28 @@
+import { testSettings } from '@tidelog/config/testing';
+import { createNodeWorld, silentLogger } from '@tidelog/core';
+import type { RequestContext } from '@tidelog/net';
+import { DeleteTopics } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { until } from '../testing/client.ts';
+import { ControllerForwarding } from './controller-forwarding.ts';
+
+test('requests are not sent to a stalled controller above 4 MiB, so a disconnect frees them', async () => {
+  const failures: ((error: Error) => void)[] = [];
+  const forwarding = new ControllerForwarding({
+    world: createNodeWorld(),
+    logger: silentLogger,
+    controller: { send: () => new Promise((_resolve, reject) => failures.push(reject)) },
+    timeoutMs: 600_000,
+    settings: testSettings(),
+    hasSessionExpired: () => false,
+  });
+  const request = { topics: [], topicNames: Array.from({ length: 50 }, () => 'x'.repeat(30_000)), timeoutMs: 0 };
+  const client = { apiVersion: 1, correlationId: 1, clientId: '', principal: 'User:a', remoteAddress: '10.0.0.7' };
+  const contexts = Array.from({ length: 5 }, () => ({ ...client, isByToken: false, closed: false }));
+  const responses = contexts.map((context) => forwarding.forward(DeleteTopics, request, context as RequestContext));
+  expect(failures).toHaveLength(3);
+  for (const context of contexts.slice(0, 4)) context.closed = true;
+  expect(await responses[3]).toBeUndefined();
+  for (const fail of failures) fail(new Error('timed out'));
+  await until(() => failures.length === 4, 'the request of the connected client');
+});
