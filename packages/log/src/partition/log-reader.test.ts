@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 test.each([
@@ -56,4 +57,20 @@ test.each([100_000, 1_000_000])('a few records do not keep the buffer of a %i-by
   await read(1, 2);
   expect(records.includes('committed')).toBe(true);
   expect(records.buffer.byteLength).toBeLessThan(size);
+});
+
+test('reads that wait for the disk do not all hold a buffer', async () => {
+  const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
+  const { world } = fixture;
+  const log = fixture.log();
+  await fixture.put(log, ['x'.repeat(300_000)]);
+  await world.settle();
+  const acquire = vi.spyOn(ReadBufferPool.prototype, 'acquire');
+  onTestFinished(() => acquire.mockRestore());
+  const read = async () => await log.read({ offset: 0, maxBytes: 300_000, minOneBatch: true, upTo: 1 });
+  const reads = world.withDiskLatency(100, () => Promise.all(Array.from({ length: 20 }, read)));
+  await world.advance(1);
+  expect(acquire).toHaveBeenCalledTimes(8);
+  await world.advance(100);
+  expect((await world.run(reads)).filter(({ kind }) => kind === 'data')).toHaveLength(20);
 });

@@ -308,14 +308,16 @@ class SegmentRead {
     return bytes;
   }
 
-  async #readFile(position: number, length: number): Promise<FileBytes> {
+  #readFile(position: number, length: number): Promise<FileBytes> {
     const { stats, readBuffers } = this.#state.context;
-    const pooled = length < largeReadBytes ? undefined : readBuffers.acquire(length);
-    const { priority } = this.#options;
-    const bytes = await this.#segment.read(position, length, pooled, priority);
-    stats.fileReads++;
-    stats.bytesFromFiles += bytes.length;
-    return { bytes, pooled };
+    const { priority = 'normal' } = this.#options;
+    return this.#state.directory.readSlots[priority].run(async () => {
+      const pooled = length < largeReadBytes ? undefined : readBuffers.acquire(length);
+      const bytes = await this.#segment.read(position, length, pooled, priority);
+      stats.fileReads++;
+      stats.bytesFromFiles += bytes.length;
+      return { bytes, pooled };
+    });
   }
 
   /** Collects complete batches from the current one up to the limits, and caches the end position for the next read. */

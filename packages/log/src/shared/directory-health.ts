@@ -37,6 +37,11 @@ export class DirectoryHealth {
   /** Tracks the free space on the directory's disk. */
   readonly freeSpace: FreeSpaceMonitor;
   readonly reads: PendingReads = new PendingReads();
+  /**
+   * A read of batches allocates its buffer only once it has a slot, so that waiting reads take little memory. A disk
+   * gets at most half of the 16 threads, so more slots would not make it faster.
+   */
+  readonly readSlots = { normal: new Semaphore(8), low: new Semaphore(8) } as const;
   /** Limits the files that logs open at once. Otherwise a failover could take one more descriptor for every log. */
   readonly openFiles: Semaphore = new Semaphore(maxConcurrentOpens);
   /** Serializes the removals of segments and logs, so that they do not take the disk's whole share of threads. */
