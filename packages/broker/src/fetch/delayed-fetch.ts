@@ -58,10 +58,12 @@ export class DelayedFetch {
     this.#finishCallbacks.push(callback);
   }
 
-  start(): void {
-    this.#read();
-    if (this.#finished || this.#isFinalRead) return;
+  /** Returns a promise if the first read is asynchronous. It resolves when that read has ended. */
+  start(): Promise<void> | undefined {
+    const read = this.#read();
+    if (this.#finished || this.#isFinalRead) return read;
     this.#deadline = this.#options.deadlines.after(this.#options.maxWaitMs, () => this.#expire());
+    return read;
   }
 
   /** Schedules another read at the end of this event loop iteration. Called when a partition changes. */
@@ -80,16 +82,19 @@ export class DelayedFetch {
   forceComplete(): void {
     if (this.#finished) return;
     this.#isFinalRead = true;
-    if (!this.#reading) this.#read();
+    if (!this.#reading) void this.#read();
   }
 
-  #read(): void {
+  #read(): Promise<void> | undefined {
     this.#reading = true;
     const { candidates, maxBytes, reserve } = this.#options;
     const granted = reserve(maxBytes);
     const result = new FetchRound(this.#options, candidates(), granted).run();
-    if (!(result instanceof Promise)) return this.#onRead(result, granted);
-    result.then(
+    if (!(result instanceof Promise)) {
+      this.#onRead(result, granted);
+      return undefined;
+    }
+    return result.then(
       (roundResult) => this.#onRead(roundResult, granted),
       (cause: unknown) => this.#finish(() => this.#options.onFailed(cause)),
     );
@@ -106,7 +111,7 @@ export class DelayedFetch {
   #schedule(): void {
     this.#options.world.timers.endOfTurn(() => {
       this.#wakePending = false;
-      if (!this.#finished && !this.#reading) this.#read();
+      if (!this.#finished && !this.#reading) void this.#read();
     });
   }
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { must } from '@tidelog/core';
+import { must, Scheduler } from '@tidelog/core';
 import { ErrorCode, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
@@ -311,4 +311,20 @@ test('a read_committed fetch searches the aborted transactions only up to the en
   const search = vi.spyOn(must(broker.replicas.get('events', 0)?.log), 'abortedTransactions');
   await fetch(broker, { topicId, offset: 1, isolationLevel: 1, position: { partitionMaxBytes: 1 } });
   expect(search).toHaveBeenLastCalledWith({ from: 1, to: 2 });
+});
+
+test('a fetch delays later requests while it reads from disk, but not while it waits for records', async () => {
+  await produce(broker, { topicId });
+  const log = must(broker.replicas.get('events', 0)?.log);
+  const [read, disk] = [log.read.bind(log), Promise.withResolvers<void>()];
+  vi.spyOn(log, 'read').mockImplementationOnce((options) => disk.promise.then(() => read(options)));
+  const steps = vi.spyOn(Scheduler.prototype, 'run');
+  onTestFinished(() => steps.mockRestore());
+  const connection = new AbortController();
+  const response = fetch(broker, { topicId, offset: 0, minBytes: 1000, maxWaitMs: 600_000, closed: connection.signal });
+  expect(steps).toHaveBeenCalledTimes(1);
+  disk.resolve();
+  await steps.mock.results[0]?.value;
+  connection.abort();
+  expect(valuesIn((await response).records)).toEqual(['0:x']);
 });

@@ -114,8 +114,10 @@ function serve(
     },
   });
   if (opened.session !== undefined) opened.session.waiting = delayed;
-  delayed.start();
+  const read = delayed.start();
   if (response !== undefined) return response;
+  // Later requests wait for the disk read, so that one connection cannot fill the disk's queue.
+  if (read !== undefined) void context.inSteps([read].values());
   const pending = new Promise<FetchResponse>((onResponse, onError) => {
     resolve = onResponse;
     reject = onError;
