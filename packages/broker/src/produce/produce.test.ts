@@ -1,4 +1,4 @@
-import { Chunks, StateLimit } from '@tidelog/core';
+import { Chunks, must, StateLimit } from '@tidelog/core';
 import { ProducerLimit } from '@tidelog/log';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { buildBatch, ErrorCode, InitProducerId, Produce, DeleteRecords } from '@tidelog/protocol';
@@ -291,4 +291,26 @@ test('a produce response limits the number of record errors but reports at least
   const { responses } = await broker.request(Produce, { acks: 1, timeoutMs: 5000, topicData });
   const named = responses[0]?.partitionResponses.map(({ recordErrors }) => recordErrors.length);
   expect(named).toEqual([...Array.from({ length: 10 }, () => 1000), 1, 1]);
+});
+
+test('a produce request appends no batch after its connection has closed', async () => {
+  const id = 'CCCCCCCCCCCCCCCCCCCCCQ';
+  cluster.controller.createTopic({ name: 'closed', topicId: id, replicas: [[1]] });
+  const topicData = [{ topicId: id, partitionData: [{ index: 0, records: batchOf(['x']) }] }];
+  await broker.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, { closed: AbortSignal.abort() });
+  expect(await produce(broker, { topicId: id })).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 });
+});
+
+test('a replica does not notify watchers that unregister during the notification, however many there are', async () => {
+  const id = 'WWWWWWWWWWWWWWWWWWWWWQ';
+  cluster.controller.createTopic({ name: 'watched', topicId: id, replicas: [[1]] });
+  const replica = must(broker.replicas.get('watched', 0));
+  let notified = 0;
+  const onReplicaChanged = (): void => {
+    if (notified++ === 0) for (const watcher of watchers) replica.unwatch(watcher);
+  };
+  const watchers = Array.from({ length: 20_000 }, () => ({ onReplicaChanged }));
+  for (const watcher of watchers) replica.watch(watcher);
+  await produce(broker, { topicId: id });
+  expect(notified).toBe(1);
 });
