@@ -5,7 +5,15 @@
  *    waiting ─start─▶ running ─respond─▶ done
  *                        └──────throw───▶ failed (the connection closes)
  */
-import { Chunks, type Clock, type Millis, type PeakUsage, type Scheduler, type StepsTo } from '@tidelog/core';
+import {
+  Chunks,
+  type Clock,
+  type Deadlines,
+  type Millis,
+  type PeakUsage,
+  type Scheduler,
+  type StepsTo,
+} from '@tidelog/core';
 import { ErrorCode, ProtocolError, type Decoded } from '@tidelog/protocol';
 import type { ByteBudget } from './byte-budget.ts';
 import { RequestCost, type ClientThrottle } from './client-throttle.ts';
@@ -86,6 +94,8 @@ const callBytes = 4096;
 const elementBytes = 512;
 /** Upper bound on the throttle time. Most clients drop a connection after 30 seconds without a response. */
 const maxThrottleMs: Millis = 20_000;
+/** The request of a closed connection counts for at most this long, so that a hung disk does not block its API. */
+const maxAbandonedMs: Millis = 30_000;
 /** A response up to this size is allowed even if the response memory budget is exhausted. */
 const guaranteedResponseBytes = 1024 * 1024;
 
@@ -238,11 +248,15 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   /** Charges the request until its handler ends, because the handler holds it even after its connection has closed. */
-  chargeWhileHandling(budget: ByteBudget): void {
+  chargeWhileHandling(budget: ByteBudget, deadlines: Deadlines): void {
     if (!this.#isHandling) return;
     const bytes = this.heldBytes;
     budget.acquire(bytes);
-    this.#onHandled = () => budget.release(bytes);
+    const deadline = deadlines.after(maxAbandonedMs, () => this.#endHandling());
+    this.#onHandled = () => {
+      deadlines.cancel(deadline);
+      budget.release(bytes);
+    };
   }
 
   throttle(delayMs: Millis): void {
@@ -331,6 +345,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   #endHandling(): void {
+    if (!this.#isHandling) return;
     this.#isHandling = false;
     this.#onHandled?.();
   }

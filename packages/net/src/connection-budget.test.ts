@@ -1,6 +1,6 @@
 import { must, type Network, type Socket, type SocketHandlers } from '@tidelog/core';
 import { Produce } from '@tidelog/protocol';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ConnectionBudget, type EvictableConnection } from './connection-budget.ts';
 import { bind, handler, noResponse } from './handler.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
@@ -282,6 +282,25 @@ test('a client waits while the handlers of closed connections hold too much memo
   expect(started()).toBe(4);
   resumeAll();
   await until(() => started() === 5, 'the waiting request');
+});
+
+test('a handler that never ends does not block its API permanently', async () => {
+  const after = vi.spyOn(world.timers, 'after');
+  let now = world.clock.monotonic();
+  const clock = vi.spyOn(world.clock, 'monotonic').mockImplementation(() => now);
+  onTestFinished(() => {
+    clock.mockRestore();
+    after.mockRestore();
+  });
+  const { connect, budgets } = await setUp();
+  connect()
+    .send(padded(600 * kibibyte))
+    .reset();
+  const abandoned = budgets.abandonedRequests('Produce', false);
+  expect(abandoned.hasCapacity).toBe(false);
+  now += 30_000;
+  for (const [, callback] of after.mock.calls.slice()) callback();
+  expect(abandoned.used).toBe(0);
 });
 
 test('an overload by clients does not close the connection of another node', async () => {

@@ -482,7 +482,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     for (const call of this.#pipeline.clear()) {
       const abandoned = this.#abandonedRequestsLike(call);
       abandoned.cancelWait(this.#onRequestCapacity);
-      call.chargeWhileHandling(abandoned);
+      call.chargeWhileHandling(abandoned, deadlines);
       runCallbacks(call.abandon(), this.#peer, this.shared.log);
       call.afterSteps(() => requestBytes.release(call.frameBytes));
     }

@@ -136,6 +136,7 @@ export class KafkaListener {
     for (const connection of this.#connections) connection.drain();
     await this.#untilEmpty(graceMs);
     for (const connection of this.#connections) connection.close();
+    this.#shared.deadlines.close();
   }
 
   #untilEmpty(withinMs: Millis): Promise<void> {
