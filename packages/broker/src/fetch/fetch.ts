@@ -219,6 +219,7 @@ function readerOf({ authorizer }: FetchDeps, request: FetchRequest, context: Req
     isReadCommitted: request.isolationLevel === 1,
     mayReadFollowers: context.apiVersion >= followerReadsSince,
     clientRack: request.rackId,
+    isClosed: () => context.closed,
     authorize: authorizer.allowsAll
       ? () => ErrorCode.NONE
       : (topic) => (mayRead(topic) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED),

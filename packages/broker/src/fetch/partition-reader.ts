@@ -22,6 +22,8 @@ export interface FetchReader {
   readonly clientRack: string;
   /** Returns NONE if the principal may read the topic, and otherwise the authorization error. */
   readonly authorize: (topic: string) => ErrorCode;
+  /** Returns true once the connection has closed. */
+  readonly isClosed?: () => boolean;
 }
 
 export interface PartitionResult {
@@ -102,6 +104,7 @@ export class PartitionReader {
       minOneBatch: limits.minOneBatch,
       upTo: bound,
       allowCachedRead: true,
+      isCanceled: this.#reader.isClosed,
     };
     const outcome = this.isFollower ? replica.read(options) : this.#deps.remoteReads.read(replica, options, partition);
     if (!(outcome instanceof Promise)) return this.#finish(before, replica, outcome);

@@ -69,6 +69,8 @@ export interface ReplicaRead {
   readonly upTo: ReadBound;
   /** See `ReadOptions.allowCachedRead`. */
   readonly allowCachedRead?: boolean;
+  /** See `ReadOptions.isCanceled`. */
+  readonly isCanceled?: (() => boolean) | undefined;
   /** See `ReadOptions.rechecks`. */
   readonly rechecks?: boolean;
   /** The priority of file reads. Defaults to `low`, except for reads up to the log end. */

@@ -93,6 +93,8 @@ export interface ReadOptions {
    * this, because it would not yield to the event loop between reads.
    */
   readonly allowCachedRead?: boolean | undefined;
+  /** If this returns true when a file read is due to start, the read is skipped and the result has no records. */
+  readonly isCanceled?: (() => boolean) | undefined;
   /** Verifies the CRCs and offsets of all batches that are read from a file, even if this process has written them. */
   readonly rechecks?: boolean;
   /** The priority of the file reads. Consumers use `low`, so that they cannot starve replication. */

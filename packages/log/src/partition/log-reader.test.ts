@@ -74,3 +74,21 @@ test('reads that wait for the disk do not all hold a buffer', async () => {
   await world.advance(100);
   expect((await world.run(reads)).filter(({ kind }) => kind === 'data')).toHaveLength(20);
 });
+
+test('a read that is canceled while it waits for the disk returns no records', async () => {
+  const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
+  const { world } = fixture;
+  const log = fixture.log();
+  await fixture.put(log, ['x']);
+  await world.settle();
+  let isClosed = false;
+  const options = { offset: 0, maxBytes: 100, minOneBatch: true, upTo: 1, isCanceled: () => isClosed };
+  const reads = world.withDiskLatency(100, () =>
+    Promise.all(Array.from({ length: 20 }, async () => await log.read(options))),
+  );
+  await world.advance(1);
+  isClosed = true;
+  await world.advance(100);
+  const outcomes = await world.run(reads);
+  expect(outcomes.filter((one) => one.kind === 'data' && one.records.byteLength === 0)).toHaveLength(12);
+});

@@ -77,6 +77,7 @@ export async function readFromFiles(state: LogState, options: ReadOptions): Prom
     const outcome = await readSegments(state, options);
     return view.isTruncated ? readAgain(state, options) : outcome;
   } catch (error) {
+    if (error instanceof ReadCanceledError) return nothing(state, options.offset);
     const isCorrupt = error instanceof CorruptLogError;
     if (!isCorrupt && !(error instanceof DiskError)) throw error;
     if (view.isTruncated && !state.status.isClosed) return readAgain(state, options);
@@ -139,6 +140,8 @@ function nothing(state: LogState, offset: number): ReadData {
   const logStartOffset = state.offsets.start;
   return { kind: 'data', records: Chunks.empty, firstOffset: offset, logStartOffset, fromMemory: true };
 }
+
+class ReadCanceledError extends Error {}
 
 class SegmentRead {
   readonly #state: LogState;
@@ -303,15 +306,21 @@ class SegmentRead {
     const ahead = this.#ahead?.position === position ? await this.#ahead.bytes : undefined;
     this.#ahead = undefined;
     const { bytes, pooled } =
-      ahead ?? (await this.#readFile(position, Math.min(length, this.#segment.writtenBytes - position)));
+      ahead ??
+      (await this.#readFile(
+        position,
+        Math.min(length, this.#segment.writtenBytes - position),
+        this.#options.isCanceled,
+      ));
     this.#pooled = pooled;
     return bytes;
   }
 
-  #readFile(position: number, length: number): Promise<FileBytes> {
+  #readFile(position: number, length: number, isCanceled?: () => boolean): Promise<FileBytes> {
     const { stats, readBuffers } = this.#state.context;
     const { priority = 'normal' } = this.#options;
     return this.#state.directory.readSlots[priority].run(async () => {
+      if (isCanceled?.() === true) throw new ReadCanceledError();
       const pooled = length < largeReadBytes ? undefined : readBuffers.acquire(length);
       const bytes = await this.#segment.read(position, length, pooled, priority);
       stats.fileReads++;
