@@ -58,6 +58,8 @@ export interface CallOwner {
    * response of a completed call may still have to wait for earlier responses.
    */
   onCallAdvanced(): void;
+  /** Called when the `heldBytes` of a running call have grown. It may close the connection. */
+  onCallGrown?(): void;
   /** Called when the request cannot be decoded, the handler throws, or the response cannot be encoded. */
   onCallFailed(call: Call, stage: CallStage, error: unknown): void;
 }
@@ -110,6 +112,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #startedAt: Millis = 0;
   #returnedAt: Millis = 0;
   #reservedBytes = 0;
+  /** The size of a large response so far, in steps of `reservationStepBytes`. */
+  #encodedBytes = 0;
   #elements = 0;
   /** The budget that holds the reservation. */
   #budget: ByteBudget | undefined;
@@ -194,9 +198,9 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     return this.#elements * elementBytes;
   }
 
-  /** The approximate memory of the request, and of its response while that waits for earlier ones. */
+  /** The approximate memory of the request, and of its response while that is encoded or waits for earlier ones. */
   get heldBytes(): number {
-    return callBytes + this.frameBytes + this.decodedBytes + (this.done ? this.#reservedBytes : 0);
+    return callBytes + this.frameBytes + this.decodedBytes + (this.done ? this.#reservedBytes : this.#encodedBytes);
   }
 
   get closed(): boolean {
@@ -403,6 +407,10 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
       const next = encoding.next();
       if (next.done === true) return next.value;
       const bytes = next.value;
+      if (bytes - this.#encodedBytes >= reservationStepBytes) {
+        this.#encodedBytes = bytes;
+        this.#owner.onCallGrown?.();
+      }
       const isTooLarge = bytes - this.#reservedBytes >= reservationStepBytes && this.reserveResponse(bytes) < bytes;
       if (this.#owner.closed) return encoding.return(Chunks.empty).value as Chunks;
       if (isTooLarge && bytes > guaranteedResponseBytes) {

@@ -60,7 +60,7 @@ class Client {
  * Starts a listener whose Produce requests wait in their ordered work, as they do for a quota, unless they are
  * `longPoll` or `immediate`. Half-closed connections may hold 512 KiB and all connections 3 MiB.
  */
-async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = false } = {}) {
+async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = false, large = false } = {}) {
   const limits = { ...overrides, pipelinedRequestsMaxBytes: 1024 * kibibyte, unreadResponsesMaxBytes: 1024 * kibibyte };
   const budgets = new NetworkBudgets(world, limits);
   const waiting: (() => void)[] = [];
@@ -82,7 +82,7 @@ async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = fals
       await context.inSteps(append());
       return noResponse;
     },
-    { pipelined: true },
+    { pipelined: true, large },
   );
   let accept: ((socket: Socket) => void) | undefined;
   const listen: Network['listen'] = (_options, onConnection) => {
@@ -255,6 +255,14 @@ test('connections that do not read their response are limited in memory', async 
   const clients = Array.from({ length: 12 }, () => connect().send(forLargeResponse));
   await until(() => openAmong(clients).length <= 3, 'closed connections');
   expect(openAmong(clients)).toHaveLength(3);
+});
+
+test('a large response counts while it is being encoded', async () => {
+  const { connect, budgets } = await setUp({}, { large: true });
+  const update = vi.spyOn(budgets.clientConnections, 'update');
+  const { socket } = connect().send(forLargeResponse);
+  await until(() => socket.bufferedBytes > 0, 'the response');
+  expect(update.mock.calls.some(([, bytes]) => bytes > 100 * kibibyte && bytes < 800 * kibibyte)).toBe(true);
 });
 
 test('a request that is larger than the limit is served beside other clients', async () => {

@@ -230,6 +230,10 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#progress();
   }
 
+  onCallGrown(): void {
+    this.#chargeMemory();
+  }
+
   onCompleted(call: Call): void {
     this.#inFlightBytes -= call.frameBytes;
     this.shared.budgets.requestBytes.release(call.frameBytes);
