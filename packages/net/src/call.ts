@@ -5,7 +5,15 @@
  *    waiting ─start─▶ running ─respond─▶ done
  *                        └──────throw───▶ failed (the connection closes)
  */
-import { Chunks, type Clock, type Millis, type PeakUsage, type Scheduler, type StepsTo } from '@tidelog/core';
+import {
+  Chunks,
+  type Clock,
+  type Deadlines,
+  type Millis,
+  type PeakUsage,
+  type Scheduler,
+  type StepsTo,
+} from '@tidelog/core';
 import { ErrorCode, ProtocolError, type Decoded } from '@tidelog/protocol';
 import type { ByteBudget } from './byte-budget.ts';
 import { RequestCost, type ClientThrottle } from './client-throttle.ts';
@@ -50,6 +58,8 @@ export interface CallOwner {
    * response of a completed call may still have to wait for earlier responses.
    */
   onCallAdvanced(): void;
+  /** Called when the `heldBytes` of a running call have grown. It may close the connection. */
+  onCallGrown?(): void;
   /** Called when the request cannot be decoded, the handler throws, or the response cannot be encoded. */
   onCallFailed(call: Call, stage: CallStage, error: unknown): void;
 }
@@ -86,6 +96,8 @@ const callBytes = 4096;
 const elementBytes = 512;
 /** Upper bound on the throttle time. Most clients drop a connection after 30 seconds without a response. */
 const maxThrottleMs: Millis = 20_000;
+/** The request of a closed connection counts for at most this long, so that a hung disk does not block its API. */
+const maxAbandonedMs: Millis = 30_000;
 /** A response up to this size is allowed even if the response memory budget is exhausted. */
 const guaranteedResponseBytes = 1024 * 1024;
 
@@ -100,6 +112,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #startedAt: Millis = 0;
   #returnedAt: Millis = 0;
   #reservedBytes = 0;
+  /** The size of a large response so far, in steps of `reservationStepBytes`. */
+  #encodedBytes = 0;
   #elements = 0;
   /** The budget that holds the reservation. */
   #budget: ByteBudget | undefined;
@@ -108,6 +122,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #closeCallbacks: (() => void)[] | undefined;
   /** The steps of `inSteps` while they are running. */
   #steps: Promise<unknown> | undefined;
+  #isHandling = false;
+  #onHandled: (() => void) | undefined;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
   readonly authenticator: SaslServerAuthenticator | undefined;
@@ -182,9 +198,9 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     return this.#elements * elementBytes;
   }
 
-  /** The approximate memory of the request, and of its response while that waits for earlier ones. */
+  /** The approximate memory of the request, and of its response while that is encoded or waits for earlier ones. */
   get heldBytes(): number {
-    return callBytes + this.frameBytes + this.decodedBytes + (this.done ? this.#reservedBytes : 0);
+    return callBytes + this.frameBytes + this.decodedBytes + (this.done ? this.#reservedBytes : this.#encodedBytes);
   }
 
   get closed(): boolean {
@@ -233,6 +249,18 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   afterSteps(action: () => void): void {
     if (this.#steps === undefined) action();
     else void this.#steps.then(action, action);
+  }
+
+  /** Charges the request until its handler ends, because the handler holds it even after its connection has closed. */
+  chargeWhileHandling(budget: ByteBudget, deadlines: Deadlines): void {
+    if (!this.#isHandling) return;
+    const bytes = this.heldBytes;
+    budget.acquire(bytes);
+    const deadline = deadlines.after(maxAbandonedMs, () => this.#endHandling());
+    this.#onHandled = () => {
+      deadlines.cancel(deadline);
+      budget.release(bytes);
+    };
   }
 
   throttle(delayMs: Millis): void {
@@ -301,11 +329,11 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     const { handle } = this.#route.handler;
     this.#frame = undefined;
     let reply: unknown;
+    this.#isHandling = true;
     try {
       reply = handle(request as never, this);
     } catch (error) {
-      this.#owner.onCallFailed(this, 'handle', error);
-      return;
+      return this.#fail(error);
     }
     this.#cost?.end();
     this.#returnedAt = this.#route.clock.monotonic();
@@ -316,8 +344,19 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     }
     reply.then(
       (value) => this.#respond(value, this.#route.clock.monotonic()),
-      (error: unknown) => this.#owner.onCallFailed(this, 'handle', error),
+      (error: unknown) => this.#fail(error),
     );
+  }
+
+  #endHandling(): void {
+    if (!this.#isHandling) return;
+    this.#isHandling = false;
+    this.#onHandled?.();
+  }
+
+  #fail(error: unknown): void {
+    this.#endHandling();
+    this.#owner.onCallFailed(this, 'handle', error);
   }
 
   /** Releases the call's memory after its connection closed early. Returns the `onClose` callbacks to run. */
@@ -331,6 +370,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   #respond(reply: unknown, respondedAt: Millis): void {
+    this.#endHandling();
     if (this.#owner.closed) return;
     this.#closeCallbacks = undefined;
     if ((reply as NoResponse) === noResponse) return this.#finish([], respondedAt);
@@ -367,6 +407,10 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
       const next = encoding.next();
       if (next.done === true) return next.value;
       const bytes = next.value;
+      if (bytes - this.#encodedBytes >= reservationStepBytes) {
+        this.#encodedBytes = bytes;
+        this.#owner.onCallGrown?.();
+      }
       const isTooLarge = bytes - this.#reservedBytes >= reservationStepBytes && this.reserveResponse(bytes) < bytes;
       if (this.#owner.closed) return encoding.return(Chunks.empty).value as Chunks;
       if (isTooLarge && bytes > guaranteedResponseBytes) {

@@ -1,6 +1,6 @@
 import { must, type Network, type Socket, type SocketHandlers } from '@tidelog/core';
 import { Produce } from '@tidelog/protocol';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ConnectionBudget, type EvictableConnection } from './connection-budget.ts';
 import { bind, handler, noResponse } from './handler.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
@@ -60,7 +60,7 @@ class Client {
  * Starts a listener whose Produce requests wait in their ordered work, as they do for a quota, unless they are
  * `longPoll` or `immediate`. Half-closed connections may hold 512 KiB and all connections 3 MiB.
  */
-async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = false } = {}) {
+async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = false, large = false } = {}) {
   const limits = { ...overrides, pipelinedRequestsMaxBytes: 1024 * kibibyte, unreadResponsesMaxBytes: 1024 * kibibyte };
   const budgets = new NetworkBudgets(world, limits);
   const waiting: (() => void)[] = [];
@@ -72,7 +72,7 @@ async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = fals
     async (_deps: undefined, { acks, timeoutMs }, context) => {
       started++;
       if (timeoutMs === fromNodeMs) context.exemptFromQuotas();
-      if (timeoutMs > 0) await new Promise(() => undefined);
+      if (timeoutMs > 0) await new Promise<void>((resolve) => context.onClose(resolve));
       if (acks === 1) return { responses: [] };
       if (acks === -1) return { responses: largeResponses };
       function* append(): Generator<Promise<void>, void> {
@@ -82,7 +82,7 @@ async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = fals
       await context.inSteps(append());
       return noResponse;
     },
-    { pipelined: true },
+    { pipelined: true, large },
   );
   let accept: ((socket: Socket) => void) | undefined;
   const listen: Network['listen'] = (_options, onConnection) => {
@@ -110,7 +110,8 @@ async function setUp(overrides: Partial<NetworkLimits> = {}, { isForNodes = fals
     await until(() => appended > before, 'the append');
     await sleep(0);
   };
-  return { log, budgets, connect, completeNext, started: () => started };
+  const resumeAll = (): void => waiting.splice(0).forEach((resume) => resume());
+  return { log, budgets, connect, completeNext, resumeAll, started: () => started };
 }
 
 const openAmong = (clients: readonly Client[]): number[] =>
@@ -240,7 +241,9 @@ test.for([
 ])('connections that stay open are limited in memory: $kind', async ({ frames, open }) => {
   const { connect, budgets } = await setUp();
   const consumer = connect().send(longPoll);
-  const clients = Array.from({ length: 12 }, () => connect().send(...frames));
+  const clients: Client[] = [];
+  // The handlers of a closed connection end before the next client connects.
+  for (; clients.length < 12; await sleep(0)) clients.push(connect().send(...frames));
   expect(openAmong(clients)).toHaveLength(open);
   expect(consumer.isClosed).toBe(false);
   for (const client of [consumer, ...clients]) client.reset();
@@ -254,6 +257,14 @@ test('connections that do not read their response are limited in memory', async 
   expect(openAmong(clients)).toHaveLength(3);
 });
 
+test('a large response counts while it is being encoded', async () => {
+  const { connect, budgets } = await setUp({}, { large: true });
+  const update = vi.spyOn(budgets.clientConnections, 'update');
+  const { socket } = connect().send(forLargeResponse);
+  await until(() => socket.bufferedBytes > 0, 'the response');
+  expect(update.mock.calls.some(([, bytes]) => bytes > 100 * kibibyte && bytes < 800 * kibibyte)).toBe(true);
+});
+
 test('a request that is larger than the limit is served beside other clients', async () => {
   const { connect } = await setUp();
   const clients = [connect().send(longPoll), connect().send(padded(4096 * kibibyte, longPoll))];
@@ -264,6 +275,40 @@ test('a connection starts no further request while its decoded elements exceed t
   const { connect, started } = await setUp({ connectionMaxDecodedBytes: 900 * kibibyte });
   connect().send(wideLongPoll, wideLongPoll, wideLongPoll);
   expect(started()).toBe(2);
+});
+
+test('a client waits while the handlers of closed connections hold too much memory, but a node does not', async () => {
+  const { connect, started, resumeAll } = await setUp();
+  const follower = connect().send(fromNode);
+  for (let count = 0; count < 5; count++)
+    connect()
+      .send(padded(300 * kibibyte))
+      .reset();
+  connect().send(immediate);
+  expect(started()).toBe(3);
+  follower.send(immediate);
+  expect(started()).toBe(4);
+  resumeAll();
+  await until(() => started() === 5, 'the waiting request');
+});
+
+test('a handler that never ends does not block its API permanently', async () => {
+  const after = vi.spyOn(world.timers, 'after');
+  let now = world.clock.monotonic();
+  const clock = vi.spyOn(world.clock, 'monotonic').mockImplementation(() => now);
+  onTestFinished(() => {
+    clock.mockRestore();
+    after.mockRestore();
+  });
+  const { connect, budgets } = await setUp();
+  connect()
+    .send(padded(600 * kibibyte))
+    .reset();
+  const abandoned = budgets.abandonedRequests('Produce', false);
+  expect(abandoned.hasCapacity).toBe(false);
+  now += 30_000;
+  for (const [, callback] of after.mock.calls.slice()) callback();
+  expect(abandoned.used).toBe(0);
 });
 
 test('an overload by clients does not close the connection of another node', async () => {

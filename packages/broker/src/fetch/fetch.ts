@@ -114,8 +114,10 @@ function serve(
     },
   });
   if (opened.session !== undefined) opened.session.waiting = delayed;
-  delayed.start();
+  const read = delayed.start();
   if (response !== undefined) return response;
+  // Later requests wait for the disk read, so that one connection cannot fill the disk's queue.
+  if (read !== undefined) void context.inSteps([read].values());
   const pending = new Promise<FetchResponse>((onResponse, onError) => {
     resolve = onResponse;
     reject = onError;
@@ -217,6 +219,7 @@ function readerOf({ authorizer }: FetchDeps, request: FetchRequest, context: Req
     isReadCommitted: request.isolationLevel === 1,
     mayReadFollowers: context.apiVersion >= followerReadsSince,
     clientRack: request.rackId,
+    isClosed: () => context.closed,
     authorize: authorizer.allowsAll
       ? () => ErrorCode.NONE
       : (topic) => (mayRead(topic) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED),
