@@ -21,7 +21,9 @@ function hasBackedUpTransaction({ production }: Site): boolean {
   });
 }
 
-test('the exemption does not cover a coordinator that overlooks its own download', { timeout: 600_000 }, async () => {
+const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
+
+test.runIf(isAll)('the exemption does not cover a coordinator that overlooks its own download', async () => {
   const random = new SeededRandom(1);
   const picked = pickIncidentSettings(random);
   const overrides = { ...picked.overrides, 'transaction.state.log.replication.factor': '3' };
