@@ -23,7 +23,7 @@ import type { Requester } from '../runtime/core/step-context.ts';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
 import { loadShard } from '../runtime/shard-loader.ts';
 import { CommitHold } from './commit-hold.ts';
-import { CommitSearch, progressOf, transactionKey, type TransactionStart } from './core/commit-search.ts';
+import { CommitSearch, progressOf, transactionKey, type TransactionIdentity } from './core/commit-search.ts';
 import type {
   AddPartitionsInput,
   EndInput,
@@ -34,7 +34,7 @@ import type {
   TransactionInput,
 } from './core/transaction-inputs.ts';
 import type { TransactionRecord } from './core/transaction-record-codec.ts';
-import { partitionsBytes, transactionalIdBytes, type Transaction } from './core/transaction.ts';
+import { partitionsBytes, recordEpochOf, transactionalIdBytes, type Transaction } from './core/transaction.ts';
 import { TransactionsCore } from './core/transactions-core.ts';
 import { MarkerWriter, type MarkerWriterDeps } from './marker-writer.ts';
 import type { ProducerIds } from './producer-ids.ts';
@@ -152,14 +152,17 @@ export class TransactionCoordinator {
    * Call the result to get the transactions that are unfinished at either call. `startedAt` is -1 unless a transaction
    * is unfinished at both, because its producer may have had another one in between.
    */
-  watchUnfinished(): () => TransactionStart[] {
+  watchUnfinished(): () => TransactionIdentity[] {
     const list = (): Transaction[] => Array.from(this.unfinished(), ([, transaction]) => transaction);
     const before = list();
     return () => {
-      const starts = new Map(before.map(({ producerId }) => [producerId, -1]));
+      const found = new Map(before.map(({ producerId }) => [producerId, { producerEpoch: -1, startedAt: -1 }]));
       const keys = new Set(before.map(transactionKey));
-      for (const one of list()) starts.set(one.producerId, keys.has(transactionKey(one)) ? one.startedAt : -1);
-      return Array.from(starts, ([producerId, startedAt]) => ({ producerId, startedAt }));
+      for (const one of list()) {
+        const startedAt = keys.has(transactionKey(one)) ? one.startedAt : -1;
+        found.set(one.producerId, { producerEpoch: recordEpochOf(one), startedAt });
+      }
+      return Array.from(found, ([producerId, one]) => ({ producerId, ...one }));
     };
   }
 

@@ -41,6 +41,11 @@ export interface OpenTransaction {
   readonly firstOffset: number;
 }
 
+export interface UnstableTransaction extends OpenTransaction {
+  /** The epoch of its records, or -1 if its marker is in the log. */
+  readonly producerEpoch: number;
+}
+
 /** A transaction whose marker is in the log. */
 export interface EndedTransaction extends OpenTransaction {
   /** The marker's offset. */
@@ -111,8 +116,13 @@ export class Producers {
   }
 
   /** The transactions that have no marker below the high watermark, or undefined while the state is lost. */
-  get unstable(): readonly OpenTransaction[] | undefined {
-    return this.#lost ? undefined : [...this.#ended, ...this.#open];
+  get unstable(): readonly UnstableTransaction[] | undefined {
+    if (this.#lost) return undefined;
+    return [...this.#ended, ...this.#open].map(({ producerId, firstOffset }) => {
+      const entry = this.#entries.get(producerId);
+      const producerEpoch = entry?.currentTxnFirstOffset === firstOffset ? entry.producerEpoch : -1;
+      return { producerId, producerEpoch, firstOffset };
+    });
   }
 
   has(producerId: number): boolean {

@@ -5,7 +5,7 @@
 import type { Millis } from '@tidelog/core';
 import type { EpochStart } from '../core/leader-epochs.ts';
 import type { ContinuingTransaction, LostRange } from '../core/lost-range.ts';
-import type { OpenTransaction } from '../core/producers.ts';
+import type { UnstableTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
 import { CorruptLogError } from '../shared/log-offline-error.ts';
@@ -122,7 +122,7 @@ export class LogTier {
   }
 
   /** See `Producers.unstable`. */
-  get unstableTransactions(): readonly OpenTransaction[] | undefined {
+  get unstableTransactions(): readonly UnstableTransaction[] | undefined {
     return this.#state.producers.unstable;
   }
 

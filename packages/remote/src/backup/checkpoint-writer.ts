@@ -298,9 +298,9 @@ export class CheckpointWriter {
     const sequence = before.sequence + 1;
     let draft = undefined as CheckpointDraft | undefined;
     const isCommitted = await controller.commit(epoch, (latest) => {
-      const { starts, isComplete } = currentTransactions(coordinators, latest);
+      const { unfinished, isComplete } = currentTransactions(coordinators, latest);
       const wasHeld = isComplete && reports.every((report) => report.wasHeld);
-      draft = new CheckpointDraft({ ...result, wasHeld, transactionStarts: starts }, latest);
+      draft = new CheckpointDraft({ ...result, wasHeld, unfinished }, latest);
       return [...draft.records, { type: 'remoteCheckpoint', ...before, sequence }];
     });
     if (!isCommitted || draft === undefined || ownership.generation !== generation) return false;

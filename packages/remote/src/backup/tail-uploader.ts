@@ -230,10 +230,10 @@ export class TailUploader {
     const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));
     // The next leader may reuse an offset after `upTo` for another transaction of the same producer.
     const replicated = unstable.filter(({ firstOffset }) => firstOffset < leader.upTo);
-    const transactions = replicated.map(({ producerId, firstOffset }) => {
+    const transactions = replicated.map(({ producerId, producerEpoch, firstOffset }) => {
       const same = known.get(firstOffset);
       const { startedAt = -1, isCommitting = false } = same?.producerId === producerId ? same : {};
-      return { producerId, firstOffset, startedAt, isCommitting };
+      return { producerId, producerEpoch, firstOffset, startedAt, isCommitting };
     });
     tier.pin(entry.endOffset);
     return [

@@ -53,6 +53,8 @@ export interface Gap extends LostRange {
 
 export interface EntryTransaction {
   readonly producerId: number;
+  /** The epoch of its records, or -1 if that is unknown. */
+  readonly producerEpoch: number;
   /** The offset of its first record in the partition. */
   readonly firstOffset: number;
   /** The start time by which its coordinator identifies it, or -1 if that is unknown. */
@@ -83,7 +85,13 @@ export interface Checkpoint extends CheckpointName {
   readonly partitions: ReadonlyMap<string, CheckpointEntry>;
 }
 
-const transaction = { producerId: int64(), firstOffset: int64(), startedAt: int64(), isCommitting: boolean() };
+const transaction = {
+  producerId: int64(),
+  firstOffset: int64(),
+  startedAt: int64(),
+  isCommitting: boolean(),
+  producerEpoch: int32({ default: -1, tag: 0 }),
+};
 
 const slice = data('checkpoint entries', {
   versions: [0, 0],

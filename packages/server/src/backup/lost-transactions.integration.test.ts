@@ -524,24 +524,59 @@ test.each([
   expect(await cluster.consume('lost')).toEqual([isCommit ? 'first' : 'second']);
 });
 
-test('the outdated commit of a rolled-back coordinator does not commit a later transaction', async () => {
-  await using site = await startCluster();
-  const { cluster, producer, send } = site;
-  const { bucket } = cluster;
+/** Moves the coordinator to node 2, and pauses the rounds until the result is called. */
+async function prepareCoordinatorRollback(cluster: BackedUpCluster): Promise<() => void> {
   await cluster.kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [2] } });
   await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([2]);
   await cluster.backedUp();
   const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  bucket.intercept = ({ operation, key }) => {
+  cluster.bucket.intercept = ({ operation, key }) => {
     if (operation !== 'put' || !key.startsWith('checkpoints/')) return undefined;
     paused.resolve();
     return resumed.promise;
   };
   await paused.promise;
-  const rejectMarkers = () =>
-    vi
-      .spyOn(must(cluster.node().broker?.broker.replicas.get('intact', 0)), 'append')
-      .mockReturnValue({ kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] });
+  return resumed.resolve;
+}
+
+function rejectAppends(cluster: BackedUpCluster, topic: string) {
+  return vi
+    .spyOn(must(cluster.node().broker?.broker.replicas.get(topic, 0)), 'append')
+    .mockReturnValue({ kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] });
+}
+
+async function awaitRounds(cluster: BackedUpCluster): Promise<void> {
+  const count = cluster.keys('checkpoint').length;
+  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(count + 5);
+}
+
+test('a restore does not split a transaction that is later than that of a rolled-back coordinator', async () => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  await cluster.kafka.admin.createTopics({ late: { assignment: [[1]] } });
+  const resumeRounds = await prepareCoordinatorRollback(cluster);
+  const rollBack = await producer.transaction((open) =>
+    open.send('intact', { value: 'earlier' }).then(() => takeSnapshot(cluster, '__transaction_state')),
+  );
+  await producer.transaction(async (transaction) => {
+    for (const topic of ['intact', 'late']) await transaction.send(topic, { value: 'later' });
+    rejectAppends(cluster, 'late');
+  });
+  await eventually(() => cluster.consume('intact')).toContain('later');
+  rollBack();
+  await cluster.start(2);
+  resumeRounds();
+  await awaitRounds(cluster);
+  await using restored = await BackedUpCluster.restore(cluster.bucket, 1, { promotes: false });
+  expect([await restored.consume('intact'), await restored.consume('late')]).toEqual([['first'], []]);
+});
+
+test('the outdated commit of a rolled-back coordinator does not commit a later transaction', async () => {
+  await using site = await startCluster();
+  const { cluster, producer, send } = site;
+  const { bucket } = cluster;
+  const resumeRounds = await prepareCoordinatorRollback(cluster);
+  const rejectMarkers = () => rejectAppends(cluster, 'intact');
   const append = await producer.transaction((open) => open.send('intact', { value: 'committed' }).then(rejectMarkers));
   const rollBack = takeSnapshot(cluster, '__transaction_state');
   append.mockRestore();
@@ -550,18 +585,14 @@ test('the outdated commit of a rolled-back coordinator does not commit a later t
     producer.transaction((open) => open.send('intact', { value: 'open' }).then(resolve).then(stayOpen)).catch(reject);
   });
   rollBack();
-  const awaitRounds = async (): Promise<void> => {
-    const count = cluster.keys('checkpoint').length;
-    await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(count + 5);
-  };
   // Some rounds see the outdated commit before a partition has rejected its marker.
   const delayed = rejectMarkers();
   await cluster.start(2);
-  resumed.resolve();
+  resumeRounds();
   await eventually(() => delayed).toHaveBeenCalled();
-  await awaitRounds();
+  await awaitRounds(cluster);
   delayed.mockRestore();
-  await awaitRounds();
+  await awaitRounds(cluster);
   await using restored = await BackedUpCluster.restore(bucket, 1, { promotes: false });
   expect(await restored.consume('intact')).not.toContain('open');
   await eventually(() => JSON.stringify(cluster.lines)).toContain('a transaction hangs');
@@ -713,7 +744,7 @@ test('a checkpoint omits a transaction above the high watermark, whose offset th
   await cluster.produce('orders', ['plain']);
   const { replicas } = must(cluster.node().broker).broker;
   const log = must(replicas.get('orders', 0)?.log);
-  const unstable = [0, 1].map((firstOffset) => ({ producerId: 7 + firstOffset, firstOffset }));
+  const unstable = [0, 1].map((firstOffset) => ({ producerId: 7 + firstOffset, producerEpoch: 0, firstOffset }));
   vi.spyOn(log.tier, 'unstableTransactions', 'get').mockReturnValue(unstable);
   const readListed = async () => {
     const { partitions } = await readCheckpoint(cluster.bucket, must(replicas.image.remoteCheckpoint).key);

@@ -5,7 +5,7 @@ import { decodeTransaction } from './transaction-record-codec.ts';
 import { isIdle, type Transaction } from './transaction.ts';
 
 /** Identifies one transaction. The producer epoch would not, because older clients keep it between transactions. */
-export type TransactionStart = Pick<Transaction, 'producerId' | 'startedAt'>;
+type TransactionStart = Pick<Transaction, 'producerId' | 'startedAt'>;
 
 /** A transaction as a partition knows it. `producerEpoch` is that of its records. A field is -1 if it is unknown. */
 export type TransactionIdentity = Pick<Transaction, 'producerId' | 'producerEpoch' | 'startedAt'>;

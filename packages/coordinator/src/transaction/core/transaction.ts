@@ -69,6 +69,12 @@ export function isIdle({ status }: Transaction): boolean {
   return status === 'Empty' || status === 'CompleteCommit' || status === 'CompleteAbort';
 }
 
+/** Returns the epoch of an unfinished transaction's records, or -1 if its decision may or may not have bumped it. */
+export function recordEpochOf({ status, clientVersion, producerEpoch }: Transaction): number {
+  if (status === 'Ongoing') return producerEpoch;
+  return clientVersion >= 2 ? producerEpoch - 1 : -1;
+}
+
 /** Bumps the producer epoch to fence the current producer. */
 export function fenced(known: Transaction): Transaction {
   return { ...known, producerEpoch: known.producerEpoch + 1, previousProducerId: -1 };

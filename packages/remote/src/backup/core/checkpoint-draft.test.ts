@@ -57,13 +57,16 @@ test.each([
     missingOrigins: new Set<string>(),
     wasHeld: true,
     committingProducerIds: new Set<number>(),
-    transactionStarts: new Map(),
+    unfinished: new Map(),
   };
   expect(new CheckpointDraft(round, image).isConsistent()).toBe(situation.isConsistent);
 });
 
 test.each([
   { name: 'a coordinator has it', isKnown: true, isConsistent: true },
+  { name: 'a coordinator has it, with an unknown epoch', isKnown: true, epoch: -1, isConsistent: true },
+  { name: 'a coordinator has an earlier one of its producer', isKnown: true, epoch: 2, isConsistent: false },
+  { name: 'a coordinator has a later one of its producer', isKnown: true, epoch: 4, isConsistent: false },
   { name: 'it is newer than the previous round', previousEnd: 5, isConsistent: true },
   { name: 'it has a known commit decision', isCommitting: true, isConsistent: true },
   { name: 'no coordinator has it', isConsistent: false },
@@ -73,7 +76,7 @@ test.each([
   const { isKnown = false, previousEnd = 10, wasComplete = true, isCommitting = false, leaderEpoch = 0 } = situation;
   const image = imageWith({ leaderEpoch });
   const empty = entryAt({ topicId, partition: 0 }, initialRemotePointer);
-  const transactions = [{ producerId: 7, firstOffset: 5, startedAt: -1, isCommitting }];
+  const transactions = [{ producerId: 7, producerEpoch: 3, firstOffset: 5, startedAt: -1, isCommitting }];
   const round = {
     image,
     startImage: image,
@@ -86,9 +89,12 @@ test.each([
     missingOrigins: new Set<string>(),
     wasHeld: true,
     committingProducerIds: new Set<number>(),
-    transactionStarts: new Map(isKnown ? [[7, -1]] : []),
+    unfinished: new Map(isKnown ? [[7, { producerId: 7, producerEpoch: situation.epoch ?? 3, startedAt: 9 }]] : []),
   };
-  expect(new CheckpointDraft(round, image).isConsistent()).toBe(situation.isConsistent);
+  const draft = new CheckpointDraft(round, image);
+  expect(draft.isConsistent()).toBe(situation.isConsistent);
+  const startedAt = isKnown && situation.isConsistent ? 9 : -1;
+  expect(draft.partitions.get(partitionId(empty))?.transactions).toMatchObject([{ startedAt }]);
 });
 
 test.each([
@@ -99,8 +105,9 @@ test.each([
 ])('only the current coordinator supplies start times: %o', ({ epochs, starts, isComplete }) => {
   const reports = epochs.map((leaderEpoch) => ({
     epochs: [{ partition: 0, leaderEpoch }],
-    transactions: [{ producerId: 7, startedAt: leaderEpoch }],
+    transactions: [{ producerId: 7, producerEpoch: 0, startedAt: leaderEpoch }],
   }));
   const result = currentTransactions(reports, imageWith({ name: '__transaction_state', leaderEpoch: 1 }));
-  expect({ ...result, starts: [...result.starts] }).toEqual({ starts, isComplete });
+  expect(Array.from(result.unfinished, ([id, { startedAt }]) => [id, startedAt])).toEqual(starts);
+  expect(result.isComplete).toBe(isComplete);
 });

@@ -7,10 +7,11 @@ import {
   type RemoteTopicRecord,
   type TopicImage,
 } from '@tidelog/metadata';
-import type { CheckpointEntry } from '../../format/checkpoint.ts';
+import type { CheckpointEntry, EntryTransaction } from '../../format/checkpoint.ts';
 import { partitionId } from '../../format/keys.ts';
 import { entryAt, remoteTopicRecord, withGaps } from './entries.ts';
 import { isBackedUp, isTiered } from './partitions.ts';
+import type { UnfinishedTransaction } from './round.ts';
 
 export interface RoundResult {
   /** The metadata after the brokers had read their high watermarks. */
@@ -31,11 +32,8 @@ export interface RoundResult {
   /** True if no broker's transaction coordinator decided or completed a commit while the offsets were read. */
   readonly wasHeld: boolean;
   readonly committingProducerIds: ReadonlySet<number>;
-  /**
-   * By producer ID, the start time of each transaction that a coordinator had before or after the offsets were read,
-   * or -1 if it began or finished meanwhile.
-   */
-  readonly transactionStarts: ReadonlyMap<number, number>;
+  /** By producer ID, the transactions that a coordinator had before or after the offsets were read. */
+  readonly unfinished: ReadonlyMap<number, UnfinishedTransaction>;
 }
 
 export class CheckpointDraft {
@@ -79,7 +77,7 @@ export class CheckpointDraft {
       if (!entry.isComplete || entry.transactions.length === 0) continue;
       const transactions = entry.transactions.map((one) => ({
         ...one,
-        startedAt: Math.max(round.transactionStarts.get(one.producerId) ?? -1, one.startedAt),
+        startedAt: Math.max(this.#atCoordinator(one)?.startedAt ?? -1, one.startedAt),
         isCommitting: one.isCommitting || (this.isConsistent() && round.committingProducerIds.has(one.producerId)),
       }));
       this.partitions.set(id, { ...entry, transactions });
@@ -96,13 +94,20 @@ export class CheckpointDraft {
    * right after it began. None is exempt after an outage of the partition or of a coordinator.
    */
   #hasHangingTransaction(entry: CheckpointEntry): boolean {
-    const { previous, transactionStarts, wasHeld } = this.#round;
+    const { previous, wasHeld } = this.#round;
     if (!wasHeld || !entry.isComplete || entry.transactions.length === 0) return false;
     const followsOutage = this.#followsCoordinatorOutage || this.#followsOutage(entry);
     const newFrom = followsOutage ? Infinity : (previous.get(partitionId(entry))?.endOffset ?? 0);
     return entry.transactions.some(
-      (one) => one.firstOffset < newFrom && !one.isCommitting && !transactionStarts.has(one.producerId),
+      (one) => one.firstOffset < newFrom && !one.isCommitting && this.#atCoordinator(one) === undefined,
     );
+  }
+
+  /** Finds an open transaction at its coordinator. After a rollback, that can have another one of the same producer. */
+  #atCoordinator({ producerId, producerEpoch }: EntryTransaction): UnfinishedTransaction | undefined {
+    const known = this.#round.unfinished.get(producerId);
+    if (known === undefined || known.producerEpoch < 0 || producerEpoch < 0) return known;
+    return known.producerEpoch === producerEpoch ? known : undefined;
   }
 
   /** Returns true unless the previous round has a complete entry from the same leader. */

@@ -1,7 +1,7 @@
 /** The steps, time limits and formats of a round, which the brokers and the active controller must agree on. */
 import { Chunks, type Millis } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
-import { array, data, int64 } from '@tidelog/protocol';
+import { array, data, int32, int64 } from '@tidelog/protocol';
 import type { EntryTransaction } from '../../format/checkpoint.ts';
 
 /** The step that a broker has finished. `WAKE` is not a step: it requests a round without the usual delay. */
@@ -25,7 +25,7 @@ export function reportTimeoutMs(intervalMs: Millis): Millis {
 }
 
 /** `startedAt` is -1 if the transaction began or ended while the high watermarks were read. */
-export type UnfinishedTransaction = Pick<EntryTransaction, 'producerId' | 'startedAt'>;
+export type UnfinishedTransaction = Pick<EntryTransaction, 'producerId' | 'producerEpoch' | 'startedAt'>;
 
 export interface CoordinatorReport {
   /** The partitions of __transaction_state that the broker coordinated when its hold began. */
@@ -33,17 +33,17 @@ export interface CoordinatorReport {
   readonly transactions: readonly UnfinishedTransaction[];
 }
 
-const unfinished = data('unfinished transactions', {
+const unfinishedFormat = data('unfinished transactions', {
   versions: [0, 0],
-  fields: { transactions: array({ producerId: int64(), startedAt: int64() }) },
+  fields: { transactions: array({ producerId: int64(), producerEpoch: int32(), startedAt: int64() }) },
 });
 
 export function encodeUnfinished(transactions: readonly UnfinishedTransaction[]): Buffer {
-  return unfinished.encode({ transactions }, 0).toBuffer();
+  return unfinishedFormat.encode({ transactions }, 0).toBuffer();
 }
 
 export function decodeUnfinished(encoded: Buffer): readonly UnfinishedTransaction[] {
-  return unfinished.decode(Chunks.of(encoded), 0).transactions;
+  return unfinishedFormat.decode(Chunks.of(encoded), 0).transactions;
 }
 
 /**
@@ -53,14 +53,14 @@ export function decodeUnfinished(encoded: Buffer): readonly UnfinishedTransactio
 export function currentTransactions(
   reports: readonly CoordinatorReport[],
   latest: MetadataImage,
-): { readonly starts: Map<number, number>; readonly isComplete: boolean } {
+): { readonly unfinished: Map<number, UnfinishedTransaction>; readonly isComplete: boolean } {
   const partitions = latest.topics.get('__transaction_state')?.partitions;
   const current = reports.filter(({ epochs }) =>
     epochs.every(({ partition, leaderEpoch }) => partitions?.get(partition)?.leaderEpoch === leaderEpoch),
   );
   const reported = current.flatMap(({ epochs }) => epochs).length;
   return {
-    starts: new Map(current.flatMap(({ transactions }) => transactions).map((one) => [one.producerId, one.startedAt])),
+    unfinished: new Map(current.flatMap(({ transactions }) => transactions).map((one) => [one.producerId, one])),
     isComplete: current.length === reports.length && reported === (partitions?.size ?? 0),
   };
 }
