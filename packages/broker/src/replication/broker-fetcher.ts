@@ -45,7 +45,7 @@ export interface BrokerFetcherDeps {
   readonly onCaughtUp: (replica: Replica) => void;
   /** Called when a follower cannot append fetched records because its disk is nearly full. */
   readonly onDiskFull: (replica: Replica) => void;
-  /** Called whenever the leader has responded with data or offsets for the replica. */
+  /** Called whenever the leader has responded for the replica without an error. */
   readonly onFetched: (replica: Replica) => void;
   /** Called when a follower discards its log because compaction may have removed records that it needs. */
   readonly onRefetch: (replica: Replica, logEndOffset: number) => void;
@@ -232,7 +232,7 @@ export class BrokerFetcher {
       logger: this.#deps.logger,
       remoteStorage: this.#deps.remoteStorage,
     });
-    this.#deps.onFetched(replica);
+    if (data.errorCode === ErrorCode.NONE) this.#deps.onFetched(replica);
     const applied = (as: ApplyResult): void => this.submit({ type: 'applied', followed, result: as });
     if (result.kind === 'appended') {
       quotas.record('follower', replica, result.sizeInBytes);

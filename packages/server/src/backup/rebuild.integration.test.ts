@@ -398,3 +398,26 @@ test('an unclean election avoids a replica that returned empty while its dead le
   await eventually(() => cluster.partition('plain')?.isr).toHaveLength(3);
   expect(await cluster.consume('plain')).toEqual(numbers(0, 5));
 }, 60_000);
+
+test('an unclean election avoids an emptied replica whose leader has returned only errors', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 4, { 'offsets.topic.replication.factor': 1 });
+  cluster.voters = [1];
+  await cluster.start();
+  const config = { 'remote.storage.enable': false, 'min.insync.replicas': 1 };
+  await cluster.kafka.admin.createTopics({ plain: { assignment: [[4, 2, 3]], config } });
+  await cluster.produce('plain', numbers(0, 5));
+  await cluster.stop(3);
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  const leader = must(cluster.node(4).broker?.broker.replicas.get('plain', 0));
+  const checkEpoch = vi.spyOn(leader, 'checkEpoch').mockReturnValue(ErrorCode.KAFKA_STORAGE_ERROR);
+  await cluster.start(2);
+  await eventually(() => checkEpoch.mock.calls.length).toBeGreaterThan(1);
+  cluster.kill(4);
+  cluster.loseDisk(4);
+  await cluster.start(3, 4);
+  await eventually(() => cluster.partition('plain')?.directories[0]).toBe(DirectoryId.EMPTY);
+  await cluster.kafka.admin.electLeaders('unclean');
+  await eventually(() => cluster.partition('plain')?.isr).toHaveLength(3);
+  expect(await cluster.consume('plain')).toEqual(numbers(0, 5));
+}, 60_000);
