@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { wrap } from '../../mutating.ts';
 import { leadersOf } from '../disaster.ts';
 import { incidents } from './incidents.ts';
+import { onlyKafkaErrors } from './records.ts';
 import { pickIncidentSettings, startSite } from './run-incidents.ts';
 import { Site } from './site.ts';
 
@@ -39,10 +40,16 @@ test.runIf(isAll)('the exemption does not cover a coordinator that overlooks its
   site.startLoad();
   do await site.awaitBackup();
   while (!hasBackedUpTransaction(site));
-  // Node 2 is rolled back by 400 ms. The others are emptied, and the operator's unclean election chooses one of them.
+  // Node 2 is rolled back by 400 ms. It stays down until an unclean election has chosen one of the emptied nodes.
   const draws = [0.9, 0.1, 0.9, 0.9, 0.05, 0, 0, 0.3];
   const script = { below: (count: number) => count - 1, next: () => must(draws.shift()) };
+  const rolledBack = must(site.production.nodes[1]);
+  const allowStart = wrap(rolledBack, 'start', () => () => undefined);
   const guarantee = await incidents['some disks are lost or rolled back'](site, script);
+  await site.sleep(20_000);
+  await site.run('leaders are elected', ({ admin }) => admin.electLeaders('unclean').catch(onlyKafkaErrors));
+  allowStart();
+  rolledBack.start();
   site.stopLoad();
   const content = await site.read();
   expect(() => site.records.check(content, guarantee)).toThrow(
