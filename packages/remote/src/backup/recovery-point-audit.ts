@@ -30,6 +30,8 @@ export class RecoveryPointAudit {
   #polled: Millis | undefined;
   /** The index of the next tail to read. It stays at a corrupt tail, so that every audit finds that one again. */
   #nextTail = 0;
+  /** The key that the store has denied in the previous attempt. */
+  #deniedKey: string | undefined;
 
   constructor(context: ControllerContext) {
     const intervalMs = context.settings.current['remote.tail.interval.ms'];
@@ -71,6 +73,8 @@ export class RecoveryPointAudit {
     const { world, bucket, onBucketError } = this.#context;
     const scheduler = Scheduler.of(world);
     const names = (await listCheckpoints(bucket)).filter(({ key }) => key <= newestKey);
+    const deniedBefore = this.#deniedKey;
+    this.#deniedKey = undefined;
     try {
       const candidates = await consistentAncestors(bucket, names, scheduler);
       const backup = await readLastBackup(bucket, candidates.slice(-maxFallbacks), scheduler);
@@ -79,7 +83,11 @@ export class RecoveryPointAudit {
       await this.#readNextTails(backup.checkpoint);
       return backup.checkpoint.time;
     } catch (error) {
-      onBucketError('audit', readFault(error));
+      const fault = readFault(error);
+      if (fault.kind === 'denied') this.#deniedKey = fault.key;
+      // The credentials may have expired. Only a retry that can list the checkpoints proves a fault of the object.
+      if (this.#deniedKey !== undefined && this.#deniedKey !== deniedBefore) throw fault;
+      onBucketError('audit', fault);
       return lostRecoveryPoint;
     }
   }

@@ -158,3 +158,24 @@ test('an outdated copy of the prefix does not shrink the backup of a topic whose
   await cluster.backedUp();
   expect(await verifyBackup(bucket)).toMatchObject({ partitions: [{ endOffset: 6 }], damage: [] });
 });
+
+test('credentials that expire during an audit do not move the recovery point, but an archived tail does', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await stallRecoveryPoint(cluster);
+  const { time } = must(await readBackup(bucket)).checkpoint;
+  let deniedListings = 0;
+  let isExpired = false;
+  bucket.intercept = ({ operation, key }) => {
+    isExpired ||= operation === 'get' && key.startsWith('tails/');
+    if (isExpired && key === 'checkpoints/') deniedListings++;
+    if (isExpired) throw new BucketError('denied', key, 'ExpiredToken');
+  };
+  await eventually(() => deniedListings).toBeGreaterThan(8);
+  expect(reportedBy(cluster)).toBe(time);
+
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.startsWith('tails/')) throw new BucketError('denied', key, 'InvalidObjectState');
+  };
+  await eventually(() => reportedBy(cluster)).toBe(1);
+});
