@@ -30,6 +30,8 @@ export class RecoveryPointAudit {
   #polled: Millis | undefined;
   /** The index of the next tail to read. It stays at a corrupt tail, so that every audit finds that one again. */
   #nextTail = 0;
+  /** The epoch and the checkpoint to which that index belongs. */
+  #scope = '';
   /** The key that the store has denied in the previous attempt. */
   #deniedKey: string | undefined;
 
@@ -56,7 +58,7 @@ export class RecoveryPointAudit {
     const isStalled = reported !== 0 && reported === this.#polled;
     this.#polled = reported;
     if (!isStalled || activeEpoch === undefined || ownership.generation === undefined) return false;
-    const recoveryPoint = await this.#findRecoveryPoint(key);
+    const recoveryPoint = await this.#findRecoveryPoint(key, reported);
     if (recoveryPoint === reported || this.#task.isStopped) return true;
     if (recoveryPoint < reported) {
       const message = 'the checkpoint of the recovery point cannot be restored; run "tidelog remote verify"';
@@ -69,7 +71,7 @@ export class RecoveryPointAudit {
     );
   }
 
-  async #findRecoveryPoint(newestKey: string): Promise<Millis> {
+  async #findRecoveryPoint(newestKey: string, reported: Millis): Promise<Millis> {
     const { world, bucket, onBucketError } = this.#context;
     const scheduler = Scheduler.of(world);
     const names = (await listCheckpoints(bucket)).filter(({ key }) => key <= newestKey);
@@ -80,7 +82,8 @@ export class RecoveryPointAudit {
       const backup = await readLastBackup(bucket, candidates.slice(-maxFallbacks), scheduler);
       if (backup === undefined) return lostRecoveryPoint;
       await checkObjectsExist(bucket, backup.checkpoint);
-      await this.#readNextTails(backup.checkpoint);
+      // A sample cannot raise the recovery point, because it may omit the fault that another controller has found.
+      await this.#readNextTails(backup.checkpoint, backup.checkpoint.time > reported ? Infinity : tailBytesPerAudit);
       return backup.checkpoint.time;
     } catch (error) {
       const fault = readFault(error);
@@ -93,9 +96,11 @@ export class RecoveryPointAudit {
   }
 
   /** Rejects with a BucketError if one of them is corrupt. No segment replaces the tails of this checkpoint. */
-  async #readNextTails({ partitions }: Checkpoint): Promise<void> {
-    const { bucket } = this.#context;
-    let leftBytes = tailBytesPerAudit;
+  async #readNextTails({ key, partitions }: Checkpoint, maxBytes: number): Promise<void> {
+    const { bucket, controller } = this.#context;
+    const scope = `${controller.activeEpoch} ${key}`;
+    if (scope !== this.#scope) [this.#scope, this.#nextTail] = [scope, 0];
+    let leftBytes = maxBytes;
     for (const tail of (await listTails(bucket, [...partitions.values()])).slice(this.#nextTail)) {
       if (leftBytes <= 0) return;
       for (const part of await readTail(bucket, tail, () => true)) if (part.previous === undefined) throw part.batches;

@@ -179,3 +179,23 @@ test('credentials that expire during an audit do not move the recovery point, bu
   };
   await eventually(() => reportedBy(cluster)).toBe(1);
 });
+
+test('a new controller does not clear the report of a corrupt tail that is beyond the limit of one audit', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await cluster.kafka.admin.createTopics({ events: { assignment: [[2]] } });
+  while (cluster.keys('tail').length < 140) await cluster.produce('events', numbers(0, 10));
+  await stallRecoveryPoint(cluster);
+  const { time } = must(await readBackup(bucket)).checkpoint;
+  const tail = must(cluster.keys('tail').at(-1));
+  const repair = corrupt(bucket, tail);
+  await eventually(() => reportedBy(cluster)).toBe(1);
+  await cluster.stop(1);
+  const seen = new Set<number>();
+  bucket.intercept = ({ operation, key }) => void (operation === 'get' && key === tail && seen.add(reportedBy(cluster)));
+  await cluster.start(1);
+  await eventually(() => [...seen]).not.toEqual([]);
+  expect([...seen]).toEqual([1]);
+  repair();
+  await eventually(() => reportedBy(cluster)).toBe(time);
+});
