@@ -80,7 +80,8 @@ export class RecoveryPointAudit {
     try {
       const candidates = await consistentAncestors(bucket, names, scheduler);
       const backup = await readLastBackup(bucket, candidates.slice(-maxFallbacks), scheduler);
-      if (backup === undefined) return lostRecoveryPoint;
+      if (backup === undefined || backup.checkpoint.partitions.values().some(({ gaps }) => gaps.length > 0))
+        return lostRecoveryPoint;
       await checkObjectsExist(bucket, backup.checkpoint);
       // A sample cannot raise the recovery point, because it may omit the fault that another controller has found.
       await this.#readNextTails(backup.checkpoint, backup.checkpoint.time > reported ? Infinity : tailBytesPerAudit);

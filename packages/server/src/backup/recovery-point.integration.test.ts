@@ -199,3 +199,22 @@ test('a new controller does not clear the report of a corrupt tail that is beyon
   repair();
   await eventually(() => reportedBy(cluster)).toBe(time);
 });
+
+test('a stalled recovery point is lost if its checkpoint has a gap', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await cluster.kafka.admin.createTopics({ events: { assignment: [[2]], config: { 'internal.segment.bytes': 300 } } });
+  await cluster.backedUp();
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put' && /^(tails|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.produce('events', numbers(0, 14));
+  const { path } = must(cluster.node(2).broker?.broker.replicas.get('events', 0)?.log?.segments()[1]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  bucket.intercept = undefined;
+  await cluster.start(2);
+  await stallRecoveryPoint(cluster);
+  expect((await verifyBackup(bucket))?.damage).toMatchObject([{ problem: expect.stringMatching(/lost before/) }]);
+  await eventually(() => reportedBy(cluster)).toBe(1);
+});
