@@ -55,6 +55,8 @@ interface Term {
   recoveryPoint: Millis;
   /** See `Checkpoint.mayBeOutdated`. */
   mayBeOutdated: boolean;
+  /** The first sequence number whose round may check an outdated prefix again. The brokers wait for that check. */
+  nextCheck?: number;
   entries: Map<string, CheckpointEntry>;
   settings: readonly Setting[];
   /** True until a checkpoint with the entries that were taken from other checkpoints is stored. */
@@ -72,7 +74,7 @@ interface Cut extends Pick<Checkpoint, 'round' | 'time' | 'durationMs'> {
 
 type Report = RoundRequest['reports'][number] & Pick<RoundRequest, 'brokerId'>;
 
-const roundsPerImageCheck = 12;
+const roundsPerCheck = 12;
 const partialRoundsPerWarning = 12;
 const noProgress = { sequence: 0, key: '', recoveryPoint: 0 };
 
@@ -318,7 +320,7 @@ export class CheckpointWriter {
     const absent = reports.length < image.cluster.brokers.size || reports.length === 0 ? term.settings : [];
     term.settings = [...leastDeleting([...reports.flatMap((report) => report.settings), ...absent]), ...history];
     // The pointers can refer to objects that an outdated copy of the prefix lacks.
-    const isConsistent = draft.isConsistent() && (!result.keepsEnds || (await this.#hasObjects(draft)));
+    const isConsistent = draft.isConsistent() && (!result.keepsEnds || (await this.#hasObjects(term, draft, sequence)));
     this.#reportIfPartial(draft, cut);
     const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot, dropsTopic };
     const key = checkpointKey(name);
@@ -337,7 +339,9 @@ export class CheckpointWriter {
     return this.#publish(term, checkpoint);
   }
 
-  async #hasObjects(draft: CheckpointDraft): Promise<boolean> {
+  async #hasObjects(term: Term, draft: CheckpointDraft, sequence: number): Promise<boolean> {
+    if (sequence < (term.nextCheck ?? 0)) return false;
+    term.nextCheck = sequence + roundsPerCheck;
     const fault = await checkObjectsExist(this.#context.bucket, draft).catch(readFault);
     if (fault !== undefined) this.#context.onBucketError('audit', fault);
     return fault === undefined;
@@ -390,7 +394,7 @@ export class CheckpointWriter {
     const { uploaded, generation } = term;
     if (uploaded !== undefined && hasSameContent(uploaded.image, image)) {
       const { key } = uploaded;
-      if (sequence % roundsPerImageCheck !== 0 || (await hasIntactMetadataObject(bucket, key))) return key;
+      if (sequence % roundsPerCheck !== 0 || (await hasIntactMetadataObject(bucket, key))) return key;
     }
     const key = metadataKey(this.#stamps.next({ generation, offset: round }));
     await putWithCopy(bucket, key, await encodeMetadataObject(world, { clusterId, image }));

@@ -218,3 +218,22 @@ test('a stalled recovery point is lost if its checkpoint has a gap', async () =>
   expect((await verifyBackup(bucket))?.damage).toMatchObject([{ problem: expect.stringMatching(/lost before/) }]);
   await eventually(() => reportedBy(cluster)).toBe(1);
 });
+
+test('rounds on an outdated prefix do not repeat a failed check of its objects each time', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await cluster.stop(2);
+  await cluster.stop(1);
+  for (const key of bucket.objects.keys()) if (key.startsWith('checkpoint')) bucket.objects.delete(key);
+  lose(bucket, must(cluster.keys('segment')[0]));
+  await cluster.start();
+  await eventually(() => cluster.node(2).broker?.broker.replicas.tiering?.lostObjects).toBe(1);
+  const sequence = (): number => must(imageOf(cluster).remoteCheckpoint).sequence;
+  const from = sequence();
+  bucket.requests.length = 0;
+  await awaitRounds(cluster, 24);
+  // The brokers' audits list whole topics instead.
+  const checks = bucket.requests.filter(({ key }) => /^topics\/([^/]+\/0\/)?$/.test(key)).length;
+  expect(checks).toBeGreaterThan(0);
+  expect(checks).toBeLessThan((sequence() - from) / 2);
+});
