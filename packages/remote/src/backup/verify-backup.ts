@@ -4,7 +4,7 @@ import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import type { Checkpoint, CheckpointEntry } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
-import { partitionPrefix, tailsPrefix, topicsPrefix } from '../format/keys.ts';
+import { partitionPrefix, tailsPrefix } from '../format/keys.ts';
 import { manifestRange } from '../format/manifest.ts';
 import { objectSizeOf, type RemoteSegment } from '../format/segment-format.ts';
 import { readProducerSnapshot, readSegment } from '../format/segment-reader.ts';
@@ -132,11 +132,15 @@ export async function checkObjectsExist(bucket: Bucket, checkpoint: Pick<Checkpo
   const entries = Array.from(checkpoint.partitions.values(), (entry) => restoredEntry(checkpoint, entry));
   if ((await entriesWithLostTails(bucket, entries)).length > 0)
     throw new BucketError('notFound', tailsPrefix(), 'a tail is missing');
-  const manifests = new Manifests(bucket);
-  const sizes = new Map<string, number>();
-  for await (const segments of loadAhead(entries, concurrentPartitions, (entry) => segmentsOf(manifests, entry)))
-    for (const segment of segments) sizes.set(segment.key, objectSizeOf(segment));
-  for await (const { key, size } of listAll(bucket, topicsPrefix)) if (size >= (sizes.get(key) ?? 0)) sizes.delete(key);
+  await Array.fromAsync(loadAhead(entries, concurrentPartitions, (entry) => checkSegmentsExist(bucket, entry)));
+}
+
+async function checkSegmentsExist(bucket: Bucket, entry: CheckpointEntry): Promise<void> {
+  const segments = await segmentsOf(new Manifests(bucket), entry);
+  const sizes = new Map(segments.map((segment) => [segment.key, objectSizeOf(segment)]));
+  // A restored topic has objects under several IDs.
+  for (const prefix of new Set(segments.map(({ key }) => key.slice(0, key.lastIndexOf('/') + 1))))
+    for await (const { key, size } of listAll(bucket, prefix)) if (size >= (sizes.get(key) ?? 0)) sizes.delete(key);
   const [missing] = sizes.keys();
   if (missing !== undefined) throw new BucketError('notFound', missing, 'a segment is missing or truncated');
 }

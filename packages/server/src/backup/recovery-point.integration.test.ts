@@ -237,3 +237,14 @@ test('rounds on an outdated prefix do not repeat a failed check of its objects e
   expect(checks).toBeGreaterThan(0);
   expect(checks).toBeLessThan((sequence() - from) / 2);
 });
+
+test('the audit lists the segments of one partition at a time, which bounds its memory', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await stallRecoveryPoint(cluster);
+  const segment = must(cluster.keys('segment')[0]);
+  lose(bucket, segment);
+  await eventually(() => reportedBy(cluster)).toBe(1);
+  const listed = bucket.requests.findLast(({ operation, key }) => operation === 'list' && segment.startsWith(key));
+  expect(listed?.key).toMatch(/^topics\/[^/]+\/0\/$/);
+});
