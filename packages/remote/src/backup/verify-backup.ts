@@ -125,8 +125,8 @@ export async function verifyCheckpoint(
 }
 
 /**
- * Rejects with a BucketError if a tail, manifest or segment of the checkpoint is missing. It reads only listings and
- * manifests, so a running controller can afford it.
+ * Rejects with a BucketError if a tail, manifest or segment of the checkpoint is missing. It reads only listings,
+ * manifests and the end of each partition's last segment, so a running controller can afford it.
  */
 export async function checkObjectsExist(bucket: Bucket, checkpoint: Pick<Checkpoint, 'partitions'>): Promise<void> {
   const entries = Array.from(checkpoint.partitions.values(), (entry) => restoredEntry(checkpoint, entry));
@@ -143,6 +143,8 @@ async function checkSegmentsExist(bucket: Bucket, entry: CheckpointEntry): Promi
     for await (const { key, size } of listAll(bucket, prefix)) if (size >= (sizes.get(key) ?? 0)) sizes.delete(key);
   const [missing] = sizes.keys();
   if (missing !== undefined) throw new BucketError('notFound', missing, 'a segment is missing or truncated');
+  // A restore reads this snapshot, and a listing does not show that its object is corrupt or archived.
+  for (const last of segments.slice(-1)) await readProducerSnapshot(bucket, last);
 }
 
 /** Returns true for compacted and internal topics. */

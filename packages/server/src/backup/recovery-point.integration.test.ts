@@ -65,7 +65,8 @@ test('a stalled recovery point follows the checkpoint that a restore would use',
   const { runs, pointer } = must([...partitions.values()][0]);
   const tail = must(runs.at(-1)).lastKey;
   const faults = [tail, pointer.manifest, must(cluster.keys('segment')[0])].map((key) => () => lose(bucket, key));
-  for (const inject of [...faults, () => corrupt(bucket, tail)]) {
+  const corruptions = [tail, must(cluster.keys('segment')[0])].map((key) => () => corrupt(bucket, key));
+  for (const inject of [...faults, ...corruptions]) {
     const putBack = inject();
     await eventually(() => cluster.node().backup?.recoveryPointAgeMs()).toBeGreaterThan(yearMs);
     putBack();
