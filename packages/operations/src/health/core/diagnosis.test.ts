@@ -362,7 +362,7 @@ test('the recovery point of a node with stale metadata does not count', () => {
 test.each([
   [{ bucket: 'read-only' }, /^bucket-read-only: .* has not been promoted/],
   [{ downloading: ['orders-0'] }, /^offline-partitions: .* downloaded from the bucket: orders-0/],
-  [{ lostObjects: 2 }, /^bucket-lost-objects: .* on node 2/],
+  [{ lostObjects: 2 }, /^bucket-lost-objects: .* on node 2\. Run/],
   [{ skipsCorrupt: true }, /^bucket-skips-corrupt/],
 ] as const)('a backup with %j is a finding', (state, expected) => {
   expect(problems({ reports: [tiered(1), tiered(2, state), tiered(3)] })).toEqual([expect.stringMatching(expected)]);
@@ -378,6 +378,7 @@ test('the totals of tiered storage are unknown unless every leader reports them'
   const fenced = broker(3, { isFenced: true });
   expect(totals(fenced)).toEqual(['ok', 7000, 400]);
   expect(totals(broker(3))).toEqual(['unknown', undefined, undefined]);
+  expect(totals(fenced, [tiered(1), tiered(2, { lostObjects: 1 })])).toEqual(['ok', undefined, 400]);
   const withoutQuorum = reports.map((one) => ({ ...one, leaderId: -1 }));
   expect(totals(fenced, withoutQuorum)).toEqual(['unknown', undefined, undefined]);
 });

@@ -67,9 +67,14 @@ function describe(cause: Cause, affected: readonly NodeRemoteReport[], problem: 
   if (affected.length === 0) return [];
   const ids = affected.map(({ nodeId }) => nodeId);
   const error = affected.find((one) => one.error !== undefined)?.error;
-  const ageMs = maximum(affected.map(({ recoveryPointAgeMs }) => recoveryPointAgeMs));
+  const ageMs = maximum(affected.map(completeAgeOf));
   const effect = ageMs === undefined ? '' : ` The recovery point is ${duration(ageMs)} old.`;
   return [finding(cause, `${problem(numbered('node', ids))}${error === undefined ? '' : `: ${error}`}.${effect}`)];
+}
+
+/** The rounds stay consistent after the loss of an object, but the bucket no longer has every earlier record. */
+function completeAgeOf({ recoveryPointAgeMs, lostObjects = 0 }: RemoteReport): number | undefined {
+  return lostObjects > 0 ? undefined : recoveryPointAgeMs;
 }
 
 /** Returns undefined if no broker reports a bucket. A total is absent unless it covers every partition. */
@@ -78,8 +83,8 @@ export function remoteStorageOf(examination: Examination): RemoteStorageView | u
   if (reports.every(({ remote }) => remote === undefined)) return undefined;
   const brokers = examination.brokers.map(({ id: nodeId }): RemoteStorageView['brokers'][number] => {
     const remote = reports.find((report) => report.nodeId === nodeId)?.remote;
-    const { bucket = 'unknown', recoveryPointAgeMs, localBytes, remoteBytes, lagBytes } = remote ?? {};
-    return { nodeId, bucket, recoveryPointAgeMs, localBytes, remoteBytes, lagBytes };
+    const { bucket = 'unknown', localBytes, remoteBytes, lagBytes } = remote ?? {};
+    return { nodeId, bucket, recoveryPointAgeMs: remote && completeAgeOf(remote), localBytes, remoteBytes, lagBytes };
   });
   // A fenced broker leads no partitions, so the totals do not depend on it.
   const leaders = brokers.filter((_, i) => examination.brokers[i]?.isFenced === false);
