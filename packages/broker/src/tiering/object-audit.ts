@@ -182,7 +182,7 @@ export class ObjectAudit {
     );
     const entries = [...led.keys()].flatMap((id) => partitions.get(id) ?? []);
     this.#partitionsWithGaps = entries.filter(({ gaps }) => gaps.length > 0).length;
-    const lost = await entriesWithLostTails(storage.bucket, entries);
+    const lost = await entriesWithLostTails(storage.bucket, entries, Scheduler.of(world));
     this.#lostTails = new Map();
     for (const entry of lost) {
       const log = led.get(partitionId(entry));

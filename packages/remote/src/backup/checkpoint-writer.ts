@@ -342,7 +342,7 @@ export class CheckpointWriter {
   async #hasObjects(term: Term, draft: CheckpointDraft, sequence: number): Promise<boolean> {
     if (sequence < (term.nextCheck ?? 0)) return false;
     term.nextCheck = sequence + roundsPerCheck;
-    const fault = await checkObjectsExist(this.#context.bucket, draft).catch(readFault);
+    const fault = await checkObjectsExist(this.#context.bucket, draft, this.#scheduler).catch(readFault);
     if (fault !== undefined) this.#context.onBucketError('audit', fault);
     return fault === undefined;
   }

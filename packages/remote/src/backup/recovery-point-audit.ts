@@ -82,7 +82,7 @@ export class RecoveryPointAudit {
       const backup = await readLastBackup(bucket, candidates.slice(-maxFallbacks), scheduler);
       if (backup === undefined || backup.checkpoint.partitions.values().some(({ gaps }) => gaps.length > 0))
         return lostRecoveryPoint;
-      await checkObjectsExist(bucket, backup.checkpoint);
+      await checkObjectsExist(bucket, backup.checkpoint, scheduler);
       // A sample cannot raise the recovery point, because it may omit the fault that another controller has found.
       await this.#readNextTails(backup.checkpoint, backup.checkpoint.time > reported ? Infinity : tailBytesPerAudit);
       return backup.checkpoint.time;
@@ -98,11 +98,12 @@ export class RecoveryPointAudit {
 
   /** Rejects with a BucketError if one of them is corrupt. No segment replaces the tails of this checkpoint. */
   async #readNextTails({ key, partitions }: Checkpoint, maxBytes: number): Promise<void> {
-    const { bucket, controller } = this.#context;
+    const { world, bucket, controller } = this.#context;
     const scope = `${controller.activeEpoch} ${key}`;
     if (scope !== this.#scope) [this.#scope, this.#nextTail] = [scope, 0];
     let leftBytes = maxBytes;
-    for (const tail of (await listTails(bucket, [...partitions.values()])).slice(this.#nextTail)) {
+    const tails = await listTails(bucket, [...partitions.values()], Scheduler.of(world));
+    for (const tail of tails.slice(this.#nextTail)) {
       if (leftBytes <= 0) return;
       for (const part of await readTail(bucket, tail, () => true)) if (part.previous === undefined) throw part.batches;
       leftBytes -= Math.max(tail.size, minChargedBytes);

@@ -48,7 +48,7 @@ export async function* readTails(
       parts: await readTail(bucket, tail, (range) => byPartition.has(partitionId(range))).catch(objectFault),
     };
   };
-  const groups = groupsOf(await listTails(bucket, entries));
+  const groups = groupsOf(await listTails(bucket, entries, scheduler));
   for await (const group of loadAhead(groups, 2, (tails) =>
     Array.fromAsync(loadAhead(tails, requestsPerGroup, download)),
   )) {
@@ -76,8 +76,9 @@ export async function* readTails(
 export async function entriesWithLostTails(
   bucket: Bucket,
   entries: readonly CheckpointEntry[],
+  scheduler?: Scheduler,
 ): Promise<CheckpointEntry[]> {
-  const tails = (await listTails(bucket, entries))
+  const tails = (await listTails(bucket, entries, scheduler))
     .filter(({ size }) => size > 0)
     .sort((a, b) => a.stamp.writer.localeCompare(b.stamp.writer));
   const positions = new Map(tails.map(({ key }, index) => [key, index]));
@@ -85,7 +86,12 @@ export async function entriesWithLostTails(
     const { first, last } = boundsOf(run);
     return (positions.get(run.lastKey) ?? NaN) - (positions.get(run.firstKey) ?? NaN) === last - first;
   };
-  return entries.filter(({ runs }) => !runs.every(isWhole));
+  const lost: CheckpointEntry[] = [];
+  for (const entry of entries) {
+    if (!entry.runs.every(isWhole)) lost.push(entry);
+    if (scheduler?.mustYield) await scheduler.yield();
+  }
+  return lost;
 }
 
 /** Collects the pieces of one entry. */
@@ -157,17 +163,26 @@ function includes({ writer, first, last }: RunBounds, stamp: Stamp): boolean {
 }
 
 /** Returns the existing tails of the entries' runs, in the order in which they were written. */
-export async function listTails(bucket: Bucket, entries: readonly CheckpointEntry[]): Promise<ListedTail[]> {
+export async function listTails(
+  bucket: Bucket,
+  entries: readonly CheckpointEntry[],
+  scheduler?: Scheduler,
+): Promise<ListedTail[]> {
   const tails: ListedTail[] = [];
   const all = entries.flatMap(({ runs }) => runs);
   for (const [prefix, runs] of Map.groupBy(all, ({ firstKey }) => firstKey.slice(0, firstKey.lastIndexOf('/') + 1))) {
     const keys = runs.flatMap(({ firstKey, lastKey }) => [firstKey, lastKey]).sort();
-    const bounds = runs.map(boundsOf);
+    const bounds: RunBounds[] = [];
+    for (const run of runs) {
+      bounds.push(boundsOf(run));
+      if (scheduler?.mustYield) await scheduler.yield();
+    }
     for await (const object of listAll(bucket, prefix, keys[0]?.slice(0, -1))) {
       if (object.key > must(keys.at(-1))) break;
       const parsed = parseKey(object.key);
       if (parsed?.kind === 'tail' && bounds.some((one) => includes(one, parsed.stamp)))
         tails.push({ ...object, stamp: parsed.stamp });
+      if (scheduler?.mustYield) await scheduler.yield();
     }
   }
   return tails.sort((a, b) => compareStamps(a.stamp, b.stamp));

@@ -1,5 +1,5 @@
 /** Reads everything that the leaders download after a restore, for `tidelog restore` and `tidelog remote verify`. */
-import { BucketError, must, type Bucket, type Millis } from '@tidelog/core';
+import { BucketError, must, type Bucket, type Millis, type Scheduler } from '@tidelog/core';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import type { Checkpoint, CheckpointEntry } from '../format/checkpoint.ts';
@@ -128,15 +128,22 @@ export async function verifyCheckpoint(
  * Rejects with a BucketError if a tail, manifest or segment of the checkpoint is missing. It reads only listings,
  * manifests and the end of each partition's last segment, so a running controller can afford it.
  */
-export async function checkObjectsExist(bucket: Bucket, checkpoint: Pick<Checkpoint, 'partitions'>): Promise<void> {
-  const entries = Array.from(checkpoint.partitions.values(), (entry) => restoredEntry(checkpoint, entry));
-  if ((await entriesWithLostTails(bucket, entries)).length > 0)
+export async function checkObjectsExist(
+  bucket: Bucket,
+  checkpoint: Pick<Checkpoint, 'partitions'>,
+  scheduler: Scheduler,
+): Promise<void> {
+  const entries = [...checkpoint.partitions.values()];
+  if ((await entriesWithLostTails(bucket, entries, scheduler)).length > 0)
     throw new BucketError('notFound', tailsPrefix(), 'a tail is missing');
-  await Array.fromAsync(loadAhead(entries, concurrentPartitions, (entry) => checkSegmentsExist(bucket, entry)));
+  const check = (entry: CheckpointEntry) => checkSegmentsExist(bucket, restoredEntry(checkpoint, entry), scheduler);
+  await Array.fromAsync(loadAhead(entries, concurrentPartitions, check));
 }
 
-async function checkSegmentsExist(bucket: Bucket, entry: CheckpointEntry): Promise<void> {
+async function checkSegmentsExist(bucket: Bucket, entry: CheckpointEntry, scheduler: Scheduler): Promise<void> {
+  if (scheduler.mustYield) await scheduler.yield();
   const segments = await segmentsOf(new Manifests(bucket), entry);
+  if (scheduler.mustYield) await scheduler.yield();
   const sizes = new Map(segments.map((segment) => [segment.key, objectSizeOf(segment)]));
   // A restored topic has objects under several IDs.
   for (const prefix of new Set(segments.map(({ key }) => key.slice(0, key.lastIndexOf('/') + 1))))

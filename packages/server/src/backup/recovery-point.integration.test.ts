@@ -193,7 +193,8 @@ test('a new controller does not clear the report of a corrupt tail that is beyon
   await eventually(() => reportedBy(cluster)).toBe(1);
   await cluster.stop(1);
   const seen = new Set<number>();
-  bucket.intercept = ({ operation, key }) => void (operation === 'get' && key === tail && seen.add(reportedBy(cluster)));
+  bucket.intercept = ({ operation, key }) =>
+    void (operation === 'get' && key === tail && seen.add(reportedBy(cluster)));
   await cluster.start(1);
   await eventually(() => [...seen]).not.toEqual([]);
   expect([...seen]).toEqual([1]);
