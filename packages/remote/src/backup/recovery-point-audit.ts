@@ -30,6 +30,10 @@ export class RecoveryPointAudit {
   #polled: Millis | undefined;
   /** The index of the next tail to read. It stays at a corrupt tail, so that every audit finds that one again. */
   #nextTail = 0;
+  /** The epoch and the checkpoint to which that index belongs. */
+  #scope = '';
+  /** The key that the store has denied in the previous attempt. */
+  #deniedKey: string | undefined;
 
   constructor(context: ControllerContext) {
     const intervalMs = context.settings.current['remote.tail.interval.ms'];
@@ -54,7 +58,7 @@ export class RecoveryPointAudit {
     const isStalled = reported !== 0 && reported === this.#polled;
     this.#polled = reported;
     if (!isStalled || activeEpoch === undefined || ownership.generation === undefined) return false;
-    const recoveryPoint = await this.#findRecoveryPoint(key);
+    const recoveryPoint = await this.#findRecoveryPoint(key, reported);
     if (recoveryPoint === reported || this.#task.isStopped) return true;
     if (recoveryPoint < reported) {
       const message = 'the checkpoint of the recovery point cannot be restored; run "tidelog remote verify"';
@@ -67,28 +71,39 @@ export class RecoveryPointAudit {
     );
   }
 
-  async #findRecoveryPoint(newestKey: string): Promise<Millis> {
+  async #findRecoveryPoint(newestKey: string, reported: Millis): Promise<Millis> {
     const { world, bucket, onBucketError } = this.#context;
     const scheduler = Scheduler.of(world);
     const names = (await listCheckpoints(bucket)).filter(({ key }) => key <= newestKey);
+    const deniedBefore = this.#deniedKey;
+    this.#deniedKey = undefined;
     try {
       const candidates = await consistentAncestors(bucket, names, scheduler);
       const backup = await readLastBackup(bucket, candidates.slice(-maxFallbacks), scheduler);
-      if (backup === undefined) return lostRecoveryPoint;
-      await checkObjectsExist(bucket, backup.checkpoint);
-      await this.#readNextTails(backup.checkpoint);
+      if (backup === undefined || backup.checkpoint.partitions.values().some(({ gaps }) => gaps.length > 0))
+        return lostRecoveryPoint;
+      await checkObjectsExist(bucket, backup.checkpoint, scheduler);
+      // A sample cannot raise the recovery point, because it may omit the fault that another controller has found.
+      await this.#readNextTails(backup.checkpoint, backup.checkpoint.time > reported ? Infinity : tailBytesPerAudit);
       return backup.checkpoint.time;
     } catch (error) {
-      onBucketError('audit', readFault(error));
+      const fault = readFault(error);
+      if (fault.kind === 'denied') this.#deniedKey = fault.key;
+      // The credentials may have expired. Only a retry that can list the checkpoints proves a fault of the object.
+      if (this.#deniedKey !== undefined && this.#deniedKey !== deniedBefore) throw fault;
+      onBucketError('audit', fault);
       return lostRecoveryPoint;
     }
   }
 
   /** Rejects with a BucketError if one of them is corrupt. No segment replaces the tails of this checkpoint. */
-  async #readNextTails({ partitions }: Checkpoint): Promise<void> {
-    const { bucket } = this.#context;
-    let leftBytes = tailBytesPerAudit;
-    for (const tail of (await listTails(bucket, [...partitions.values()])).slice(this.#nextTail)) {
+  async #readNextTails({ key, partitions }: Checkpoint, maxBytes: number): Promise<void> {
+    const { world, bucket, controller } = this.#context;
+    const scope = `${controller.activeEpoch} ${key}`;
+    if (scope !== this.#scope) [this.#scope, this.#nextTail] = [scope, 0];
+    let leftBytes = maxBytes;
+    const tails = await listTails(bucket, [...partitions.values()], Scheduler.of(world));
+    for (const tail of tails.slice(this.#nextTail)) {
       if (leftBytes <= 0) return;
       for (const part of await readTail(bucket, tail, () => true)) if (part.previous === undefined) throw part.batches;
       leftBytes -= Math.max(tail.size, minChargedBytes);

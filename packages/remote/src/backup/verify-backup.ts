@@ -1,10 +1,10 @@
 /** Reads everything that the leaders download after a restore, for `tidelog restore` and `tidelog remote verify`. */
-import { BucketError, must, type Bucket, type Millis } from '@tidelog/core';
+import { BucketError, must, type Bucket, type Millis, type Scheduler } from '@tidelog/core';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import type { Checkpoint, CheckpointEntry } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
-import { partitionPrefix, tailsPrefix, topicsPrefix } from '../format/keys.ts';
+import { partitionPrefix, tailsPrefix } from '../format/keys.ts';
 import { manifestRange } from '../format/manifest.ts';
 import { objectSizeOf, type RemoteSegment } from '../format/segment-format.ts';
 import { readProducerSnapshot, readSegment } from '../format/segment-reader.ts';
@@ -125,20 +125,33 @@ export async function verifyCheckpoint(
 }
 
 /**
- * Rejects with a BucketError if a tail, manifest or segment of the checkpoint is missing. It reads only listings and
- * manifests, so a running controller can afford it.
+ * Rejects with a BucketError if a tail, manifest or segment of the checkpoint is missing. It reads only listings,
+ * manifests and the end of each partition's last segment, so a running controller can afford it.
  */
-export async function checkObjectsExist(bucket: Bucket, checkpoint: Pick<Checkpoint, 'partitions'>): Promise<void> {
-  const entries = Array.from(checkpoint.partitions.values(), (entry) => restoredEntry(checkpoint, entry));
-  if ((await entriesWithLostTails(bucket, entries)).length > 0)
+export async function checkObjectsExist(
+  bucket: Bucket,
+  checkpoint: Pick<Checkpoint, 'partitions'>,
+  scheduler: Scheduler,
+): Promise<void> {
+  const entries = [...checkpoint.partitions.values()];
+  if ((await entriesWithLostTails(bucket, entries, scheduler)).length > 0)
     throw new BucketError('notFound', tailsPrefix(), 'a tail is missing');
-  const manifests = new Manifests(bucket);
-  const sizes = new Map<string, number>();
-  for await (const segments of loadAhead(entries, concurrentPartitions, (entry) => segmentsOf(manifests, entry)))
-    for (const segment of segments) sizes.set(segment.key, objectSizeOf(segment));
-  for await (const { key, size } of listAll(bucket, topicsPrefix)) if (size >= (sizes.get(key) ?? 0)) sizes.delete(key);
+  const check = (entry: CheckpointEntry) => checkSegmentsExist(bucket, restoredEntry(checkpoint, entry), scheduler);
+  await Array.fromAsync(loadAhead(entries, concurrentPartitions, check));
+}
+
+async function checkSegmentsExist(bucket: Bucket, entry: CheckpointEntry, scheduler: Scheduler): Promise<void> {
+  if (scheduler.mustYield) await scheduler.yield();
+  const segments = await segmentsOf(new Manifests(bucket), entry);
+  if (scheduler.mustYield) await scheduler.yield();
+  const sizes = new Map(segments.map((segment) => [segment.key, objectSizeOf(segment)]));
+  // A restored topic has objects under several IDs.
+  for (const prefix of new Set(segments.map(({ key }) => key.slice(0, key.lastIndexOf('/') + 1))))
+    for await (const { key, size } of listAll(bucket, prefix)) if (size >= (sizes.get(key) ?? 0)) sizes.delete(key);
   const [missing] = sizes.keys();
   if (missing !== undefined) throw new BucketError('notFound', missing, 'a segment is missing or truncated');
+  // A restore reads this snapshot, and a listing does not show that its object is corrupt or archived.
+  for (const last of segments.slice(-1)) await readProducerSnapshot(bucket, last);
 }
 
 /** Returns true for compacted and internal topics. */

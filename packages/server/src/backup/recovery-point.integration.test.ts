@@ -65,7 +65,8 @@ test('a stalled recovery point follows the checkpoint that a restore would use',
   const { runs, pointer } = must([...partitions.values()][0]);
   const tail = must(runs.at(-1)).lastKey;
   const faults = [tail, pointer.manifest, must(cluster.keys('segment')[0])].map((key) => () => lose(bucket, key));
-  for (const inject of [...faults, () => corrupt(bucket, tail)]) {
+  const corruptions = [tail, must(cluster.keys('segment')[0])].map((key) => () => corrupt(bucket, key));
+  for (const inject of [...faults, ...corruptions]) {
     const putBack = inject();
     await eventually(() => cluster.node().backup?.recoveryPointAgeMs()).toBeGreaterThan(yearMs);
     putBack();
@@ -157,4 +158,95 @@ test('an outdated copy of the prefix does not shrink the backup of a topic whose
   await cluster.start(2);
   await cluster.backedUp();
   expect(await verifyBackup(bucket)).toMatchObject({ partitions: [{ endOffset: 6 }], damage: [] });
+});
+
+test('credentials that expire during an audit do not move the recovery point, but an archived tail does', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await stallRecoveryPoint(cluster);
+  const { time } = must(await readBackup(bucket)).checkpoint;
+  let deniedListings = 0;
+  let isExpired = false;
+  bucket.intercept = ({ operation, key }) => {
+    isExpired ||= operation === 'get' && key.startsWith('tails/');
+    if (isExpired && key === 'checkpoints/') deniedListings++;
+    if (isExpired) throw new BucketError('denied', key, 'ExpiredToken');
+  };
+  await eventually(() => deniedListings).toBeGreaterThan(8);
+  expect(reportedBy(cluster)).toBe(time);
+
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.startsWith('tails/')) throw new BucketError('denied', key, 'InvalidObjectState');
+  };
+  await eventually(() => reportedBy(cluster)).toBe(1);
+});
+
+test('a new controller does not clear the report of a corrupt tail that is beyond the limit of one audit', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await cluster.kafka.admin.createTopics({ events: { assignment: [[2]] } });
+  while (cluster.keys('tail').length < 140) await cluster.produce('events', numbers(0, 10));
+  await stallRecoveryPoint(cluster);
+  const { time } = must(await readBackup(bucket)).checkpoint;
+  const tail = must(cluster.keys('tail').at(-1));
+  const repair = corrupt(bucket, tail);
+  await eventually(() => reportedBy(cluster)).toBe(1);
+  await cluster.stop(1);
+  const seen = new Set<number>();
+  bucket.intercept = ({ operation, key }) =>
+    void (operation === 'get' && key === tail && seen.add(reportedBy(cluster)));
+  await cluster.start(1);
+  await eventually(() => [...seen]).not.toEqual([]);
+  expect([...seen]).toEqual([1]);
+  repair();
+  await eventually(() => reportedBy(cluster)).toBe(time);
+});
+
+test('a stalled recovery point is lost if its checkpoint has a gap', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await cluster.kafka.admin.createTopics({ events: { assignment: [[2]], config: { 'internal.segment.bytes': 300 } } });
+  await cluster.backedUp();
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put' && /^(tails|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.produce('events', numbers(0, 14));
+  const { path } = must(cluster.node(2).broker?.broker.replicas.get('events', 0)?.log?.segments()[1]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  bucket.intercept = undefined;
+  await cluster.start(2);
+  await stallRecoveryPoint(cluster);
+  expect((await verifyBackup(bucket))?.damage).toMatchObject([{ problem: expect.stringMatching(/lost before/) }]);
+  await eventually(() => reportedBy(cluster)).toBe(1);
+});
+
+test('rounds on an outdated prefix do not repeat a failed check of its objects each time', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await cluster.stop(2);
+  await cluster.stop(1);
+  for (const key of bucket.objects.keys()) if (key.startsWith('checkpoint')) bucket.objects.delete(key);
+  lose(bucket, must(cluster.keys('segment')[0]));
+  await cluster.start();
+  await eventually(() => cluster.node(2).broker?.broker.replicas.tiering?.lostObjects).toBe(1);
+  const sequence = (): number => must(imageOf(cluster).remoteCheckpoint).sequence;
+  const from = sequence();
+  bucket.requests.length = 0;
+  await awaitRounds(cluster, 24);
+  // The brokers' audits list whole topics instead.
+  const checks = bucket.requests.filter(({ key }) => /^topics\/([^/]+\/0\/)?$/.test(key)).length;
+  expect(checks).toBeGreaterThan(0);
+  expect(checks).toBeLessThan((sequence() - from) / 2);
+});
+
+test('the audit lists the segments of one partition at a time, which bounds its memory', async () => {
+  await using cluster = await startCluster();
+  const { bucket } = cluster;
+  await stallRecoveryPoint(cluster);
+  const segment = must(cluster.keys('segment')[0]);
+  lose(bucket, segment);
+  await eventually(() => reportedBy(cluster)).toBe(1);
+  const listed = bucket.requests.findLast(({ operation, key }) => operation === 'list' && segment.startsWith(key));
+  expect(listed?.key).toMatch(/^topics\/[^/]+\/0\/$/);
 });
