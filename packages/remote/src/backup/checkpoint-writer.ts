@@ -296,7 +296,7 @@ export class CheckpointWriter {
     };
     const coordinators = reports.map((report) => ({
       epochs: report.coordinatorEpochs,
-      transactions: decodeUnfinished(report.transactions),
+      transactions: decodeUnfinished(report),
     }));
     const sequence = (controller.image.remoteCheckpoint ?? noProgress).sequence + 1;
     let draft = undefined as CheckpointDraft | undefined;

@@ -42,6 +42,7 @@ export class NodeBackup {
   readonly #context: BackupContext;
   /** The cluster's recovery point as a wall-clock time, and the monotonic time at which this node learned of it. */
   #recoveryPoint: { readonly time: Millis; readonly seenAt: Millis };
+  #broker: TailSource | undefined;
 
   constructor(options: NodeBackupOptions) {
     const { world, logger, metrics } = options;
@@ -91,6 +92,7 @@ export class NodeBackup {
   }
 
   addBroker(source: TailSource): StopBackup {
+    this.#broker = source;
     const tails = new TailUploader({ ...this.#context, ownership: this.ownership, source });
     return () =>
       tails.finish(
@@ -110,7 +112,7 @@ export class NodeBackup {
   }
 
   #exposeMetrics(): void {
-    const { metrics } = this.#options;
+    const { metrics, world } = this.#options;
     metrics.gaugeOf(
       {
         name: 'tidelog_remote_recovery_point_age_seconds',
@@ -118,7 +120,9 @@ export class NodeBackup {
       },
       () => {
         const ageMs = this.recoveryPointAgeMs();
-        return ageMs === undefined ? [] : ageMs / 1000;
+        if (ageMs === undefined) return [];
+        // After the loss of an object, the bucket is not complete up to any time, even if the rounds are consistent.
+        return ((this.#broker?.lostObjects() ?? 0) > 0 ? world.clock.wall() : ageMs) / 1000;
       },
     );
     metrics.gaugeOf(

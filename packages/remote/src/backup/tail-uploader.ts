@@ -54,6 +54,8 @@ export interface TailSource {
   /** Returns this broker's replicas that are in their first leader epoch and are not known to be empty. */
   readonly firstEpochReplicas: () => readonly RemotePartition[];
   readonly isInternal: (topic: string) => boolean;
+  /** See `ObjectAudit.lostObjects`. */
+  readonly lostObjects: () => number;
   /** See `TransactionCoordinator.holdCommits` and `QueueManager.holdAcknowledgements`. */
   readonly holdCommits: (maxMs: Millis) => () => Promise<readonly number[] | undefined>;
   /** See `TransactionCoordinator.epochs`. */
@@ -174,7 +176,7 @@ export class TailUploader {
       entries: await encodeEntries(entries, scheduler),
       wasHeld: committing !== undefined,
       committingProducerIds: committing ?? [],
-      transactions: encodeUnfinished(transactions),
+      ...encodeUnfinished(transactions),
       coordinatorEpochs,
       unreportedTopicIds,
       settings: deletionSettingsOf(settings, source.image()),

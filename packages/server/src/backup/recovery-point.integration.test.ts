@@ -1,6 +1,7 @@
 import { BucketError, must } from '@tidelog/core';
 import { copyKey, MemoryBucket, parseCheckpointKey, readBackup, verifyBackup } from '@tidelog/remote';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 const yearMs = 365 * 86_400_000;
@@ -249,4 +250,18 @@ test('the audit lists the segments of one partition at a time, which bounds its 
   await eventually(() => reportedBy(cluster)).toBe(1);
   const listed = bucket.requests.findLast(({ operation, key }) => operation === 'list' && segment.startsWith(key));
   expect(listed?.key).toMatch(/^topics\/[^/]+\/0\/$/);
+});
+
+test('the age metric of a broker with a lost object does not follow the checkpoints', async () => {
+  using gaugeOf = vi.spyOn(MetricsRegistry.prototype, 'gaugeOf');
+  await using cluster = await startCluster();
+  const name = 'tidelog_remote_recovery_point_age_seconds';
+  const registries = [...new Set(gaugeOf.mock.contexts as MetricsRegistry[])];
+  const ageMs = (): number => 1000 * Math.max(...registries.map((registry) => registry.value(name) ?? 0));
+  await eventually(() => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.segments()).toHaveLength(1);
+  expect(ageMs()).toBeLessThan(yearMs);
+  const putBack = lose(cluster.bucket, must(cluster.keys('segment')[0]));
+  await eventually(ageMs).toBeGreaterThan(50 * yearMs);
+  putBack();
+  await eventually(ageMs).toBeLessThan(yearMs);
 });

@@ -45,6 +45,7 @@ export function backUpBroker(
           leaderEpoch <= 0 && (leaderId === localId || leaderId < 0) && log?.nextOffset !== 0,
       ),
     isInternal: isInternalTopic,
+    lostObjects: () => replicas.tiering?.lostObjects ?? 0,
     holdCommits: (maxMs) => {
       const [releaseTransactions, releaseJobs] = [transactions.holdCommits(maxMs), queues.holdAcknowledgements(maxMs)];
       return async () => {

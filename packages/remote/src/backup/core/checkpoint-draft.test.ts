@@ -138,7 +138,7 @@ test.each([
     keepsEnds: true,
     wasHeld: true,
     committingProducerIds: new Set<number>(),
-    transactionStarts: new Map(),
+    unfinished: new Map(),
   };
   const draft = new CheckpointDraft(round, image);
   expect([draft.isConsistent(), draft.records]).toEqual([situation.isConsistent, []]);
