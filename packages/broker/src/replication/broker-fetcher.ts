@@ -213,7 +213,7 @@ export class BrokerFetcher {
       partitions.push({
         partition: replica.partition,
         currentLeaderEpoch: leaderEpoch,
-        fetchOffset: sentOffset,
+        fetchOffset: Math.min(sentOffset, replica.log?.tier.confirmedEndOffset ?? Infinity),
         lastFetchedEpoch: replica.log?.latestEpoch ?? -1,
         logStartOffset: sentLogStartOffset,
         partitionMaxBytes: this.#deps.settings.current['replica.fetch.max.bytes'],

@@ -50,6 +50,13 @@ export interface ApplyContext {
 /** After this many failures, an empty follower stops waiting for the bucket and copies what the leader has on disk. */
 const maxOptionalRestarts = 8;
 
+/** The error codes of a leader that can serve the follower. */
+const leaderResults: ReadonlySet<number> = new Set([
+  ErrorCode.NONE,
+  ErrorCode.OFFSET_OUT_OF_RANGE,
+  ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
+]);
+
 export function applyFetched(
   followed: Followed,
   data: FetchedPartitionData,
@@ -58,7 +65,10 @@ export function applyFetched(
   const { replica } = followed;
   const { log } = replica;
   if (log === undefined || replica.leaderEpoch !== followed.leaderEpoch) return { kind: 'idle' };
-  const pointer = log.tier.remote;
+  const { remote: pointer, confirmedEndOffset } = log.tier;
+  // The fetch has not acknowledged the unconfirmed last batch. The log keeps it until a leader can replace it.
+  if (confirmedEndOffset < log.nextOffset && data.divergingEpoch.epoch < 0 && leaderResults.has(data.errorCode))
+    return { kind: 'repairing', done: log.truncateTo(confirmedEndOffset, { unless: () => followed.removed }) };
   if (remoteStorage !== undefined && pointer !== undefined && skipsToRemoteEnd(followed, log, data.errorCode)) {
     const done = restartAtRemoteEnd(log, { ...remoteStorage, logger, pointer, unless: () => followed.removed });
     return { kind: 'repairing', done };
@@ -66,24 +76,7 @@ export function applyFetched(
   if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
     return { kind: 'repairing', done: handleOutOfRange(followed, log, sendToLeader) };
   if (data.errorCode !== ErrorCode.NONE) return { kind: 'failed', detail: errorName(data.errorCode) };
-  if (data.divergingEpoch.epoch >= 0) {
-    // The truncation may remove a tombstone that the leader no longer keeps, because this follower had fetched it.
-    followed.isFullCopy = false;
-    const offset = planTruncation(data.divergingEpoch, log);
-    const options = { unless: () => followed.removed };
-    // Unlike a truncation, a restart sets the records of a gap aside.
-    if (truncationNeedsFullCopy(offset, log) || log.tier.hasGapFrom(offset)) {
-      if (data.hasLostSegment)
-        return { kind: 'failed', detail: 'the leader has lost a segment that this log may have' };
-      return { kind: 'refetching', done: log.truncateFullyAndStartAt(data.logStartOffset, options) };
-    }
-    // If the truncation offset is the leader's log start offset, the logs may have diverged below it, so discard the
-    // whole log. This applies even if the local high watermark is higher, because that high watermark dates from before
-    // an unclean election.
-    const isUnproven = offset === data.logStartOffset && offset !== log.highWatermark;
-    const done = isUnproven ? log.truncateFullyAndStartAt(offset, options) : log.truncateTo(offset, options);
-    return { kind: 'repairing', done };
-  }
+  if (data.divergingEpoch.epoch >= 0) return truncateDiverged(followed, log, data);
   const { records, hasGap } = wholeBatches(data.records, log.nextOffset);
   if (data.logStartOffset === log.nextOffset && mayHaveDiverged(log, followed.leaderEpoch, records)) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
@@ -117,6 +110,24 @@ export function applyFetched(
   if (isCopyComplete(log.nextOffset, progress)) followed.isFullCopy = false;
   replica.followLeader(data);
   return { kind: 'appended', lastOffset: outcome.lastOffset, sizeInBytes: records.byteLength };
+}
+
+function truncateDiverged(followed: Followed, log: PartitionLog, data: FetchedPartitionData): FetchedResult {
+  // The truncation may remove a tombstone that the leader no longer keeps, because this follower had fetched it.
+  followed.isFullCopy = false;
+  const offset = planTruncation(data.divergingEpoch, log);
+  const options = { unless: () => followed.removed };
+  // Unlike a truncation, a restart sets the records of a gap aside.
+  if (truncationNeedsFullCopy(offset, log) || log.tier.hasGapFrom(offset)) {
+    if (data.hasLostSegment) return { kind: 'failed', detail: 'the leader has lost a segment that this log may have' };
+    return { kind: 'refetching', done: log.truncateFullyAndStartAt(data.logStartOffset, options) };
+  }
+  // If the truncation offset is the leader's log start offset, the logs may have diverged below it, so discard the
+  // whole log. This applies even if the local high watermark is higher, because that high watermark dates from before
+  // an unclean election.
+  const isUnproven = offset === data.logStartOffset && offset !== log.highWatermark;
+  const done = isUnproven ? log.truncateFullyAndStartAt(offset, options) : log.truncateTo(offset, options);
+  return { kind: 'repairing', done };
 }
 
 /**

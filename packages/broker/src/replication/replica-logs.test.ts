@@ -362,13 +362,3 @@ test.each([
   else logs.onAssigned(assignedPartition({ directories, leader: -1 }));
   await expect.poll(() => reported).toEqual([first]);
 });
-
-test('a log is replaced at once if the topic config shows that its last base offset is corrupt', async () => {
-  const before = openLog(await open(), { directories: [first, second] });
-  await store?.close({ brokerEpoch: 1 });
-  const batch = Buffer.from(batchOf(['value']).toBuffer());
-  batch.writeBigInt64BE(4n);
-  world.disk.replaceFile(`${before?.path ?? ''}/00000000000000000000.log`, batch);
-  world.disk.remove(`${root}/a/.kafka_cleanshutdown`);
-  expect(openLog(await open(), { directories: [first, second], isr: [2] })?.logEndOffset).toBe(0);
-});

@@ -67,7 +67,7 @@ export class ReplicaLogs {
    * `mayJoin: false` skips that report.
    */
   open(assignedPartition: AssignedPartition, { mayJoin }: { readonly mayJoin: boolean }): PartitionLog | undefined {
-    const { topic, topicId, partition, image } = assignedPartition;
+    const { topic, topicId, partition, image, settings } = assignedPartition;
     const { logger, assignments } = this.#deps;
     const assigned = this.#assignedTo(image);
     this.#resolveDuplicates(assignedPartition, assigned);
@@ -84,6 +84,7 @@ export class ReplicaLogs {
       const log = this.#usableLog(assignedPartition) ?? this.#create(assignedPartition, assigned);
       if (log === undefined) return undefined;
       this.#deps.store.logDirs.forgetLostLog(log);
+      log.reconfigure(settings.log);
       const isLost = this.reportIfLost(assignedPartition);
       if (!mayJoin || isLost || log.directoryId === assigned) return log;
       if (this.#isEmptiedFollower(log, image)) this.#unreported.add(log);
@@ -243,12 +244,10 @@ export class ReplicaLogs {
     return image.directories[image.replicas.indexOf(this.#deps.nodeId)] ?? DirectoryId.UNASSIGNED;
   }
 
-  #usableLog({ topic, topicId, partition, image, settings }: AssignedPartition): PartitionLog | undefined {
+  #usableLog({ topic, topicId, partition, image }: AssignedPartition): PartitionLog | undefined {
     const log = this.#deps.store.get(topic, partition);
     if (log === undefined) return undefined;
     if (log.topicId !== topicId) return this.#markStray(log, `the topic was recreated with ID ${topicId}`);
-    // The config can reveal corruption.
-    log.reconfigure(settings.log);
     const isCorrupt = (log.offline ?? log.corruption) !== undefined && !this.#offline.has(log.directoryId);
     if (!isCorrupt || !this.#othersHaveAll(image)) return log;
     return this.#markStray(log, 'the log is corrupt and will be replicated again from the leader');

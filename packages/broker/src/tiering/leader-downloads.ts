@@ -368,7 +368,8 @@ export class LeaderDownloads {
     download.plan = { ...download.plan, kind: 'restart' };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
     // An object can be corrupt where the check has not read it.
-    const setsAside = (lostOffsetsOf(log) ?? log.corruption) !== undefined;
+    const hasMovedBatch = log.tier.confirmedEndOffset < log.nextOffset && log.nextOffset >= pointer.endOffset;
+    const setsAside = (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch;
     const { storage, logger } = this.#deps;
     if (await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))
       download.plan = { ...download.plan, kind: 'append' };

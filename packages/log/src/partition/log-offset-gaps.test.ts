@@ -210,12 +210,21 @@ test('a last segment stays online if the cleaner has removed the batch at the re
 });
 
 test.for(['delete', 'compact'] as const)(
-  'only compaction explains a gap before the last unsynced batch: cleanup.policy=%s',
+  'only a leader reports a gap before the last unsynced batch: cleanup.policy=%s',
   async (policy) => {
     const fixture = await LogFixture.open({ config: { cleanupPolicy: [policy] } });
     await replicate(fixture, batchAt(0), batchAt(1));
     corruptBaseOffset(fixture, { index: 1, offset: 3 });
-    const { offline, corruption } = await fixture.kill();
-    expect([offline, corruption !== undefined]).toEqual([undefined, policy === 'delete']);
+    const log = await fixture.kill();
+    expect([log.offline, log.corruption, log.tier.confirmedEndOffset]).toEqual([undefined, undefined, 1]);
+    log.assignEpoch(1, 4);
+    expect([log.corruption !== undefined, log.tier.confirmedEndOffset]).toEqual([true, 4]);
   },
 );
+
+test('the next segment confirms the base offset of the last batch', async () => {
+  const fixture = await LogFixture.open();
+  await replicate(fixture, batchAt(0), batchAt(3), batchAt(4));
+  await fixture.world.run(fixture.log().truncateTo(4));
+  expect((await fixture.kill()).tier.confirmedEndOffset).toBe(4);
+});

@@ -78,11 +78,7 @@ export class LogRecovery {
     state.epochFile.write();
     if (this.#unconfirmed !== undefined) {
       const { path, position, from } = this.#unconfirmed;
-      const error = corruptionAt(
-        path,
-        position,
-        `the last batch starts after offset ${from}, but the topic is not compacted`,
-      );
+      const error = corruptionAt(path, position, `the last batch follows an unconfirmed gap at offset ${from}`);
       state.status.onTrailingGap({ error, from, logEndOffset: this.#end, view: state.view() });
     }
     return this.#end;
@@ -180,7 +176,8 @@ export class LogRecovery {
       const { baseOffset, nextOffset } = header;
       if (this.#end < Math.min(recoveryPoint, baseOffset) && nextOffset >= recoveryPoint)
         afterGap = { position, nextOffset };
-      const isUnconfirmed = baseOffset > this.#end && this.#end >= recoveryPoint;
+      const endsAtNextSegment = nextOffset === endOffset && position + header.sizeInBytes === segment.sizeInBytes;
+      const isUnconfirmed = baseOffset > this.#end && this.#end >= recoveryPoint && !endsAtNextSegment;
       this.#unconfirmed = isUnconfirmed ? { path: segment.path, position, from: this.#end } : undefined;
       matchesSummary ||= nextOffset === summary?.nextOffset && position + header.sizeInBytes === summary.sizeInBytes;
       this.#noteEpoch(header);

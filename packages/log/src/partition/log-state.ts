@@ -156,7 +156,6 @@ export class LogState {
   configure(config: LogConfig): void {
     this.#config = config;
     this.#isConfigured = true;
-    this.status.onConfigured(config);
     // A log that is being created or loaded has no segments yet, and marks its start later.
     if (this.segments.all.length > 0 && this.status.isOnline) this.tier.markStart();
   }

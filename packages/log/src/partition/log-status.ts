@@ -8,7 +8,6 @@
  * files are unchanged and the rest of the log stays available.
  */
 import { assert } from '@tidelog/core';
-import type { LogConfig } from '../core/log-config.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import type { CorruptLogError, LogOfflineError } from '../shared/log-offline-error.ts';
@@ -119,11 +118,11 @@ export class LogStatus {
     this.#trailingGap = gap;
   }
 
-  /** Reports the trailing gap as corruption unless the topic is compacted, which recovery does not know. */
-  onConfigured({ cleanupPolicy }: LogConfig): void {
-    if (cleanupPolicy.includes('compact')) this.#trailingGap = undefined;
-    if (this.#trailingGap !== undefined && this.#corruption === undefined)
-      this.reportCorruption(this.#trailingGap.error);
+  /** Reports the trailing gap as corruption, because a leader cannot fetch the last batch again as a follower does. */
+  onLeading(logEndOffset: number): void {
+    const error = this.confirmedEnd(logEndOffset) < logEndOffset ? this.#trailingGap?.error : undefined;
+    this.#trailingGap = undefined;
+    if (error !== undefined) this.reportCorruption(error);
   }
 
   onSegmentsLost(): void {
@@ -133,8 +132,6 @@ export class LogStatus {
 
   onRestarted(): void {
     assert(!this.#isClosed, 'cannot restart a closed log');
-    if (this.#corruption === this.#trailingGap?.error) this.#corruption = undefined;
-    this.#trailingGap = undefined;
     this.#hasLostSegments = false;
   }
 }

@@ -172,7 +172,7 @@ export class LogTier {
     return Math.max(start, this.remote?.endOffset ?? 0) < localStart;
   }
 
-  /** The log end offset, without a last batch whose base offset recovery has found to be corrupt. */
+  /** The log end offset, without a recovered last batch that follows a gap, whose base offset may be corrupt. */
   get confirmedEndOffset(): number {
     return this.#state.status.confirmedEnd(this.#state.offsets.next);
   }

@@ -329,7 +329,8 @@ export class PartitionLog {
 
   /** Records that a leader epoch starts at `startOffset`. A new leader calls this before it appends. */
   assignEpoch(epoch: number, startOffset: number): void {
-    const { epochs, epochFile } = this.#state;
+    const { epochs, epochFile, offsets, status } = this.#state;
+    status.onLeading(offsets.next);
     if (!epochs.assign(epoch, startOffset)) return;
     epochFile.write();
   }

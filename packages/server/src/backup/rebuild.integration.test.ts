@@ -399,8 +399,8 @@ test('an unclean election avoids a replica that returned empty while its dead le
   expect(await cluster.consume('plain')).toEqual(numbers(0, 5));
 }, 60_000);
 
-test('the only replica downloads an unsynced last batch whose base offset is corrupt', async () => {
-  await using cluster = await startBackedUp();
+test.for(['delete', 'compact'])('the only replica downloads a batch with a corrupt base offset: %s', async (policy) => {
+  await using cluster = await startBackedUp({ ...keptOnDisk, 'cleanup.policy': policy });
   const { path, sizeInBytes } = must(logOf(cluster).segments().at(-1));
   cluster.kill();
   const bytes = Buffer.from(cluster.disk(1).readFile(path));
@@ -409,4 +409,27 @@ test('the only replica downloads an unsynced last batch whose base offset is cor
   await cluster.start();
   expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
   expect([logOf(cluster).logEndOffset, logOf(cluster).corruption]).toEqual([14, undefined]);
+});
+
+test('a follower of a compacted topic fetches an unsynced batch with a corrupt base offset again', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 3);
+  const config = { 'cleanup.policy': 'compact', 'remote.storage.enable': 'false' };
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config } });
+  await cluster.produce('orders', numbers(0, 4));
+  const { path, sizeInBytes } = must(logOf(cluster).segments()[0]);
+  cluster.kill(1);
+  const intact = Buffer.from(cluster.disk(1).readFile(path));
+  const bytes = Buffer.from(intact);
+  // Recovery truncates the batches after this one, so the log still ends at offset 4.
+  bytes.writeBigInt64BE(3n, sizeInBytes / 4);
+  cluster.disk(1).replaceFile(path, bytes);
+  await cluster.start(1);
+  const readLog = (): Buffer =>
+    Buffer.concat(
+      logOf(cluster)
+        .segments()
+        .map((one) => cluster.disk(1).readFile(one.path)),
+    );
+  await eventually(readLog).toEqual(intact);
+  expect(cluster.strayRecords(1)).toBe(0);
 });
