@@ -9,7 +9,7 @@ function checkpointOfLog() {
   const log = {
     offsets: new LogOffsets(),
     segments: new LogSegments<Segment>(),
-    status: { isClosed: false },
+    status: { isClosed: false, confirmedEnd: (end: number) => end },
     maintenance: new LogMaintenance(),
     tier: { startToCheckpoint: 10 },
   };

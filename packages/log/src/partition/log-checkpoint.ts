@@ -16,7 +16,7 @@ import type { TierState } from './tier-state.ts';
 interface CheckpointHost {
   readonly offsets: LogOffsets;
   readonly segments: LogSegments<Segment>;
-  readonly status: Pick<LogStatus, 'isClosed'>;
+  readonly status: Pick<LogStatus, 'isClosed' | 'confirmedEnd'>;
   readonly maintenance: LogMaintenance;
   readonly tier: Pick<TierState, 'startToCheckpoint'>;
 }
@@ -77,7 +77,9 @@ export class LogCheckpoint {
 
   /** The offsets that are safe to checkpoint. They remain valid after the pending truncation, if there is one. */
   get offsets(): CheckpointOffsets {
-    const { highWatermark, recoveryPoint } = this.#log.offsets;
+    const { highWatermark, next } = this.#log.offsets;
+    // The next startup must find an unconfirmed last batch again.
+    const recoveryPoint = Math.min(this.#log.offsets.recoveryPoint, this.#log.status.confirmedEnd(next));
     const start = this.#log.tier.startToCheckpoint;
     const { cleanPoint } = this.#log.maintenance;
     const pending = this.#pendingTruncation;

@@ -67,7 +67,7 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   const { recoveryPoint = 0, highWatermark = 0 } = facts;
   const { snapshots, orphans } = loadSegments(state, facts, names);
   const { start, localStart } = state.offsets;
-  const cleanEnd = facts.clean ? await loadClean(state, recoveryPoint) : undefined;
+  const cleanEnd = facts.clean ? await loadClean(state, facts.recoveryPoint) : undefined;
   // A recovery point at or below the log start offset may be inside a batch, so recover its whole segment. Skip the
   // earlier ones, because a lost segment among them would look like a torn write once DeleteRecords has passed it.
   const durableEnd = recoveryPoint > localStart ? recoveryPoint : state.segments.floor(recoveryPoint).baseOffset;
@@ -111,7 +111,7 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
 }
 
 /** Returns the log end offset, or undefined if the files are inconsistent with a clean shutdown. */
-async function loadClean(state: LogState, recoveryPoint: number): Promise<number | undefined> {
+async function loadClean(state: LogState, recoveryPoint: number | undefined): Promise<number | undefined> {
   const { all, active } = state.segments;
   try {
     await restoreIndexes(state, all);
@@ -120,7 +120,8 @@ async function loadClean(state: LogState, recoveryPoint: number): Promise<number
     if (error instanceof LogOfflineError && error.path === active.path) return undefined;
     throw error;
   }
-  if (active.indexes.nextOffset < recoveryPoint) return undefined;
+  // A clean shutdown leaves the recovery point below the end only if the last batch is unconfirmed.
+  if (recoveryPoint !== undefined && recoveryPoint !== active.indexes.nextOffset) return undefined;
   restoreEpochs(state, all);
   return active.indexes.nextOffset;
 }

@@ -228,3 +228,12 @@ test('the next segment confirms the base offset of the last batch', async () => 
   await fixture.world.run(fixture.log().truncateTo(4));
   expect((await fixture.kill()).tier.confirmedEndOffset).toBe(4);
 });
+
+test.for(['kill', 'restart'] as const)('a synced last batch stays unconfirmed after another %s', async (stop) => {
+  const fixture = await LogFixture.open();
+  await replicate(fixture, batchAt(0), batchAt(1));
+  corruptBaseOffset(fixture, { index: 1, offset: 3 });
+  await fixture.kill();
+  await makeDurable(fixture);
+  expect((await fixture[stop]()).tier.confirmedEndOffset).toBe(1);
+});
