@@ -55,6 +55,12 @@ export async function loadLog({ log, snapshots, configuredVoters, committedOffse
         'set, if it is a voter, and reformat it',
     );
   }
+  if (log.tier.confirmedEndOffset < log.logEndOffset) {
+    throw new Error(
+      `the metadata log ${log.path} is corrupt: the batch at offset ${log.tier.confirmedEndOffset} has a higher base ` +
+        'offset. Remove this replica from the voter set, if it is a voter, and reformat it',
+    );
+  }
   const voterSets: At<VoterSet>[] = [{ offset: -1, value: configuredVoters }];
   const kraftVersions: At<number>[] = [{ offset: -1, value: 0 }];
   if (latest !== undefined) {

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
-import { BucketError, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/core';
+import { BucketError, Chunks, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
-import { ErrorCode, Fetch } from '@tidelog/protocol';
+import { batchesOf, ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BrokerObserver } from '../health/broker-observer.ts';
@@ -432,4 +432,15 @@ test('a follower of a compacted topic fetches an unsynced batch with a corrupt b
     );
   await eventually(readLog).toEqual(intact);
   expect(cluster.strayRecords(1)).toBe(0);
+});
+
+test('a node does not start with a corrupt base offset in its metadata log', async () => {
+  await using cluster = await start();
+  const { path } = must(cluster.node().store.get('__cluster_metadata', 0)?.segments().at(-1));
+  cluster.kill();
+  const bytes = Buffer.from(cluster.disk(1).readFile(path));
+  const last = must([...batchesOf(Chunks.of(bytes))].at(-1)).header;
+  bytes.writeBigInt64BE(BigInt(last.baseOffset + 2), bytes.length - last.sizeInBytes);
+  cluster.disk(1).replaceFile(path, bytes);
+  await expect(cluster.start()).rejects.toThrow(`the batch at offset ${last.baseOffset} has a higher base offset`);
 });
