@@ -186,7 +186,9 @@ function loadSegments(
   const lost = { from: Math.max(logStartOffset, knownStart ?? Infinity), to: firstBase };
   // Below a remote marker, the pointer shows whether the records are lost.
   if (lost.from < lost.to && state.tier.marker === undefined) state.tier.onSegmentLost(lost);
-  if ((knownStart ?? state.tier.marker) === undefined && logStartOffset < firstBase)
+  // A directory that was copied from Kafka has no start marker either.
+  const isForeign = facts.recoveryPoint === undefined && !names.some((name) => name.endsWith(suffixes.summary));
+  if ((knownStart ?? state.tier.marker) === undefined && logStartOffset < firstBase && !isForeign)
     state.tier.setUnexplained({ from: logStartOffset, to: firstBase });
   // The first write creates the file, so that a restart before then notices the loss again.
   if (segments.length === 0) segments.push(state.newSegment(firstBase));

@@ -166,3 +166,15 @@ test('a log that ends below its checkpointed high watermark reports the lost off
   await fixture.crash();
   expect(fixture.warnings).toContainEqual(expect.stringContaining('t-0 has lost the committed offsets 0 to 1'));
 });
+
+test.for(['Tidelog', 'Kafka'])('a missing first segment and start marker after a crash: %s', async (writer) => {
+  const fixture = await fill(false);
+  const { world } = fixture;
+  if (writer === 'Tidelog') await world.run(fixture.store.checkpoint());
+  else for (const baseOffset of [4, 8]) lose(fixture, baseOffset, '.summary');
+  lose(fixture, 0, '');
+  world.disk.remove('/data/t-0/local-start.0');
+  const { tier } = await fixture.kill();
+  tier.setRemote(undefined);
+  expect(tier.lostRange).toEqual(writer === 'Tidelog' ? { from: 0, to: 4 } : undefined);
+});

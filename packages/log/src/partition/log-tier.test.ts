@@ -293,9 +293,9 @@ async function openWithoutStart(topic: string, overrides: FixtureOptions['config
 
 test.each([
   { topic: 't', overrides: {}, lost: { from: 0, to: 1 } },
-  { topic: 't', overrides: { remoteStorageEnable: false }, lost: undefined },
+  { topic: 't', overrides: { remoteStorageEnable: false }, lost: { from: 0, to: 1 } },
   { topic: '__share_group_state', overrides: { keepsWholeLog: true }, lost: undefined },
-])('a late start without a marker is recorded as a loss if only the pointer can move it: %o', async (one) => {
+])('a late start without a marker is recorded as a loss, except in tiered share group state: %o', async (one) => {
   const { fixture, get } = await openWithoutStart(one.topic, one.overrides);
   get().tier.setRemote(undefined);
   expect([get().tier.lostRange, get().tier.hasLostStart]).toEqual([one.lost, false]);

@@ -102,7 +102,7 @@ export class TierState {
 
   /**
    * Notes the offsets between the checkpointed log start offset and a first segment that has no marker file. The cause
-   * is a loss or retention on a full disk, and only the remote log shows which.
+   * is a loss or retention on a full disk. Only a remote log can show the latter, so any other log assumes a loss.
    */
   setUnexplained(missing: LostRange): void {
     this.#unexplained = missing;
@@ -118,7 +118,7 @@ export class TierState {
     const missing = this.#unexplained;
     this.#unexplained = undefined;
     // These logs advance their start without a commit to the pointer, so nothing explains a checkpoint that lags.
-    if (missing === undefined || !config.remoteStorageEnable || identity.topic === '__share_group_state')
+    if (missing === undefined || (config.remoteStorageEnable && identity.topic === '__share_group_state'))
       return undefined;
     const { startOffset = 0, endOffset = 0 } = this.#remote ?? {};
     const from = Math.max(missing.from, config.keepsWholeLog ? startOffset : endOffset);
