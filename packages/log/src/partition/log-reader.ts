@@ -283,10 +283,10 @@ class SegmentRead {
   #hasValidOffsets(scan: BatchScan, position: number): boolean {
     if (!this.#checksOffsets) return true;
     const { indexes, writtenBytes } = this.#segment;
-    const following = new BatchScan(scan.bytes, scan.at + scan.sizeInBytes);
+    const end = scan.at + scan.sizeInBytes;
     if (scan.baseOffset < this.#lowestOffset || scan.lastOffset >= indexes.nextOffset) return false;
-    if (position + following.at === writtenBytes) return scan.lastOffset + 1 === indexes.nextOffset;
-    return !following.readHeader() || following.baseOffset > scan.lastOffset;
+    if (position + end === writtenBytes) return scan.lastOffset + 1 === indexes.nextOffset;
+    return scan.baseOffsetAt(end) > scan.lastOffset || !new BatchScan(scan.bytes, end).readHeader();
   }
 
   #checkOffsets(scan: BatchScan, position: number): void {

@@ -38,6 +38,13 @@ export class BatchScan {
     return true;
   }
 
+  /** Reads the base offset at a position without parsing that header. Returns Infinity if the header is incomplete. */
+  baseOffsetAt(at: number): number {
+    const { bytes } = this;
+    if (at + headerBytes > bytes.length) return Infinity;
+    return bytes.readInt32BE(at) * 0x1_0000_0000 + bytes.readUInt32BE(at + 4);
+  }
+
   /** True if the current batch ends inside the buffer. */
   get isComplete(): boolean {
     return this.at + this.sizeInBytes <= this.bytes.length;
