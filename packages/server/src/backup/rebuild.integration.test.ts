@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
-import { BucketError, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/core';
+import { BucketError, Chunks, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
-import { ErrorCode, Fetch } from '@tidelog/protocol';
+import { batchesOf, ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BrokerObserver } from '../health/broker-observer.ts';
@@ -399,8 +399,8 @@ test('an unclean election avoids a replica that returned empty while its dead le
   expect(await cluster.consume('plain')).toEqual(numbers(0, 5));
 }, 60_000);
 
-test('the only replica downloads an unsynced last batch whose base offset is corrupt', async () => {
-  await using cluster = await startBackedUp();
+test.for(['delete', 'compact'])('the only replica downloads a batch with a corrupt base offset: %s', async (policy) => {
+  await using cluster = await startBackedUp({ ...keptOnDisk, 'cleanup.policy': policy });
   const { path, sizeInBytes } = must(logOf(cluster).segments().at(-1));
   cluster.kill();
   const bytes = Buffer.from(cluster.disk(1).readFile(path));
@@ -433,3 +433,37 @@ test('an unclean election avoids an emptied replica whose leader has returned on
   await eventually(() => cluster.partition('plain')?.isr).toHaveLength(3);
   expect(await cluster.consume('plain')).toEqual(numbers(0, 5));
 }, 60_000);
+
+test('a follower of a compacted topic fetches an unsynced batch with a corrupt base offset again', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 3);
+  const config = { 'cleanup.policy': 'compact', 'remote.storage.enable': 'false' };
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config } });
+  await cluster.produce('orders', numbers(0, 4));
+  const { path, sizeInBytes } = must(logOf(cluster).segments()[0]);
+  cluster.kill(1);
+  const intact = Buffer.from(cluster.disk(1).readFile(path));
+  const bytes = Buffer.from(intact);
+  // Recovery truncates the batches after this one, so the log still ends at offset 4.
+  bytes.writeBigInt64BE(3n, sizeInBytes / 4);
+  cluster.disk(1).replaceFile(path, bytes);
+  await cluster.start(1);
+  const readLog = (): Buffer =>
+    Buffer.concat(
+      logOf(cluster)
+        .segments()
+        .map((one) => cluster.disk(1).readFile(one.path)),
+    );
+  await eventually(readLog).toEqual(intact);
+  expect(cluster.strayRecords(1)).toBe(0);
+});
+
+test('a node does not start with a corrupt base offset in its metadata log', async () => {
+  await using cluster = await start();
+  const { path } = must(cluster.node().store.get('__cluster_metadata', 0)?.segments().at(-1));
+  cluster.kill();
+  const bytes = Buffer.from(cluster.disk(1).readFile(path));
+  const last = must([...batchesOf(Chunks.of(bytes))].at(-1)).header;
+  bytes.writeBigInt64BE(BigInt(last.baseOffset + 2), bytes.length - last.sizeInBytes);
+  cluster.disk(1).replaceFile(path, bytes);
+  await expect(cluster.start()).rejects.toThrow(`the batch at offset ${last.baseOffset} has a higher base offset`);
+});
