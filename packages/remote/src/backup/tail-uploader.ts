@@ -268,7 +268,7 @@ export class TailUploader {
       const parts = await this.#readTail(pending, Math.min(this.#tailBytes, Math.ceil(quotaBytes)));
       if (parts.size === 0 || this.#task.isStopped) return;
       const key = tailKey(settings.nodeId, this.#stamps.next({ generation, offset: round }));
-      const body = encodeTail([...parts.values()]);
+      const body = encodeTail(key, [...parts.values()]);
       try {
         await bucket.put(key, body, { isThrottled: true });
       } catch (error) {

@@ -4,7 +4,7 @@
  *   header | batches and previous markers of the first range | those of the second range | ...
  */
 import { BucketError, Chunks, crc32c, type Bucket, type ListedObject } from '@tidelog/core';
-import { array, boolean, data, int32, int64, uint32, uuid } from '@tidelog/protocol';
+import { array, boolean, data, int32, int64, string, uint32, uuid } from '@tidelog/protocol';
 import type { RemotePartition } from './keys.ts';
 import { ObjectFormat } from './object-format.ts';
 
@@ -54,6 +54,8 @@ const headerFormat = new ObjectFormat(
         previousOffset: int64(),
         previousSize: int32(),
       }),
+      // The object's own key. It is empty in a tail from an earlier build.
+      key: string({ tag: 0 }),
     },
   }),
 );
@@ -72,7 +74,7 @@ export const maxTailParts = 4096;
 const firstReadBytes = 256 * 1024;
 
 /** Encodes a tail without copying the batches. */
-export function encodeTail(parts: readonly TailPart[]): Chunks {
+export function encodeTail(key: string, parts: readonly TailPart[]): Chunks {
   const ranges = parts.map((part) => {
     const { batches, previous } = part;
     const encoded = previous.markers.length === 0 ? Chunks.empty : markersFormat.encode(previous);
@@ -80,7 +82,7 @@ export function encodeTail(parts: readonly TailPart[]): Chunks {
     return { ...part, ...sizes, encoded, previousOffset: previous.baseOffset };
   });
   return Chunks.join([
-    headerFormat.encode({ ranges }),
+    headerFormat.encode({ ranges, key }),
     ...ranges.flatMap(({ batches, encoded }) => [batches, encoded]),
   ]);
 }
@@ -93,9 +95,10 @@ export async function readTail(
 ): Promise<DownloadedPart[]> {
   const head = await bucket.get(key, { range: { position: 0, length: firstReadBytes } });
   let next = headerFormat.sizeOf(key, head);
-  const located = headerFormat
-    .decode(key, head)
-    .ranges.map((range) => ({ range, from: next, to: (next += range.size + range.previousSize) }));
+  const header = headerFormat.decode(key, head);
+  if (header.key !== '' && header.key !== key)
+    throw new BucketError('corrupt', key, `the object has the content of ${header.key}`);
+  const located = header.ranges.map((range) => ({ range, from: next, to: (next += range.size + range.previousSize) }));
   const wanted = located.filter(({ range }) => isWanted(range));
   const end = wanted.at(-1)?.to ?? 0;
   const position = end <= head.length ? 0 : Math.min(wanted[0]?.from ?? 0, end - 1);

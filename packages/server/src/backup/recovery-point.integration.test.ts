@@ -241,6 +241,17 @@ test('rounds on an outdated prefix do not repeat a failed check of its objects e
   expect(checks).toBeLessThan((sequence() - from) / 2);
 });
 
+test('a stalled recovery point is lost if a tail has the content of another one', async () => {
+  await using cluster = await startCluster();
+  const { objects } = cluster.bucket;
+  const earlier = must(objects.get(must(cluster.keys('tail').at(-1))));
+  await cluster.kafka.admin.createTopics({ events: { assignment: [[2]] } });
+  await cluster.produce('events', ['last']);
+  await stallRecoveryPoint(cluster);
+  objects.set(must(cluster.keys('tail').at(-1)), earlier);
+  await eventually(() => reportedBy(cluster)).toBe(1);
+});
+
 test('the audit lists the segments of one partition at a time, which bounds its memory', async () => {
   await using cluster = await startCluster();
   const { bucket } = cluster;
