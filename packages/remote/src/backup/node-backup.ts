@@ -5,6 +5,7 @@ import type { ReliableBucket } from '../bucket/reliable-bucket.ts';
 import type { BackupContext, BackupController, BackupOperation } from './backup-context.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import { GarbageCollector } from './garbage-collector.ts';
+import { OfflineAudit } from './offline-audit.ts';
 import { PrefixClaimer } from './prefix-claimer.ts';
 import { PrefixOwnership } from './prefix-ownership.ts';
 import { RecoveryPointAudit } from './recovery-point-audit.ts';
@@ -43,6 +44,7 @@ export class NodeBackup {
   /** The cluster's recovery point as a wall-clock time, and the monotonic time at which this node learned of it. */
   #recoveryPoint: { readonly time: Millis; readonly seenAt: Millis };
   #broker: TailSource | undefined;
+  #offlineAudit: OfflineAudit | undefined;
 
   constructor(options: NodeBackupOptions) {
     const { world, logger, metrics } = options;
@@ -91,6 +93,11 @@ export class NodeBackup {
     return Math.max(clock.monotonic() - seenAt, time === 0 ? 0 : clock.wall() - time);
   }
 
+  /** The lost objects that this node's broker has found, plus 1 if its controller has found any. */
+  get lostObjects(): number {
+    return (this.#broker?.lostObjects() ?? 0) + Number(this.#offlineAudit?.hasLoss === true);
+  }
+
   addBroker(source: TailSource): StopBackup {
     this.#broker = source;
     const tails = new TailUploader({ ...this.#context, ownership: this.ownership, source });
@@ -107,7 +114,9 @@ export class NodeBackup {
       checkpoints: new CheckpointWriter(context),
       collector: new GarbageCollector(context),
       audit: new RecoveryPointAudit(context),
+      offlineAudit: new OfflineAudit(context),
     };
+    this.#offlineAudit = tasks.offlineAudit;
     return { ...tasks, stop: () => Object.values(tasks).forEach((task) => task.stop()) };
   }
 
@@ -122,7 +131,7 @@ export class NodeBackup {
         const ageMs = this.recoveryPointAgeMs();
         if (ageMs === undefined) return [];
         // After the loss of an object, the bucket is not complete up to any time, even if the rounds are consistent.
-        return ((this.#broker?.lostObjects() ?? 0) > 0 ? world.clock.wall() : ageMs) / 1000;
+        return (this.lostObjects > 0 ? world.clock.wall() : ageMs) / 1000;
       },
     );
     metrics.gaugeOf(

@@ -276,3 +276,16 @@ test('the age metric of a broker with a lost object does not follow the checkpoi
   putBack();
   await eventually(ageMs).toBeLessThan(yearMs);
 });
+
+test('the controller reports a lost segment of an offline topic whose uploads are disabled', async () => {
+  await using cluster = await startCluster();
+  const config = { 'remote.log.copy.disable': true, 'local.retention.bytes': -2 };
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, config);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  const putBack = lose(cluster.bucket, must(cluster.keys('segment')[0]));
+  await eventually(() => cluster.node().backup?.lostObjects).toBe(1);
+  await cluster.backedUp();
+  putBack();
+  await eventually(() => cluster.node().backup?.lostObjects).toBe(0);
+});

@@ -370,7 +370,7 @@ function* observeRemoteStorage(parts: NodeParts, broker: Broker | undefined): St
     downloading: broker?.replicas.tiering?.pendingLeaders
       .slice(0, maxReportedItems)
       .map(({ topic, partition }) => `${topic}-${partition}`),
-    lostObjects: broker?.replicas.tiering?.lostObjects,
+    lostObjects: backup.lostObjects,
     skipsCorrupt: config.settings.current['remote.skip.corrupt'],
   };
   if (ownership === 'not-owned') return { ...common, bucket: ownership, error: message };

@@ -1,0 +1,64 @@
+/**
+ * Checks the objects of offline partitions whose uploads are disabled. No leader audits them, and they do not stall the
+ * recovery point, so `RecoveryPointAudit` does not either. It runs on the active controller.
+ */
+import { BucketError, Scheduler, type PeriodicTask } from '@tidelog/core';
+import { readCheckpoint } from '../format/checkpoint.ts';
+import { objectFault } from '../format/copies.ts';
+import { partitionId } from '../format/keys.ts';
+import { createBackupTask } from './backup-context.ts';
+import { isBackedUp, isTiered } from './core/partitions.ts';
+import type { ControllerContext } from './prefix-ownership.ts';
+import { checkObjectsExist } from './verify-backup.ts';
+
+/** The delays in units of remote.tail.interval.ms. */
+const intervalsPerPoll = 4;
+const intervalsPerAudit = 60;
+
+export class OfflineAudit {
+  readonly #context: ControllerContext;
+  readonly #task: PeriodicTask;
+  #hasLoss = false;
+
+  constructor(context: ControllerContext) {
+    const intervalMs = context.settings.current['remote.tail.interval.ms'];
+    this.#context = context;
+    this.#task = createBackupTask(context, {
+      step: async () => ((await this.#audit()) ? intervalsPerAudit : intervalsPerPoll) * intervalMs,
+      retryMs: intervalsPerPoll * intervalMs,
+      onBucketError: (error) => context.onBucketError('audit', error),
+    });
+    this.#task.start(0);
+  }
+
+  /** True if the last audit has found a lost object or a gap. */
+  get hasLoss(): boolean {
+    return this.#hasLoss;
+  }
+
+  stop(): void {
+    this.#task.stop();
+  }
+
+  /** Returns false if there is nothing to audit. */
+  async #audit(): Promise<boolean> {
+    const { world, bucket, controller, ownership, onBucketError } = this.#context;
+    const { activeEpoch, image } = controller;
+    const key = activeEpoch === undefined || ownership.generation === undefined ? '' : image.remoteCheckpoint?.key;
+    const scheduler = Scheduler.of(world);
+    const offline = new Set<string>();
+    for (const topic of key ? image.topics : []) {
+      if (scheduler.mustYield) await scheduler.yield();
+      if (!isTiered(image, topic) || isBackedUp(image, topic)) continue;
+      for (const [partition, { leader }] of topic.partitions)
+        if (leader < 0) offline.add(partitionId({ topicId: topic.id, partition }));
+    }
+    if (!key || offline.size === 0) return (this.#hasLoss = false);
+    const checkpoint = await readCheckpoint(bucket, key, scheduler);
+    const partitions = new Map(checkpoint.partitions.entries().filter(([id]) => offline.has(id)));
+    const fault = await checkObjectsExist(bucket, { partitions }, scheduler).catch(objectFault);
+    if (fault instanceof BucketError) onBucketError('audit', fault);
+    this.#hasLoss = fault !== undefined || partitions.values().some(({ gaps }) => gaps.length > 0);
+    return true;
+  }
+}
