@@ -97,3 +97,12 @@ test('the verification of a Produce request at the element limit stays below tha
   expect(await admit(false, topics)).toBe('NONE');
   expect(await admit(true, [...topics, { name: 't', partitions: [1] }])).not.toBe('NONE');
 });
+
+test('verifications above the limit for those in flight fail with a retriable error', async () => {
+  const { admit } = await start();
+  const topics = [{ name: 't', partitions: Array.from({ length: 100 }, () => 0) }];
+  const errors = await Promise.all(Array.from({ length: 1100 }, () => admit(true, topics)));
+  expect(errors[0]).not.toBe('COORDINATOR_NOT_AVAILABLE');
+  expect(errors.at(-1)).toBe('COORDINATOR_NOT_AVAILABLE');
+  expect(await admit()).toBe('NONE');
+});

@@ -29,11 +29,17 @@ const retriable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 /** A partition, its topic and a long topic name are three elements. The rest is a margin for the transactional ID. */
 const elementsPerPartition = 8;
+/** A verification stays in memory even if its client disconnects, so those in flight are limited per coordinator. */
+const maxInFlightBytes = 8 * 1024 * 1024;
+/** The approximate memory of a verification, without its transactional ID, and of each of its partitions. */
+const verificationBytes = 2048;
+const partitionBytes = 64;
 
 export class TransactionVerifier {
   readonly #deps: TransactionVerifierDeps;
   /** For each other broker, the IDs of the topics that are confirmed to be in its metadata. */
   readonly #knownTopicIds = new Map<number, Set<Uuid>>();
+  readonly #inFlightBytes = new Map<number, number>();
 
   constructor(deps: TransactionVerifierDeps) {
     this.#deps = deps;
@@ -54,14 +60,22 @@ export class TransactionVerifier {
     }
   }
 
-  #send(admission: Admission): Promise<ErrorCode> | ErrorCode {
+  async #send(admission: Admission): Promise<ErrorCode> {
     const { image, here, settings } = this.#deps;
     const nodeId = coordinatorOf(image(), transactionTopic, admission.transactionalId);
     if (nodeId === undefined) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    if (nodeId === here.nodeId) return here.coordinator.admit(admission);
+    const inFlightBytes = this.#inFlightBytes.get(nodeId) ?? 0;
+    if (inFlightBytes >= maxInFlightBytes) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     const max = Math.floor(settings.current['socket.request.max.elements'] / elementsPerPartition);
     const count = admission.topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
-    return count > max ? this.#sendInParts(nodeId, admission, max) : this.#sendToPeer(nodeId, admission);
+    const bytes = verificationBytes + admission.transactionalId.length + count * partitionBytes;
+    this.#inFlightBytes.set(nodeId, inFlightBytes + bytes);
+    try {
+      if (nodeId === here.nodeId) return await here.coordinator.admit(admission);
+      return await (count > max ? this.#sendInParts(nodeId, admission, max) : this.#sendToPeer(nodeId, admission));
+    } finally {
+      this.#inFlightBytes.set(nodeId, (this.#inFlightBytes.get(nodeId) ?? 0) - bytes);
+    }
   }
 
   /** A request above the element limit would close the connection that the verifications of all producers share. */
