@@ -1,4 +1,4 @@
-import type { TransactionVerifier } from '@tidelog/coordinator';
+import { TransactionVerifier } from '@tidelog/coordinator';
 import { runSteps } from '@tidelog/core';
 import { ErrorCode, Produce, readBatchHeader } from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';
@@ -50,3 +50,20 @@ test.each([null, 'id'])(
     expect(authorize.mock.calls.length).toBeGreaterThanOrEqual(topicData.length);
   },
 );
+
+test('Produce stops waiting for the transaction coordinator when its connection closes', async () => {
+  const cluster = await TestCluster.start({ brokers: 1 });
+  onTestFinished(() => cluster.stop());
+  cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
+  const admit = vi.spyOn(TransactionVerifier.prototype, 'admit').mockReturnValue(new Promise(() => undefined));
+  onTestFinished(() => admit.mockRestore());
+  const records = batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }];
+  const closed = new AbortController();
+  const request = { transactionalId: 'id', acks: -1, timeoutMs: 1000, topicData };
+  const pending = cluster.broker(1).request(Produce, request, { version: 9, closed: closed.signal });
+  await until(() => admit.mock.calls.length > 0, 'the verification to start');
+  closed.abort();
+  await pending;
+  expect(cluster.broker(1).replicas.get('t', 0)?.logEndOffset).toBe(0);
+});

@@ -29,6 +29,8 @@ export interface AdmissionRequest {
   readonly apiVersion: number;
   readonly nameOf: (topic: ProducedTopic) => string | undefined;
   readonly replicaOf: (topic: string, partition: number) => Replica | undefined;
+  /** Registers a callback that ends the wait for the coordinator and frees the batches. */
+  readonly onCancel?: (cancel: () => void) => void;
 }
 
 /** From this Produce version, the leader adds the partition to the transaction instead of the client (KIP-890). */
@@ -75,7 +77,10 @@ export function* admitTransaction(request: AdmissionRequest): Stepped<ProduceAdm
   let error: ErrorCode = ErrorCode.NONE;
   const verify = async (): Promise<void> => {
     const { producerId, producerEpoch } = producer;
-    const code = await verifier.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
+    const { promise, resolve } = Promise.withResolvers<ErrorCode>();
+    void verifier.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly }).then(resolve);
+    request.onCancel?.(() => resolve(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    const code = await promise;
     // As in Kafka, a client that lets the leader add partitions also retries CONCURRENT_TRANSACTIONS from Produce.
     if (code === ErrorCode.CONCURRENT_TRANSACTIONS && !verifyOnly) error = code;
     else error = admissionError(code, { knowsAbortable: apiVersion >= abortableSince });

@@ -246,6 +246,7 @@ function admissionOf(
       return name !== undefined && checkTopic(deps, name, context) === ErrorCode.NONE ? name : undefined;
     },
     replicaOf: (topic, partition) => deps.replicas.get(topic, partition),
+    onCancel: (cancel) => context.onClose(cancel),
   });
 }
 
