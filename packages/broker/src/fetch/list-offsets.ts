@@ -110,8 +110,9 @@ async function lookUp(
   const version = context.apiVersion;
   const unknown = version >= offsetNotAvailableSince ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE;
   const upTo = replica.endOf(bound);
-  const timeoutMs = (): number =>
-    Math.min(request.timeoutMs > 0 ? request.timeoutMs : Infinity, remoteReads.lookupTimeoutMs);
+  const timeoutMs = Math.min(request.timeoutMs > 0 ? request.timeoutMs : Infinity, remoteReads.lookupTimeoutMs);
+  const wait = { timeoutMs, context };
+  const isCanceled = (): boolean => context.closed;
   // The lookups search the disk before the bucket, so they still find a segment that is deleted from disk in between.
   switch (requested.timestamp) {
     case latest:
@@ -131,15 +132,15 @@ async function lookUp(
       return found(requested, log.config.remoteStorageEnable ? offsetWithEpoch(replica, log, offset) : undefined);
     }
     case maxTimestamp: {
-      const local = await log.maxTimestamp();
-      const newest = (await remoteReads.maxTimestamp(replica, local?.timestamp ?? 0, timeoutMs())) ?? local;
+      const local = await log.maxTimestamp({ isCanceled });
+      const newest = (await remoteReads.maxTimestamp(replica, local?.timestamp ?? 0, wait)) ?? local;
       if (newest !== undefined && newest.offset >= upTo && isUnknown) return failed(requested, unknown);
       return found(requested, newest !== undefined && newest.offset < upTo ? newest : undefined);
     }
     default: {
       if (replica.recoverableLoss !== undefined) return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
-      const local = await log.offsetForTimestamp(requested.timestamp, { upTo: replica.logEndOffset });
-      const first = (await remoteReads.offsetForTimestamp(replica, requested.timestamp, timeoutMs())) ?? local;
+      const local = await log.offsetForTimestamp(requested.timestamp, { upTo: replica.logEndOffset, isCanceled });
+      const first = (await remoteReads.offsetForTimestamp(replica, requested.timestamp, wait)) ?? local;
       if (first !== undefined && first.offset >= upTo && isUnknown) return failed(requested, unknown);
       return found(requested, first !== undefined && first.offset < upTo ? first : undefined);
     }

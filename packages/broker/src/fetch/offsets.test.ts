@@ -170,3 +170,13 @@ test('ListOffsets returns NOT_LEADER_OR_FOLLOWER if the replica is removed durin
   cluster.controller.commit({ type: 'partitionChange', ...moved });
   expect((await result).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
+
+test.each([1000, -3])(
+  'ListOffsets skips the search for timestamp %i if its connection has closed',
+  async (timestamp) => {
+    const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, timestamp }] }];
+    const request = { replicaId: -1, isolationLevel: 0, topics };
+    const response = await broker.request(ListOffsets, request, { closed: AbortSignal.abort() });
+    expect(response.topics[0]?.partitions[0]?.offset).toBe(-1);
+  },
+);

@@ -162,6 +162,17 @@ test('ListOffsets and OffsetForLeaderEpoch cover both tiers', async () => {
   expect(response.topics[0]?.partitions[0]).toMatchObject({ leaderEpoch: 0, endOffset: 2 });
 });
 
+test('a timestamp lookup in a stalled bucket ends when its connection closes', async () => {
+  const { broker, bucket } = await startTiered();
+  const closed = new AbortController();
+  stall(bucket);
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp: 2500 }] }];
+  const pending = broker.request(ListOffsets, { replicaId: -1, isolationLevel: 0, topics }, { closed: closed.signal });
+  await until(() => bucket.requests.length > 0, 'the download to start');
+  closed.abort();
+  expect((await pending).topics[0]?.partitions[0]?.errorCode).not.toBe(ErrorCode.REQUEST_TIMED_OUT);
+});
+
 test('a timestamp lookup in a stalled bucket times out, while other lookups succeed (KAFKA-15859)', async () => {
   const { broker, bucket } = await startTiered();
   stall(bucket);

@@ -11,6 +11,7 @@ import {
   type ReadOutcome,
   type TimestampedOffset,
 } from '@tidelog/log';
+import type { RequestContext } from '@tidelog/net';
 import { buildBatch, ErrorCode, maxOffsetDelta, ProtocolError } from '@tidelog/protocol';
 import {
   Miss,
@@ -39,6 +40,12 @@ export interface RemoteReadsDeps {
  * longer has them.
  */
 export type TieredOutcome = ReadOutcome & { readonly abortedTransactions?: () => AbortedTransaction[] };
+
+interface LookupWait {
+  readonly timeoutMs: Millis;
+  /** The lookup ends without a result when the connection of this request closes. */
+  readonly context?: Pick<RequestContext, 'closed' | 'onClose'>;
+}
 
 type Attempt<T> = (reader: RemoteReader, context: ReadContext) => T | Miss;
 
@@ -106,25 +113,21 @@ export class RemoteReads {
    * Finds the first remote-only record with a timestamp at or after `timestamp`. Rejects with a ProtocolError:
    * REQUEST_TIMED_OUT, or KAFKA_STORAGE_ERROR if an object is missing or corrupt.
    */
-  offsetForTimestamp(replica: Replica, timestamp: number, timeoutMs: Millis): Promise<TimestampedOffset | undefined> {
-    return this.#search(replica, timeoutMs, (reader, search, context) =>
-      reader.findByTimestamp(timestamp, search, context),
-    );
+  offsetForTimestamp(replica: Replica, timestamp: number, wait: LookupWait): Promise<TimestampedOffset | undefined> {
+    return this.#search(replica, wait, (reader, search, context) => reader.findByTimestamp(timestamp, search, context));
   }
 
   /**
    * Finds the remote-only record with the largest timestamp, if that timestamp is at least `atLeast`. Rejects with the
    * same errors as `offsetForTimestamp`.
    */
-  maxTimestamp(replica: Replica, atLeast: number, timeoutMs: Millis): Promise<TimestampedOffset | undefined> {
-    return this.#search(replica, timeoutMs, (reader, search, context) =>
-      reader.findMaxTimestamp(atLeast, search, context),
-    );
+  maxTimestamp(replica: Replica, atLeast: number, wait: LookupWait): Promise<TimestampedOffset | undefined> {
+    return this.#search(replica, wait, (reader, search, context) => reader.findMaxTimestamp(atLeast, search, context));
   }
 
   async #search<T>(
     replica: Replica,
-    timeoutMs: Millis,
+    { timeoutMs, context: request }: LookupWait,
     find: (reader: RemoteReader, search: TimestampSearch, context: ReadContext) => T | Miss | undefined,
   ): Promise<T | undefined> {
     const { replicas, world } = this.#deps;
@@ -132,7 +135,7 @@ export class RemoteReads {
     for (;;) {
       const { log } = replica;
       if (log === undefined) throw new ProtocolError(ErrorCode.KAFKA_STORAGE_ERROR, 'the log directory is offline');
-      if (replica.isClosed || !isOnlyRemote(log, log.logStartOffset)) return undefined;
+      if (replica.isClosed || request?.closed === true || !isOnlyRemote(log, log.logStartOffset)) return undefined;
       const maxPayloadBytes = maxStoredPayloadBytes(log.config);
       const search = { from: log.logStartOffset, upTo: log.localLogStartOffset, maxPayloadBytes };
       const { promise: woken, resolve: wake } = Promise.withResolvers<void>();
@@ -142,6 +145,7 @@ export class RemoteReads {
       const leftMs = expiresAt - world.clock.monotonic();
       if (leftMs <= 0) throw new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'the object store did not respond in time');
       const deadline = replicas.deadlines.after(leftMs, wake);
+      request?.onClose(wake);
       await woken;
       replicas.deadlines.cancel(deadline);
     }

@@ -163,7 +163,9 @@ export class ShareStateSync {
       const { world, remoteReads } = this.#deps;
       const timestamp = Math.max(0, world.clock.wall() - reset.durationMs);
       const local = await replica.log?.offsetForTimestamp(timestamp, { upTo: end });
-      const remote = await remoteReads.offsetForTimestamp(replica, timestamp, remoteReads.lookupTimeoutMs);
+      const remote = await remoteReads.offsetForTimestamp(replica, timestamp, {
+        timeoutMs: remoteReads.lookupTimeoutMs,
+      });
       return (remote ?? local)?.offset ?? end;
     } catch (error) {
       if (!(error instanceof DiskError || error instanceof ProtocolError)) throw error;

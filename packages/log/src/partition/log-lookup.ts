@@ -11,13 +11,24 @@ import { isMissing, type Segment } from '../segment/segment.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';
 import type { LogState } from './log-state.ts';
 
+export interface LookupOptions {
+  /** If this returns true when the search is due to start, it is skipped and finds nothing. */
+  readonly isCanceled?: () => boolean;
+}
+
 /** Runs a search under the concurrency limit, and retries it if a segment was deleted meanwhile. */
-export async function lookUp<T>(state: LogState, search: () => Promise<T>): Promise<T> {
+export async function lookUp<T>(
+  state: LogState,
+  search: () => Promise<T>,
+  options: LookupOptions,
+): Promise<T | undefined> {
   const segments = state.segments.all;
   try {
-    return await state.directory.lookups.run(search);
+    return await state.directory.lookups.run(async () =>
+      options.isCanceled?.() === true ? undefined : await search(),
+    );
   } catch (error) {
-    if (isMissing(error) && segments !== state.segments.all) return lookUp(state, search);
+    if (isMissing(error) && segments !== state.segments.all) return lookUp(state, search, options);
     throw error;
   }
 }

@@ -33,7 +33,7 @@ import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogAppender } from './log-appender.ts';
-import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
+import { findByTimestamp, findMaxTimestamp, lookUp, type LookupOptions } from './log-lookup.ts';
 import { readFromFiles, readFromMemory, readFromPageCache, scrubNext } from './log-reader.ts';
 import { advanceStart, applyRetention } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
@@ -318,13 +318,16 @@ export class PartitionLog {
   /**
    * Finds the first record below `upTo` with a timestamp at or after `timestamp`. Throws DiskError or ProtocolError.
    */
-  offsetForTimestamp(timestamp: number, { upTo }: { readonly upTo: number }): Promise<TimestampedOffset | undefined> {
-    return lookUp(this.#state, () => findByTimestamp(this.#state, timestamp, upTo));
+  offsetForTimestamp(
+    timestamp: number,
+    options: LookupOptions & { readonly upTo: number },
+  ): Promise<TimestampedOffset | undefined> {
+    return lookUp(this.#state, () => findByTimestamp(this.#state, timestamp, options.upTo), options);
   }
 
   /** Finds the record with the largest timestamp. Throws DiskError or ProtocolError. */
-  maxTimestamp(): Promise<TimestampedOffset | undefined> {
-    return lookUp(this.#state, () => findMaxTimestamp(this.#state));
+  maxTimestamp(options: LookupOptions = {}): Promise<TimestampedOffset | undefined> {
+    return lookUp(this.#state, () => findMaxTimestamp(this.#state), options);
   }
 
   /** Records that a leader epoch starts at `startOffset`. A new leader calls this before it appends. */
