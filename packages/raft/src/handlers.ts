@@ -3,6 +3,7 @@
  * Requests with the wrong cluster ID or for another partition are rejected before they reach the core.
  */
 import { Chunks } from '@tidelog/core';
+import { Semaphore } from '@tidelog/log';
 import {
   ErrorCode,
   type AddRaftVoter,
@@ -37,6 +38,8 @@ export interface RaftRequestContext {
   readonly apiVersion: number;
   /** The listener that received the request. The response gives the leader's address on the same listener. */
   readonly listenerName: string;
+  /** True once the connection has closed. Disk reads that have not started are then skipped. */
+  readonly closed?: boolean;
 }
 
 export type RaftHandler<A extends Api> = (
@@ -56,6 +59,8 @@ export interface RaftHandlers {
   readonly describeQuorum: RaftHandler<typeof DescribeQuorum>;
 }
 
+export type CancelableRead = ReadRange & { readonly isCanceled: () => boolean };
+
 /** The operations that the handlers need from the Raft node. */
 export interface RequestServer {
   readonly clusterId: string;
@@ -66,7 +71,7 @@ export interface RequestServer {
     listenerName: string,
   ): Promise<ResponseTo<K>>;
   /** Reads the records for a Fetch response. Resolves to undefined if leadership was lost or the read failed. */
-  readRecords(range: ReadRange, epoch: number): Promise<Chunks | undefined>;
+  readRecords(range: CancelableRead, epoch: number): Promise<Chunks | undefined>;
   readSnapshot(range: { id: OffsetAndEpoch; position: number; maxBytes: number }): Promise<SnapshotBytes>;
 }
 
@@ -79,8 +84,11 @@ export interface SnapshotBytes {
 }
 
 const noBytes: SnapshotBytes = { error: ErrorCode.NONE, size: 0, bytes: Buffer.alloc(0) };
+/** No budget counts a chunk of a snapshot until it has been read. */
+const maxSnapshotReads = 4;
 
 export function createHandlers(server: RequestServer): RaftHandlers {
+  const snapshotReads = new Semaphore(maxSnapshotReads);
   const isForeign = (clusterId: string | null): boolean => clusterId !== null && clusterId !== server.clusterId;
   const rejection = (clusterId: string | null): ErrorCode =>
     isForeign(clusterId) ? ErrorCode.INCONSISTENT_CLUSTER_ID : ErrorCode.INVALID_REQUEST;
@@ -104,16 +112,19 @@ export function createHandlers(server: RequestServer): RaftHandlers {
       if (parsed === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
       return writeEpochResponse(await server.serve(parsed, listenerName));
     },
-    async fetch(request, { apiVersion, listenerName }) {
+    async fetch(request, context) {
+      const { apiVersion, listenerName } = context;
       const parsed = isForeign(request.clusterId) ? undefined : readFetchRequest(request, apiVersion);
       if (parsed === undefined) return rejectFetchRequest(request, rejection(request.clusterId), apiVersion);
-      return buildFetchResponse(server, await server.serve(parsed, listenerName), apiVersion);
+      return buildFetchResponse(server, await server.serve(parsed, listenerName), context);
     },
-    async fetchSnapshot(request, { listenerName }) {
+    async fetchSnapshot(request, context) {
       const parsed = isForeign(request.clusterId) ? undefined : readSnapshotRequest(request);
       if (parsed === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
-      const response = await server.serve(parsed, listenerName);
-      const bytes = response.error === ErrorCode.NONE ? await server.readSnapshot(response) : noBytes;
+      const response = await server.serve(parsed, context.listenerName);
+      const read = async (): Promise<SnapshotBytes> =>
+        context.closed === true ? noBytes : await server.readSnapshot(response);
+      const bytes = response.error === ErrorCode.NONE ? await snapshotReads.run(read) : noBytes;
       const error = response.error === ErrorCode.NONE ? bytes.error : response.error;
       return writeSnapshotResponse({ ...response, error }, bytes);
     },
@@ -141,10 +152,12 @@ export function createHandlers(server: RequestServer): RaftHandlers {
 async function buildFetchResponse(
   server: RequestServer,
   response: ResponseTo<'fetch'>,
-  apiVersion: number,
+  context: RaftRequestContext,
 ): Promise<ResponseInputOf<typeof Fetch>> {
+  const { apiVersion } = context;
   if (response.read === undefined) return writeFetchResponse(response, Chunks.empty, apiVersion);
-  const records = await server.readRecords(response.read, response.leaderEpoch);
+  const isCanceled = (): boolean => context.closed === true;
+  const records = await server.readRecords({ ...response.read, isCanceled }, response.leaderEpoch);
   if (records !== undefined) return writeFetchResponse(response, records, apiVersion);
   return writeFetchResponse({ ...response, error: ErrorCode.NOT_LEADER_OR_FOLLOWER }, Chunks.empty, apiVersion);
 }

@@ -10,14 +10,20 @@ import { assert, noMetrics, toError, type Chunks, type DiskError } from '@tidelo
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState } from './core/events.ts';
-import type { OutboundResponse, ReadRange, ServedRequest } from './core/messages.ts';
+import type { OutboundResponse, ServedRequest } from './core/messages.ts';
 import { RaftCore } from './core/raft-core.ts';
 import { staticVoter, VoterSet } from './core/voter-set.ts';
 import { Delivery } from './delivery.ts';
 import { DiskMonitor, type DiskFault } from './disk-monitor.ts';
 import { EffectLoop } from './effect-loop.ts';
 import { EffectPerformer } from './effect-performer.ts';
-import { createHandlers, type RaftHandlers, type ResponseTo, type SnapshotBytes } from './handlers.ts';
+import {
+  createHandlers,
+  type CancelableRead,
+  type RaftHandlers,
+  type ResponseTo,
+  type SnapshotBytes,
+} from './handlers.ts';
 import { withHistoryCheck } from './history-check.ts';
 import { BatchTooLargeError, NotLeaderError } from './not-leader-error.ts';
 import type { RaftListener } from './raft-listener.ts';
@@ -339,7 +345,7 @@ export class RaftNode {
     waiting?.resolve({ ...response, leader: this.#requireRunning().core.leaderAddressOn(waiting.listenerName) });
   }
 
-  async #readRecords(range: ReadRange, epoch: number): Promise<Chunks | undefined> {
+  async #readRecords(range: CancelableRead, epoch: number): Promise<Chunks | undefined> {
     const { core, log } = this.#requireRunning();
     const leads = (): boolean => core.role.role === 'leader' && core.role.epoch === epoch;
     if (!leads()) return undefined;

@@ -50,7 +50,7 @@ import {
   type RequestOf,
 } from '@tidelog/protocol';
 import type { RaftHandlers } from '@tidelog/raft';
-import { StandardAuthorizer, type Operation } from '@tidelog/security';
+import { allowAll, StandardAuthorizer, type Operation } from '@tidelog/security';
 import { expect, test } from 'vitest';
 import { ShellHarness } from '../testing/shell-harness.ts';
 import { quorumHandlers } from './quorum.ts';
@@ -338,4 +338,8 @@ test('a name that is too long is not stored in the metadata', async () => {
   expect(results.map(({ errorMessage }) => errorMessage)).toEqual(
     Array.from({ length: 8 }, () => expect.stringContaining('the maximum is')),
   );
+});
+
+test('a connection runs one Raft request at a time, because nothing reserves the memory of its response', () => {
+  expect(quorumHandlers({ handlers: raftHandlers }, allowAll).filter(({ pipelined }) => pipelined)).toEqual([]);
 });

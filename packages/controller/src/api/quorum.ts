@@ -22,11 +22,11 @@ export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authori
   const served = <A extends Api>(
     api: A,
     versions: VersionRange,
-    { respond, operation, rejected, ...options }: Served<A>,
+    { respond, operation, rejected }: Served<A>,
   ): BoundHandler => {
     const handle = (_: undefined, request: RequestOf<A>, context: RequestContext): Promise<ResponseInputOf<A>> =>
       authorizer.authorize(context, operation, clusterResource) ? respond(request, context) : Promise.resolve(rejected);
-    return bind(handler(api, versions, handle, options), undefined);
+    return bind(handler(api, versions, handle), undefined);
   };
   const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
   const byNodes = { operation: 'CLUSTER_ACTION', rejected: { errorCode, topics: [] } } as const;
@@ -39,7 +39,6 @@ export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authori
       operation: 'CLUSTER_ACTION',
       rejected: { errorCode, responses: [] },
       respond: handlers.fetch,
-      pipelined: true,
     }),
     served(FetchSnapshot, [0, 1], { ...byNodes, respond: handlers.fetchSnapshot }),
     served(AddRaftVoter, [0, 1], { ...byOperators, respond: handlers.addRaftVoter }),
@@ -61,5 +60,4 @@ interface Served<A extends Api> {
   readonly operation: Operation;
   readonly respond: RaftHandler<A>;
   readonly rejected: ResponseInputOf<A>;
-  readonly pipelined?: boolean;
 }

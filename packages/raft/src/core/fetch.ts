@@ -61,7 +61,9 @@ function tryCompleteFetch(member: Member, token: number, request: FetchRequest):
   return hasNewData;
 }
 
-function respondWithRecords(member: Member, token: number, { fetchOffset, maxBytes, replica }: FetchRequest): void {
+function respondWithRecords(member: Member, token: number, request: FetchRequest): void {
+  const { fetchOffset, replica } = request;
+  const maxBytes = Math.min(request.maxBytes, member.config.fetchMaxBytes);
   // A client that is not a replica, such as a tool that reads the log, may read only committed records.
   const upTo = replica.id < 0 ? Math.max(member.log.highWatermark, 0) : member.log.readableOffset;
   const read = upTo > fetchOffset ? { offset: fetchOffset, upTo, maxBytes } : undefined;

@@ -4,7 +4,7 @@
  * end offset.
  */
 import { assert, type World } from '@tidelog/core';
-import type { PartitionLog, ReadOutcome } from '@tidelog/log';
+import type { PartitionLog, ReadOptions, ReadOutcome } from '@tidelog/log';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { RaftInput } from '../core/events.ts';
 import type { LogBatch } from '../core/log-batch.ts';
@@ -82,7 +82,7 @@ export class MetadataLog {
     this.#log.updateHighWatermark(highWatermark);
   }
 
-  read(range: { offset: number; upTo: number; maxBytes: number }): ReadOutcome | Promise<ReadOutcome> {
+  read(range: Omit<ReadOptions, 'minOneBatch'>): ReadOutcome | Promise<ReadOutcome> {
     return this.#log.read({ ...range, minOneBatch: true });
   }
 
