@@ -16,34 +16,44 @@ export function nodeTls(): typeof Tls {
   return process.getBuiltinModule('node:tls');
 }
 
-/** A buffer of this size or more is written separately, because that is cheaper than copying it. */
-const largePieceBytes = 131_072;
+/** A TLS stream keeps a buffer of the size of its largest write until it closes. */
+const maxWriteBytes = 65_536;
 
 /**
- * Patches a TLS stream to write large buffers individually. By default, Node.js copies all pending writes into one
- * buffer before encrypting them. Skipping that copy saves memory and reduces the cost of sending by a fifth. Small
- * buffers are still coalesced.
+ * Patches a TLS stream to encrypt at most 64 KiB at a time. By default, Node.js copies all pending writes into one
+ * buffer and encrypts it into another, which even an idle connection keeps. Small buffers are still coalesced.
  */
 export function writeLargeBuffersSeparately(stream: TLSSocket): void {
   const write = stream._write.bind(stream);
   const writeJoined = stream._writev?.bind(stream);
   if (writeJoined === undefined) return;
-  stream._writev = (pieces, done) => {
+  const writeAll = (pieces: readonly Piece[], done: (error?: Error | null) => void): void => {
     let at = 0;
+    let offset = 0;
     const next = (error?: Error | null): void => {
-      const piece = pieces[at];
-      if (error || piece === undefined) return done(error);
-      const start = at++;
-      if (isLarge(piece)) return write(piece.chunk, piece.encoding, next);
-      while (at < pieces.length && !isLarge(pieces[at])) at++;
-      writeJoined(pieces.slice(start, at), next);
+      if (error || at === pieces.length) return done(error);
+      const run: Piece[] = [];
+      for (let free = maxWriteBytes; free > 0 && at < pieces.length;) {
+        const { chunk, encoding } = pieces[at] as Piece;
+        const part = chunk.subarray(offset, offset + free);
+        run.push({ chunk: part, encoding });
+        free -= part.length;
+        offset += part.length;
+        if (offset === chunk.length) [at, offset] = [at + 1, 0];
+      }
+      writeJoined(run, next);
     };
     next();
   };
+  stream._writev = writeAll;
+  stream._write = (chunk: Buffer, encoding, done) =>
+    chunk.length <= maxWriteBytes ? write(chunk, encoding, done) : writeAll([{ chunk, encoding }], done);
 }
 
-const isLarge = (piece: { readonly chunk: Uint8Array } | undefined): boolean =>
-  piece !== undefined && piece.chunk.length >= largePieceBytes;
+interface Piece {
+  readonly chunk: Buffer;
+  readonly encoding: BufferEncoding;
+}
 
 /** Receives the result of a TLS handshake. Exactly one method is called, once. */
 export interface Handshake {
