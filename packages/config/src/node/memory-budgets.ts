@@ -10,8 +10,10 @@ const fullBudgetsBytes = 4 * 2 ** 30;
 /** Smaller budgets would reject or stall ordinary traffic. */
 const minScale = 1 / 8;
 
-/** The memory per connection that the default of `max.connections` allows. An idle TLS connection needs about half. */
+/** The memory per connection that the default of `max.connections` allows. */
 const connectionBytes = 64 * 1024;
+/** The same on a node with a key store. An idle TLS connection needs up to about half. */
+const tlsConnectionBytes = 256 * 1024;
 
 /** The budgets that have a configuration key. */
 const budgetKeys = [
@@ -33,7 +35,8 @@ export function withMemoryBudgets(texts: Properties): Properties {
   const scaled = (key: string): string => `${Math.floor(Number(configDefinitions.broker.get(key)?.default) * scale)}`;
   const budgets = new Map(scale === 1 ? [] : budgetKeys.map((key) => [key, scaled(key)]));
   const memoryBytes = Math.max(Number(texts.get(memoryLimitKey)), fullBudgetsBytes * minScale);
-  const connections = Math.floor(memoryBytes / connectionBytes);
+  const hasKeyStore = [...texts].some(([key, text]) => /ssl\.keystore\.(location|key)$/.test(key) && text !== '');
+  const connections = Math.floor(memoryBytes / (hasKeyStore ? tlsConnectionBytes : connectionBytes));
   if (connections < intMax) budgets.set('max.connections', `${connections}`);
   return new Map([...budgets, ...texts]);
 }

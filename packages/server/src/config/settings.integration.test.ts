@@ -53,6 +53,7 @@ test.each([
 
 test.each([
   [{ 'memory.limit.bytes': `${2 ** 31}` }, 32_768],
+  [{ 'memory.limit.bytes': `${2 ** 31}`, 'ssl.keystore.location': 'node.pem' }, 8192],
   [{ 'memory.limit.bytes': '1000' }, 8192],
   [{ 'memory.limit.bytes': `${2 ** 60}` }, 2 ** 31 - 1],
   [{ 'memory.limit.bytes': '1000', 'max.connections': '50000' }, 50_000],
