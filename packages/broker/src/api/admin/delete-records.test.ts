@@ -1,4 +1,4 @@
-import { DeleteRecords } from '@tidelog/protocol';
+import { DeleteRecords, ErrorCode } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { produce, until } from '../../testing/client.ts';
 import { batchOf } from '../../testing/records.ts';
@@ -66,4 +66,19 @@ test.each([
   // Wait until the former leader reaches offset 2, from where it can join the ISR and be elected.
   await until(() => log?.logEndOffset === 2, 'the former leader to catch up');
   expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
+});
+
+test('DeleteRecords stops waiting for a stopped follower when its connection closes', async () => {
+  const cluster = await TestCluster.start({ brokers: 2 });
+  onTestFinished(() => cluster.stop());
+  const id = 'CCCCCCCCCCCCCCCCCCCCCQ';
+  cluster.controller.createTopic({ name: 'closed', topicId: id, replicas: [[1, 2]] });
+  await produce(cluster.broker(1), { topicId: id });
+  await cluster.stopBroker(2);
+  const closed = new AbortController();
+  const topics = [{ name: 'closed', partitions: [{ partitionIndex: 0, offset: 1 }] }];
+  const pending = cluster.broker(1).request(DeleteRecords, { topics, timeoutMs: 3_600_000 }, { closed: closed.signal });
+  await until(() => cluster.broker(1).replicas.get('closed', 0)?.logStartOffset === 1, 'the deletion on the leader');
+  closed.abort();
+  expect((await pending).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
 });

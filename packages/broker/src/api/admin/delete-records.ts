@@ -53,7 +53,7 @@ function* startDeletions(
   { replicas, authorizer }: DeleteRecordsDeps,
   { request, context, pending }: Deletions,
 ): Generator<void, DeleteRecordsResponse['topics']> {
-  const limits = { deadlines: replicas.deadlines, timeoutMs: request.timeoutMs, tiering: replicas.tiering };
+  const limits = { deadlines: replicas.deadlines, timeoutMs: request.timeoutMs, tiering: replicas.tiering, context };
   const topics: { name: string; partitions: PartitionResult[] }[] = [];
   for (const { name, partitions } of distinctPartitions(request.topics, ({ partitionIndex }) => partitionIndex)) {
     yield;
@@ -72,10 +72,15 @@ function* startDeletions(
   return topics;
 }
 
+interface WaitLimits extends Pick<Replicas, 'deadlines' | 'tiering'> {
+  readonly timeoutMs: Millis;
+  readonly context: RequestContext;
+}
+
 function deleteUpTo(
   replica: Replica,
   offset: number,
-  { deadlines, timeoutMs, tiering }: Pick<Replicas, 'deadlines' | 'tiering'> & { readonly timeoutMs: Millis },
+  { deadlines, timeoutMs, tiering, context }: WaitLimits,
 ): PartitionResult | Promise<PartitionResult> {
   const { topic, partition, log } = replica;
   if (isInternalTopic(topic)) return failed(partition, ErrorCode.INVALID_TOPIC_EXCEPTION);
@@ -89,6 +94,7 @@ function deleteUpTo(
   if (target < 0 || target > replica.highWatermark) return failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE);
   return new Promise((resolve) => {
     const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });
+    context.onClose(() => waiter.onLowWatermark(ErrorCode.REQUEST_TIMED_OUT, -1));
     if (tiering === undefined || !log.config.remoteStorageEnable) return moveLogStart(replica, target, waiter);
     // Report any failed commit as NOT_LEADER_OR_FOLLOWER, so that the client retries, for example after a controller
     // change.
