@@ -96,8 +96,9 @@ const callBytes = 4096;
 const elementBytes = 512;
 /** Upper bound on the throttle time. Most clients drop a connection after 30 seconds without a response. */
 const maxThrottleMs: Millis = 20_000;
-/** The request of a closed connection counts for at most this long, so that a hung disk does not block its API. */
+/** After this time, a closed connection's request counts only in part, so that a few hung ones do not block its API. */
 const maxAbandonedMs: Millis = 30_000;
+const hungRequestShare = 1 / 4;
 /** A response up to this size is allowed even if the response memory budget is exhausted. */
 const guaranteedResponseBytes = 1024 * 1024;
 
@@ -254,9 +255,13 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   /** Charges the request until its handler ends, because the handler holds it even after its connection has closed. */
   chargeWhileHandling(budget: ByteBudget, deadlines: Deadlines): void {
     if (!this.#isHandling) return;
-    const bytes = this.heldBytes;
+    let bytes = this.heldBytes;
     budget.acquire(bytes);
-    const deadline = deadlines.after(maxAbandonedMs, () => this.#endHandling());
+    const deadline = deadlines.after(maxAbandonedMs, () => {
+      const released = Math.floor(bytes * (1 - hungRequestShare));
+      bytes -= released;
+      budget.release(released);
+    });
     this.#onHandled = () => {
       deadlines.cancel(deadline);
       budget.release(bytes);

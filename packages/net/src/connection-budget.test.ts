@@ -292,7 +292,7 @@ test('a client waits while the handlers of closed connections hold too much memo
   await until(() => started() === 5, 'the waiting request');
 });
 
-test('a handler that never ends does not block its API permanently', async () => {
+test('a handler that never ends does not block its API permanently, but still counts in part', async () => {
   const after = vi.spyOn(world.timers, 'after');
   let now = world.clock.monotonic();
   const clock = vi.spyOn(world.clock, 'monotonic').mockImplementation(() => now);
@@ -300,7 +300,7 @@ test('a handler that never ends does not block its API permanently', async () =>
     clock.mockRestore();
     after.mockRestore();
   });
-  const { connect, budgets } = await setUp();
+  const { connect, budgets, resumeAll } = await setUp();
   connect()
     .send(padded(600 * kibibyte))
     .reset();
@@ -308,7 +308,9 @@ test('a handler that never ends does not block its API permanently', async () =>
   expect(abandoned.hasCapacity).toBe(false);
   now += 30_000;
   for (const [, callback] of after.mock.calls.slice()) callback();
-  expect(abandoned.used).toBe(0);
+  expect([abandoned.hasCapacity, abandoned.used]).toEqual([true, 151 * kibibyte]);
+  resumeAll();
+  await expect.poll(() => abandoned.used).toBe(0);
 });
 
 test('an overload by clients does not close the connection of another node', async () => {

@@ -29,14 +29,20 @@ export function memoryScale(texts: Properties): number {
   return scale < 1 ? Math.max(minScale, scale) : 1;
 }
 
+/** Returns the number of connections that fit into the node's memory. */
+export function defaultMaxConnections(texts: Properties): number {
+  const memoryBytes = Math.max(Number(texts.get(memoryLimitKey)), fullBudgetsBytes * minScale);
+  const hasKeyStore = [...texts].some(([key, text]) => /ssl\.keystore\.(location|key)$/.test(key) && text !== '');
+  const connections = Math.floor(memoryBytes / (hasKeyStore ? tlsConnectionBytes : connectionBytes));
+  return connections < intMax ? connections : intMax;
+}
+
 /** Adds scaled values for the budget keys that are not set, so that DescribeConfigs reports the values in effect. */
 export function withMemoryBudgets(texts: Properties): Properties {
   const scale = memoryScale(texts);
   const scaled = (key: string): string => `${Math.floor(Number(configDefinitions.broker.get(key)?.default) * scale)}`;
   const budgets = new Map(scale === 1 ? [] : budgetKeys.map((key) => [key, scaled(key)]));
-  const memoryBytes = Math.max(Number(texts.get(memoryLimitKey)), fullBudgetsBytes * minScale);
-  const hasKeyStore = [...texts].some(([key, text]) => /ssl\.keystore\.(location|key)$/.test(key) && text !== '');
-  const connections = Math.floor(memoryBytes / (hasKeyStore ? tlsConnectionBytes : connectionBytes));
+  const connections = defaultMaxConnections(texts);
   if (connections < intMax) budgets.set('max.connections', `${connections}`);
   return new Map([...budgets, ...texts]);
 }

@@ -4,7 +4,7 @@ import { Kafka } from '@tidelog/client';
 import { SettingsError } from '@tidelog/config';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import { connectionLimits, listenerConnectionLimits } from './connection-limits.ts';
+import { connectionLimits, interBrokerConnectionLimits, listenerConnectionLimits } from './connection-limits.ts';
 import { nodeConfigOf } from './node-config.ts';
 
 const settings = {
@@ -39,6 +39,15 @@ test('a listener can have its own connection limits in addition to the broker-wi
     maxConnections: Infinity,
     maxConnectionCreationRate: 5,
   });
+});
+
+test.each([
+  [{}, 16_384],
+  [{ 'max.connections': '50000' }, 50_000],
+  [{ 'listener.name.brokers.max.connections': '7' }, 7],
+])('a dedicated inter-broker listener has its own limit, which follows the memory: %o', (texts, expected) => {
+  const config = nodeConfigOf(new Map(Object.entries({ ...settings, 'memory.limit.bytes': `${2 ** 30}`, ...texts })));
+  expect(interBrokerConnectionLimits(config.settings, 'BROKERS').maxConnections).toBe(expected);
 });
 
 test.each(['localhost:5', '10.0.0.7', '10.0.0.7:many'])('an invalid per-IP override prevents startup: %s', (text) => {

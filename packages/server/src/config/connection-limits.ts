@@ -2,7 +2,7 @@
  * Converts the connection limits (`max.connections` and related settings), both broker-wide and per listener. Both can
  * be changed dynamically.
  */
-import { limitsByAddress, type BrokerSettings, type Settings } from '@tidelog/config';
+import { defaultMaxConnections, limitsByAddress, type BrokerSettings, type Settings } from '@tidelog/config';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { ConnectionLimits } from '@tidelog/net';
 import type { NodeConfig } from './node-config.ts';
@@ -36,4 +36,11 @@ export function listenerConnectionLimits(settings: Settings, listenerName: strin
     maxConnectionsPerIpOverrides: new Map(),
     maxConnectionCreationRate: settings.ofListener(listenerName, 'max.connection.creation.rate') ?? Infinity,
   };
+}
+
+/** Returns the limits of a dedicated inter-broker listener. A low `max.connections` is meant only for clients. */
+export function interBrokerConnectionLimits(settings: Settings, listenerName: string): ConnectionLimits {
+  const fallback = Math.max(defaultMaxConnections(settings.staticConfig), settings.current['max.connections']);
+  const maxConnections = settings.ofListener(listenerName, 'max.connections') ?? fallback;
+  return { ...listenerConnectionLimits(settings, listenerName), maxConnections };
 }

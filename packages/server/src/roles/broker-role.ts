@@ -10,7 +10,11 @@ import {
   type PeerConnections,
 } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
-import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
+import {
+  connectionLimits,
+  interBrokerConnectionLimits,
+  listenerConnectionLimits,
+} from '../config/connection-limits.ts';
 import { networkLimits } from '../config/settings.ts';
 import { advertisedFeatures, featuresOf } from '../features.ts';
 import type { HealthMonitor } from '../health/health-monitor.ts';
@@ -158,11 +162,9 @@ async function startListeners(
       port,
       name: listenerName,
       limits: networkLimits(config),
-      connectionLimiter: createConnectionLimiter(
-        parts,
-        () => listenerConnectionLimits(config.settings, listenerName),
-        isForClients ? clients : undefined,
-      ),
+      connectionLimiter: isForClients
+        ? createConnectionLimiter(parts, () => listenerConnectionLimits(config.settings, listenerName), clients)
+        : createConnectionLimiter(parts, () => interBrokerConnectionLimits(config.settings, listenerName)),
       ...(isForClients && { clientThrottle: parts.quotas }),
       budgets: parts.budgets,
       isPrivileged,
