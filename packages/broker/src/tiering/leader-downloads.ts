@@ -485,6 +485,7 @@ export class LeaderDownloads {
     }
     // The tails lack the abort markers in the gap, so a segment must replace them before the loss is accepted.
     if (entry.gaps.length > 0 && !restored.isCanceled()) log.tier.rollIfOld(-1);
+    if (!restored.isCanceled()) log.confirmEnd();
     if (log.config.flushBeforeAck || log.tier.hasLostEnd) await log.flush();
     if (log.tier.hasLostEnd && !restored.isCanceled()) await log.tier.clearLostEnd();
     if (restored.isCanceled()) return;

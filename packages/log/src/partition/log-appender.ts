@@ -35,10 +35,16 @@ export class LogAppender {
   readonly #writer: LogWriter;
   /** The number of producers evicted since the active segment was created. */
   #evictedSinceRoll = 0;
+  /** The offset after the latest replicated batch that followed an offset gap. */
+  #endAfterGap = -1;
 
   constructor(state: LogState, writer: LogWriter) {
     this.#state = state;
     this.#writer = writer;
+  }
+
+  get endsAfterGap(): boolean {
+    return this.#endAfterGap === this.#state.offsets.next;
   }
 
   append(records: Chunks, options: AppendOptions): AppendOutcome {
@@ -168,6 +174,7 @@ export class LogAppender {
       if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
       if (hasOffsetGap(batch.header, expectedOffset))
         this.#state.maintenance.mayLackTombstonesBelow(batch.lastOffset + 1);
+      if (batch.firstOffset > expectedOffset) this.#endAfterGap = batch.lastOffset + 1;
       expectedOffset = batch.lastOffset + 1;
     }
     this.#rollFor({ sizeInBytes, lastOffset: expectedOffset - 1, maxTimestamp, wallNow });

@@ -327,6 +327,14 @@ export class PartitionLog {
     return lookUp(this.#state, () => findMaxTimestamp(this.#state));
   }
 
+  /**
+   * Rolls the active segment if the last batch follows an offset gap, so that the next segment confirms its base offset
+   * after a crash. Call it once the log has caught up and its appends are written.
+   */
+  confirmEnd(): void {
+    if (this.#appender.endsAfterGap) this.tier.rollIfOld(-1);
+  }
+
   /** Records that a leader epoch starts at `startOffset`. A new leader calls this before it appends. */
   assignEpoch(epoch: number, startOffset: number): void {
     const { epochs, epochFile, offsets, status } = this.#state;

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { BucketError, Chunks, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
-import { batchesOf, ErrorCode, Fetch } from '@tidelog/protocol';
+import { batchesOf, buildBatch, ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BrokerObserver } from '../health/broker-observer.ts';
@@ -466,4 +466,44 @@ test('a node does not start with a corrupt base offset in its metadata log', asy
   bytes.writeBigInt64BE(BigInt(last.baseOffset + 2), bytes.length - last.sizeInBytes);
   cluster.disk(1).replaceFile(path, bytes);
   await expect(cluster.start()).rejects.toThrow(`the batch at offset ${last.baseOffset} has a higher base offset`);
+});
+
+/** Appends the value 7 at offset 7, as compaction leaves it. */
+function appendAfterGap(log: ReturnType<typeof logOf>): void {
+  const records = [{ key: Buffer.from('7'), value: Buffer.from('7'), timestamp: Date.now() }];
+  const batch = Chunks.of(buildBatch({ baseOffset: 7, partitionLeaderEpoch: 0, records }));
+  log.append(batch, { origin: 'replication', leaderEpoch: 0, wallNow: Date.now() });
+}
+
+test('an in-sync follower whose last batch follows a gap is intact after a kill', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2);
+  cluster.voters = [1];
+  await cluster.start();
+  const config = { 'cleanup.policy': 'compact', 'remote.storage.enable': 'false' };
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config } });
+  await cluster.produce('orders', numbers(0, 3));
+  const leaderLog = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log);
+  appendAfterGap(leaderLog);
+  await eventually(() => logOf(cluster).highWatermark).toBe(8);
+  await cluster.stop(2);
+  cluster.kill(1);
+  await cluster.start(1);
+  expect([logOf(cluster).tier.confirmedEndOffset, logOf(cluster).corruption]).toEqual([8, undefined]);
+});
+
+test('a downloaded log whose last batch follows a gap is not downloaded again after a kill', async () => {
+  await using cluster = await start({ 'cleanup.policy': 'compact' });
+  await cluster.produce('orders', numbers(0, 3));
+  appendAfterGap(logOf(cluster));
+  await eventually(() => logOf(cluster).highWatermark).toBe(8);
+  await cluster.backedUp();
+  const { path } = must(logOf(cluster).segments()[0]);
+  cluster.kill();
+  cluster.disk(1).remove(path);
+  for (let restarts = 0; restarts < 2; restarts++) {
+    await cluster.start();
+    expect(await cluster.consume('orders')).toEqual(['0', '1', '2', '7']);
+    expect([logOf(cluster).corruption, cluster.strayRecords(1)]).toEqual([undefined, 0]);
+    cluster.kill();
+  }
 });
