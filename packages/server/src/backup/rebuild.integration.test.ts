@@ -507,3 +507,22 @@ test('a downloaded log whose last batch follows a gap is not downloaded again af
     cluster.kill();
   }
 });
+
+test('an elected replica keeps a committed last batch after a gap in which the backup ends', async () => {
+  await using cluster = await start({ 'cleanup.policy': 'compact' });
+  await cluster.produce('orders', numbers(0, 5));
+  await cluster.backedUp();
+  const { path, sizeInBytes } = must(logOf(cluster).segments()[0]);
+  denyWrites(cluster, /./);
+  appendAfterGap(logOf(cluster));
+  await eventually(() => logOf(cluster).highWatermark).toBe(8);
+  await cluster.node().store.checkpoint();
+  cluster.kill();
+  // A follower has this file if its leader has compacted the offsets 3 to 6 during a bucket outage.
+  const bytes = cluster.disk(1).readFile(path);
+  const compacted = Buffer.concat([bytes.subarray(0, (3 * sizeInBytes) / 5), bytes.subarray(sizeInBytes)]);
+  cluster.disk(1).replaceFile(path, compacted);
+  cluster.bucket.intercept = undefined;
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(['0', '1', '2', '7']);
+});

@@ -65,8 +65,10 @@ export function planDownload(
   const isFromOldCluster =
     isRestore && logEndOffset > Math.max(endOffset, logStartOffset) && log.latestEpoch < backup.originEpoch;
   const comparison = tier.compareWithRemote();
-  // The backup has the last batch too, with its correct offset.
-  const hasMovedBatch = tier.confirmedEndOffset < Math.min(logEndOffset, Math.max(endOffset, remoteEnd));
+  const backupEnd = Math.max(endOffset, remoteEnd);
+  // The backup has the last batch too, with its correct offset. If it lacks committed records, it may instead end
+  // inside a gap that compaction has left, and a restart would lose the batch.
+  const hasMovedBatch = tier.confirmedEndOffset < Math.min(logEndOffset, backupEnd) && log.highWatermark <= backupEnd;
   if (comparison === 'incomplete' || (comparison === 'diverged' && isUnclean) || isFromOldCluster || hasMovedBatch) {
     return { kind: 'restart', hasLostEnd: true, isRestore };
   }
@@ -80,7 +82,7 @@ export function planDownload(
   const hasLostStart =
     offsets !== undefined &&
     log.topic !== shareStateTopic &&
-    neededFrom < Math.min(config.keepsWholeLog ? logStartOffset : localLogStartOffset, Math.max(endOffset, remoteEnd));
+    neededFrom < Math.min(config.keepsWholeLog ? logStartOffset : localLogStartOffset, backupEnd);
   if (hasLostStart || lostOffsetsOf(log) !== undefined)
     return { kind: hasLostEnd ? 'restart' : 'rebuild', hasLostEnd, isRestore };
   if (!hasLostEnd && !isRestore) return undefined;
