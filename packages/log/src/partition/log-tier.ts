@@ -237,7 +237,7 @@ export class LogTier {
    */
   rollIfOld(maxAgeMs: number): void {
     const state = this.#state;
-    const { config, context, segments, offsets } = state;
+    const { config, context, segments } = state;
     const { active } = segments;
     if (active.writtenBytes === 0 || !this.#isQuiescent) return;
     const now = context.world.clock.wall();
@@ -246,8 +246,16 @@ export class LogTier {
     // A segment that was created in the future counts as old, because the wall clock has been set back since.
     if (!isIdle && Math.abs(now - active.createdAt) <= Math.min(maxAgeMs, config.segmentMs)) return;
     if (segments.all.length > 1 && !context.segmentLimit.admit(1, context.world.clock.monotonic())) return;
+    this.roll();
+  }
+
+  /** Seals the active segment even at max.log.segments, unless it is empty or the log is busy. */
+  roll(): void {
+    const state = this.#state;
+    const { active } = state.segments;
+    if (active.writtenBytes === 0 || !this.#isQuiescent) return;
     rollAtEnd(state, this.#host.syncer);
-    this.#host.syncer.onSealed(active, { baseOffset: offsets.end, producers: [...state.producers.entries()] });
+    this.#host.syncer.onSealed(active, { baseOffset: state.offsets.end, producers: [...state.producers.entries()] });
   }
 
   /** True if the leader epochs of the remote-only records are missing, or come from a file that may be stale. */

@@ -335,7 +335,7 @@ export class PartitionLog {
    * after a crash. Call it once the log has caught up and its appends are written.
    */
   confirmEnd(): void {
-    if (this.#appender.endsAfterGap) this.tier.rollIfOld(-1);
+    if (this.#appender.endsAfterGap) this.tier.roll();
   }
 
   /** Records that a leader epoch starts at `startOffset`. A new leader calls this before it appends. */

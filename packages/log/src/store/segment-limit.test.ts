@@ -18,3 +18,16 @@ test.each([{ segmentMs: 1 }, { segmentIndexBytes: 4 }, { segmentBytes: 100 }])(
     expect((await readAll(fixture.world, await fixture.restart())).next).toBe(20);
   },
 );
+
+test('a last batch after an offset gap is confirmed even at max.log.segments', async () => {
+  const fixture = await LogFixture.open({ store: { maxSegments: () => 1 } });
+  const log = fixture.log();
+  for (const baseOffset of [0, 5, 10]) {
+    fixture.append(log, batch(['v'], { baseOffset }), { origin: 'replication' });
+    await fixture.write();
+    log.confirmEnd();
+    await fixture.write();
+  }
+  await expect.poll(() => fixture.world.disk.list(log.path)).toContain('00000000000000000011.log');
+  expect((await fixture.kill()).tier.confirmedEndOffset).toBe(11);
+});
