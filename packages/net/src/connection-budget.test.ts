@@ -292,7 +292,7 @@ test('a client waits while the handlers of closed connections hold too much memo
   await until(() => started() === 5, 'the waiting request');
 });
 
-test('a handler that never ends does not block its API permanently, but still counts in part', async () => {
+test('a handler that does not end counts only in part after 30 seconds', async () => {
   const after = vi.spyOn(world.timers, 'after');
   let now = world.clock.monotonic();
   const clock = vi.spyOn(world.clock, 'monotonic').mockImplementation(() => now);
