@@ -5,7 +5,7 @@
 import { FetcherCore } from '@tidelog/broker';
 import { GroupCore } from '@tidelog/coordinator';
 import { LogState } from '@tidelog/log';
-import { faultsNamed, redefine, wrap, type Mutation } from './mutating.ts';
+import { faultsNamed, redefine, together, wrap, type Mutation } from './mutating.ts';
 import { MountedDisk } from './world/sim-disk.ts';
 
 type Segment = ReturnType<LogState['newSegment']>;
@@ -117,8 +117,8 @@ const wrongDirectorySynced: Mutation = {
 
 /**
  * Needs a crash between two disk operations. The swap takes only a few of them, so other faults rarely leave `.swap`
- * files behind. The start marker is hidden with them. Otherwise, the broker would report a lost segment and replicate
- * the partition again, which repairs the damage.
+ * files behind. The start marker is hidden with them, and its absence is ignored. Otherwise, the broker would report a
+ * lost segment and replicate the partition again, which repairs the damage.
  */
 const swapNotCompleted: Mutation = {
   name: 'startup ignores the .swap files of an interrupted compaction',
@@ -127,13 +127,21 @@ const swapNotCompleted: Mutation = {
   faults: faultsNamed('crash at a disk operation'),
   settings: withCleanedTopics,
   apply: () =>
-    wrap(MountedDisk.prototype, 'list', (original) => {
-      return function list(this: MountedDisk, directory): string[] {
-        const names = original.call(this, directory);
-        const kept = names.filter((name) => !name.endsWith('.swap'));
-        return kept.length === names.length ? names : kept.filter((name) => !name.startsWith('local-start.'));
-      };
-    }),
+    together(
+      wrap(MountedDisk.prototype, 'list', (original) => {
+        return function list(this: MountedDisk, directory): string[] {
+          const names = original.call(this, directory);
+          const kept = names.filter((name) => !name.endsWith('.swap'));
+          return kept.length === names.length ? names : kept.filter((name) => !name.startsWith('local-start.'));
+        };
+      }),
+      wrap(LogState.prototype, 'configure', (original) => {
+        return function configure(this: LogState, config): void {
+          this.tier.takeLostStart();
+          original.call(this, config);
+        };
+      }),
+    ),
 };
 
 export const storageMutations: readonly Mutation[] = [
