@@ -169,7 +169,7 @@ export class BrokerFetcher {
   #fetch({ sequence, sessionId, sessionEpoch, mayWait, partitions, forgotten }: FetchPlan<Replica>): void {
     const { settings, brokerEpoch } = this.#deps;
     // This fetch can add a replica to the ISR, so its log must be complete after a crash without a leader's help.
-    for (const { replica, isCaughtUp } of partitions) if (isCaughtUp) replica.log?.confirmEnd();
+    for (const { replica, mayBeCaughtUp } of partitions) if (mayBeCaughtUp) replica.log?.confirmEnd();
     const request = {
       replicaState: { replicaId: settings.nodeId, replicaEpoch: brokerEpoch() },
       maxWaitMs: mayWait ? settings.current['replica.fetch.wait.max.ms'] : 0,

@@ -491,6 +491,23 @@ test('an in-sync follower whose last batch follows a gap is intact after a kill'
   expect([logOf(cluster).tier.confirmedEndOffset, logOf(cluster).corruption]).toEqual([8, undefined]);
 });
 
+test('a follower confirms a last batch after a gap that it has written while it had no leader', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 3);
+  cluster.voters = [3];
+  await cluster.start();
+  const config = { 'cleanup.policy': 'compact', 'remote.storage.enable': 'false', 'min.insync.replicas': 1 };
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config } });
+  await cluster.produce('orders', numbers(0, 3));
+  await cluster.stop(1);
+  appendAfterGap(must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log));
+  await cluster.stop(2);
+  await cluster.start(1);
+  appendAfterGap(logOf(cluster));
+  await cluster.start(2);
+  await eventually(() => cluster.partition('orders')?.isr.length).toBe(2);
+  expect(logOf(cluster).tier.activeSegmentOffset).toBe(8);
+});
+
 test('a downloaded log whose last batch follows a gap is not downloaded again after a kill', async () => {
   await using cluster = await start({ 'cleanup.policy': 'compact' });
   await cluster.produce('orders', numbers(0, 3));

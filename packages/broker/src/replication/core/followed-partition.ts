@@ -38,7 +38,12 @@ export class FollowedPartition<R extends FollowedReplica> {
 
   /** True if the local log has reached the leader's high watermark. */
   get isCaughtUp(): boolean {
-    return this.leaderHighWatermark >= 0 && this.replica.logEndOffset >= this.leaderHighWatermark;
+    return this.leaderHighWatermark >= 0 && this.mayBeCaughtUp;
+  }
+
+  /** Like `isCaughtUp`, but also true while the leader's high watermark is unknown. */
+  get mayBeCaughtUp(): boolean {
+    return this.replica.logEndOffset >= this.leaderHighWatermark;
   }
 
   /** True if the leader's session lacks the current position, so the next request must list this partition. */
