@@ -342,6 +342,7 @@ export class PartitionLog {
   assignEpoch(epoch: number, startOffset: number): void {
     const { epochs, epochFile, offsets, status } = this.#state;
     status.onLeading(offsets.next);
+    this.confirmEnd();
     if (!epochs.assign(epoch, startOffset)) return;
     epochFile.write();
   }

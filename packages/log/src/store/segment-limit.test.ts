@@ -31,3 +31,13 @@ test('a last batch after an offset gap is confirmed even at max.log.segments', a
   await expect.poll(() => fixture.world.disk.list(log.path)).toContain('00000000000000000011.log');
   expect((await fixture.kill()).tier.confirmedEndOffset).toBe(11);
 });
+
+test('a new leader confirms a last batch after an offset gap', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  for (const baseOffset of [0, 5]) fixture.append(log, batch(['v'], { baseOffset }), { origin: 'replication' });
+  await fixture.write();
+  log.assignEpoch(9, 6);
+  await expect.poll(() => fixture.world.disk.list(log.path)).toContain('00000000000000000006.log');
+  expect((await fixture.kill()).tier.confirmedEndOffset).toBe(6);
+});
