@@ -65,6 +65,7 @@ import {
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { GapTooSmallError, RestoredLog, type RecordStamp } from './restored-log.ts';
 import { expectsCheckpoints, type RemoteStorage } from './tiering-deps.ts';
+import { followsBackup } from './unconfirmed-batch.ts';
 
 export interface LeaderDownloadsDeps extends LostTransactionsDeps {
   readonly world: World;
@@ -260,6 +261,9 @@ export class LeaderDownloads {
     if (isCanceled()) return undefined;
     // The controller commits an end offset before it writes the checkpoint. If that fails, the next round corrects it.
     if (entry.endOffset < committedEnd && expectsCheckpoints(storage)) return undefined;
+    const isBeyond = await followsBackup(storage, log, entry).catch(objectFault);
+    if (isBeyond instanceof BucketError && storage.skipsCorrupt?.() !== true) throw isBeyond;
+    if (isBeyond !== false) return this.#keepLastBatch(download);
     // The origin can outlast the restore. The coordinators decide the transactions that have begun since then.
     if (download.plan.isRestore && entry.lastEpoch > (backup?.originEpoch ?? Infinity)) {
       download.plan = { ...download.plan, isRestore: false };
@@ -276,6 +280,15 @@ export class LeaderDownloads {
       return undefined;
     }
     return entry;
+  }
+
+  /** Abandons the download, and plans again for a log whose last batch counts as intact. */
+  #keepLastBatch({ replica, restored, isResumed }: Download): undefined {
+    if (restored.isCanceled()) return;
+    restored.log.tier.acceptLastBatch();
+    restored.log.tier.setLostEnd({ isLost: isResumed });
+    this.#waiting.delete(replica);
+    this.#deps.reassign(replica);
   }
 
   /** Throws unless the log is complete and the operator has accepted the loss of the origin. */

@@ -114,7 +114,7 @@ export class LogStatus {
     return gap?.logEndOffset === logEndOffset && !gap.view.isTruncated ? gap.from : logEndOffset;
   }
 
-  onTrailingGap(gap: TrailingGap): void {
+  onTrailingGap(gap: TrailingGap | undefined): void {
     this.#trailingGap = gap;
   }
 

@@ -177,6 +177,11 @@ export class LogTier {
     return this.#state.status.confirmedEnd(this.#state.offsets.next);
   }
 
+  /** Confirms the last batch, after the backup has shown that the gap before it is real. */
+  acceptLastBatch(): void {
+    this.#state.status.onTrailingGap(undefined);
+  }
+
   /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */
   reportLoss(): void {
     const { path, status } = this.#state;

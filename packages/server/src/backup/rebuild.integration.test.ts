@@ -525,7 +525,7 @@ test('a downloaded log whose last batch follows a gap is not downloaded again af
   }
 });
 
-test('an elected replica keeps a committed last batch after a gap in which the backup ends', async () => {
+test.for([8, 3])('a last batch after a gap in which the backup ends is kept (high watermark %d)', async (offset) => {
   await using cluster = await start({ 'cleanup.policy': 'compact' });
   await cluster.produce('orders', numbers(0, 5));
   await cluster.backedUp();
@@ -539,6 +539,10 @@ test('an elected replica keeps a committed last batch after a gap in which the b
   const bytes = cluster.disk(1).readFile(path);
   const compacted = Buffer.concat([bytes.subarray(0, (3 * sizeInBytes) / 5), bytes.subarray(sizeInBytes)]);
   cluster.disk(1).replaceFile(path, compacted);
+  const highWatermarks = `${dirname(dirname(path))}/replication-offset-checkpoint`;
+  const text = cluster.disk(1).readFile(highWatermarks).toString();
+  expect(text).toContain('orders 0 8');
+  cluster.disk(1).replaceFile(highWatermarks, Buffer.from(text.replace('orders 0 8', `orders 0 ${offset}`)));
   cluster.bucket.intercept = undefined;
   await cluster.start();
   expect(await cluster.consume('orders')).toEqual(['0', '1', '2', '7']);
