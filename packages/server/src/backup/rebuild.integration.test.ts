@@ -547,3 +547,28 @@ test.for([8, 3])('a last batch after a gap in which the backup ends is kept (hig
   await cluster.start();
   expect(await cluster.consume('orders')).toEqual(['0', '1', '2', '7']);
 });
+
+/** Kills the node, and leaves the log as a follower has it after compaction: the first three batches and the last. */
+function killWithGap(cluster: BackedUpCluster): void {
+  const { path } = must(logOf(cluster).segments()[0]);
+  cluster.kill();
+  const bytes = cluster.disk(1).readFile(path);
+  const starts = [...batchesOf(Chunks.of(bytes))].map(({ position }) => position);
+  cluster.disk(1).replaceFile(path, Buffer.concat([bytes.subarray(0, starts[3]), bytes.subarray(starts.at(-1))]));
+  cluster.disk(1).remove(`${dirname(path)}/leader-epoch-checkpoint`);
+}
+
+test('a last batch is kept if its leader epoch starts in a gap in which the backup ends', async () => {
+  await using cluster = await start({ 'cleanup.policy': 'compact' });
+  await cluster.produce('orders', numbers(0, 3));
+  cluster.kill();
+  await cluster.start();
+  await cluster.produce('orders', numbers(3, 5));
+  await cluster.backedUp();
+  denyWrites(cluster, /./);
+  await cluster.produce('orders', numbers(5, 8));
+  killWithGap(cluster);
+  cluster.bucket.intercept = undefined;
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(['0', '1', '2', '7']);
+});
