@@ -283,10 +283,11 @@ export class LeaderDownloads {
   }
 
   /** Abandons the download, and plans again for a log whose last batch counts as intact. */
-  #keepLastBatch({ replica, restored, isResumed }: Download): undefined {
+  async #keepLastBatch({ replica, restored }: Download): Promise<undefined> {
+    // A download never leaves such a batch, so an interrupted one has not changed the log and must not resume.
+    if (!restored.isCanceled()) await restored.log.tier.clearLostEnd();
     if (restored.isCanceled()) return;
     restored.log.tier.acceptLastBatch();
-    restored.log.tier.setLostEnd({ isLost: isResumed });
     this.#waiting.delete(replica);
     this.#deps.reassign(replica);
   }

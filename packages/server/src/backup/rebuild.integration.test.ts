@@ -572,3 +572,26 @@ test('a last batch is kept if its leader epoch starts in a gap in which the back
   await cluster.start();
   expect(await cluster.consume('orders')).toEqual(['0', '1', '2', '7']);
 });
+
+test('a kill during the check of a last batch after a gap does not abort its transaction', async () => {
+  const settings = { 'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1 };
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 1, settings);
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[1]], config: { 'cleanup.policy': 'compact' } } });
+  await cluster.produce('orders', numbers(0, 5));
+  await cluster.backedUp();
+  cluster.bucket.intercept = ({ key }) => {
+    throw new BucketError('unavailable', key, 'outage');
+  };
+  await cluster.kafka.producer({ transactionalId: 'app' }).transaction(async (transaction) => {
+    await transaction.send('orders', { key: '5', value: '5' });
+    killWithGap(cluster);
+    await cluster.start();
+    await eventually(() => cluster.disk(1).list(logOf(cluster).path).join()).toContain('lost-end');
+    cluster.kill();
+    cluster.bucket.intercept = undefined;
+    await cluster.start();
+    await eventually(() => cluster.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('leader');
+  });
+  expect(await cluster.consume('orders')).toEqual(['0', '1', '2', '5']);
+});
