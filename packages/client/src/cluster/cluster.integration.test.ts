@@ -116,12 +116,12 @@ test('aborting the signal rejects a pending call immediately with the abort reas
 
 test('topicMetadata rejects for an unknown topic and auto-creates it when create is set', async () => {
   await using kafka = new Kafka(servers.bootstrap);
-  const missing = kafka.cluster.topicMetadata('missing', { timeoutMs: 500 });
-  await expect(missing).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
   await expect(kafka.cluster.topicMetadata('..')).rejects.toMatchObject({
     code: 'INVALID_TOPIC_EXCEPTION',
     retriable: false,
   });
+  const missing = kafka.cluster.topicMetadata('missing', { timeoutMs: 500 });
+  await expect(missing).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
   const made = await kafka.cluster.topicMetadata('made', { create: true });
   expect(made.partitions.length).toBeGreaterThan(0);
 });

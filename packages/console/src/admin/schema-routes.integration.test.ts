@@ -66,7 +66,8 @@ beforeAll(async () => {
   await vi.waitFor(async () => expect(await get('admin', '/topics')).toEqual([]), pollOptions);
   const shown = [await get('admin', '/subjects'), await get('admin', '/subjects?id=1')];
   whileEmpty = [...shown, await get('admin', '/topics/__schema_registry')];
-  await write('PUT', '/config/orders-value', { compatibility: 'NONE' });
+  // The first write creates the registry's topic, which can time out on a busy machine.
+  await vi.waitFor(() => write('PUT', '/config/orders-value', { compatibility: 'NONE' }), pollOptions);
   await register('orders-value', '"int"');
   ids = {
     price: await register('shop/price', record('Price', 'cents', 'int')),
