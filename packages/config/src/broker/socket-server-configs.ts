@@ -31,7 +31,7 @@ export const socketServerConfigs = {
   'max.connections': int(intMax, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Maximum number of concurrent connections. If unset, one per 64 KiB of memory.limit.bytes (256 KiB with TLS).',
+    doc: 'Maximum number of concurrent connections. If unset, it is derived from memory.limit.bytes.',
   }),
   'max.connections.per.ip': int(intMax, {
     min: 0,
