@@ -22,9 +22,7 @@ function hasBackedUpTransaction({ production }: Site): boolean {
   });
 }
 
-const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
-
-test.runIf(isAll)('the exemption does not cover a coordinator that overlooks its own download', async () => {
+test('the exemption does not cover a coordinator that overlooks its own download', async () => {
   const random = new SeededRandom(1);
   const picked = pickIncidentSettings(random);
   const overrides = { ...picked.overrides, 'transaction.state.log.replication.factor': '3' };
