@@ -50,6 +50,7 @@ const slowIntegrationFiles = [
   'packages/client/src/producer/unresponsive-broker.integration.test.ts',
   'packages/console/src/admin/request-quotas.integration.test.ts',
   'packages/console/src/worker/backend-proxy.integration.test.ts',
+  'packages/server/src/backup/compacted-gaps.integration.test.ts',
   'packages/server/src/backup/gap-transactions.integration.test.ts',
   'packages/server/src/backup/lost-transactions.integration.test.ts',
   'packages/server/src/backup/partial-loss.integration.test.ts',

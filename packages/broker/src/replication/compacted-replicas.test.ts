@@ -264,7 +264,7 @@ test.each([1, 2])(
     }
     cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [3, 1, 2] });
     await until(() => partition().isr.includes(2), 'broker 2 to join the ISR');
-    expect([1, 2].map((id) => replicaOn(id).log?.epochAt(2))).toEqual([1, 0]);
+    expect([1, 2].map((id) => replicaOn(id).log?.epochAt(2))).toEqual([1, 1]);
     cluster.controller.elect(topicId, 0, { leader: 2 });
     await cluster.startBroker(3, stopped3);
     cluster.controller.fence(3, false);
@@ -300,7 +300,7 @@ test.each([
   await cluster.startBroker(3, stopped3);
   cluster.controller.fence(3, false);
   await broker3InSync();
-  expect([2, 3].map((id) => replicaOn(id).log?.epochAt(1))).toEqual([1, 0]);
+  expect([2, 3].map((id) => replicaOn(id).log?.epochAt(1))).toEqual([1, 1]);
   expect(replicaOn(3).log?.epochAt(2)).toBe(isWholeEpoch ? 2 : 1);
   cluster.controller.elect(topicId, 0, { leader: 3 });
   await cluster.startBroker(1, stopped1);

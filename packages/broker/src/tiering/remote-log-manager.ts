@@ -141,7 +141,7 @@ export class RemoteLogManager {
     }
     // A follower gets its end from the leader instead.
     if (image.leader >= 0 && image.leader !== this.#deps.nodeId) log?.tier.setLostEnd({ isLost: false });
-    this.#keepCommitRecords(replica);
+    this.#limitCleaning(replica);
     if (image.leader !== this.#deps.nodeId) return true;
     return this.#downloads.mayLead(replica, image) && this.#transactions.mayLead(replica, image);
   }
@@ -204,10 +204,14 @@ export class RemoteLogManager {
     return this.#deps.settings.current['remote.upload.check.interval.ms'];
   }
 
-  /** A partition that loses its end needs the outcomes of the transactions since the recovery point. */
-  #keepCommitRecords({ topic, log }: Replica): void {
-    const recoveryPoint = this.#deps.replicas.image.remoteCheckpoint?.recoveryPoint ?? 0;
-    if (topic !== transactionTopic || log === undefined) return;
+  /** Keeps the cleaner from removing the records that a download or a restore may need. */
+  #limitCleaning({ topic, log }: Replica): void {
+    if (log === undefined) return;
+    const { image } = this.#deps.replicas;
+    log.tier.setBackupEnd(backupEndOf(log, image));
+    if (topic !== transactionTopic) return;
+    // A partition that loses its end needs the outcomes of the transactions since the recovery point.
+    const recoveryPoint = image.remoteCheckpoint?.recoveryPoint ?? 0;
     log.tier.cleanOnlyBefore(recoveryPoint > 0 ? recoveryPoint - clockMarginMs : Infinity);
   }
 
@@ -228,7 +232,7 @@ export class RemoteLogManager {
 
   #check(replica: Replica): void {
     const { log } = replica;
-    this.#keepCommitRecords(replica);
+    this.#limitCleaning(replica);
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
     const maxAgeMs = this.#audit.mustSeal(log) ? -1 : this.#deps.settings.current['remote.segment.max.age.ms'];
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);

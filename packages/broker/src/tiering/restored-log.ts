@@ -46,7 +46,7 @@ export class RestoredLog {
     const { log } = this;
     for (const { header, position } of batchesOf(batches)) {
       if (header.nextOffset <= log.localLogStartOffset) continue;
-      if (header.nextOffset <= log.nextOffset && log.epochAt(header.lastOffset) === header.partitionLeaderEpoch)
+      if (header.nextOffset <= log.nextOffset && !log.tier.divergesAt(header.nextOffset, header.partitionLeaderEpoch))
         continue;
       if (header.baseOffset < log.nextOffset || header.partitionLeaderEpoch < log.latestEpoch) {
         // After DeleteRecords, the first batch of a log can start before the log does.

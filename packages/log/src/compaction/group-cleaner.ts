@@ -1,10 +1,10 @@
 /**
  * The second pass of a compaction, which rewrites a group of adjacent segments into one. A batch is copied if it keeps
  * all its records, rebuilt if it keeps some, and dropped if it keeps none. An empty batch is kept if it is needed to
- * preserve a producer's last sequence number or the group's last offset.
+ * preserve a producer's last sequence number, the start of a leader epoch or the group's last offset.
  */
 import { Chunks } from '@tidelog/core';
-import { batchHeaderLength, type BatchHeader } from '@tidelog/protocol';
+import { batchHeaderLength, buildBatch, type BatchHeader } from '@tidelog/protocol';
 import { readMarker } from '../core/admission.ts';
 import {
   decideBatchRetention,
@@ -32,6 +32,8 @@ export interface GroupSource {
   readonly map: KeyMap;
   readonly transactions: CleanedTransactions;
   readonly lastRecords: ReadonlyMap<number, LastRecord>;
+  /** See `epochStartsOf`. */
+  readonly epochStarts: ReadonlySet<number>;
   /** The time that delete horizons are compared with. It is fixed for the whole cleaning. */
   readonly clock: ExpiryClock;
   /** The delete horizon for tombstones that are cleaned for the first time. */
@@ -59,8 +61,10 @@ export function isUnchanged(run: CleaningRun, source: GroupSource, segment: Segm
     const { header } = batch;
     if (header.isTransactional || header.isControl || header.codec !== 'none') return false;
     const expiryTime = expiryTimeOf(run, source, header);
-    if (header.recordCount === 0)
+    if (header.recordCount === 0) {
+      if (!header.hasProducerId && source.epochStarts.has(header.baseOffset)) return true;
       return decideBatchRetention(header, contextOf(source, header, false), expiryTime).keepEmpty;
+    }
     const dropTombstones = hasPassedHorizon(header, expiryTime);
     const filter = new RecordFilter(batch.bytes.subarray(batchHeaderLength), header, { map, dropTombstones });
     filter.run(Infinity);
@@ -121,8 +125,8 @@ export class GroupCleaner {
     const expiryTime = expiryTimeOf(this.#run, this.#source, header);
     if (hasPassedHorizon(header, expiryTime)) this.#run.state.maintenance.mayLackTombstonesBelow(header.nextOffset);
     const retention = decideBatchRetention(header, contextOf(this.#source, header, isRemovable), expiryTime);
-    if (header.recordCount === 0) return retention.keepEmpty ? this.#copy(batch) : undefined;
-    if (retention.records === 'drop') return retention.keepEmpty ? this.#empty(batch) : undefined;
+    if (header.recordCount === 0) return retention.keepEmpty ? this.#copy(batch) : this.#remove(batch);
+    if (retention.records === 'drop') return retention.keepEmpty ? this.#empty(batch) : this.#remove(batch);
     if (retention.records === 'keep') return this.#keep(batch, retention);
     return this.#filter(batch, retention);
   }
@@ -150,6 +154,13 @@ export class GroupCleaner {
     const records = bytes.subarray(0, 0);
     const empty = rebuildBatch({ head: bytes, header, records, recordCount: 0, maxTimestamp, horizon: undefined });
     return this.#target.add({ bytes: empty, lastOffset, maxTimestamp: -1 });
+  }
+
+  /** Leaves an empty batch at the start of a leader epoch. It has no producer, so it does not keep a marker alive. */
+  #remove({ header: { baseOffset, lastOffset, partitionLeaderEpoch } }: SourceBatch): Done {
+    if (!this.#source.epochStarts.has(baseOffset)) return;
+    const bytes = buildBatch({ baseOffset, lastOffset, partitionLeaderEpoch, records: [] });
+    return this.#target.add({ bytes, lastOffset, maxTimestamp: -1 });
   }
 
   /**
@@ -195,7 +206,7 @@ export class GroupCleaner {
 
   #finish(batch: SourceBatch, { keepEmpty }: BatchRetention, filter: RecordFilter): Done {
     const { header } = batch;
-    if (filter.kept === 0) return keepEmpty ? this.#empty(batch) : undefined;
+    if (filter.kept === 0) return keepEmpty ? this.#empty(batch) : this.#remove(batch);
     const horizon = filter.keptTombstones && !header.hasDeleteHorizon ? this.#source.deleteHorizon : undefined;
     if (filter.kept === header.recordCount && horizon === undefined) return this.#copy(batch);
     const { payload, ranges, kept, maxTimestamp } = filter;

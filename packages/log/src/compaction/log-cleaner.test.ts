@@ -57,6 +57,19 @@ test.for(['gzip', 'snappy', 'lz4', 'zstd'] as const)('a %s batch of several mebi
   expect((await readBack(fixture, log)).entries.map(({ offset }) => offset)).toEqual([3, 4]);
 });
 
+test('the cleaner leaves an empty batch at the start of each leader epoch', async () => {
+  const { fixture, log } = await filled();
+  for (const epoch of [fixture.leaderEpoch + 1, fixture.leaderEpoch + 2]) {
+    fixture.leaderEpoch = epoch;
+    await put(fixture, log, 20);
+    expect(await clean(fixture)).toBe(true);
+  }
+  fixture.world.disk.remove(`${log.path}/leader-epoch-checkpoint`);
+  const reopened = await fixture.kill();
+  expect(reopened.tier.epochs.map(({ startOffset }) => startOffset)).toEqual([0, 20, 40]);
+  expect((await readBack(fixture, reopened)).entries[0]?.offset).toBeGreaterThan(40);
+});
+
 test('the tail cache does not serve records that compaction removed', async () => {
   const { fixture, log } = await filled(1_000_000);
   const { length } = (await readBack(fixture, log)).entries;
@@ -368,7 +381,8 @@ test('a producer with an uncommitted batch retains only the last of its supersed
   await fixture.write();
   expect(await clean(fixture)).toBe(true);
   const { bounds } = await readBack(fixture, log);
-  expect(bounds.map(([first]) => first)).toEqual([9, 10, 11, 12, 13, 14, 15]);
+  // The leader epoch starts at offset 0.
+  expect(bounds.map(([first]) => first)).toEqual([0, 9, 10, 11, 12, 13, 14, 15]);
 });
 
 test('an urgent cleaning removes the empty batches that an earlier one retained for a producer', async () => {
@@ -390,7 +404,7 @@ test('an urgent cleaning removes the empty batches that an earlier one retained 
   await write('g');
   expect(await clean(fixture)).toBe(true);
   const { bounds } = await readBack(fixture, log);
-  expect(bounds[0]).toEqual([5, 5]);
+  expect(bounds.slice(0, 2).map(([first]) => first)).toEqual([0, 5]);
 });
 
 function keyed(key: string, { world }: LogFixture) {

@@ -3,7 +3,7 @@
  * groups, and returns the offset where the next cleaning starts.
  */
 import { must } from '@tidelog/core';
-import { lastRecordsOfProducers } from '../core/compaction/batch-retention.ts';
+import { epochStartsOf, lastRecordsOfProducers } from '../core/compaction/batch-retention.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import { groupSegments } from '../core/compaction/segment-groups.ts';
@@ -63,6 +63,7 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
     clock: aging.read(),
     transactions: new CleanedTransactions(aborted),
     lastRecords: lastRecordsOfProducers(state.producers.entries(), highWatermark, builder.lastOffsetsOfProducers),
+    epochStarts: epochStartsOf(segments.flatMap(({ indexes }) => indexes.epochs)),
     deleteHorizon: Math.min(aging.timestampOf(world.clock.wall()) + state.config.deleteRetentionMs, horizonMax),
   };
   const buffer = Buffer.allocUnsafe(config.ioBufferBytes);

@@ -43,7 +43,7 @@ test('total retention does not count a jump of the wall clock toward the age of 
 test('after a long outage the cleaner passes the remote end, but keeps the tombstones above it', () => {
   const log = {
     config,
-    tier: { remote },
+    tier: { remote, backupEnd: 0 },
     offsets: { start: 0, localStart: 0 },
     uploadLag: { bytes: 1e6 },
     needsSpace: false,
@@ -51,4 +51,8 @@ test('after a long outage the cleaner passes the remote end, but keeps the tombs
   const lagging = { ...log, uploadLag: { bytes: 2e9 } };
   expect([cleaningBound(log), cleaningBound(lagging), tombstoneBound(lagging)]).toEqual([20, Infinity, 20]);
   expect(tombstoneBound({ ...log, offsets: { start: 0, localStart: 10 } })).toBe(0);
+  const disabled = { ...log, config: { ...config, remoteLogCopyDisable: true } };
+  expect([cleaningBound(disabled), tombstoneBound(disabled)]).toEqual([Infinity, 20]);
+  const inTails = (backupEnd: number) => tombstoneBound({ ...disabled, tier: { remote: undefined, backupEnd } });
+  expect([inTails(5), inTails(0)]).toEqual([0, Infinity]);
 });

@@ -90,7 +90,7 @@ export function planTotalRetention(
 
 export interface CompactedLog {
   readonly config: LogConfig;
-  readonly tier: { readonly remote: RemoteLog | undefined };
+  readonly tier: { readonly remote: RemoteLog | undefined; readonly backupEnd: number };
   readonly offsets: { readonly start: number; readonly localStart: number };
   readonly uploadLag: { readonly bytes: number };
   readonly needsSpace: boolean;
@@ -103,20 +103,18 @@ const maxUncleanedLagBytes = 1024 ** 3;
  * Returns the offset at which the log cleaner must stop and wait for uploads, or Infinity. Records that are cleaned
  * before their upload cannot be appended to the remote log, which must then be replaced as a whole.
  */
-export function cleaningBound(log: CompactedLog): number {
-  const bound = uploadEndOf(log);
-  return bound === Infinity || log.needsSpace || log.uploadLag.bytes > maxUncleanedLagBytes ? Infinity : bound;
+export function cleaningBound({ config, tier, needsSpace, uploadLag }: CompactedLog): number {
+  const waits = config.remoteStorageEnable && !config.remoteLogCopyDisable && !needsSpace;
+  return waits && uploadLag.bytes <= maxUncleanedLagBytes ? (tier.remote?.endOffset ?? 0) : Infinity;
 }
 
 /**
  * Returns the offset from which tombstones and markers must stay, because remote storage still has the records that
- * they delete.
+ * they delete. That applies while uploads are disabled too, because they can resume.
  */
-export function tombstoneBound(log: CompactedLog): number {
-  return log.offsets.start < log.offsets.localStart ? 0 : uploadEndOf(log);
-}
-
-/** Returns Infinity if the log is not being uploaded. */
-function uploadEndOf({ config, tier }: CompactedLog): number {
-  return config.remoteStorageEnable && !config.remoteLogCopyDisable ? (tier.remote?.endOffset ?? 0) : Infinity;
+export function tombstoneBound({ config, tier, offsets }: CompactedLog): number {
+  if (offsets.start < offsets.localStart) return 0;
+  const remoteEnd = tier.remote?.endOffset ?? 0;
+  const hasBackup = offsets.start < Math.max(remoteEnd, tier.backupEnd);
+  return config.remoteStorageEnable && (hasBackup || !config.remoteLogCopyDisable) ? remoteEnd : Infinity;
 }

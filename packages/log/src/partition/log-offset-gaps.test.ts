@@ -2,6 +2,7 @@
 import { Chunks, must } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { batch, LogFixture, readAll } from '../testing/log-fixture.ts';
+import type { PartitionLog } from './partition-log.ts';
 
 /** The first offset that the indexes of a segment with base offset 0 cannot store. */
 const far = 2 ** 31;
@@ -236,4 +237,42 @@ test.for(['kill', 'restart'] as const)('a synced last batch stays unconfirmed af
   await fixture.kill();
   await makeDurable(fixture);
   expect((await fixture[stop]()).tier.confirmedEndOffset).toBe(1);
+});
+
+/** Returns a copied log with one segment per batch. The epochs start at 2, 4 and 8, and the offset 6 is in a gap. */
+async function withEpochs(): Promise<LogFixture> {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+  for (const [baseOffset, lastOffset, partitionLeaderEpoch] of [
+    [2, 3, 1],
+    [4, 5, 2],
+    [7, 7, 2],
+    [8, 8, 3],
+  ] as const) {
+    const records = batch(['v'], { baseOffset, lastOffset, partitionLeaderEpoch });
+    fixture.append(fixture.log(), records, { origin: 'replication', leaderEpoch: 3 });
+    await fixture.write();
+    await fixture.world.settle();
+  }
+  return fixture;
+}
+
+const matchingEpochs = ({ tier }: PartitionLog, endOffset: number): number[] =>
+  [0, 1, 2, 3, 4].filter((epoch) => !tier.divergesAt(endOffset, epoch));
+
+test('an offset in a gap has the epoch of the previous batch, or at most that of the first batch', async () => {
+  const log = (await withEpochs()).log();
+  expect([2, 3, 7].map((endOffset) => matchingEpochs(log, endOffset))).toEqual([[0, 1], [1], [2]]);
+});
+
+test('an offset in a lost segment has at most the epoch of the next batch', async () => {
+  const fixture = await withEpochs();
+  const log = await fixture.restart();
+  fixture.world.disk.remove(must(log.segments()[1]).path);
+  fixture.world.disk.remove(`${log.path}/leader-epoch-checkpoint`);
+  expect(matchingEpochs(await fixture.kill(), 6)).toEqual([0, 1, 2]);
+});
+
+test('a follower keeps no records in the gap before the first batch of a later epoch', async () => {
+  const log = (await withEpochs()).log();
+  expect([log.endOffsetForEpoch(0).endOffset, log.provenEndOffsetForEpoch(0).endOffset]).toEqual([2, 0]);
 });

@@ -8,6 +8,7 @@ import type { ContinuingTransaction, LostRange } from '../core/lost-range.ts';
 import type { UnstableTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
+import type { EpochRange } from '../core/segment-summary.ts';
 import { CorruptLogError } from '../shared/log-offline-error.ts';
 import { onSegmentLost } from './log-loader.ts';
 import { advanceStart, rollAtEnd } from './log-retention.ts';
@@ -144,6 +145,11 @@ export class LogTier {
     this.#state.tier.setInherited(below);
   }
 
+  /** Declares the end offset of the backup, which can have records beyond the remote end. */
+  setBackupEnd(offset: number): void {
+    this.#state.tier.setBackupEnd(offset);
+  }
+
   get hasLostEnd(): boolean {
     return this.#state.tier.hasLostEnd;
   }
@@ -191,7 +197,7 @@ export class LogTier {
 
   /** Compares the log with the remote log. It needs no access to remote storage. */
   compareWithRemote(): RemoteComparison {
-    const { offsets, epochs, config, status } = this.#state;
+    const { offsets, config, status } = this.#state;
     const { remote } = this;
     if (remote === undefined) return 'complete';
     if (offsets.end < remote.endOffset) return 'incomplete';
@@ -199,13 +205,25 @@ export class LogTier {
     const lacksRecords = status.hasLostSegments || offsets.start < offsets.localStart;
     if (config.keepsWholeLog && lacksRecords && offsets.localStart === offsets.end) return 'incomplete';
     if (remote.endOffset <= offsets.start) return 'complete';
-    // Detect a divergence only from local batches. The leader epochs of deleted batches may come from a stale
-    // checkpoint file.
-    const hasDiverged =
-      offsets.localStart < remote.endOffset
-        ? epochs.epochAt(remote.endOffset - 1) !== remote.lastEpoch
-        : offsets.localStart < offsets.end && epochs.epochAt(offsets.localStart) < remote.lastEpoch;
-    return hasDiverged ? 'diverged' : 'complete';
+    return this.divergesAt(remote.endOffset, remote.lastEpoch) ? 'diverged' : 'complete';
+  }
+
+  /**
+   * Returns true if the local batches contradict another log, in which the record before `endOffset` has the leader
+   * epoch `lastEpoch`. That record need not be in this log, because compaction keeps the start of each epoch.
+   */
+  divergesAt(endOffset: number, lastEpoch: number): boolean {
+    const { offsets, epochs, segments, tier } = this.#state;
+    if (lastEpoch < 0) return false;
+    // Before the first local batch and in a lost segment, the epochs are unknown or come from a file that may be stale.
+    // The next batch then has an upper bound.
+    const lost = tier.lostSegments.find(({ from, to }) => from < endOffset && endOffset <= to);
+    const from = Math.max(offsets.localStart, lost?.to ?? 0);
+    const isKept = ({ lastOffset }: EpochRange): boolean => lastOffset >= from;
+    const first = segments.all.find(({ indexes }) => indexes.epochs.some(isKept))?.indexes.epochs.find(isKept);
+    if (first === undefined) return false;
+    const isKnown = Math.max(from, first.firstOffset) < endOffset;
+    return isKnown ? epochs.epochAt(endOffset - 1) !== lastEpoch : first.epoch < lastEpoch;
   }
 
   /**
@@ -244,7 +262,7 @@ export class LogTier {
     const state = this.#state;
     const { config, context, segments } = state;
     const { active } = segments;
-    if (active.writtenBytes === 0 || !this.#isQuiescent) return;
+    if (!this.#mayRoll) return;
     const now = context.world.clock.wall();
     const isIdle =
       !config.keepsWholeLog && config.localRetentionMs >= 0 && now - active.modifiedAt > config.localRetentionMs;
@@ -254,11 +272,11 @@ export class LogTier {
     this.roll();
   }
 
-  /** Seals the active segment even at max.log.segments, unless it is empty or the log is busy. */
+  /** Seals the active segment even at max.log.segments, unless it is empty, unconfirmed or busy. */
   roll(): void {
     const state = this.#state;
     const { active } = state.segments;
-    if (active.writtenBytes === 0 || !this.#isQuiescent) return;
+    if (!this.#mayRoll) return;
     rollAtEnd(state, this.#host.syncer);
     this.#host.syncer.onSealed(active, { baseOffset: state.offsets.end, producers: [...state.producers.entries()] });
   }
@@ -358,8 +376,10 @@ export class LogTier {
     return this.#host.truncation.restartAtRemoteEnd(end, options);
   }
 
-  get #isQuiescent(): boolean {
-    const { status, producers, checkpoint } = this.#state;
+  get #mayRoll(): boolean {
+    const { status, producers, checkpoint, offsets, segments } = this.#state;
+    // After a restart, the next segment would confirm the base offset of an unconfirmed last batch.
+    if (segments.active.writtenBytes === 0 || this.confirmedEndOffset < offsets.next) return false;
     return (
       this.#host.writer.isIdle && status.isOnline && !producers.isLost && checkpoint.pendingTruncation === undefined
     );

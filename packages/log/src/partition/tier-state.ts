@@ -49,6 +49,7 @@ export class TierState {
   #hasLed = false;
   #cleansBefore: Millis = Infinity;
   #inheritedBelow = 0;
+  #backupEnd = 0;
 
   constructor(log: TierStateHost) {
     this.#log = log;
@@ -93,6 +94,15 @@ export class TierState {
 
   setInherited(below: number): void {
     this.#inheritedBelow = below;
+  }
+
+  /** See `LogTier.setBackupEnd`. */
+  get backupEnd(): number {
+    return this.#backupEnd;
+  }
+
+  setBackupEnd(offset: number): void {
+    this.#backupEnd = offset;
   }
 
   /** The offset in the start marker. If the first segment begins above it, a segment file has disappeared. */

@@ -15,7 +15,7 @@ import {
   type PeriodicTask,
   type Uuid,
 } from '@tidelog/core';
-import { coveringRange, LogOfflineError, type LostRange, type PartitionLog } from '@tidelog/log';
+import { coveringRange, hasOffsetGap, LogOfflineError, type LostRange, type PartitionLog } from '@tidelog/log';
 import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { decodeEntries, encodeEntries, type CheckpointEntry, type EntryTransaction } from '../format/checkpoint.ts';
@@ -307,8 +307,11 @@ export class TailUploader {
     return parts;
   }
 
-  /** Returns undefined if the log cannot be read or has a new leader. The log reports its own errors. */
-  async #read({ log, entry, upTo, localStart }: Upload, maxBytes: number): Promise<ReadPart | undefined> {
+  /**
+   * Returns undefined if the log cannot be read, has a new leader or must be uploaded as segments. The log reports its
+   * own errors.
+   */
+  async #read({ log, entry, upTo, localStart, rebuild }: Upload, maxBytes: number): Promise<ReadPart | undefined> {
     const { topicId, partition, endOffset: baseOffset, lastTail: previous } = entry;
     const markers = new TailMarkers(baseOffset);
     const scheduler = Scheduler.of(this.#options.world);
@@ -326,6 +329,7 @@ export class TailUploader {
         rechecks: true,
       });
       if (outcome.kind !== 'data') return undefined;
+      if (rebuild === undefined && mayLackTombstones(log, outcome.records, offset)) return undefined;
       let length = 0;
       nextOffset = upTo;
       for (const { header, bytes } of batchesOf(outcome.records)) {
@@ -365,8 +369,27 @@ export class TailUploader {
  * does not own the prefix downloads the last stored checkpoint, although the controller can have a later entry.
  */
 function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: CheckpointEntry): boolean {
-  if (runs.length === 0 || endOffset <= Math.max(log.localLogStartOffset, log.cleanPoint ?? 0)) return true;
-  return endOffset <= log.logEndOffset && log.epochAt(endOffset - 1) === lastEpoch;
+  if (runs.length === 0 || endOffset <= log.localLogStartOffset) return true;
+  return endOffset <= log.logEndOffset && !log.tier.divergesAt(endOffset, lastEpoch);
+}
+
+/**
+ * Returns true if the batches have an offset gap that may hide a tombstone or marker. The backup may still have the
+ * records that it deletes, so segments must replace the backup instead. This function seals the segment of the gap.
+ */
+function mayLackTombstones(log: PartitionLog, batches: Chunks, from: number): boolean {
+  if (!log.config.keepsWholeLog || from >= log.resumableFrom) return false;
+  let offset = from;
+  for (const { header } of batchesOf(batches)) {
+    if (offset >= log.resumableFrom) return false;
+    if (hasOffsetGap(header, offset)) {
+      if (offset >= log.tier.activeSegmentOffset) log.tier.roll();
+      return true;
+    }
+    offset = header.nextOffset;
+  }
+  // The read is empty if the high watermark is inside a gap.
+  return offset === from;
 }
 
 /**

@@ -41,15 +41,6 @@ export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | u
   return lost && coveringRange([{ from: Math.max(lost.from, backupEnd), to: lost.to }]);
 }
 
-/**
- * Returns true if the log reaches the backup's last leader epoch only after the backup's end. The leader of that epoch
- * or a later one had the whole backup, so the log has not diverged: compaction has removed the epoch's first records.
- */
-function hasCompactedEpochStart(log: PartitionLog, backupEnd: number, lastEpoch = -1): boolean {
-  if (!log.config.cleanupPolicy.includes('compact')) return false;
-  return log.epochAt(backupEnd - 1) < lastEpoch && lastEpoch <= log.epochAt(log.logEndOffset - 1);
-}
-
 /** Returns undefined if the replica has everything that the bucket has. */
 export function planDownload(
   log: PartitionLog,
@@ -61,8 +52,8 @@ export function planDownload(
   const remoteEnd = partition.remote?.endOffset ?? 0;
   const startOffset = Math.max(offsets?.startOffsets[log.partition] ?? 0, partition.remote?.startOffset ?? 0);
   const endOffset = offsets?.endOffsets[log.partition] ?? 0;
-  // Only an unclean election can choose a diverged replica. After a clean election, compaction can make the leader
-  // epochs appear to differ, and the replica must not discard acknowledged records because of that.
+  // Only an unclean election can choose a diverged replica. After a clean election, a corrupt leader epoch must not
+  // make the replica discard acknowledged records.
   const isUnclean = partition.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
   const isRestore =
     backup !== undefined &&
@@ -78,16 +69,13 @@ export function planDownload(
   // The backup has the last batch too, with its correct offset. If it lacks committed records, it may instead end
   // inside a gap that compaction has left, and a restart would lose the batch.
   const hasMovedBatch = tier.confirmedEndOffset < Math.min(logEndOffset, backupEnd) && log.highWatermark <= backupEnd;
-  const divergesFromSegments =
-    isUnclean && comparison === 'diverged' && !hasCompactedEpochStart(log, remoteEnd, partition.remote?.lastEpoch);
-  if (comparison === 'incomplete' || divergesFromSegments || isFromOldCluster || hasMovedBatch) {
+  if (comparison === 'incomplete' || (isUnclean && comparison === 'diverged') || isFromOldCluster || hasMovedBatch) {
     return { kind: 'restart', hasLostEnd: true, isRestore };
   }
   const hasDiverged =
     isUnclean &&
     endOffset > Math.max(localLogStartOffset, startOffset, remoteEnd) &&
-    log.epochAt(endOffset - 1) !== offsets?.lastEpochs[log.partition] &&
-    !hasCompactedEpochStart(log, endOffset, offsets?.lastEpochs[log.partition]);
+    tier.divergesAt(endOffset, offsets?.lastEpochs[log.partition] ?? -1);
   const hasLostEnd = logEndOffset < endOffset || hasDiverged || (offsets !== undefined && tier.hasLostEnd);
   const neededFrom = config.keepsWholeLog ? startOffset : Math.max(startOffset, remoteEnd);
   // The share coordinator prunes its log without moving the pointer.

@@ -6,6 +6,7 @@
 import type { BatchHeader } from '@tidelog/protocol';
 import type { ProducerEntry } from '../producer-entry.ts';
 import { lastOffsetOf } from '../producer-entry.ts';
+import type { EpochRange } from '../segment-summary.ts';
 
 /** The last record of a producer, which the cleaner must retain so that the producer state can be rebuilt. */
 export interface LastRecord {
@@ -37,6 +38,14 @@ export function decideBatchRetention(header: BatchHeader, facts: BatchContext, w
   const expired = header.recordCount === 0 || hasPassedHorizon(header, wallNow);
   const records = facts.isRemovable && expired ? 'drop' : 'keep';
   return { records, keepEmpty, needsHorizon: facts.isRemovable };
+}
+
+/**
+ * Returns the base offset of the first batch of each leader epoch. The cleaner leaves a batch there, so that a copy of
+ * the log has the same epoch at every offset.
+ */
+export function epochStartsOf(ranges: readonly EpochRange[]): Set<number> {
+  return new Set(ranges.flatMap(({ epoch, firstOffset }, at) => (epoch === ranges[at - 1]?.epoch ? [] : firstOffset)));
 }
 
 /** Returns true if the batch's delete horizon has passed, so that its tombstones may be removed. */

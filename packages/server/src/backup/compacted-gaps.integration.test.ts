@@ -1,0 +1,195 @@
+/** Tests compacted logs whose cleaner has passed the end of the backup. */
+import { BucketError, Chunks, must } from '@tidelog/core';
+import { batchesOf, buildBatch } from '@tidelog/protocol';
+import { MemoryBucket } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';
+
+const compacted = {
+  'cleanup.policy': 'compact',
+  'delete.retention.ms': 0,
+  'min.cleanable.dirty.ratio': 0,
+  'min.insync.replicas': 1,
+  'unclean.leader.election.enable': true,
+};
+
+const replicaOn = (cluster: BackedUpCluster, id: number) => cluster.node(id).broker?.broker.replicas.get('table', 0);
+const logOn = (cluster: BackedUpCluster, id: number) => must(replicaOn(cluster, id)?.log);
+
+/** Node 1 is the controller. The other nodes have the replicas. */
+async function start(replicas: number[]): Promise<BackedUpCluster> {
+  const settings = { 'offsets.topic.replication.factor': 1, 'log.cleaner.backoff.ms': 3_600_000 };
+  const cluster = await BackedUpCluster.create(new MemoryBucket(), Math.max(...replicas), settings);
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ table: { assignment: [replicas], config: compacted } });
+  await cluster.backedUp();
+  return cluster;
+}
+
+/** Sends each entry in its own batch. An entry is `key=value`, or only `key` for a tombstone. */
+async function put(cluster: BackedUpCluster, ...entries: string[]): Promise<void> {
+  await using producer = cluster.kafka.producer();
+  for (const entry of entries) await producer.send('table', { key: entry[0], value: entry.length > 1 ? entry : null });
+}
+
+function denyWrites({ bucket }: BackedUpCluster, keys: RegExp | undefined): void {
+  bucket.intercept = ({ operation, key }) => {
+    if (operation === 'put' && keys?.test(key) === true) throw new BucketError('denied', key, 'no access');
+  };
+}
+
+async function setCopyDisable(cluster: BackedUpCluster, id: number, isDisabled: boolean): Promise<void> {
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'remote.log.copy.disable': isDisabled });
+  await eventually(() => logOn(cluster, id).config.remoteLogCopyDisable).toBe(isDisabled);
+}
+
+/** Compacts the whole log. Uploads must be disabled, or else the cleaner waits for them. */
+async function compact(cluster: BackedUpCluster, id: number): Promise<void> {
+  const log = logOn(cluster, id);
+  const { cleaner } = cluster.node(id).store;
+  await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
+  await eventually(async () => (await cleaner.cleanFilthiest(), log.cleanPoint)).toBe(log.logEndOffset);
+}
+
+/** Kills the node. Its log must then derive the leader epochs from its batches, as a new copy does. */
+function killWithoutEpochFile(cluster: BackedUpCluster, id: number): void {
+  const { path } = logOn(cluster, id);
+  cluster.kill(id);
+  cluster.disk(id).remove(`${path}/leader-epoch-checkpoint`);
+}
+
+/** Replaces the leader with a replica that is outside the ISR. */
+async function failOver(cluster: BackedUpCluster, from: number, to: number): Promise<void> {
+  await cluster.stop(from);
+  await cluster.start(to);
+  await eventually(() => replicaOn(cluster, to)?.role).toBe('leader');
+}
+
+test.for(['compact', 'delete'])(
+  'a log that has compacted the end of its backup keeps its records: %s',
+  async (policy) => {
+    await using cluster = await start([2]);
+    await put(cluster, 'a=0', 'b=0');
+    denyWrites(cluster, /^topics\//);
+    cluster.kill(2);
+    await cluster.start(2);
+    await put(cluster, 'c=1', 'c=2');
+    await cluster.backedUp();
+    denyWrites(cluster, /./);
+    await put(cluster, 'c=3', 'd=3');
+    await setCopyDisable(cluster, 2, true);
+    await compact(cluster, 2);
+    await setCopyDisable(cluster, 2, false);
+    await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': policy });
+    await eventually(() => logOn(cluster, 2).config.cleanupPolicy).toEqual([policy]);
+    killWithoutEpochFile(cluster, 2);
+    await cluster.start(2);
+    denyWrites(cluster, undefined);
+    expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=3', 'd=3']);
+  },
+);
+
+test('a compacted log that has diverged below the end of the backup downloads it', async () => {
+  await using cluster = await start([2, 3]);
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  await cluster.stop(3);
+  denyWrites(cluster, /./);
+  await put(cluster, 'b=2', 'b=2');
+  await failOver(cluster, 2, 3);
+  await put(cluster, 'c=3');
+  // The log of broker 2 now ends in a higher leader epoch than the one with which the backup will end.
+  await failOver(cluster, 3, 2);
+  await put(cluster, 'd=2');
+  await failOver(cluster, 2, 3);
+  denyWrites(cluster, undefined);
+  await cluster.backedUp();
+  await failOver(cluster, 3, 2);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'c=3']);
+});
+
+test('a log whose diverged records were compacted downloads the backup', async () => {
+  await using cluster = await start([2, 3]);
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  await cluster.stop(3);
+  denyWrites(cluster, /./);
+  await put(cluster, 'b=2');
+  await failOver(cluster, 2, 3);
+  await put(cluster, 'c=3', 'c=4');
+  await setCopyDisable(cluster, 3, true);
+  await compact(cluster, 3);
+  await setCopyDisable(cluster, 3, false);
+  killWithoutEpochFile(cluster, 3);
+  await failOver(cluster, 3, 2);
+  denyWrites(cluster, /^topics\//);
+  await cluster.backedUp();
+  await failOver(cluster, 2, 3);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=2']);
+});
+
+test.for(['segments', 'tails'])(
+  'a key that is deleted while uploads are disabled is not restored: %s',
+  async (place) => {
+    await using cluster = await start([1]);
+    if (place === 'tails') denyWrites(cluster, /^topics\//);
+    await put(cluster, 'a=0', 'b=0');
+    await cluster.backedUp();
+    await setCopyDisable(cluster, 1, true);
+    if (place === 'segments') await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(2);
+    denyWrites(cluster, /^topics\//);
+    for (const entry of ['a', 'c=1', 'c=2', 'c=3']) {
+      await put(cluster, entry);
+      await compact(cluster, 1);
+    }
+    await setCopyDisable(cluster, 1, false);
+    await cluster.backedUp();
+    cluster.kill();
+    denyWrites(cluster, undefined);
+    await using restored = await BackedUpCluster.restore(cluster.bucket);
+    expect(await restored.consume('table')).toEqual(['a=0', 'b=0', 'null', 'c=3']);
+  },
+);
+
+test('segments instead of tails follow a gap that may hide a tombstone', async () => {
+  await using cluster = await start([1]);
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^topics\//);
+  const log = logOn(cluster, 1);
+  const batches = [3, 4].map((baseOffset) => {
+    const records = [{ key: Buffer.from('b'), value: Buffer.from(`b=${baseOffset}`), timestamp: Date.now() }];
+    return Chunks.of(buildBatch({ baseOffset, partitionLeaderEpoch: 0, records }));
+  });
+  log.append(Chunks.join(batches), { origin: 'replication', leaderEpoch: 0, wallNow: Date.now() });
+  await eventually(() => log.highWatermark).toBe(5);
+  const stored = cluster.keys('checkpoint').length;
+  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(stored + 2);
+  expect(cluster.keys('checkpoint').at(-1)).toContain('partial');
+  denyWrites(cluster, undefined);
+  await cluster.backedUp();
+  expect(cluster.partition('table')?.remote?.endOffset).toBe(5);
+});
+
+test('a restart during an outage does not confirm a corrupt base offset', async () => {
+  await using cluster = await start([1]);
+  await put(cluster, 'a=0', 'b=0', 'c=0');
+  await cluster.backedUp();
+  const { path } = must(logOn(cluster, 1).segments()[0]);
+  cluster.kill();
+  const bytes = Buffer.from(cluster.disk(1).readFile(path));
+  bytes.writeBigInt64BE(7n, must([...batchesOf(Chunks.of(bytes))].at(-1)).position);
+  cluster.disk(1).replaceFile(path, bytes);
+  cluster.bucket.intercept = ({ key }) => {
+    throw new BucketError('unavailable', key, 'outage');
+  };
+  await cluster.start();
+  await eventually(() => replicaOn(cluster, 1)?.log?.tier.hasLostEnd).toBe(true);
+  logOn(cluster, 1).tier.rollIfOld(-1);
+  await logOn(cluster, 1).flush();
+  await cluster.stop(1);
+  denyWrites(cluster, undefined);
+  await cluster.start();
+  expect([await cluster.consume('table'), logOn(cluster, 1).logEndOffset]).toEqual([['a=0', 'b=0', 'c=0'], 3]);
+});
