@@ -135,13 +135,14 @@ export class RemoteLogManager {
   onAssigned(replica: Replica, image: PartitionImage): boolean {
     const { log, topicId, partition } = replica;
     log?.tier.setInherited(this.#deps.replicas.image.remoteTopics.get(topicId)?.inheritedOffsets[partition] ?? 0);
+    log?.tier.trackBackupEnd(() => backupEndOf(log, this.#deps.replicas.image));
     if (log !== undefined && (image.remote === undefined || log.tier.remote !== image.remote)) {
       log.tier.setRemote(image.remote);
       if (image.remote !== undefined) this.#onMoved(replica, log);
     }
     // A follower gets its end from the leader instead.
     if (image.leader >= 0 && image.leader !== this.#deps.nodeId) log?.tier.setLostEnd({ isLost: false });
-    this.#limitCleaning(replica);
+    this.#keepCommitRecords(replica);
     if (image.leader !== this.#deps.nodeId) return true;
     return this.#downloads.mayLead(replica, image) && this.#transactions.mayLead(replica, image);
   }
@@ -204,14 +205,10 @@ export class RemoteLogManager {
     return this.#deps.settings.current['remote.upload.check.interval.ms'];
   }
 
-  /** Keeps the cleaner from removing the records that a download or a restore may need. */
-  #limitCleaning({ topic, log }: Replica): void {
-    if (log === undefined) return;
-    const { image } = this.#deps.replicas;
-    log.tier.setBackupEnd(backupEndOf(log, image));
-    if (topic !== transactionTopic) return;
-    // A partition that loses its end needs the outcomes of the transactions since the recovery point.
-    const recoveryPoint = image.remoteCheckpoint?.recoveryPoint ?? 0;
+  /** A partition that loses its end needs the outcomes of the transactions since the recovery point. */
+  #keepCommitRecords({ topic, log }: Replica): void {
+    const recoveryPoint = this.#deps.replicas.image.remoteCheckpoint?.recoveryPoint ?? 0;
+    if (topic !== transactionTopic || log === undefined) return;
     log.tier.cleanOnlyBefore(recoveryPoint > 0 ? recoveryPoint - clockMarginMs : Infinity);
   }
 
@@ -232,7 +229,7 @@ export class RemoteLogManager {
 
   #check(replica: Replica): void {
     const { log } = replica;
-    this.#limitCleaning(replica);
+    this.#keepCommitRecords(replica);
     if (replica.isClosed || log?.config.remoteStorageEnable !== true) return;
     const maxAgeMs = this.#audit.mustSeal(log) ? -1 : this.#deps.settings.current['remote.segment.max.age.ms'];
     if (!log.config.remoteLogCopyDisable) log.tier.rollIfOld(maxAgeMs);

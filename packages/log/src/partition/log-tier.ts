@@ -145,9 +145,9 @@ export class LogTier {
     this.#state.tier.setInherited(below);
   }
 
-  /** Declares the end offset of the backup, which can have records beyond the remote end. */
-  setBackupEnd(offset: number): void {
-    this.#state.tier.setBackupEnd(offset);
+  /** Sets the source of the backup's end offset. The backup can have records beyond the remote end. */
+  trackBackupEnd(read: () => number): void {
+    this.#state.tier.trackBackupEnd(read);
   }
 
   get hasLostEnd(): boolean {

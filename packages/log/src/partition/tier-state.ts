@@ -49,7 +49,7 @@ export class TierState {
   #hasLed = false;
   #cleansBefore: Millis = Infinity;
   #inheritedBelow = 0;
-  #backupEnd = 0;
+  #readBackupEnd = (): number => Infinity;
 
   constructor(log: TierStateHost) {
     this.#log = log;
@@ -96,13 +96,13 @@ export class TierState {
     this.#inheritedBelow = below;
   }
 
-  /** See `LogTier.setBackupEnd`. */
+  /** See `LogTier.trackBackupEnd`. It is Infinity while it is unknown. */
   get backupEnd(): number {
-    return this.#backupEnd;
+    return this.#readBackupEnd();
   }
 
-  setBackupEnd(offset: number): void {
-    this.#backupEnd = offset;
+  trackBackupEnd(read: () => number): void {
+    this.#readBackupEnd = read;
   }
 
   /** The offset in the start marker. If the first segment begins above it, a segment file has disappeared. */

@@ -29,7 +29,8 @@ async function start(replicas: number[]): Promise<BackedUpCluster> {
 
 /** Sends each entry in its own batch. An entry is `key=value`, or only `key` for a tombstone. */
 async function put(cluster: BackedUpCluster, ...entries: string[]): Promise<void> {
-  await using producer = cluster.kafka.producer();
+  // The cleaner would keep the last batch of each idempotent producer.
+  await using producer = cluster.kafka.producer({ idempotent: false });
   for (const entry of entries) await producer.send('table', { key: entry[0], value: entry.length > 1 ? entry : null });
 }
 
