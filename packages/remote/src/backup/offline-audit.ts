@@ -6,14 +6,10 @@ import { BucketError, Scheduler, type PeriodicTask } from '@tidelog/core';
 import { readCheckpoint } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
 import { partitionId } from '../format/keys.ts';
-import { createBackupTask } from './backup-context.ts';
+import { startAudit } from './backup-context.ts';
 import { isBackedUp, isTiered } from './core/partitions.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
 import { checkObjectsExist } from './verify-backup.ts';
-
-/** The delays in units of remote.tail.interval.ms. */
-const intervalsPerPoll = 4;
-const intervalsPerAudit = 60;
 
 export class OfflineAudit {
   readonly #context: ControllerContext;
@@ -21,14 +17,8 @@ export class OfflineAudit {
   #hasLoss = false;
 
   constructor(context: ControllerContext) {
-    const intervalMs = context.settings.current['remote.tail.interval.ms'];
     this.#context = context;
-    this.#task = createBackupTask(context, {
-      step: async () => ((await this.#audit()) ? intervalsPerAudit : intervalsPerPoll) * intervalMs,
-      retryMs: intervalsPerPoll * intervalMs,
-      onBucketError: (error) => context.onBucketError('audit', error),
-    });
-    this.#task.start(0);
+    this.#task = startAudit(context, () => this.#audit());
   }
 
   /** True if the last audit has found a lost object or a gap. */

@@ -6,15 +6,12 @@ import { Scheduler, type Millis, type PeriodicTask } from '@tidelog/core';
 import type { Checkpoint } from '../format/checkpoint.ts';
 import { readFault } from '../format/copies.ts';
 import { readTail } from '../format/tail.ts';
-import { createBackupTask } from './backup-context.ts';
+import { startAudit } from './backup-context.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
 import { consistentAncestors, listCheckpoints, readLastBackup } from './stored-backup.ts';
 import { listTails } from './tail-reader.ts';
 import { checkObjectsExist } from './verify-backup.ts';
 
-/** The delays in units of remote.tail.interval.ms. */
-const intervalsPerPoll = 4;
-const intervalsPerAudit = 60;
 /** A whole day of checkpoints can share one lost image, and reading them all would delay the report. */
 const maxFallbacks = 1000;
 const tailBytesPerAudit = 32 * 1024 * 1024;
@@ -36,14 +33,8 @@ export class RecoveryPointAudit {
   #deniedKey: string | undefined;
 
   constructor(context: ControllerContext) {
-    const intervalMs = context.settings.current['remote.tail.interval.ms'];
     this.#context = context;
-    this.#task = createBackupTask(context, {
-      step: async () => ((await this.#audit()) ? intervalsPerAudit : intervalsPerPoll) * intervalMs,
-      retryMs: intervalsPerPoll * intervalMs,
-      onBucketError: (error) => context.onBucketError('audit', error),
-    });
-    this.#task.start(0);
+    this.#task = startAudit(context, () => this.#audit());
   }
 
   stop(): void {
