@@ -64,11 +64,11 @@ export function checkTiering(context: DecisionContext, change: TopicConfigChange
   );
 }
 
-/** Returns the records that discard the remote logs of a topic whose tiering is being disabled. */
+/** Returns the records that discard the remote logs and the backup of a topic whose tiering is being disabled. */
 export function planTieringDisabled(context: DecisionContext, change: TopicConfigChange): MetadataRecord[] {
   const topic = context.image.topics.get(change.topic);
   if (topic === undefined || !isTiered(change.current) || isTiered(change.next)) return [];
-  return Array.from(topic.partitions, ([partitionId, { remote }]) => ({
+  const pointers = Array.from(topic.partitions, ([partitionId, { remote }]): MetadataRecord => ({
     type: 'remotePointer',
     topicId: topic.id,
     partitionId,
@@ -80,6 +80,10 @@ export function planTieringDisabled(context: DecisionContext, change: TopicConfi
     manifestOffset: context.nextOffset,
     incarnation: (remote?.incarnation ?? 0) + 1,
   }));
+  const backup = context.image.remoteTopics.get(topic.id);
+  if (backup === undefined) return pointers;
+  // No checkpoint may follow before tiering is enabled again, and a leader would then wait for the discarded records.
+  return [...pointers, { ...backup, type: 'remoteTopic', startOffsets: [], endOffsets: [], lastEpochs: [], gaps: [] }];
 }
 
 /** Checks only the topic's own local retention. A broker default that exceeds the total retention is capped. */

@@ -167,6 +167,26 @@ test('a topic with disabled uploads does not keep its tails, which other topics 
   expect(cluster.partition('orders')?.remote?.endOffset).toBe(2);
 });
 
+test('a leader does not wait for the bucket after tiering was disabled and enabled during an outage', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { admin } = cluster.kafka;
+  await admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 10));
+  await eventually(() => cluster.node().broker?.broker.replicas.get('orders', 0)?.log?.localLogStartOffset).toBe(8);
+  await cluster.backedUp();
+  cluster.bucket.intercept = ({ key }) => Promise.reject(new BucketError('unavailable', key, 'no route'));
+  await cluster.stop(1);
+  await cluster.start();
+  await admin.alterConfig(
+    { topic: 'orders' },
+    { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true },
+  );
+  await admin.alterConfig({ topic: 'orders' }, { 'remote.storage.enable': true });
+  await cluster.stop(1);
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(numbers(8, 10));
+});
+
 test('a job is not completed while the backup reads the high watermarks', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
   const queue = cluster.kafka.queue('jobs');

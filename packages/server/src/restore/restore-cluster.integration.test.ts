@@ -355,6 +355,26 @@ test('a partition that is added to a restored topic keeps its records in an elec
   expect(await restored.consume('orders')).toEqual(numbers(0, 3));
 });
 
+test.each([false, true])('disabling tiering keeps the downloaded records (enabled again: %s)', async (enablesAgain) => {
+  await using lost = await BackedUpCluster.start(new MemoryBucket());
+  await lost.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await lost.produce('orders', numbers(0, 10));
+  await eventually(() => lost.partition('orders')?.remote?.endOffset).toBe(8);
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.restore(lost.bucket, 1, { promotes: false });
+  const { admin } = restored.kafka;
+  expect(await restored.consume('orders')).toEqual(numbers(0, 10));
+  await admin.alterConfig(
+    { topic: 'orders' },
+    { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true },
+  );
+  if (enablesAgain) await admin.alterConfig({ topic: 'orders' }, { 'remote.storage.enable': true });
+  await restored.stop(1);
+  await restored.start();
+  expect(await restored.consume('orders')).toEqual(numbers(8, 10));
+});
+
 test('a restore to an earlier time keeps the extended history', async () => {
   await using lost = await BackedUpCluster.start(new MemoryBucket());
   const { time: at } = must(await verifyBackup(lost.bucket));

@@ -62,8 +62,12 @@ export function planDownload(
     partition.leaderEpoch >= backup.originEpoch &&
     log.latestEpoch <= backup.originEpoch &&
     partition.isr.length === 1;
+  // Unlike `endOffset`, these offsets remain when tiering is disabled.
+  const restoredEnd = backup?.restoredOffsets[log.partition] ?? backup?.inheritedOffsets[log.partition] ?? 0;
   const isFromOldCluster =
-    isRestore && logEndOffset > Math.max(endOffset, logStartOffset) && log.latestEpoch < backup.originEpoch;
+    isRestore &&
+    logEndOffset > Math.max(endOffset, restoredEnd, logStartOffset) &&
+    log.latestEpoch < backup.originEpoch;
   const comparison = tier.compareWithRemote();
   const backupEnd = Math.max(endOffset, remoteEnd);
   // The backup has the last batch too, with its correct offset. If it lacks committed records, it may instead end
