@@ -1,4 +1,6 @@
 import { BucketError } from '@tidelog/core';
+import type { NodeReport } from '@tidelog/operations';
+import { DescribeNode } from '@tidelog/protocol';
 import { generationKey, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, clusterId, eventually } from '../testing/backed-up-cluster.ts';
@@ -131,4 +133,19 @@ test('a node that restarts without remote.storage.url stops and names the settin
   await cluster.stop(1);
   cluster.settings = { 'remote.storage.url': undefined };
   await expect(cluster.start()).rejects.toThrow(/UNSUPPORTED_VERSION.*remote\.storage\.url/);
+});
+
+test('a node reports denied listings although its uploads succeed', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, { 'health.stall.ms': 3000 });
+  const stateAfterUpload = async () => {
+    await cluster.backedUp();
+    const { healthReport } = await cluster.send(DescribeNode, { includeHealthReport: true });
+    return (JSON.parse(String(healthReport)) as NodeReport).remote?.bucket;
+  };
+  cluster.bucket.intercept = ({ operation, key }) => {
+    if (operation === 'list') throw new BucketError('denied', key, 'no access');
+  };
+  await eventually(stateAfterUpload).toBe('denied');
+  cluster.bucket.intercept = undefined;
+  await eventually(stateAfterUpload).toBe('ok');
 });

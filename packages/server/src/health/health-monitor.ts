@@ -376,11 +376,12 @@ function* observeRemoteStorage(parts: NodeParts, broker: Broker | undefined): St
   if (ownership === 'not-owned') return { ...common, bucket: ownership, error: message };
   const ageMs = backup.recoveryPointAgeMs();
   const report = { ...common, recoveryPointAgeMs: ageMs && Math.round(ageMs) };
-  const { failure } = bucket;
-  // Object stores fail single requests routinely.
-  if (failure === undefined || world.clock.wall() - failure.since < config.settings.current['health.stall.ms'] / 3) {
-    return { ...report, bucket: ownership };
-  }
+  // Object stores fail single requests routinely. Any successful request clears `bucket.failure`, so only the ownership
+  // check shows that listings keep failing.
+  const failure = [bucket.failure, backup.ownership.failure].find(
+    (one) => one !== undefined && world.clock.wall() - one.since >= config.settings.current['health.stall.ms'] / 3,
+  );
+  if (failure === undefined) return { ...report, bucket: ownership };
   const isDenied = failure.kind === 'denied' || failure.kind === 'noBucket';
   return { ...report, bucket: isDenied ? 'denied' : 'unavailable', error: failure.message };
 }
