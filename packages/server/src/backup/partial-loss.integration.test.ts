@@ -487,3 +487,27 @@ test('a consumer that skips the lost last segments of an idle partition reaches 
   for (const key of cluster.keys('segment')) cluster.bucket.objects.delete(key);
   expect(await cluster.consume('orders')).toEqual([]);
 });
+
+test('an earlier checkpoint has the records of a lost manifest, and uploads resume once they are deleted', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const remote = () => cluster.partition('orders')?.remote;
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 8));
+  await eventually(() => remote()?.endOffset).toBe(4);
+  await cluster.backedUp();
+  const { time: at } = must(await verifyBackup(cluster.bucket));
+  await cluster.produce('orders', numbers(8, 10));
+  await eventually(() => remote()?.endOffset).toBe(8);
+  const { manifest } = must(remote());
+  await cluster.stop(1);
+  for (const key of [manifest, `${manifest}.copy`]) cluster.bucket.objects.delete(key);
+  await cluster.start();
+  await cluster.produce('orders', numbers(10, 14));
+
+  expect(await cluster.restoreTopic('orders', { newName: 'old', at })).toBe('');
+  expect(await cluster.consume('old')).toEqual(numbers(0, 8));
+  await cluster.kafka.admin.deleteRecords({ orders: { 0: 8 } });
+  await eventually(() => remote()?.endOffset).toBe(12);
+  await cluster.backedUp();
+  expect(await verifyBackup(cluster.bucket)).toMatchObject({ damage: [] });
+});
