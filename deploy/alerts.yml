@@ -542,6 +542,17 @@ groups:
           summary: 'Reads of topic {{ $labels.topic }} from the bucket keep failing'
           description: The broker log names the object. "tidelog remote verify" finds missing and corrupt objects.
           runbook_url: docs/troubleshooting.md#missing-or-corrupt-object
+      # A failed pass of the garbage collector is retried every minute.
+      - alert: TidelogBucketCleanupErrors
+        expr: >-
+          sum by (kafka_cluster) (increase(tidelog_remote_backup_errors_total{job="tidelog",operation="collect"}[5m])) > 0
+          unless on (kafka_cluster) max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause=~"bucket-(denied|unavailable)"}) > 0
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: The garbage collector keeps failing, so the bucket grows and keeps deleted records
+          description: The log of the active controller names the object. Check that the credentials may delete objects.
+          runbook_url: docs/troubleshooting.md#bucket-unavailable-or-access-denied
       # See TidelogUnreadRecordsDeleted for the comparison.
       - alert: TidelogUncleanElection
         expr: >-

@@ -244,8 +244,14 @@ export const alertScenarios: readonly Scenario[] = [
       [finding('bucket-unavailable')]: '1x60',
       'kafka_server_brokertopicmetrics_remotecopylagbytes{instance="a",topic="t"}': '2e9+1e8x60',
       'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="a",topic="t"}': '0+1x60',
+      'tidelog_remote_backup_errors_total{instance="a",operation="collect"}': '0+1x60',
     },
     alerts: [{ alert: 'TidelogBucketUnavailable', from: 5 }],
+  },
+  {
+    name: 'the bucket denies only deletions',
+    series: { 'tidelog_remote_backup_errors_total{instance="a",operation="collect"}': '_x5 1+1x55' },
+    alerts: [{ alert: 'TidelogBucketCleanupErrors', from: 26 }],
   },
   {
     name: 'uploads are slow and an object is missing, although the bucket is available',
