@@ -46,6 +46,7 @@ import {
   type RemoteSegment,
   type TailPiece,
 } from '@tidelog/remote';
+import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
 import {
@@ -82,6 +83,8 @@ interface Download {
   readonly leaderEpoch: number;
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
+  /** True once this download has discarded the log, so that all its records are from the backup. */
+  isRestarted?: boolean;
   plan: DownloadPlan;
   /**
    * The transactions that may be open at the end of the backup. `outcome` is called only for those that are, because
@@ -92,6 +95,8 @@ interface Download {
 
 class NoUploadsError extends Error {}
 class LostOriginError extends Error {}
+/** Ends an attempt whose plan has changed. */
+class ReplannedError extends Error {}
 
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
 const concurrentLogs = 32;
@@ -385,8 +390,24 @@ export class LeaderDownloads {
     const hasMovedBatch = log.tier.confirmedEndOffset < log.nextOffset && log.nextOffset >= pointer.endOffset;
     const setsAside = (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch;
     const { storage, logger } = this.#deps;
-    if (await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))
-      download.plan = { ...download.plan, kind: 'append' };
+    if (!(await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))) return;
+    download.isRestarted = true;
+    download.plan = { ...download.plan, kind: 'append' };
+  }
+
+  /**
+   * Plans a restart instead of a truncation if the diverged records may have superseded earlier ones, which only the
+   * backup still has. If a segment of the backup is lost, the log may have its only copy and is not discarded.
+   */
+  async #checkTruncation(download: Download, entry: CheckpointEntry, offset: number): Promise<void> {
+    const { log } = download.restored;
+    if (download.isRestarted === true || !truncationNeedsFullCopy(offset, log)) return;
+    const fault = await this.#checkSegments(log, entry).catch(objectFault);
+    if (fault === undefined) {
+      download.plan = { ...download.plan, kind: 'restart' };
+      throw new ReplannedError();
+    }
+    if (this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
   }
 
   async #checkSegments(log: PartitionLog, entry: CheckpointEntry): Promise<undefined> {
@@ -413,13 +434,15 @@ export class LeaderDownloads {
     const { restored } = download;
     const { log } = restored;
     const batches: Chunks[] = [];
+    const merge = (): Promise<void> =>
+      restored.merge(Chunks.join(batches.splice(0)), (offset) => this.#checkTruncation(download, entry, offset));
     for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
       const { from, to, content } = piece;
       if (content instanceof Chunks) {
         batches.push(content);
         continue;
       }
-      await restored.merge(Chunks.join(batches.splice(0)));
+      await merge();
       if (to <= log.nextOffset) continue;
       if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
       const outcomes = await this.#outcomesAfter(download, entry, piece);
@@ -441,7 +464,7 @@ export class LeaderDownloads {
         'skipping lost records, and aborting the transactions whose abort markers may be among them',
       );
     }
-    await restored.merge(Chunks.join(batches));
+    await merge();
     if ((pieces.at(-1)?.to ?? entry.endOffset) === entry.endOffset) await this.#finish(download, entry);
   }
 
@@ -531,7 +554,7 @@ export class LeaderDownloads {
   }
 
   #onFailed(error: unknown, { replica: { topic, partition }, restored }: Download): undefined {
-    if (restored.isCanceled()) return;
+    if (restored.isCanceled() || error instanceof ReplannedError) return;
     const isMissing = error instanceof LostOriginError || (error instanceof BucketError && error.isObjectFault);
     const { isRecognized } = this.#deps.storage.ownership;
     // The advice depends on the first check of the prefix, so a later attempt logs it.

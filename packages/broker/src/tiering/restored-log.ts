@@ -41,8 +41,11 @@ export class RestoredLog {
       throw new Error(`cannot write to ${log.path}: check the disk and its free space`);
   }
 
-  /** Like `append`, but keeps the local batches that have the same leader epochs, and truncates at the first other. */
-  async merge(batches: Chunks): Promise<void> {
+  /**
+   * Like `append`, but keeps the local batches that have the same leader epochs, and truncates at the first other.
+   * `checkTruncation` rejects to prevent that.
+   */
+  async merge(batches: Chunks, checkTruncation: (offset: number) => Promise<void>): Promise<void> {
     const { log } = this;
     for (const { header, position } of batchesOf(batches)) {
       if (header.nextOffset <= log.localLogStartOffset) continue;
@@ -50,7 +53,9 @@ export class RestoredLog {
         continue;
       if (header.baseOffset < log.nextOffset || header.partitionLeaderEpoch < log.latestEpoch) {
         // After DeleteRecords, the first batch of a log can start before the log does.
-        await log.truncateTo(Math.max(header.baseOffset, log.localLogStartOffset), { unless: this.isCanceled });
+        const offset = Math.max(header.baseOffset, log.localLogStartOffset);
+        await checkTruncation(offset);
+        await log.truncateTo(offset, { unless: this.isCanceled });
       }
       return this.append(batches.slice(position));
     }

@@ -130,6 +130,25 @@ test('a log whose diverged records were compacted downloads the backup', async (
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=2']);
 });
 
+test('a download restores the records that the diverged ones had superseded', async () => {
+  await using cluster = await start([2, 3]);
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  await cluster.stop(3);
+  denyWrites(cluster, /./);
+  await put(cluster, 'b=2');
+  await failOver(cluster, 2, 3);
+  await put(cluster, 'a=3');
+  await setCopyDisable(cluster, 3, true);
+  await compact(cluster, 3);
+  await setCopyDisable(cluster, 3, false);
+  await failOver(cluster, 3, 2);
+  denyWrites(cluster, /^topics\//);
+  await cluster.backedUp();
+  await failOver(cluster, 2, 3);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=2']);
+});
+
 test.for(['segments', 'tails'])(
   'a key that is deleted while uploads are disabled is not restored: %s',
   async (place) => {
