@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { must, Scheduler } from '@tidelog/core';
-import { ErrorCode, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
+import { Chunks, must, Scheduler } from '@tidelog/core';
+import { batchesOf, buildBatch, ErrorCode, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -102,6 +102,22 @@ test('an offset beyond the log end is out of range, but the log end offset is va
   await produce(broker, { topicId });
   expect((await fetch(broker, { topicId, offset: 1 })).errorCode).toBe(ErrorCode.NONE);
   expect((await fetch(broker, { topicId, offset: 2 })).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
+});
+
+test('the fetch of a consumer skips empty batches, except at the end of the log', async () => {
+  await produce(broker, { topicId });
+  const log = must(broker.replicas.get('events', 0)?.log);
+  for (const [index, count] of [0, 0, 1, 0].entries()) {
+    const records = Array.from({ length: count }, () => ({ key: null, value: Buffer.from('x'), timestamp: 0 }));
+    const batch = buildBatch({ baseOffset: index + 1, lastOffset: index + 1, partitionLeaderEpoch: 0, records });
+    log.append(Chunks.of(batch), { origin: 'replication', leaderEpoch: 0, wallNow: 0 });
+  }
+  await until(() => log.highWatermark === 5, 'the batches to be committed');
+  const baseOffsetsAt = async (offset: number): Promise<number[]> => {
+    const { records } = await fetch(broker, { topicId, offset, position: { partitionMaxBytes: 1 } });
+    return Array.from(batchesOf(must(records)), ({ header }) => header.baseOffset);
+  };
+  expect([await baseOffsetsAt(1), await baseOffsetsAt(4)]).toEqual([[3], [4]]);
 });
 
 test('a fetch with a wrong leader epoch or an unknown topic ID fails', async () => {

@@ -3,10 +3,11 @@
  * whether to respond with it or to keep waiting.
  */
 import { Chunks } from '@tidelog/core';
+import type { ReadOutcome } from '@tidelog/log';
 import { schemaRegistryTopic } from '@tidelog/metadata';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import { wholeBatches } from '../replication/follower-append.ts';
-import type { ReadBound, Replica } from '../replication/replica.ts';
+import type { ReadBound, Replica, ReplicaRead } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { lostBeyondBackup } from '../tiering/core/download-plan.ts';
 import type { FetchPartition, FetchPosition } from './fetch-partition.ts';
@@ -65,6 +66,9 @@ export interface PartitionReaderDeps {
   readonly rackAwareReads: boolean;
 }
 
+/** Limits the reads of one fetch that return only empty batches. */
+const maxSkippedReads = 32;
+
 export class PartitionReader {
   readonly #deps: PartitionReaderDeps;
   readonly #reader: FetchReader;
@@ -106,7 +110,11 @@ export class PartitionReader {
       allowCachedRead: true,
       isCanceled: this.#reader.isClosed,
     };
-    const outcome = this.isFollower ? replica.read(options) : this.#deps.remoteReads.read(replica, options, partition);
+    let outcome: TieredOutcome | Promise<ReadOutcome>;
+    if (this.isFollower) outcome = replica.read(options);
+    else if (replica.log === undefined || !isOnlyRemote(replica.log, options.offset))
+      outcome = readPastEmptyBatches(replica, options);
+    else outcome = this.#deps.remoteReads.read(replica, options, partition);
     if (!(outcome instanceof Promise)) return this.#finish(before, replica, outcome);
     const { leaderEpoch } = replica;
     return outcome.then((diskOutcome) => {
@@ -260,6 +268,31 @@ export class PartitionReader {
     if (log === undefined) return failed(result.partition, ErrorCode.KAFKA_STORAGE_ERROR);
     const range = { from: result.partition.position.fetchOffset, to: endOffsetOf(result.records) };
     return { ...result, abortedTransactions: outcome?.abortedTransactions?.() ?? log.abortedTransactions(range) };
+  }
+}
+
+/**
+ * Continues a consumer's read that has found only the empty batches that compaction leaves, unless they reach the end
+ * of the readable log. kafkajs advances only by records, so it would repeat that fetch forever.
+ */
+function readPastEmptyBatches(replica: Replica, options: ReplicaRead, skipped = 0): ReadOutcome | Promise<ReadOutcome> {
+  const proceed = (outcome: ReadOutcome): ReadOutcome | Promise<ReadOutcome> => {
+    if (outcome.kind !== 'data' || skipped === maxSkippedReads || !hasOnlyEmptyBatches(outcome.records)) return outcome;
+    const offset = endOffsetOf(outcome.records);
+    if (replica.isClosed || offset >= replica.endOf(options.upTo)) return outcome;
+    outcome.release?.();
+    return readPastEmptyBatches(replica, { ...options, offset }, skipped + 1);
+  };
+  const outcome = replica.read(options);
+  return outcome instanceof Promise ? outcome.then(proceed) : proceed(outcome);
+}
+
+function hasOnlyEmptyBatches(records: Chunks): boolean {
+  for (let at = 0; ;) {
+    const header = readBatchHeader(records, at);
+    if (header === undefined) return at > 0;
+    if (header.recordCount > 0) return false;
+    at += header.sizeInBytes;
   }
 }
 
