@@ -50,18 +50,18 @@ test("Redpanda's manual: the old values of compacted keys leave the bucket", asy
   expect(await cluster.remoteRecords()).toBe('b=1 a=2');
 });
 
-test('a tombstone that was cleaned before its upload does not leave its value in the bucket', async () => {
+test('segments that were cleaned before their upload replace the remote log, and keep their tombstones', async () => {
   cluster = await TieredCluster.start({ replicas: [1], topic });
   await cluster.put('a=1 b=1');
   await cluster.uploadedTo(1);
   cluster.configure({ 'remote.log.copy.disable': true });
-  await cluster.put('a c=1 d=1');
+  await cluster.put('a c=0 c=1');
   await clean();
   await cluster.put('e=1');
   await clean();
   cluster.configure({ 'remote.log.copy.disable': false });
   await cluster.uploadedTo(5);
-  expect(await cluster.remoteRecords()).toBe('b=1 c=1 d=1');
+  expect(await cluster.remoteRecords()).toBe('b=1 a c=1');
 });
 
 test('a whole log that its coordinator has pruned replaces the remote log from its new start', async () => {
