@@ -55,4 +55,5 @@ test('after a long outage the cleaner passes the remote end, but keeps the tombs
   expect([cleaningBound(disabled), tombstoneBound(disabled)]).toEqual([Infinity, 20]);
   const inTails = (backupEnd: number) => tombstoneBound({ ...disabled, tier: { remote: undefined, backupEnd } });
   expect([inTails(5), inTails(0)]).toEqual([0, Infinity]);
+  expect(cleaningBound({ ...disabled, tier: { ...log.tier, backupEnd: 21 } })).toBe(20);
 });

@@ -103,9 +103,12 @@ const maxUncleanedLagBytes = 1024 ** 3;
  * Returns the offset at which the log cleaner must stop and wait for uploads, or Infinity. Records that are cleaned
  * before their upload cannot be appended to the remote log, which must then be replaced as a whole.
  */
-export function cleaningBound({ config, tier, needsSpace, uploadLag }: CompactedLog): number {
-  const waits = config.remoteStorageEnable && !config.remoteLogCopyDisable && !needsSpace;
-  return waits && uploadLag.bytes <= maxUncleanedLagBytes ? (tier.remote?.endOffset ?? 0) : Infinity;
+export function cleaningBound({ config, tier, offsets, needsSpace, uploadLag }: CompactedLog): number {
+  const remoteEnd = tier.remote?.endOffset ?? 0;
+  // After remote.log.copy.disable, the uploads continue until segments have replaced the tails.
+  const isUploaded = !config.remoteLogCopyDisable || Math.max(offsets.start, remoteEnd) < tier.backupEnd;
+  const waits = config.remoteStorageEnable && isUploaded && !needsSpace;
+  return waits && uploadLag.bytes <= maxUncleanedLagBytes ? remoteEnd : Infinity;
 }
 
 /**

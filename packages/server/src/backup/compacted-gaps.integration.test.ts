@@ -1,8 +1,8 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
-import { BucketError, Chunks, must } from '@tidelog/core';
+import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
 import { batchesOf, buildBatch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';
 
 const compacted = {
@@ -45,8 +45,9 @@ async function setCopyDisable(cluster: BackedUpCluster, id: number, isDisabled: 
   await eventually(() => logOn(cluster, id).config.remoteLogCopyDisable).toBe(isDisabled);
 }
 
-/** Compacts the whole log. Uploads must be disabled, or else the cleaner waits for them. */
+/** Compacts the whole log. The node appears to be nearly full, so that the cleaner does not wait for uploads. */
 async function compact(cluster: BackedUpCluster, id: number): Promise<void> {
+  using _isNearlyFull = vi.spyOn(StateLimit.prototype, 'isNearlyFull').mockReturnValue(true);
   const log = logOn(cluster, id);
   const { cleaner } = cluster.node(id).store;
   await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
@@ -171,6 +172,32 @@ test.for(['segments', 'tails'])(
     expect(await restored.consume('table')).toEqual(['a=0', 'b=0', 'null', 'c=3']);
   },
 );
+
+test('the last upload after remote.log.copy.disable keeps a record that a later transaction supersedes', async () => {
+  await using cluster = await start([1]);
+  const { tier } = logOn(cluster, 1);
+  const remoteEnd = () => cluster.partition('table')?.remote?.endOffset ?? 0;
+  await put(cluster, 'b=0');
+  await eventually(() => (tier.roll(), remoteEnd())).toBe(1);
+  denyWrites(cluster, /^topics\//);
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  await setCopyDisable(cluster, 1, true);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  await producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'a=1' });
+    await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(3);
+  });
+  await eventually(() => logOn(cluster, 1).lastStableOffset).toBe(4);
+  await cluster.backedUp();
+  await cluster.node().store.cleaner.cleanFilthiest();
+  denyWrites(cluster, undefined);
+  await eventually(remoteEnd).toBeGreaterThan(1);
+  await cluster.backedUp();
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(cluster.bucket);
+  expect(await restored.consume('table')).toEqual(['b=0', 'a=0']);
+});
 
 test('segments instead of tails follow a gap that may hide a tombstone', async () => {
   await using cluster = await start([1]);
