@@ -61,6 +61,7 @@ import {
   outcomeWithoutMarker,
   resolveTransactions,
   UnknownOutcomeError,
+  uploadedOutcomes,
   type LostTransactionsDeps,
 } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
@@ -506,8 +507,10 @@ export class LeaderDownloads {
     };
     const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
     download.isResumed ||= hasGoneBack;
-    if (isRestore || hasGoneBack)
-      await restored.endTransactions((id, offset) => outcomeOf(download, id, offset), stamp);
+    if (isRestore || hasGoneBack) {
+      const uploaded = await uploadedOutcomes(this.#deps.storage, entry, restored.openTransactions);
+      await restored.endTransactions((id, offset) => uploaded.get(id) ?? outcomeOf(download, id, offset), stamp);
+    }
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const endOf = (topicId: string, index: number): number | undefined =>

@@ -1,11 +1,13 @@
-/** Requests the outcomes of transactions from the coordinators, for partitions that will not receive their markers. */
+/** Finds the outcomes of transactions for partitions that will not receive their markers. */
 import type { Settings } from '@tidelog/config';
 import { transactionTopic, type TransactionIdentity } from '@tidelog/coordinator';
-import { must, type TopicPartition } from '@tidelog/core';
-import { LeaderRecoveryState, type MetadataImage } from '@tidelog/metadata';
+import { BucketError, must, type TopicPartition } from '@tidelog/core';
+import type { ProducerState } from '@tidelog/log';
+import { hasRemoteData, LeaderRecoveryState, type MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';
-import type { EntryTransaction } from '@tidelog/remote';
+import { objectFault, readFooter, type CheckpointEntry, type EntryTransaction } from '@tidelog/remote';
+import type { RemoteStorage } from './tiering-deps.ts';
 
 export interface LostTransactionsDeps {
   readonly peers: PeerConnections;
@@ -88,6 +90,30 @@ export async function resolveTransactions<T extends TransactionIdentity>(
     }
   }
   return result;
+}
+
+/**
+ * Returns whether each producer has committed the transaction that it began below the remote end. A segment is uploaded
+ * only after its transactions have ended, and its footer lists those that were aborted. Rejects with a BucketError if
+ * the bucket is unavailable.
+ */
+export async function uploadedOutcomes(
+  { bucket, manifests, skipsCorrupt }: RemoteStorage,
+  { pointer, gaps }: CheckpointEntry,
+  open: readonly ProducerState[],
+): Promise<Map<number, boolean>> {
+  const uploaded = open.filter(({ currentTxnStartOffset }) => currentTxnStartOffset < pointer.endOffset);
+  // After lost records, an open transaction can include later ones of its producer.
+  if (uploaded.length === 0 || !hasRemoteData(pointer) || gaps.length > 0 || skipsCorrupt?.() === true)
+    return new Map();
+  const readLastFooter = async () => {
+    const last = await manifests.segments(await manifests.load(pointer.manifest), pointer.endOffset - 1).next();
+    return last.done === true ? undefined : await readFooter(bucket, last.value);
+  };
+  const footer = await readLastFooter().catch(objectFault);
+  if (footer === undefined || footer instanceof BucketError) return new Map();
+  const aborted = footer.aborted.filter(({ lastOffset }) => lastOffset >= pointer.endOffset);
+  return new Map(uploaded.map(({ producerId }) => [producerId, !aborted.some((one) => one.producerId === producerId)]));
 }
 
 export class UnknownOutcomeError extends Error {}

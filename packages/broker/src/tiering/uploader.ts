@@ -110,6 +110,13 @@ export class Uploader {
       bytesBelow: (offset: number) => log.tier.bytesBelow(offset),
     };
     const plan = planUpload(pointer, facts, { ...state, mayReplace });
+    const copiedEnd = log.tier.epochs.at(-1)?.startOffset ?? 0;
+    const endOffset = Math.max(plan?.segments.at(-1)?.nextOffset ?? 0, backupEndOf(log, image));
+    // A follower skips superseded records. The backup must keep them until it also has those that superseded them.
+    if (plan?.kind === 'replace' && isWhole(log) && endOffset < copiedEnd) {
+      if (log.tier.activeSegmentOffset < copiedEnd) log.tier.roll();
+      return undefined;
+    }
     return plan && { plan, log, pointer, leaderEpoch, generation, stampOffset: image.offset };
   }
 

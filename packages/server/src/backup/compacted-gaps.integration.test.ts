@@ -18,7 +18,12 @@ const logOn = (cluster: BackedUpCluster, id: number) => must(replicaOn(cluster, 
 
 /** Node 1 is the controller. The other nodes have the replicas. */
 async function start(replicas: number[]): Promise<BackedUpCluster> {
-  const settings = { 'offsets.topic.replication.factor': 1, 'log.cleaner.backoff.ms': 3_600_000 };
+  const settings = {
+    'offsets.topic.replication.factor': 1,
+    'transaction.state.log.replication.factor': 1,
+    'transaction.state.log.min.isr': 1,
+    'log.cleaner.backoff.ms': 3_600_000,
+  };
   const cluster = await BackedUpCluster.create(new MemoryBucket(), Math.max(...replicas), settings);
   cluster.voters = [1];
   await cluster.start();
@@ -196,7 +201,57 @@ test('the last upload after remote.log.copy.disable keeps a record that a later 
   await cluster.backedUp();
   cluster.kill();
   await using restored = await BackedUpCluster.restore(cluster.bucket);
-  expect(await restored.consume('table')).toEqual(['b=0', 'a=0']);
+  expect(await restored.consume('table')).toEqual(['b=0', 'a=0', 'a=1']);
+});
+
+test.for([true, false])('a transaction in an uploaded segment keeps its outcome (committed: %s)', async (isCommit) => {
+  await using cluster = await start([2]);
+  const { tier } = logOn(cluster, 2);
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^tails\//);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const outcome = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'a=1' });
+    await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(2);
+    if (!isCommit) throw new Error('abort');
+  });
+  await (isCommit ? outcome : expect(outcome).rejects.toThrow('abort'));
+  await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(2);
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(isCommit ? ['a=0', 'a=1'] : ['a=0']);
+});
+
+test('a new leader does not remove a record from the backup before its successor is there', async () => {
+  await using cluster = await start([2]);
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /./);
+  await put(cluster, 'b=0');
+  const log = logOn(cluster, 2);
+  await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(2);
+  await put(cluster, 'a=1');
+  const { path, sizeInBytes } = must(log.segments()[0]);
+  cluster.kill(2);
+  // A follower has this log if its leader, which has other segments, has compacted the first record.
+  cluster.disk(2).replaceFile(
+    path,
+    Buffer.from(
+      cluster
+        .disk(2)
+        .readFile(path)
+        .subarray(sizeInBytes / 2),
+    ),
+  );
+  for (const name of cluster.disk(2).list(log.path))
+    if (/index$|\.summary$/.test(name)) cluster.disk(2).remove(`${log.path}/${name}`);
+  denyWrites(cluster, /^tails\//);
+  await cluster.start(2);
+  await eventually(() => cluster.partition('table')?.remote?.endOffset ?? 0).toBeGreaterThan(0);
+  expect(cluster.partition('table')?.remote?.endOffset).toBe(3);
 });
 
 test('segments instead of tails follow a gap that may hide a tombstone', async () => {
