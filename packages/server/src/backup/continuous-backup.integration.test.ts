@@ -187,6 +187,39 @@ test('a leader does not wait for the bucket after tiering was disabled and enabl
   expect(await cluster.consume('orders')).toEqual(numbers(8, 10));
 });
 
+test('a round that began before tiering was disabled does not commit the discarded offsets', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { admin } = cluster.kafka;
+  await admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 10));
+  await eventually(() => cluster.node().broker?.broker.replicas.get('orders', 0)?.log?.localLogStartOffset).toBe(8);
+  await cluster.backedUp();
+  const [tail, checkpoint] = [Promise.withResolvers<unknown>(), Promise.withResolvers<void>()];
+  const resumed = Promise.withResolvers<void>();
+  cluster.bucket.intercept = ({ operation, key }) => {
+    if (operation !== 'put' || parseKey(key)?.kind !== 'tail') return undefined;
+    tail.resolve(key);
+    return resumed.promise;
+  };
+  await cluster.produce('orders', ['10']);
+  await tail.promise;
+  await admin.alterConfig(
+    { topic: 'orders' },
+    { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true },
+  );
+  await admin.alterConfig({ topic: 'orders' }, { 'remote.storage.enable': true });
+  cluster.bucket.intercept = ({ operation }) => {
+    if (operation === 'put') checkpoint.resolve();
+    return new Promise(() => undefined);
+  };
+  resumed.resolve();
+  await checkpoint.promise;
+  cluster.kill();
+  cluster.bucket.intercept = fail;
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(numbers(8, 11));
+});
+
 test('a job is not completed while the backup reads the high watermarks', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
   const queue = cluster.kafka.queue('jobs');

@@ -68,7 +68,7 @@ export class CheckpointDraft {
         : entries.every((entry, index) => entry === ends[index]);
       const isUndecided = entries.some((entry) => this.#hasHangingTransaction(entry));
       if (!isComplete || isUndecided) this.incompleteTopics.push(topic.name);
-      if (latest.topics.getById(topic.id) === undefined) continue;
+      if (isDiscarded(topic, latest)) continue;
       const isUnstored = round.needsRoot || round.missingOrigins.has(topic.id);
       const keepsOrigin = known !== undefined && (isUnstored || !isComplete || !hasLeaders(topic));
       const { inheritedOffsets = [], restoredOffsets = [] } = known ?? {};
@@ -164,6 +164,12 @@ export class CheckpointDraft {
       return { ...unchanged, isComplete: isEmpty };
     });
   }
+}
+
+/** Returns true if the topic has been deleted since the round read it, or its tiering has been disabled. */
+function isDiscarded({ id, partitions }: TopicImage, latest: MetadataImage): boolean {
+  if (latest.topics.getById(id) === undefined) return true;
+  return (latest.topics.partition(id, 0)?.remote?.incarnation ?? 0) !== (partitions.get(0)?.remote?.incarnation ?? 0);
 }
 
 function hasLeaders({ partitions }: TopicImage): boolean {
