@@ -53,6 +53,7 @@ import {
   lostBeyondBackup,
   lostOffsetsOf,
   planDownload,
+  restoredEndOf,
   startsAfterRemoteEnd,
   type DownloadPlan,
 } from './core/download-plan.ts';
@@ -511,6 +512,9 @@ export class LeaderDownloads {
       const uploaded = await uploadedOutcomes(this.#deps.storage, entry, restored.openTransactions);
       await restored.endTransactions((id, offset) => uploaded.get(id) ?? outcomeOf(download, id, offset), stamp);
     }
+    // If tiering was disabled before the download, the records are gone, but group offsets can still refer to them.
+    if (plan.isRestore)
+      await restored.padTo(restoredEndOf(log, image.remoteTopics.get(log.topicId)), stamp.partitionLeaderEpoch);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const endOf = (topicId: string, index: number): number | undefined =>

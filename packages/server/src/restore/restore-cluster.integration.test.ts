@@ -1,6 +1,6 @@
 import { OffsetRewind } from '@tidelog/coordinator';
 import { BucketError, must } from '@tidelog/core';
-import { ErrorCode } from '@tidelog/protocol';
+import { batchesOf, ErrorCode } from '@tidelog/protocol';
 import { CheckpointDraft, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
@@ -9,6 +9,8 @@ const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
 };
+
+const withoutTiering = { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true };
 
 /** Returns the bucket of a lost single-node cluster. The offsets 0 to 9 of `orders` are in segments and tails. */
 async function lostCluster(): Promise<MemoryBucket> {
@@ -373,6 +375,49 @@ test.each([false, true])('disabling tiering keeps the downloaded records (enable
   await restored.stop(1);
   await restored.start();
   expect(await restored.consume('orders')).toEqual(numbers(8, 10));
+});
+
+test('a restored topic without tiering leads while the bucket is down', async () => {
+  await using restored = await BackedUpCluster.restore(await lostCluster(), 1, { promotes: false });
+  expect(await restored.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  expect(await restored.consume('copy')).toEqual(numbers(0, 10));
+  await restored.kafka.admin.alterConfig({ topic: 'copy' }, withoutTiering);
+  restored.bucket.intercept = ({ key }) => Promise.reject(new BucketError('unavailable', key, 'no route'));
+  await restored.stop(1);
+  await restored.start();
+  expect(await restored.consume('copy')).toEqual(numbers(8, 10));
+});
+
+test.each([false, true])(
+  'disabling tiering before the download reuses no offsets (enabled again: %s)',
+  async (enablesAgain) => {
+    await using restored = await BackedUpCluster.create(await lostCluster());
+    const { admin } = restored.kafka;
+    await restored.restore();
+    for (const key of restored.keys('segment')) restored.bucket.objects.delete(key);
+    await restored.start();
+    await eventually(() => restored.lines.some(({ message }) => message.includes('offline until'))).toBe(true);
+    await admin.alterConfig({ topic: 'orders' }, withoutTiering);
+    if (enablesAgain) await admin.alterConfig({ topic: 'orders' }, { 'remote.storage.enable': true });
+    await using producer = restored.kafka.producer();
+    expect(await producer.send('orders', { value: 'new' })).toMatchObject({ offset: 10 });
+    await restored.backedUp();
+    expect(await restored.consume('orders')).toEqual(['new']);
+  },
+);
+
+test('a restored topic that a cluster restore leaves empty detects duplicates', async () => {
+  await using lost = await BackedUpCluster.restore(await lostCluster());
+  expect(await lost.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  await lost.kafka.admin.alterConfig({ topic: 'copy' }, withoutTiering);
+  await lost.backedUp();
+  lost.kill();
+  await using restored = await BackedUpCluster.restore(lost.bucket);
+  await restored.produce('copy', ['new']);
+  const log = must(restored.node().broker?.broker.replicas.get('copy', 0)?.log);
+  const read = await log.read({ offset: 0, maxBytes: 1000, minOneBatch: true, upTo: 1 });
+  const batches = read.kind === 'data' ? [...batchesOf(read.records)] : [];
+  expect(batches.map(({ header }) => log.isDuplicate(header))).toEqual([true]);
 });
 
 test('a restore to an earlier time keeps the extended history', async () => {

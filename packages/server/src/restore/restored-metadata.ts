@@ -48,15 +48,18 @@ export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan 
     raiseSchemaIdFloor(image, wallNow, { generation: nextGeneration, backupAgeMs: wallNow - newestTime }),
     { type: 'remoteOwner', ...owner },
     { type: 'remoteCheckpoint', sequence, key, recoveryPoint: recoveryPoint ?? 0 },
-    ...topics.map((topic) =>
-      remoteTopicRecord(topic.id, entriesOf(backup, topic), {
+    ...topics.map((topic) => {
+      const entries = entriesOf(backup, topic);
+      const inherited = image.remoteTopics.get(topic.id)?.inheritedOffsets ?? [];
+      return remoteTopicRecord(topic.id, entries, {
         originKey: key,
         originTopicId: topic.id,
         originEpoch: leaderEpoch,
-        inheritedOffsets: image.remoteTopics.get(topic.id)?.inheritedOffsets ?? [],
-        restoredOffsets: entriesOf(backup, topic).map(({ endOffset }) => endOffset),
-      }),
-    ),
+        // A topic whose tiering was disabled starts again at offset 0.
+        inheritedOffsets: inherited.map((offset, index) => Math.min(offset, entries[index]?.endOffset ?? 0)),
+        restoredOffsets: entries.map(({ endOffset }) => endOffset),
+      });
+    }),
     ...Object.entries(settings).map(([name, value]) => ({
       type: 'config' as const,
       resourceType: ConfigResourceType.BROKER,

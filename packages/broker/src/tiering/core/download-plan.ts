@@ -41,6 +41,11 @@ export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | u
   return lost && coveringRange([{ from: Math.max(lost.from, backupEnd), to: lost.to }]);
 }
 
+/** Returns the end offset with which a partition was restored. Unlike the backup's end, it outlasts disabled tiering. */
+export function restoredEndOf({ partition }: PartitionLog, backup: RemoteTopicImage | undefined): number {
+  return backup?.restoredOffsets[partition] ?? backup?.inheritedOffsets[partition] ?? 0;
+}
+
 /** Returns undefined if the replica has everything that the bucket has. */
 export function planDownload(
   log: PartitionLog,
@@ -62,8 +67,7 @@ export function planDownload(
     partition.leaderEpoch >= backup.originEpoch &&
     log.latestEpoch <= backup.originEpoch &&
     partition.isr.length === 1;
-  // Unlike `endOffset`, these offsets remain when tiering is disabled.
-  const restoredEnd = backup?.restoredOffsets[log.partition] ?? backup?.inheritedOffsets[log.partition] ?? 0;
+  const restoredEnd = restoredEndOf(log, backup);
   const isFromOldCluster =
     isRestore &&
     logEndOffset > Math.max(endOffset, restoredEnd, logStartOffset) &&
@@ -92,6 +96,6 @@ export function planDownload(
   if (!hasLostEnd && !isRestore) return undefined;
   const isComplete = !hasLostEnd && log.activeProducers().every((one) => one.currentTxnStartOffset < 0);
   // A restored topic, unlike a restored cluster, needs only records from its origin, which may be lost.
-  if (isComplete && offsets !== undefined && offsets.originTopicId !== log.topicId) return undefined;
+  if (isComplete && logEndOffset >= restoredEnd && backup?.originTopicId !== log.topicId) return undefined;
   return { kind: logEndOffset < startOffset ? 'restart' : 'append', hasLostEnd, isRestore, isComplete };
 }
