@@ -48,7 +48,8 @@ export class PrefixOwnership {
     const intervalMs = context.settings.current['remote.tail.interval.ms'];
     this.#task = createBackupTask(context, {
       step: () => this.check().then(() => intervalsPerCheck * intervalMs),
-      retryMs: intervalMs,
+      // The health report shows a failure after a third of health.stall.ms, so a retry must come first.
+      retryMs: Math.min(intervalMs, context.settings.current['health.stall.ms'] / 6),
       onBucketError: (error) => {
         const since = this.#failure?.since ?? context.world.clock.wall();
         this.#failure = { kind: error.kind, message: error.detail, since };

@@ -149,3 +149,20 @@ test('a node reports denied listings although its uploads succeed', async () => 
   cluster.bucket.intercept = undefined;
   await eventually(stateAfterUpload).toBe('ok');
 });
+
+test('a failed listing is retried soon, however long remote.tail.interval.ms is', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, { 'health.stall.ms': 3000 });
+  await cluster.stop(1);
+  cluster.settings = { ...cluster.settings, 'remote.tail.interval.ms': 3_600_000 };
+  cluster.bucket.intercept = ({ key }) => {
+    if (key === 'checkpoints/') throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.start();
+  const state = async () => {
+    const { healthReport } = await cluster.send(DescribeNode, { includeHealthReport: true });
+    return (JSON.parse(String(healthReport)) as NodeReport).remote?.bucket;
+  };
+  await eventually(state).toBe('denied');
+  cluster.bucket.intercept = undefined;
+  await eventually(state).toBe('ok');
+});
