@@ -14,6 +14,8 @@ export interface ExpectedAlert {
 /** An hour in a cluster with the nodes `a` and `b`, which are up and healthy unless `series` overrides that. */
 export interface Scenario {
   readonly name: string;
+  /** The duration, if an hour is too short. */
+  readonly minutes?: number;
   /** Samples by minute, as in promtool: `1x9` is ten samples, `_x9` omits nine, and `stale` ends a series. */
   readonly series: Readonly<Record<string, string>>;
   readonly alerts: readonly ExpectedAlert[];
@@ -25,6 +27,7 @@ export function finding(cause: string, instance = 'a'): string {
 
 const nodeA = { job: 'tidelog', instance: 'a' };
 const nodeB = { job: 'tidelog', instance: 'b' };
+const collectErrors = 'tidelog_remote_backup_errors_total{instance="a",operation="collect"}';
 const group = { group: 'g', topic: 't' };
 const lagSeconds = (instance: string): string =>
   `tidelog_group_lag_seconds{instance="${instance}",group="g",topic="t"}`;
@@ -244,14 +247,32 @@ export const alertScenarios: readonly Scenario[] = [
       [finding('bucket-unavailable')]: '1x60',
       'kafka_server_brokertopicmetrics_remotecopylagbytes{instance="a",topic="t"}': '2e9+1e8x60',
       'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="a",topic="t"}': '0+1x60',
-      'tidelog_remote_backup_errors_total{instance="a",operation="collect"}': '0+1x60',
     },
     alerts: [{ alert: 'TidelogBucketUnavailable', from: 5 }],
   },
   {
     name: 'the bucket denies only deletions',
-    series: { 'tidelog_remote_backup_errors_total{instance="a",operation="collect"}': '_x5 1+1x55' },
-    alerts: [{ alert: 'TidelogBucketCleanupErrors', from: 26 }],
+    minutes: 180,
+    series: { [collectErrors]: '_x5 1+1x175' },
+    alerts: [{ alert: 'TidelogBucketCleanupErrors', from: 126 }],
+  },
+  {
+    name: 'each hourly pass of the garbage collector fails to delete a few objects',
+    minutes: 180,
+    series: { [collectErrors]: '3x4 6x61 9x61 12x51' },
+    alerts: [{ alert: 'TidelogBucketCleanupErrors', from: 125 }],
+  },
+  {
+    name: 'one pass of the garbage collector fails',
+    minutes: 180,
+    series: { [collectErrors]: '3x4 6x175' },
+    alerts: [],
+  },
+  {
+    name: 'the garbage collector fails during a long outage of the bucket',
+    minutes: 180,
+    series: { [collectErrors]: '0+1x149 150x30', [finding('bucket-unavailable')]: '1x149 0x30' },
+    alerts: [{ alert: 'TidelogBucketUnavailable', from: 5, until: 150 }],
   },
   {
     name: 'uploads are slow and an object is missing, although the bucket is available',

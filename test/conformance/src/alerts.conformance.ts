@@ -24,11 +24,12 @@ const file = join(repositoryRoot, 'deploy/alerts.yml');
 const { groups } = parse(readFileSync(file, 'utf8')) as { groups: { rules: Rule[] }[] };
 const rules = groups.flatMap((group) => group.rules);
 const scenarios = [...rules.flatMap(healthScenarios), ...alertScenarios];
+const byDuration = [...Map.groupBy(scenarios, ({ minutes = 60 }) => minutes)];
 
 const healthyNodes = Object.fromEntries(
   ['a', 'b'].flatMap((instance) => [
-    [`up{instance="${instance}"}`, '1x60'],
-    [finding('unknown', instance), '0x60'],
+    [`up{instance="${instance}"}`, '1x180'],
+    [finding('unknown', instance), '0x180'],
   ]),
 );
 
@@ -49,12 +50,12 @@ function healthScenarios({ alert, expr, for: delay = '0s', annotations }: Rule):
   ];
 }
 
-/** Returns promtool's checks of one rule for each minute of an hour. */
-function checksOf(rule: Rule, alerts: readonly ExpectedAlert[]): object[] {
+/** Returns promtool's checks of one rule for each minute. */
+function checksOf(rule: Rule, alerts: readonly ExpectedAlert[], length: number): object[] {
   const own = alerts.filter(({ alert }) => alert === rule.alert);
   // A range includes the sample at its start in Prometheus 2 but not in 3, where an alert can change a minute earlier.
   const ambiguous = /\[\d+m\]/.test(rule.expr) ? own.flatMap(({ from, until = 0 }) => [from - 1, until - 1]) : [];
-  const minutes = Array.from({ length: 60 }, (_, minute) => minute).filter((minute) => !ambiguous.includes(minute));
+  const minutes = Array.from({ length }, (_, minute) => minute).filter((minute) => !ambiguous.includes(minute));
   return minutes.map((minute) => ({
     alertname: rule.alert,
     eval_time: `${minute}m`,
@@ -76,10 +77,10 @@ function seriesOf({ series }: Scenario, targetLabels: string): object[] {
   }));
 }
 
-async function promtool(series: readonly object[], alerts: readonly ExpectedAlert[]): Promise<string> {
+async function promtool(series: readonly object[], alerts: readonly ExpectedAlert[], minutes = 60): Promise<string> {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-alerts-'));
   const suite = join(directory.path, 'suite.json');
-  const checks = rules.flatMap((rule) => checksOf(rule, alerts));
+  const checks = rules.flatMap((rule) => checksOf(rule, alerts, minutes));
   const tests = [{ interval: '1m', input_series: series, alert_rule_test: checks }];
   writeFileSync(suite, JSON.stringify({ rule_files: [file], evaluation_interval: '1m', tests }));
   return await runProgram({ program: 'promtool', args: ['test', 'rules', suite] });
@@ -98,11 +99,13 @@ test('the alerts for an outage or for lost records are critical', () => {
 });
 
 test('each scenario raises exactly its alerts', requireTools('prometheus'), async () => {
-  const series = scenarios.flatMap((one) => seriesOf(one, `job="tidelog",kafka_cluster="${one.name}"`));
-  const expected = scenarios.flatMap(({ name, alerts }) =>
-    alerts.map((alert) => ({ ...alert, labels: { ...alert.labels, kafka_cluster: name } })),
-  );
-  expect(await promtool(series, expected)).toContain('SUCCESS');
+  for (const [minutes, group] of byDuration) {
+    const series = group.flatMap((one) => seriesOf(one, `job="tidelog",kafka_cluster="${one.name}"`));
+    const expected = group.flatMap(({ name, alerts }) =>
+      alerts.map((alert) => ({ ...alert, labels: { ...alert.labels, kafka_cluster: name } })),
+    );
+    expect(await promtool(series, expected, minutes)).toContain('SUCCESS');
+  }
 });
 
 test('the targets of another job raise no alert, and do not count as nodes', requireTools('prometheus'), async () => {

@@ -543,12 +543,12 @@ groups:
           summary: 'Reads of topic {{ $labels.topic }} from the bucket keep failing'
           description: The broker log names the object. "tidelog remote verify" finds missing and corrupt objects.
           runbook_url: docs/troubleshooting.md#missing-or-corrupt-object
-      # A failed pass of the garbage collector is retried every minute.
+      # A pass of the garbage collector continues after a failed deletion, so the next error can be an hour later.
       - alert: TidelogBucketCleanupErrors
         expr: >-
-          sum by (kafka_cluster) (increase(tidelog_remote_backup_errors_total{job="tidelog",operation="collect"}[5m])) > 0
+          sum by (kafka_cluster) (increase(tidelog_remote_backup_errors_total{job="tidelog",operation="collect"}[90m])) > 0
           unless on (kafka_cluster) max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause=~"bucket-(denied|unavailable)"}) > 0
-        for: 20m
+        for: 2h
         labels: { severity: warning }
         annotations:
           summary: The garbage collector keeps failing, so the bucket grows and keeps deleted records
