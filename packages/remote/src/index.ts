@@ -33,7 +33,7 @@ export {
 export { batchesFrom, entriesWithLostTails, readTails, type TailPiece } from './backup/tail-reader.ts';
 export type { TailSource } from './backup/tail-uploader.ts';
 export { verifyBackup, verifyCheckpoint, type Verification } from './backup/verify-backup.ts';
-export { ReliableBucket, type BucketFailure } from './bucket/reliable-bucket.ts';
+export { ReliableBucket } from './bucket/reliable-bucket.ts';
 export { listAll } from './bucket/list-all.ts';
 export { bucketSettingsOf, checkBucket, openBucket, type BucketSettings } from './bucket/open-bucket.ts';
 export { loadAhead } from './bucket/load-ahead.ts';

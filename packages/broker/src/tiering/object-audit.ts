@@ -10,6 +10,7 @@ import {
   copyKey,
   entriesWithLostTails,
   listAll,
+  objectFault,
   objectSizeOf,
   parseKey,
   partitionId,
@@ -195,10 +196,13 @@ export class ObjectAudit {
         { partitions: lost.length },
         'a tail is missing from remote storage; uploading its records again as segments',
       );
+    // Only downloads read tails, so nothing else would show that the store rejects those reads.
+    const tail = entries.find(({ runs }) => runs.length > 0)?.runs.at(-1)?.lastKey;
+    if (tail !== undefined) await storage.bucket.get(tail, { range: { position: 0, length: 1 } }).catch(objectFault);
   }
 
   /**
-   * Counts a denied checkpoint as a lost object. Rejects after other errors, or if listings are denied too. A missing
+   * Counts a denied checkpoint or tail as a lost object. Rejects after other errors, or if listings are denied too. A missing
    * checkpoint counts until a retry finds a newer one, which never happens in an outdated copy of the prefix.
    */
   async #onTailsUnchecked(error: unknown): Promise<number> {
@@ -213,7 +217,7 @@ export class ObjectAudit {
     const { key, message: reason } = error;
     await this.#deps.storage.bucket.list(key);
     this.#lacksCheckpoint = false;
-    const message = 'cannot read the newest checkpoint of the backup; run "tidelog remote verify"';
+    const message = 'cannot read the newest checkpoint of the backup or its tails; run "tidelog remote verify"';
     this.#log.write('error', 'checkpoint', { key, reason }, message);
     return 1;
   }

@@ -4,7 +4,6 @@
  */
 import { BucketError, Scheduler, type LogLevel, type PeriodicTask } from '@tidelog/core';
 import { emptyMetadataImage, RemoteOwnerState, type MetadataImage } from '@tidelog/metadata';
-import type { BucketFailure } from '../bucket/reliable-bucket.ts';
 import { readFault } from '../format/copies.ts';
 import { checkpointsPrefix, parseCheckpointKey, type Claim } from '../format/keys.ts';
 import { padded } from '../format/stamp.ts';
@@ -39,7 +38,6 @@ export class PrefixOwnership {
   #image = emptyMetadataImage;
   #listing: PrefixListing | undefined;
   #status = ownershipOf(undefined, undefined);
-  #failure: BucketFailure | undefined;
   #checksStarted = 0;
   #latestCheck = 0;
 
@@ -48,13 +46,9 @@ export class PrefixOwnership {
     const intervalMs = context.settings.current['remote.tail.interval.ms'];
     this.#task = createBackupTask(context, {
       step: () => this.check().then(() => intervalsPerCheck * intervalMs),
-      // The health report shows a failure after a third of health.stall.ms, so a retry must come first.
+      // The health report shows failing listings only while they are retried.
       retryMs: Math.min(intervalMs, context.settings.current['health.stall.ms'] / 6),
-      onBucketError: (error) => {
-        const since = this.#failure?.since ?? context.world.clock.wall();
-        this.#failure = { kind: error.kind, message: error.detail, since };
-        context.onBucketError('ownership', error);
-      },
+      onBucketError: (error) => context.onBucketError('ownership', error),
     });
   }
 
@@ -78,11 +72,6 @@ export class PrefixOwnership {
   /** True if the node treats missing and corrupt objects as a gap in the offsets. */
   get skipsCorrupt(): boolean {
     return this.isRecognized === true && this.#context.settings.current['remote.skip.corrupt'];
-  }
-
-  /** The latest failure of the periodic check, unless a check has succeeded since. Uploads can work in the meantime. */
-  get failure(): BucketFailure | undefined {
-    return this.#failure;
   }
 
   get listing(): PrefixListing | undefined {
@@ -120,7 +109,6 @@ export class PrefixOwnership {
     });
     const hasLaterCheckpoint = later.objects.some(({ key }) => parseCheckpointKey(key) !== undefined);
     const isRecognized = await this.#recognize(image, claims);
-    this.#failure = undefined;
     if (number < this.#latestCheck) return;
     this.#latestCheck = number;
     this.#listing = { owner, claims, hasLaterCheckpoint, isRecognized };

@@ -24,14 +24,7 @@ import {
   type World,
 } from '@tidelog/core';
 import { CopyQuota } from './copy-quota.ts';
-
-/** The latest failure, if no request has succeeded since. */
-export interface BucketFailure {
-  readonly kind: BucketErrorKind;
-  readonly message: string;
-  /** The wall-clock time of the first of the consecutive failures. */
-  readonly since: Millis;
-}
+import { PartialFailures, type BucketFailure, type BucketRequest } from './partial-failures.ts';
 
 export interface ReliableBucketOptions {
   /** remote.storage.request.timeout.ms */
@@ -70,9 +63,7 @@ interface Request {
   suspend(): void;
 }
 
-interface Call<T> {
-  readonly operation: 'put' | 'get' | 'list' | 'delete';
-  readonly key: string;
+interface Call<T> extends BucketRequest {
   readonly signal: AbortSignal | undefined;
   readonly send: (request: Request) => Promise<T>;
 }
@@ -85,6 +76,7 @@ export class ReliableBucket implements Bucket {
   readonly #requests: Counter;
   readonly #errors: Counter;
   readonly #inFlight = new Set<() => void>();
+  readonly #partialFailures: PartialFailures;
   #failure: BucketFailure | undefined;
   #reloadedAt: Millis = -Infinity;
   #isClosed = false;
@@ -95,6 +87,7 @@ export class ReliableBucket implements Bucket {
     this.#world = world;
     this.#timeoutMs = requestTimeoutMs;
     this.#quota = new CopyQuota(world, copyBytesPerSecond);
+    this.#partialFailures = new PartialFailures(world.clock);
     this.#requests = metrics.counter({
       name: 'tidelog_remote_requests_total',
       help: 'Requests to the object store, including retries.',
@@ -107,8 +100,14 @@ export class ReliableBucket implements Bucket {
     });
   }
 
+  /** The latest failure, if no request has succeeded since. */
   get failure(): BucketFailure | undefined {
     return this.#failure;
+  }
+
+  /** The failure of a kind of request that keeps failing while others succeed. */
+  get partialFailure(): BucketFailure | undefined {
+    return this.#partialFailures.oldest;
   }
 
   /** For a streamed body, the deadline applies to each part and excludes the time that a quota delays the source. */
@@ -151,12 +150,17 @@ export class ReliableBucket implements Bucket {
         // A hung request is replaced soon, but a store that is only slow gets more time with each attempt.
         const result = await this.#attempt(call, 2 ** count('timeout'));
         this.#failure = undefined;
+        this.#partialFailures.onSucceeded(call);
         return result;
       } catch (error) {
         if (!(error instanceof BucketError) || this.#isCanceled(call)) throw error;
         this.#onError(call, error);
         failures.push(error.kind);
-        if (count(error.kind) >= maxFailures[error.kind]) throw error;
+        if (count(error.kind) >= maxFailures[error.kind]) {
+          if (error.isObjectFault) this.#partialFailures.onSucceeded(call);
+          else this.#partialFailures.onFailed(call, error.kind, error.detail);
+          throw error;
+        }
       }
       await sleep(this.#world, backoffMs(failures.length, backoff, this.#world.random));
     }

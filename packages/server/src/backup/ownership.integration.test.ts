@@ -3,7 +3,7 @@ import type { NodeReport } from '@tidelog/operations';
 import { DescribeNode } from '@tidelog/protocol';
 import { generationKey, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
-import { BackedUpCluster, clusterId, eventually } from '../testing/backed-up-cluster.ts';
+import { BackedUpCluster, clusterId, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
 const changesOf = ({ requests }: MemoryBucket): unknown[] =>
   requests.filter(({ operation }) => operation === 'put' || operation === 'delete');
@@ -148,6 +148,27 @@ test('a node reports denied listings although its uploads succeed', async () => 
   await eventually(stateAfterUpload).toBe('denied');
   cluster.bucket.intercept = undefined;
   await eventually(stateAfterUpload).toBe('ok');
+});
+
+test.for([
+  { operation: 'put', prefix: 'topics/' },
+  { operation: 'list', prefix: 'tails/' },
+  { operation: 'get', prefix: 'tails/' },
+])('a node reports that only $operation requests under $prefix fail', async ({ operation, prefix }) => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, { 'health.stall.ms': 3000 });
+  const state = async () => {
+    const { healthReport } = await cluster.send(DescribeNode, { includeHealthReport: true });
+    return (JSON.parse(String(healthReport)) as NodeReport).remote?.bucket;
+  };
+  cluster.bucket.intercept = (request) => {
+    if (request.operation === operation && request.key.startsWith(prefix))
+      throw new BucketError('unavailable', request.key, 'internal error');
+  };
+  await cluster.kafka.admin.createTopics({ orders: { config: smallSegments } });
+  await cluster.produce('orders', numbers(0, 6));
+  await eventually(state).toBe('unavailable');
+  cluster.bucket.intercept = undefined;
+  await eventually(state).toBe('ok');
 });
 
 test('a failed listing is retried soon, however long remote.tail.interval.ms is', async () => {

@@ -376,9 +376,8 @@ function* observeRemoteStorage(parts: NodeParts, broker: Broker | undefined): St
   if (ownership === 'not-owned') return { ...common, bucket: ownership, error: message };
   const ageMs = backup.recoveryPointAgeMs();
   const report = { ...common, recoveryPointAgeMs: ageMs && Math.round(ageMs) };
-  // Object stores fail single requests routinely. Any successful request clears `bucket.failure`, so only the ownership
-  // check shows that listings keep failing.
-  const failure = [bucket.failure, backup.ownership.failure].find(
+  // Object stores fail single requests routinely.
+  const failure = [bucket.failure, bucket.partialFailure].find(
     (one) => one !== undefined && world.clock.wall() - one.since >= config.settings.current['health.stall.ms'] / 3,
   );
   if (failure === undefined) return { ...report, bucket: ownership };
