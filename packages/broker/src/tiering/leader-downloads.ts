@@ -399,12 +399,13 @@ export class LeaderDownloads {
 
   /**
    * Plans a restart instead of a truncation if the diverged records may have superseded earlier ones, which only the
-   * backup still has. If a segment of the backup is lost, the log may have its only copy and is not discarded.
+   * backup still has. If an object below the offset is lost, the log may have its only copy and is not discarded.
    */
   async #checkTruncation(download: Download, entry: CheckpointEntry, offset: number): Promise<void> {
     const { log } = download.restored;
     if (download.isRestarted === true || !truncationNeedsFullCopy(offset, log)) return;
-    const fault = await this.#checkSegments(log, entry).catch(objectFault);
+    const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
+    const fault = segmentFault ?? (await this.#checkTails(entry, offset).catch(objectFault));
     if (fault === undefined) {
       download.plan = { ...download.plan, kind: 'restart' };
       throw new ReplannedError();
@@ -425,9 +426,10 @@ export class LeaderDownloads {
     }
   }
 
-  async #checkTails(entry: CheckpointEntry): Promise<undefined> {
+  async #checkTails(entry: CheckpointEntry, below = Infinity): Promise<undefined> {
     for await (const group of readTails(this.#deps.storage.bucket, [entry])) {
-      for (const { content } of group.get(entry) ?? []) if (content instanceof BucketError) throw content;
+      for (const { from, content } of group.get(entry) ?? [])
+        if (from < below && content instanceof BucketError) throw content;
     }
   }
 

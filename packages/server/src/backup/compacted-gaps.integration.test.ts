@@ -16,8 +16,8 @@ const compacted = {
 const replicaOn = (cluster: BackedUpCluster, id: number) => cluster.node(id).broker?.broker.replicas.get('table', 0);
 const logOn = (cluster: BackedUpCluster, id: number) => must(replicaOn(cluster, id)?.log);
 
-/** Node 1 is the controller. The other nodes have the replicas. */
-async function start(replicas: number[]): Promise<BackedUpCluster> {
+/** By default, node 1 is the controller, so that the other nodes can be stopped. */
+async function start(replicas: number[], voters = [1]): Promise<BackedUpCluster> {
   const settings = {
     'offsets.topic.replication.factor': 1,
     'transaction.state.log.replication.factor': 1,
@@ -25,7 +25,7 @@ async function start(replicas: number[]): Promise<BackedUpCluster> {
     'log.cleaner.backoff.ms': 3_600_000,
   };
   const cluster = await BackedUpCluster.create(new MemoryBucket(), Math.max(...replicas), settings);
-  cluster.voters = [1];
+  cluster.voters = voters;
   await cluster.start();
   await cluster.kafka.admin.createTopics({ table: { assignment: [replicas], config: compacted } });
   await cluster.backedUp();
@@ -136,8 +136,8 @@ test('a log whose diverged records were compacted downloads the backup', async (
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=2']);
 });
 
-test('a download restores the records that the diverged ones had superseded', async () => {
-  await using cluster = await start([2, 3]);
+/** Backs up `a=0` and `b=2` from broker 2. The stopped broker 3 has a diverged record that has superseded `a=0`. */
+async function divergeAndCompact(cluster: BackedUpCluster): Promise<void> {
   await put(cluster, 'a=0');
   await cluster.backedUp();
   await cluster.stop(3);
@@ -151,8 +151,29 @@ test('a download restores the records that the diverged ones had superseded', as
   await failOver(cluster, 3, 2);
   denyWrites(cluster, /^topics\//);
   await cluster.backedUp();
+}
+
+test('a download restores the records that the diverged ones had superseded', async () => {
+  await using cluster = await start([2, 3]);
+  await divergeAndCompact(cluster);
   await failOver(cluster, 2, 3);
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=2']);
+});
+
+test('a diverged log is not discarded while it has the only copy of a lost tail', async () => {
+  await using cluster = await start([2, 3]);
+  denyWrites(cluster, /^topics\//);
+  await put(cluster, 'k=0');
+  await cluster.backedUp();
+  const [tail] = cluster.keys('tail');
+  await divergeAndCompact(cluster);
+  await cluster.stop(2);
+  cluster.bucket.objects.delete(must(tail));
+  await cluster.start(3);
+  await eventually(() => cluster.lines.some(({ message }) => message.includes('Put the object back'))).toBe(true);
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(['k=0', 'b=2']);
 });
 
 test.for(['segments', 'tails'])(
