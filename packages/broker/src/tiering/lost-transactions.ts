@@ -102,18 +102,22 @@ export async function uploadedOutcomes(
   { pointer, gaps }: CheckpointEntry,
   open: readonly ProducerState[],
 ): Promise<Map<number, boolean>> {
-  const uploaded = open.filter(({ currentTxnStartOffset }) => currentTxnStartOffset < pointer.endOffset);
+  const outcomes = new Map<number, boolean>();
   // After lost records, an open transaction can include later ones of its producer.
-  if (uploaded.length === 0 || !hasRemoteData(pointer) || gaps.length > 0 || skipsCorrupt?.() === true)
-    return new Map();
-  const readLastFooter = async () => {
-    const last = await manifests.segments(await manifests.load(pointer.manifest), pointer.endOffset - 1).next();
-    return last.done === true ? undefined : await readFooter(bucket, last.value);
+  if (!hasRemoteData(pointer) || gaps.length > 0 || skipsCorrupt?.() === true) return outcomes;
+  const readFooterAt = async (offset: number) => {
+    const found = await manifests.segments(await manifests.load(pointer.manifest), offset).next();
+    return found.done === true ? undefined : await readFooter(bucket, found.value);
   };
-  const footer = await readLastFooter().catch(objectFault);
-  if (footer === undefined || footer instanceof BucketError) return new Map();
-  const aborted = footer.aborted.filter(({ lastOffset }) => lastOffset >= pointer.endOffset);
-  return new Map(uploaded.map(({ producerId }) => [producerId, !aborted.some((one) => one.producerId === producerId)]));
+  for (const { producerId, currentTxnStartOffset } of open) {
+    if (currentTxnStartOffset >= pointer.endOffset) continue;
+    // A later footer lacks an aborted transaction whose records the cleaner had removed before that upload.
+    const footer = await readFooterAt(currentTxnStartOffset).catch(objectFault);
+    if (footer === undefined || footer instanceof BucketError) continue;
+    const aborted = footer.aborted.filter(({ lastOffset }) => lastOffset >= pointer.endOffset);
+    outcomes.set(producerId, !aborted.some((one) => one.producerId === producerId));
+  }
+  return outcomes;
 }
 
 export class UnknownOutcomeError extends Error {}

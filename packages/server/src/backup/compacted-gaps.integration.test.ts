@@ -3,7 +3,7 @@ import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
 import { batchesOf, buildBatch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
-import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';
+import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
 
 const compacted = {
   'cleanup.policy': 'compact',
@@ -244,6 +244,37 @@ test.for([true, false])('a transaction in an uploaded segment keeps its outcome 
   await cluster.start(2);
   await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
   expect(await cluster.consume('table')).toEqual(isCommit ? ['a=0', 'a=1'] : ['a=0']);
+});
+
+test('a transaction stays aborted if it was compacted between the uploads of its segments', async () => {
+  await using cluster = await start([2]);
+  const remoteEnd = () => cluster.partition('table')?.remote?.endOffset;
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 150 });
+  await eventually(() => logOn(cluster, 2).config.segmentBytes).toBe(150);
+  await cluster.produce('table', ['0']);
+  await eventually(() => (logOn(cluster, 2).tier.roll(), remoteEnd())).toBe(1);
+  // Two batches fill a segment, and an upload step has 16 segments.
+  denyWrites(cluster, /^tails\/|\/0+33-.*segment$/);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'x' });
+    await cluster.produce('table', numbers(1, 64));
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await eventually(remoteEnd).toBe(33);
+  for (const key of ['b', 'c']) {
+    await producer.transaction((transaction) => transaction.send('table', { key, value: key }));
+    await eventually(() => logOn(cluster, 2).oldestOpenTransaction).toBeUndefined();
+    await compact(cluster, 2);
+  }
+  denyWrites(cluster, /^tails\/|\/0+65-.*segment$/);
+  await eventually(remoteEnd).toBe(65);
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(numbers(0, 64));
 });
 
 test('a new leader does not remove a record from the backup before its successor is there', async () => {
