@@ -3,7 +3,6 @@
  * whether to respond with it or to keep waiting.
  */
 import { Chunks } from '@tidelog/core';
-import type { ReadOutcome } from '@tidelog/log';
 import { schemaRegistryTopic } from '@tidelog/metadata';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import { wholeBatches } from '../replication/follower-append.ts';
@@ -110,11 +109,7 @@ export class PartitionReader {
       allowCachedRead: true,
       isCanceled: this.#reader.isClosed,
     };
-    let outcome: TieredOutcome | Promise<ReadOutcome>;
-    if (this.isFollower) outcome = replica.read(options);
-    else if (replica.log === undefined || !isOnlyRemote(replica.log, options.offset))
-      outcome = readPastEmptyBatches(replica, options);
-    else outcome = this.#deps.remoteReads.read(replica, options, partition);
+    const outcome = this.isFollower ? replica.read(options) : this.#readPastEmptyBatches(partition, replica, options);
     if (!(outcome instanceof Promise)) return this.#finish(before, replica, outcome);
     const { leaderEpoch } = replica;
     return outcome.then((diskOutcome) => {
@@ -136,6 +131,29 @@ export class PartitionReader {
     const { replica, position } = partition;
     const hasMore = records.byteLength > 0 && endOffsetOf(records) < (replica?.endOf(this.#bound) ?? 0);
     return Math.max(records.byteLength, hasMore ? position.partitionMaxBytes : 0);
+  }
+
+  /**
+   * Continues a consumer's read that has found only the empty batches that compaction leaves, unless they reach the end
+   * of the readable log or a lost segment. kafkajs advances only by records, so it would repeat that fetch forever.
+   */
+  #readPastEmptyBatches(
+    partition: FetchPartition,
+    replica: Replica,
+    options: ReplicaRead,
+    skipped = 0,
+  ): TieredOutcome | Promise<TieredOutcome> {
+    const proceed = (outcome: TieredOutcome): TieredOutcome | Promise<TieredOutcome> => {
+      if (outcome.kind !== 'data' || skipped === maxSkippedReads || !hasOnlyEmptyBatches(outcome.records))
+        return outcome;
+      const offset = endOffsetOf(outcome.records);
+      if (replica.isClosed || offset >= replica.endOf(options.upTo) || isLostOnFollower(replica, offset))
+        return outcome;
+      outcome.release?.();
+      return this.#readPastEmptyBatches(partition, replica, { ...options, offset }, skipped + 1);
+    };
+    const outcome = this.#deps.remoteReads.read(replica, options, partition);
+    return outcome instanceof Promise ? outcome.then(proceed) : proceed(outcome);
   }
 
   /** Returns the replica or an error code. A closed replica (deleted, recreated or reassigned) is looked up again. */
@@ -269,22 +287,6 @@ export class PartitionReader {
     const range = { from: result.partition.position.fetchOffset, to: endOffsetOf(result.records) };
     return { ...result, abortedTransactions: outcome?.abortedTransactions?.() ?? log.abortedTransactions(range) };
   }
-}
-
-/**
- * Continues a consumer's read that has found only the empty batches that compaction leaves, unless they reach the end
- * of the readable log. kafkajs advances only by records, so it would repeat that fetch forever.
- */
-function readPastEmptyBatches(replica: Replica, options: ReplicaRead, skipped = 0): ReadOutcome | Promise<ReadOutcome> {
-  const proceed = (outcome: ReadOutcome): ReadOutcome | Promise<ReadOutcome> => {
-    if (outcome.kind !== 'data' || skipped === maxSkippedReads || !hasOnlyEmptyBatches(outcome.records)) return outcome;
-    const offset = endOffsetOf(outcome.records);
-    if (replica.isClosed || offset >= replica.endOf(options.upTo)) return outcome;
-    outcome.release?.();
-    return readPastEmptyBatches(replica, { ...options, offset }, skipped + 1);
-  };
-  const outcome = replica.read(options);
-  return outcome instanceof Promise ? outcome.then(proceed) : proceed(outcome);
 }
 
 function hasOnlyEmptyBatches(records: Chunks): boolean {

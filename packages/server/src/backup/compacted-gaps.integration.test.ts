@@ -1,6 +1,6 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
-import { batchesOf, buildBatch } from '@tidelog/protocol';
+import { batchesOf, buildBatch, Fetch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
@@ -64,6 +64,14 @@ function killWithoutEpochFile(cluster: BackedUpCluster, id: number): void {
   const { path } = logOn(cluster, id);
   cluster.kill(id);
   cluster.disk(id).remove(`${path}/leader-epoch-checkpoint`);
+}
+
+/** Returns the base offsets of the batches that a consumer fetches from node 1 at offset 0. */
+async function fetchBaseOffsets(cluster: BackedUpCluster): Promise<number[]> {
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
+  const topics = [{ topicId: logOn(cluster, 1).topicId, partitions }];
+  const { responses } = await cluster.send(Fetch, { maxWaitMs: 10_000, minBytes: 1, topics });
+  return Array.from(batchesOf(must(responses[0]?.partitions[0]?.records)), ({ header }) => header.baseOffset);
 }
 
 /** Replaces the leader with a replica that is outside the ISR. */
@@ -275,6 +283,39 @@ test('a transaction stays aborted if it was compacted between the uploads of its
   await cluster.start(2);
   await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
   expect(await cluster.consume('table')).toEqual(numbers(0, 64));
+});
+
+test('a fetch from a follower does not skip a lost segment that follows an empty batch', async () => {
+  await using cluster = await start([2, 1], [2]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 100 });
+  await eventually(() => logOn(cluster, 1).config.segmentBytes).toBe(100);
+  await put(cluster, 'a=0', 'b=0', 'a=1');
+  await eventually(() => logOn(cluster, 1).highWatermark).toBe(3);
+  await compact(cluster, 1);
+  const { path } = must(logOn(cluster, 1).segments()[1]);
+  const { degraded } = must(cluster.node().broker).broker.replicas;
+  // Prolongs the time before the controller allows the follower to replace its log.
+  using _delay = vi.spyOn(Object.getPrototypeOf(degraded), 'shouldReplace').mockReturnValue(false);
+  await cluster.stop(1);
+  cluster.disk(1).remove(path);
+  await cluster.start(1);
+  await eventually(() => [replicaOn(cluster, 1)?.role, replicaOn(cluster, 1)?.highWatermark]).toEqual(['follower', 3]);
+  expect(await fetchBaseOffsets(cluster)).toEqual([0]);
+});
+
+test('a fetch skips the empty batches in remote storage', async () => {
+  await using cluster = await start([1]);
+  const { tier } = logOn(cluster, 1);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 100 });
+  await eventually(() => logOn(cluster, 1).config.segmentBytes).toBe(100);
+  denyWrites(cluster, /^topics\//);
+  await put(cluster, 'a=0', 'a=1');
+  await compact(cluster, 1);
+  denyWrites(cluster, undefined);
+  await eventually(() => tier.remote?.endOffset).toBe(2);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete', 'local.retention.bytes': 0 });
+  await eventually(() => logOn(cluster, 1).localLogStartOffset).toBeGreaterThan(0);
+  expect(await fetchBaseOffsets(cluster)).toEqual([1]);
 });
 
 test('a new leader does not remove a record from the backup before its successor is there', async () => {
