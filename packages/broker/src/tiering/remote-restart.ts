@@ -69,22 +69,21 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
     manifest && (await orSkip(restart, () => Array.fromAsync(manifests.segments(manifest, startOffset))));
   if (restored.isCanceled()) return false;
   await log.truncateFullyAndStartAt(startOffset, restart);
-  let lastRead: RemoteSegment | undefined;
   for (const [index, segment] of (segments ?? []).entries()) {
     const isRead = await orSkip(restart, async () => {
-      for await (const chunk of readSegment(bucket, segment, { from: startOffset })) {
+      for await (const chunk of readSegment(bucket, segment, { from: startOffset }))
         await restored.append(batchesFrom(chunk, startOffset));
-        lastRead = segment;
-      }
       return true;
     });
     if (restored.isCanceled()) return false;
     const epoch = manifest?.epochs.findLast((one) => one.startOffset < segment.nextOffset)?.epoch ?? 0;
     if (isRead === true) continue;
-    // A segment is uploaded only when its transactions have ended, and its footer lists all that were aborted.
-    const aborted = lastRead === undefined ? [] : (await readFooter(bucket, lastRead)).aborted;
     const lost = { from: log.nextOffset, to: segment.nextOffset };
     const open = new Map(restored.openTransactions.map((one) => [one.producerId, one.currentTxnStartOffset]));
+    // A segment is uploaded only when its transactions have ended. Its footer lists the aborted ones that begin in it.
+    const aborted: AbortedRange[] = [];
+    for (const first of new Set(open.values().map((offset) => segments?.find((one) => offset < one.nextOffset))))
+      if (first !== undefined) aborted.push(...(await readFooter(bucket, first)).aborted);
     // If the gap is too small for all markers, the next segment shows which transactions need none.
     const next = open.size > lost.to - lost.from ? segments?.[index + 1] : undefined;
     const continuing = next && (await orSkip(restart, () => findContinuing(bucket, next, open)));
