@@ -42,6 +42,8 @@ type SizeOf = (key: string) => Promise<number | undefined>;
 const intervalsUntilFirstAudit = 4;
 const intervalsPerAudit = 60;
 const intervalsPerProbe = 4;
+/** The health report shows a failing kind of request only while it is retried. */
+const maxRetryMs = 60_000;
 const maxSuspects = 1024;
 
 export class ObjectAudit {
@@ -63,7 +65,7 @@ export class ObjectAudit {
     this.#deps = deps;
     this.#log = new RateLimitedLog(deps.world, deps.logger);
     this.#task = new PeriodicTask(deps.world, {
-      intervalMs: intervalsUntilFirstAudit * this.#intervalMs,
+      intervalMs: Math.min(intervalsUntilFirstAudit * this.#intervalMs, maxRetryMs),
       run: async () => ((await this.#run()) ? { delayMs: intervalsPerAudit * this.#intervalMs } : undefined),
       onError: (error) => {
         if (!(error instanceof BucketError)) throw error;

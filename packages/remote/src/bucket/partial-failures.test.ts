@@ -1,24 +1,57 @@
+import { BucketError, Chunks } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { TestWorld } from '../../../log/src/testing/test-world.ts';
-import { PartialFailures } from './partial-failures.ts';
+import { MemoryBucket } from '../testing/memory-bucket.ts';
+import { ReliableBucket } from './reliable-bucket.ts';
 
-const read = { operation: 'get', key: 'topics/a' } as const;
-const write = { operation: 'put', key: 'tails/1/a' } as const;
+const hang = (): Promise<never> => new Promise(() => undefined);
 
-test('a request that failed during an outage is not reported afterward', () => {
-  const failures = new PartialFailures(new TestWorld().clock);
-  for (const request of [read, write, read]) failures.onFailed(request, 'unavailable', 'no route');
-  failures.onSucceeded(write);
-  expect(failures.oldest).toBeUndefined();
+/** Returns a bucket whose reads hang until they time out, and whose writes succeed. */
+function setUp(requestTimeoutMs = 5000) {
+  const [world, store] = [new TestWorld(), new MemoryBucket()];
+  const bucket = new ReliableBucket(store, world, { requestTimeoutMs });
+  store.intercept = ({ operation }) => (operation === 'get' ? hang() : undefined);
+  const write = (): Promise<void> => world.run(bucket.put('tails/1/a', Chunks.of(Buffer.from('a'))));
+  const read = async (key: string): Promise<void> => {
+    const errors: unknown[] = [];
+    bucket.get(key).catch((error: unknown) => errors.push(error));
+    while (errors.length === 0) await world.advance(1000);
+  };
+  return { world, store, bucket, read, write };
+}
+
+test('a request that failed during an outage is not reported afterward', async () => {
+  const { bucket, read, write } = setUp();
+  await read('topics/a');
+  await read('topics/a');
+  await write();
+  expect(bucket.partialFailure).toBeUndefined();
 });
 
-test('a kind of request that fails while others succeed is reported for two minutes', () => {
-  const world = new TestWorld();
-  const failures = new PartialFailures(world.clock);
-  failures.onFailed(read, 'denied', 'no access');
-  failures.onSucceeded(write);
-  failures.onFailed({ ...read, key: 'topics/b' }, 'denied', 'no access');
-  expect(failures.oldest).toMatchObject({ kind: 'denied', message: 'GET topics/: no access' });
+test('a request that began during an outage and times out afterward is not reported', async () => {
+  const { bucket, read, write } = setUp();
+  await read('topics/a');
+  await Promise.all([read('topics/a'), write()]);
+  expect(bucket.partialFailure).toBeUndefined();
+});
+
+test('a kind of request that fails while others succeed is reported for two minutes', async () => {
+  const { world, store, bucket, read, write } = setUp();
+  store.intercept = ({ operation, key }) => {
+    if (operation === 'get') throw new BucketError('denied', key, 'no access');
+  };
+  await read('topics/a');
+  await write();
+  await read('topics/b');
+  expect(bucket.partialFailure).toMatchObject({ kind: 'denied', message: 'GET topics/: no access' });
   world.now += 120_000;
-  expect(failures.oldest).toBeUndefined();
+  expect(bucket.partialFailure).toBeUndefined();
+});
+
+test('a kind of request that hangs is reported, however long the request timeout is', async () => {
+  const { bucket, read, write } = setUp(30_000);
+  await read('topics/a');
+  await write();
+  await read('topics/a');
+  expect(bucket.partialFailure).toMatchObject({ kind: 'timeout' });
 });

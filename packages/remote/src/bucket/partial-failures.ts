@@ -2,7 +2,7 @@
  * Detects that one kind of request keeps failing while others succeed, for example because the bucket policy lacks
  * s3:ListBucket. A kind is an operation on a top-level prefix, such as a PUT under `topics/`.
  */
-import type { BucketErrorKind, Clock, Millis } from '@tidelog/core';
+import type { BucketError, BucketErrorKind, Clock, Millis } from '@tidelog/core';
 
 /** The latest of several consecutive failures. */
 export interface BucketFailure {
@@ -15,6 +15,12 @@ export interface BucketFailure {
 export interface BucketRequest {
   readonly operation: 'put' | 'get' | 'list' | 'delete';
   readonly key: string;
+}
+
+/** The state when a request began. With its retries, it can outlast both an outage and `expiryMs`. */
+export interface RequestStart {
+  readonly at: Millis;
+  readonly successes: number;
 }
 
 interface Failing extends BucketFailure {
@@ -38,7 +44,12 @@ export class PartialFailures {
   }
 
   get oldest(): BucketFailure | undefined {
-    return this.#failing.values().find((one) => one.isPartial && this.#isRecent(one));
+    const now = this.#clock.monotonic();
+    return this.#failing.values().find((one) => one.isPartial && isRecent(one, now));
+  }
+
+  begin(): RequestStart {
+    return { at: this.#clock.monotonic(), successes: this.#successes };
   }
 
   onSucceeded(request: BucketRequest): void {
@@ -47,19 +58,19 @@ export class PartialFailures {
   }
 
   /** Ignores deletions, because an operator may deny them deliberately and the backup does not need them. */
-  onFailed(request: BucketRequest, kind: BucketErrorKind, detail: string): void {
+  onFailed(request: BucketRequest, start: RequestStart, { kind, detail }: BucketError): void {
     if (request.operation === 'delete') return;
     const name = kindOf(request);
     const known = this.#failing.get(name);
-    const { since, successes } =
-      known !== undefined && this.#isRecent(known) ? known : { since: this.#clock.wall(), successes: this.#successes };
+    const first = { since: this.#clock.wall(), successes: this.#successes, isPartial: false };
+    const { since, successes, isPartial } = known !== undefined && isRecent(known, start.at) ? known : first;
     const failure = { kind, message: `${name}: ${detail}`, since, failedAt: this.#clock.monotonic() };
-    this.#failing.set(name, { ...failure, successes, isPartial: successes < this.#successes });
+    this.#failing.set(name, { ...failure, successes, isPartial: isPartial || successes < start.successes });
   }
+}
 
-  #isRecent({ failedAt }: Failing): boolean {
-    return this.#clock.monotonic() - failedAt < expiryMs;
-  }
+function isRecent({ failedAt }: Failing, at: Millis): boolean {
+  return at - failedAt < expiryMs;
 }
 
 function kindOf({ operation, key }: BucketRequest): string {

@@ -145,6 +145,7 @@ export class ReliableBucket implements Bucket {
   async #run<T>(call: Call<T>): Promise<T> {
     const failures: BucketErrorKind[] = [];
     const count = (kind: BucketErrorKind): number => failures.filter((one) => one === kind).length;
+    const start = this.#partialFailures.begin();
     for (;;) {
       try {
         // A hung request is replaced soon, but a store that is only slow gets more time with each attempt.
@@ -158,7 +159,7 @@ export class ReliableBucket implements Bucket {
         failures.push(error.kind);
         if (count(error.kind) >= maxFailures[error.kind]) {
           if (error.isObjectFault) this.#partialFailures.onSucceeded(call);
-          else this.#partialFailures.onFailed(call, error.kind, error.detail);
+          else this.#partialFailures.onFailed(call, start, error);
           throw error;
         }
       }
