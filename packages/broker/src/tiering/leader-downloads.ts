@@ -83,6 +83,8 @@ interface Download {
   readonly replica: Replica;
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
+  /** The backup at the election. Disabling tiering discards it and starts the next incarnation. */
+  readonly elected: { readonly endOffset: number; readonly incarnation: number };
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
   /** True once this download has discarded the log, so that all its records are from the backup. */
@@ -153,7 +155,9 @@ export class LeaderDownloads {
         this.#deps.logger,
       );
       const isResumed = log.tier.hasLostEnd;
-      this.#waiting.set(replica, { replica, restored, leaderEpoch, isResumed, plan, outcomes: [] });
+      const { endOffset, incarnation } = remote ?? initialRemotePointer;
+      const elected = { endOffset: Math.max(endOffset, backup?.endOffsets[log.partition] ?? 0), incarnation };
+      this.#waiting.set(replica, { replica, restored, leaderEpoch, elected, isResumed, plan, outcomes: [] });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -517,6 +521,8 @@ export class LeaderDownloads {
     // If tiering was disabled before the download, the records are gone, but group offsets can still refer to them.
     if (plan.isRestore)
       await restored.padTo(restoredEndOf(log, image.remoteTopics.get(log.topicId)), stamp.partitionLeaderEpoch);
+    else if (entry.pointer.incarnation !== download.elected.incarnation)
+      await restored.padTo(download.elected.endOffset, stamp.partitionLeaderEpoch);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const endOf = (topicId: string, index: number): number | undefined =>
