@@ -204,8 +204,8 @@ export class ObjectAudit {
   }
 
   /**
-   * Counts a denied checkpoint or tail as a lost object. Rejects after other errors, or if listings are denied too. A missing
-   * checkpoint counts until a retry finds a newer one, which never happens in an outdated copy of the prefix.
+   * Counts a denied checkpoint or tail as a lost object. Rejects after other errors, or if listings are denied too.
+   * A missing checkpoint counts until a retry finds a newer one, which never happens in an outdated copy of the prefix.
    */
   async #onTailsUnchecked(error: unknown): Promise<number> {
     if (error instanceof BucketError && error.isObjectFault) {

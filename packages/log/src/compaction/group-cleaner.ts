@@ -158,7 +158,7 @@ export class GroupCleaner {
 
   /** Leaves an empty batch at the start of a leader epoch. It has no producer, so it does not keep a marker alive. */
   #remove({ header: { baseOffset, lastOffset, partitionLeaderEpoch } }: SourceBatch): Done {
-    if (!this.#source.epochStarts.has(baseOffset)) return;
+    if (!this.#source.epochStarts.has(baseOffset)) return undefined;
     const bytes = buildBatch({ baseOffset, lastOffset, partitionLeaderEpoch, records: [] });
     return this.#target.add({ bytes, lastOffset, maxTimestamp: -1 });
   }

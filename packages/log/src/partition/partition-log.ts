@@ -208,9 +208,9 @@ export class PartitionLog {
   }
 
   /**
-   * Like `endOffsetForEpoch`, but never too high, so that a follower may keep its records below the result. If retention
-   * or Kafka's log cleaner had removed the first batch of the next epoch before this log was copied or rebuilt, that
-   * epoch may have started anywhere in the gap before its first remaining batch. The result is the start of that gap.
+   * Like `endOffsetForEpoch`, but never too high, so that a follower may keep its records below the result. Retention
+   * or Kafka's log cleaner may have removed the first batch of the next epoch before this log was copied or rebuilt.
+   * The result is then the start of the gap before the epoch's first remaining batch.
    */
   provenEndOffsetForEpoch(epoch: number): EpochEndOffset {
     const { segments, offsets } = this.#state;

@@ -41,7 +41,7 @@ export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | u
   return lost && coveringRange([{ from: Math.max(lost.from, backupEnd), to: lost.to }]);
 }
 
-/** Returns the end offset with which a partition was restored. Unlike the backup's end, it outlasts disabled tiering. */
+/** Returns the end offset with which a partition was restored. It remains if tiering is disabled. */
 export function restoredEndOf({ partition }: PartitionLog, backup: RemoteTopicImage | undefined): number {
   return backup?.restoredOffsets[partition] ?? backup?.inheritedOffsets[partition] ?? 0;
 }
