@@ -254,8 +254,8 @@ test.for([true, false])('a transaction in an uploaded segment keeps its outcome 
   expect(await cluster.consume('table')).toEqual(isCommit ? ['a=0', 'a=1'] : ['a=0']);
 });
 
-test('a transaction stays aborted if it was compacted between the uploads of its segments', async () => {
-  await using cluster = await start([2]);
+/** Uploads the offsets below 65. The cleaner removes an aborted transaction from 1 to 65 between the two upload steps. */
+async function compactBetweenUploads(cluster: BackedUpCluster): Promise<void> {
   const remoteEnd = () => cluster.partition('table')?.remote?.endOffset;
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 150 });
   await eventually(() => logOn(cluster, 2).config.segmentBytes).toBe(150);
@@ -278,11 +278,28 @@ test('a transaction stays aborted if it was compacted between the uploads of its
   }
   denyWrites(cluster, /^tails\/|\/0+65-.*segment$/);
   await eventually(remoteEnd).toBe(65);
+}
+
+test('a transaction stays aborted if it was compacted between the uploads of its segments', async () => {
+  await using cluster = await start([2]);
+  await compactBetweenUploads(cluster);
   cluster.kill(2);
   cluster.loseDisk(2);
   await cluster.start(2);
   await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
   expect(await cluster.consume('table')).toEqual(numbers(0, 64));
+});
+
+test('a transaction that was compacted between two uploads stays aborted at a lost segment', async () => {
+  await using cluster = await start([2]);
+  await compactBetweenUploads(cluster);
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  cluster.bucket.objects.delete(must(cluster.keys('segment').find((key) => /\/0+49-/.test(key))));
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual([...numbers(0, 48), ...numbers(50, 64)]);
 });
 
 test('a fetch from a follower does not skip a lost segment that follows an empty batch', async () => {
