@@ -185,10 +185,10 @@ test('a follower that has lost an uploaded first segment and its start marker st
 });
 
 /**
- * Writes a compacted log with one segment for each step, and lets an empty replica download it without one segment.
+ * Writes a compacted log with one segment for each step, and lets an empty replica download it without some segments.
  * A step is a producer ID and a key, `commit` or `abort`. Returns the first offsets of the aborted transactions.
  */
-async function downloadWithout(lostOffset: number, steps: readonly (readonly [number, string])[]) {
+async function downloadWithout(lostOffsets: readonly number[], steps: readonly (readonly [number, string])[]) {
   cluster = await TieredCluster.start({ replicas: [1], topic: { 'cleanup.policy': 'compact' } });
   const log = cluster.log(1);
   const sequences = new Map<number, number>();
@@ -206,7 +206,8 @@ async function downloadWithout(lostOffset: number, steps: readonly (readonly [nu
   await cluster.uploadedTo(steps.length);
   cluster.ownership.generation = undefined;
   const { bucket, pointer } = cluster;
-  bucket.objects.delete(must((await cluster.objects())[lostOffset]).key);
+  const objects = await cluster.objects();
+  for (const offset of lostOffsets) bucket.objects.delete(must(objects[offset]).key);
   const storage = { bucket, manifests: new Manifests(bucket), logger: silentLogger, skipsCorrupt: () => true };
   await restartAtRemoteEnd(log, { ...storage, pointer });
   return {
@@ -221,5 +222,15 @@ test.each([
 ] as const)('a commit in a lost segment is kept if another transaction $name', async ({ between }) => {
   const later = between.length === 0 ? [[8, 'c'] as const] : [];
   const steps = [[7, 'a'], [8, 'b'], [8, 'commit'], ...between, [7, 'commit'], ...later, [8, 'abort']] as const;
-  expect(await downloadWithout(2, steps)).toEqual({ aborted: [between.length === 0 ? 4 : 3], open: [] });
+  expect(await downloadWithout([2], steps)).toEqual({ aborted: [between.length === 0 ? 4 : 3], open: [] });
+});
+
+test('a transaction stays aborted if the marker of the previous one did not fit into an earlier gap', async () => {
+  const begun = [
+    [7, 'a'],
+    [8, 'b'],
+    [9, 'c'],
+  ] as const;
+  const steps = [...begun, [8, 'commit'], [9, 'commit'], [7, 'commit'], [9, 'd'], [9, 'abort']] as const;
+  expect(await downloadWithout([3, 4, 7], steps)).toEqual({ aborted: [2], open: [] });
 });

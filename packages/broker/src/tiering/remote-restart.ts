@@ -69,10 +69,13 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
     manifest && (await orSkip(restart, () => Array.fromAsync(manifests.segments(manifest, startOffset))));
   if (restored.isCanceled()) return false;
   await log.truncateFullyAndStartAt(startOffset, restart);
+  const read = new Set<RemoteSegment>();
   for (const [index, segment] of (segments ?? []).entries()) {
     const isRead = await orSkip(restart, async () => {
-      for await (const chunk of readSegment(bucket, segment, { from: startOffset }))
+      for await (const chunk of readSegment(bucket, segment, { from: startOffset })) {
         await restored.append(batchesFrom(chunk, startOffset));
+        read.add(segment);
+      }
       return true;
     });
     if (restored.isCanceled()) return false;
@@ -81,9 +84,11 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
     const lost = { from: log.nextOffset, to: segment.nextOffset };
     const open = new Map(restored.openTransactions.map((one) => [one.producerId, one.currentTxnStartOffset]));
     // A segment is uploaded only when its transactions have ended. Its footer lists the aborted ones that begin in it.
+    // After an earlier gap, an open transaction can include later ones of its producer, so one footer is not enough.
+    const openFrom = open.values().reduce((lowest, offset) => Math.min(lowest, offset), Infinity);
     const aborted: AbortedRange[] = [];
-    for (const first of new Set(open.values().map((offset) => segments?.find((one) => offset < one.nextOffset))))
-      if (first !== undefined) aborted.push(...(await readFooter(bucket, first)).aborted);
+    for (const earlier of read.values().filter(({ nextOffset }) => nextOffset > openFrom))
+      for (const one of (await readFooter(bucket, earlier)).aborted) if (open.has(one.producerId)) aborted.push(one);
     // If the gap is too small for all markers, the next segment shows which transactions need none.
     const next = open.size > lost.to - lost.from ? segments?.[index + 1] : undefined;
     const continuing = next && (await orSkip(restart, () => findContinuing(bucket, next, open)));
