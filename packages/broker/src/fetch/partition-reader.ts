@@ -141,16 +141,26 @@ export class PartitionReader {
     partition: FetchPartition,
     replica: Replica,
     options: ReplicaRead,
-    skipped = 0,
+    skipped?: { readonly count: number; readonly last: TieredOutcome & { readonly kind: 'data' } },
   ): TieredOutcome | Promise<TieredOutcome> {
     const proceed = (outcome: TieredOutcome): TieredOutcome | Promise<TieredOutcome> => {
-      if (outcome.kind !== 'data' || skipped === maxSkippedReads || !hasOnlyEmptyBatches(outcome.records))
-        return outcome;
+      // The consumer must advance, because the download of the next batch can evict the empty ones from the cache.
+      if (skipped !== undefined && outcome.kind === 'data' && outcome.records.byteLength === 0) {
+        outcome.release?.();
+        return skipped.last;
+      }
+      skipped?.last.release?.();
+      const count = skipped?.count ?? 0;
+      if (outcome.kind !== 'data' || count === maxSkippedReads || !hasOnlyEmptyBatches(outcome.records)) return outcome;
       const offset = endOffsetOf(outcome.records);
       if (replica.isClosed || offset >= replica.endOf(options.upTo) || isLostOnFollower(replica, offset))
         return outcome;
-      outcome.release?.();
-      return this.#readPastEmptyBatches(partition, replica, { ...options, offset }, skipped + 1);
+      return this.#readPastEmptyBatches(
+        partition,
+        replica,
+        { ...options, offset },
+        { count: count + 1, last: outcome },
+      );
     };
     const outcome = this.#deps.remoteReads.read(replica, options, partition);
     return outcome instanceof Promise ? outcome.then(proceed) : proceed(outcome);

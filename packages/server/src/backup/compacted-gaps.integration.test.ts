@@ -1,4 +1,5 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
+import type { NodeSettings } from '@tidelog/config';
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
 import { batchesOf, buildBatch, Fetch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
@@ -17,12 +18,13 @@ const replicaOn = (cluster: BackedUpCluster, id: number) => cluster.node(id).bro
 const logOn = (cluster: BackedUpCluster, id: number) => must(replicaOn(cluster, id)?.log);
 
 /** By default, node 1 is the controller, so that the other nodes can be stopped. */
-async function start(replicas: number[], voters = [1]): Promise<BackedUpCluster> {
+async function start(replicas: number[], voters = [1], overrides: NodeSettings = {}): Promise<BackedUpCluster> {
   const settings = {
     'offsets.topic.replication.factor': 1,
     'transaction.state.log.replication.factor': 1,
     'transaction.state.log.min.isr': 1,
     'log.cleaner.backoff.ms': 3_600_000,
+    ...overrides,
   };
   const cluster = await BackedUpCluster.create(new MemoryBucket(), Math.max(...replicas), settings);
   cluster.voters = voters;
@@ -320,19 +322,34 @@ test('a fetch from a follower does not skip a lost segment that follows an empty
   expect(await fetchBaseOffsets(cluster)).toEqual([0]);
 });
 
-test('a fetch skips the empty batches in remote storage', async () => {
-  await using cluster = await start([1]);
-  const { tier } = logOn(cluster, 1);
-  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 100 });
-  await eventually(() => logOn(cluster, 1).config.segmentBytes).toBe(100);
+/** Leaves an empty batch and the entry in two segments that are only in remote storage. */
+async function tierAfterEmptyBatch(cluster: BackedUpCluster, entry: string): Promise<void> {
+  const log = logOn(cluster, 1);
+  const alter = (config: Record<string, string | number>) =>
+    cluster.kafka.admin.alterConfig({ topic: 'table' }, config);
   denyWrites(cluster, /^topics\//);
-  await put(cluster, 'a=0', 'a=1');
+  await put(cluster, 'a=0');
+  await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(1);
+  await put(cluster, entry);
+  await alter({ 'internal.segment.bytes': 100 });
+  await eventually(() => log.config.segmentBytes).toBe(100);
   await compact(cluster, 1);
   denyWrites(cluster, undefined);
-  await eventually(() => tier.remote?.endOffset).toBe(2);
-  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete', 'local.retention.bytes': 0 });
-  await eventually(() => logOn(cluster, 1).localLogStartOffset).toBeGreaterThan(0);
-  expect(await fetchBaseOffsets(cluster)).toEqual([1]);
+  await eventually(() => log.tier.remote?.endOffset).toBe(2);
+  await alter({ 'cleanup.policy': 'delete', 'local.retention.bytes': 0 });
+  await eventually(() => log.localLogStartOffset).toBe(2);
+}
+
+test('a fetch skips the empty batches in remote storage', async () => {
+  await using cluster = await start([1]);
+  await tierAfterEmptyBatch(cluster, 'a=1');
+  await eventually(() => fetchBaseOffsets(cluster)).toEqual([1]);
+});
+
+test('a consumer passes an empty batch that does not fit into the cache together with the next batch', async () => {
+  await using cluster = await start([1], [1], { 'remote.fetch.cache.bytes': 1024 * 1024 });
+  await tierAfterEmptyBatch(cluster, 'a='.padEnd(1020 * 1024, '1'));
+  expect(await cluster.consume('table')).toHaveLength(1);
 });
 
 test('a new leader does not remove a record from the backup before its successor is there', async () => {
