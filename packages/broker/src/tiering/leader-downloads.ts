@@ -87,8 +87,10 @@ interface Download {
   readonly elected: { readonly endOffset: number; readonly incarnation: number };
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
-  /** True once this download has discarded the log, so that all its records are from the backup. */
-  isRestarted?: boolean;
+  /** True once this download has discarded the log, or has found that a lost object prevents that. */
+  mayTruncate?: boolean;
+  /** The offset at which the log has diverged, until the backup below it has been checked for a restart. */
+  divergedAt?: number | undefined;
   plan: DownloadPlan;
   /**
    * The transactions that may be open at the end of the backup. `outcome` is called only for those that are, because
@@ -373,6 +375,14 @@ export class LeaderDownloads {
   async #restart(download: Download, entry: CheckpointEntry): Promise<void> {
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return;
+    if (download.divergedAt !== undefined) {
+      // If an object below the offset is lost, the log may have its only copy and is not discarded.
+      const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
+      const fault = segmentFault ?? (await this.#checkTails(entry, download.divergedAt).catch(objectFault));
+      if (fault !== undefined && this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
+      download.divergedAt = undefined;
+      if (fault !== undefined) return planAppend(download);
+    }
     if (download.plan.kind === 'rebuild') {
       // The log may be the last copy of some records, and can replace a lost object only while it is in place.
       const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
@@ -396,25 +406,8 @@ export class LeaderDownloads {
     const hasMovedBatch = log.tier.confirmedEndOffset < log.nextOffset && log.nextOffset >= pointer.endOffset;
     const setsAside = (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch;
     const { storage, logger } = this.#deps;
-    if (!(await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))) return;
-    download.isRestarted = true;
-    download.plan = { ...download.plan, kind: 'append' };
-  }
-
-  /**
-   * Plans a restart instead of a truncation if the diverged records may have superseded earlier ones, which only the
-   * backup still has. If an object below the offset is lost, the log may have its only copy and is not discarded.
-   */
-  async #checkTruncation(download: Download, entry: CheckpointEntry, offset: number): Promise<void> {
-    const { log } = download.restored;
-    if (download.isRestarted === true || !truncationNeedsFullCopy(offset, log)) return;
-    const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
-    const fault = segmentFault ?? (await this.#checkTails(entry, offset).catch(objectFault));
-    if (fault === undefined) {
-      download.plan = { ...download.plan, kind: 'restart' };
-      throw new ReplannedError();
-    }
-    if (this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
+    if (await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))
+      planAppend(download);
   }
 
   async #checkSegments(log: PartitionLog, entry: CheckpointEntry): Promise<undefined> {
@@ -443,7 +436,7 @@ export class LeaderDownloads {
     const { log } = restored;
     const batches: Chunks[] = [];
     const merge = (): Promise<void> =>
-      restored.merge(Chunks.join(batches.splice(0)), (offset) => this.#checkTruncation(download, entry, offset));
+      restored.merge(Chunks.join(batches.splice(0)), (offset) => checkTruncation(download, offset));
     for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
       const { from, to, content } = piece;
       if (content instanceof Chunks) {
@@ -578,6 +571,22 @@ export class LeaderDownloads {
     const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
+}
+
+/**
+ * Plans a restart instead of a truncation if the diverged records may have superseded earlier ones, which only the
+ * backup still has.
+ */
+function checkTruncation(download: Download, offset: number): void {
+  if (download.mayTruncate === true || !truncationNeedsFullCopy(offset, download.restored.log)) return;
+  download.divergedAt = offset;
+  download.plan = { ...download.plan, kind: 'restart' };
+  throw new ReplannedError();
+}
+
+function planAppend(download: Download): void {
+  download.mayTruncate = true;
+  download.plan = { ...download.plan, kind: 'append' };
 }
 
 /** Returns true if the log may still have some of the segment's records. */

@@ -43,9 +43,9 @@ export class RestoredLog {
 
   /**
    * Like `append`, but keeps the local batches that have the same leader epochs, and truncates at the first other.
-   * `checkTruncation` rejects to prevent that.
+   * `checkTruncation` throws to prevent that.
    */
-  async merge(batches: Chunks, checkTruncation: (offset: number) => Promise<void>): Promise<void> {
+  async merge(batches: Chunks, checkTruncation: (offset: number) => void): Promise<void> {
     const { log } = this;
     for (const { header, position } of batchesOf(batches)) {
       if (header.nextOffset <= log.localLogStartOffset) continue;
@@ -54,7 +54,7 @@ export class RestoredLog {
       if (header.baseOffset < log.nextOffset || header.partitionLeaderEpoch < log.latestEpoch) {
         // After DeleteRecords, the first batch of a log can start before the log does.
         const offset = Math.max(header.baseOffset, log.localLogStartOffset);
-        await checkTruncation(offset);
+        checkTruncation(offset);
         await log.truncateTo(offset, { unless: this.isCanceled });
       }
       return this.append(batches.slice(position));

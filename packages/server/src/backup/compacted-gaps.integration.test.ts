@@ -1,6 +1,7 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
 import type { NodeSettings } from '@tidelog/config';
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
+import { PartitionLog } from '@tidelog/log';
 import { batchesOf, buildBatch, Fetch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
@@ -168,6 +169,34 @@ test('a download restores the records that the diverged ones had superseded', as
   await divergeAndCompact(cluster);
   await failOver(cluster, 2, 3);
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=2']);
+});
+
+test('the check of the backup of a diverged log does not delay other downloads', async () => {
+  await using cluster = await start([2, 3]);
+  await cluster.kafka.admin.createTopics({ other: { assignment: [[2, 3]], config: compacted } });
+  await put(cluster, 'k=0');
+  await eventually(() => (logOn(cluster, 2).tier.roll(), cluster.keys('segment').length)).toBe(1);
+  const [segment] = cluster.keys('segment');
+  await divergeAndCompact(cluster);
+  await cluster.produce('other', ['1']);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  const { promise: isChecking, resolve: onChecking } = Promise.withResolvers<void>();
+  const { promise: isReleased, resolve: release } = Promise.withResolvers<void>();
+  cluster.bucket.intercept = ({ key }) => (key === segment ? (onChecking(), isReleased) : undefined);
+  // The download of the other partition fails until then, so it needs a later attempt.
+  const { append } = PartitionLog.prototype;
+  using fault = vi.spyOn(PartitionLog.prototype, 'append').mockImplementation(function (this: PartitionLog, ...args) {
+    if (this.topic === 'other') throw new Error('the disk is full');
+    return append.apply(this, args);
+  });
+  await cluster.start(3);
+  await isChecking;
+  await eventually(() => fault.mock.contexts.length).toBeGreaterThan(0);
+  fault.mockRestore();
+  expect(await cluster.consume('other')).toEqual(['1']);
+  release();
+  expect(await cluster.consume('table')).toEqual(['k=0', 'a=0', 'b=2']);
 });
 
 test('a diverged log is not discarded while it has the only copy of a lost tail', async () => {
