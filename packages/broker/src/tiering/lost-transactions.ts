@@ -5,8 +5,8 @@ import { BucketError, must, type TopicPartition } from '@tidelog/core';
 import type { ProducerState } from '@tidelog/log';
 import { hasRemoteData, LeaderRecoveryState, type MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
-import { ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';
-import { objectFault, readFooter, type CheckpointEntry, type EntryTransaction } from '@tidelog/remote';
+import { batchesOf, ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';
+import { objectFault, readFooter, readSegment, type CheckpointEntry, type EntryTransaction } from '@tidelog/remote';
 import type { RemoteStorage } from './tiering-deps.ts';
 
 export interface LostTransactionsDeps {
@@ -105,17 +105,22 @@ export async function uploadedOutcomes(
   const outcomes = new Map<number, boolean>();
   // After lost records, an open transaction can include later ones of its producer.
   if (!hasRemoteData(pointer) || gaps.length > 0 || skipsCorrupt?.() === true) return outcomes;
-  const readFooterAt = async (offset: number) => {
-    const found = await manifests.segments(await manifests.load(pointer.manifest), offset).next();
-    return found.done === true ? undefined : await readFooter(bucket, found.value);
-  };
-  for (const { producerId, currentTxnStartOffset } of open) {
-    if (currentTxnStartOffset >= pointer.endOffset) continue;
+  const outcomeOf = async ({ producerId, currentTxnStartOffset: from }: ProducerState) => {
     // A later footer lacks an aborted transaction whose records the cleaner had removed before that upload.
-    const footer = await readFooterAt(currentTxnStartOffset).catch(objectFault);
-    if (footer === undefined || footer instanceof BucketError) continue;
-    const aborted = footer.aborted.filter(({ lastOffset }) => lastOffset >= pointer.endOffset);
-    outcomes.set(producerId, !aborted.some((one) => one.producerId === producerId));
+    const found = await manifests.segments(await manifests.load(pointer.manifest), from).next();
+    if (found.done === true) return undefined;
+    const { aborted } = await readFooter(bucket, found.value);
+    if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset)) return false;
+    // This footer can lack it too, unless the segment has one of its batches.
+    const chunk = await readSegment(bucket, found.value, { from }).next();
+    for (const { header } of chunk.done === true ? [] : batchesOf(chunk.value))
+      if (header.producerId === producerId && header.nextOffset > from) return true;
+    return undefined;
+  };
+  for (const producer of open) {
+    if (producer.currentTxnStartOffset >= pointer.endOffset) continue;
+    const isCommit = await outcomeOf(producer).catch(objectFault);
+    if (typeof isCommit === 'boolean') outcomes.set(producer.producerId, isCommit);
   }
   return outcomes;
 }

@@ -333,6 +333,40 @@ test('a transaction that was compacted between two uploads stays aborted at a lo
   expect(await cluster.consume('table')).toEqual([...numbers(0, 48), ...numbers(50, 64)]);
 });
 
+test('a transaction stays aborted if it was compacted before the upload of its first segment', async () => {
+  await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
+  const log = logOn(cluster, 2);
+  const remoteEnd = () => cluster.partition('table')?.remote?.endOffset;
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 150 });
+  await eventually(() => log.config.segmentBytes).toBe(150);
+  await cluster.produce('table', ['0']);
+  await eventually(() => (log.tier.roll(), remoteEnd())).toBe(1);
+  denyWrites(cluster, /^topics\//);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'x' });
+    await cluster.produce('table', numbers(1, 34));
+    await cluster.stop(3);
+    await cluster.produce('table', ['34']);
+    await cluster.backedUp();
+    denyWrites(cluster, /^topics\/|^tails\//);
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  for (const key of ['b', 'c']) {
+    await producer.transaction((transaction) => transaction.send('table', { key, value: key }));
+    await eventually(() => log.oldestOpenTransaction).toBeUndefined();
+    await compact(cluster, 2);
+  }
+  // Without compaction, the upload takes steps of 16 segments although they have offset gaps.
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await eventually(() => log.config.cleanupPolicy).toEqual(['delete']);
+  denyWrites(cluster, /^tails\/|\/0+33-.*segment$/);
+  await eventually(remoteEnd).toBe(33);
+  await failOver(cluster, 2, 3);
+  expect(await cluster.consume('table')).toEqual(numbers(0, 35));
+});
+
 test('a fetch from a follower does not skip a lost segment that follows an empty batch', async () => {
   await using cluster = await start([2, 1], [2]);
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 100 });
