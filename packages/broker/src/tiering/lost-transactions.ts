@@ -1,7 +1,7 @@
 /** Finds the outcomes of transactions for partitions that will not receive their markers. */
 import type { Settings } from '@tidelog/config';
 import { transactionTopic, type TransactionIdentity } from '@tidelog/coordinator';
-import { BucketError, must, type TopicPartition } from '@tidelog/core';
+import { must, type TopicPartition } from '@tidelog/core';
 import type { ProducerState } from '@tidelog/log';
 import { hasRemoteData, LeaderRecoveryState, type MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';

@@ -1,7 +1,6 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
 import type { NodeSettings } from '@tidelog/config';
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
-import { PartitionLog } from '@tidelog/log';
 import { batchesOf, buildBatch, Fetch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
@@ -179,21 +178,20 @@ test('the check of the backup of a diverged log does not delay other downloads',
   const [segment] = cluster.keys('segment');
   await divergeAndCompact(cluster);
   await cluster.produce('other', ['1']);
-  await cluster.backedUp();
+  const other = must(cluster.node(2).broker?.broker.replicas.get('other', 0)?.log);
+  denyWrites(cluster, undefined);
+  await eventually(() => (other.tier.roll(), other.tier.remote?.endOffset)).toBe(1);
   await cluster.stop(2);
-  const { promise: isChecking, resolve: onChecking } = Promise.withResolvers<void>();
+  const otherSegment = cluster.keys('segment').find((key) => key !== segment);
+  let isChecking = false;
   const { promise: isReleased, resolve: release } = Promise.withResolvers<void>();
-  cluster.bucket.intercept = ({ key }) => (key === segment ? (onChecking(), isReleased) : undefined);
-  // The download of the other partition fails until then, so it needs a later attempt.
-  const { append } = PartitionLog.prototype;
-  using fault = vi.spyOn(PartitionLog.prototype, 'append').mockImplementation(function (this: PartitionLog, ...args) {
-    if (this.topic === 'other') throw new Error('the disk is full');
-    return append.apply(this, args);
-  });
+  cluster.bucket.intercept = ({ key }) => {
+    isChecking ||= key === segment;
+    // The other partition therefore needs a later attempt.
+    if (!isChecking && key === otherSegment) throw new BucketError('denied', key, 'no access');
+    return key === segment ? isReleased : undefined;
+  };
   await cluster.start(3);
-  await isChecking;
-  await eventually(() => fault.mock.contexts.length).toBeGreaterThan(0);
-  fault.mockRestore();
   expect(await cluster.consume('other')).toEqual(['1']);
   release();
   expect(await cluster.consume('table')).toEqual(['k=0', 'a=0', 'b=2']);
@@ -285,7 +283,7 @@ test.for([true, false])('a transaction in an uploaded segment keeps its outcome 
   expect(await cluster.consume('table')).toEqual(isCommit ? ['a=0', 'a=1'] : ['a=0']);
 });
 
-/** Uploads the offsets below 65. The cleaner removes an aborted transaction from 1 to 65 between the two upload steps. */
+/** Uploads the offsets below 65 in two steps. In between, the cleaner removes an aborted transaction. */
 async function compactBetweenUploads(cluster: BackedUpCluster): Promise<void> {
   const remoteEnd = () => cluster.partition('table')?.remote?.endOffset;
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 150 });
