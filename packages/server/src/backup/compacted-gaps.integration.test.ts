@@ -325,7 +325,8 @@ test('a transaction that was compacted between two uploads stays aborted at a lo
   await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
   cluster.kill(2);
   cluster.loseDisk(2);
-  cluster.bucket.objects.delete(must(cluster.keys('segment').find((key) => /\/0+49-/.test(key))));
+  // A failed upload step can have left another object at this offset.
+  for (const key of cluster.keys('segment')) if (/\/0+49-/.test(key)) cluster.bucket.objects.delete(key);
   await cluster.start(2);
   await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
   expect(await cluster.consume('table')).toEqual([...numbers(0, 48), ...numbers(50, 64)]);
