@@ -405,6 +405,9 @@ export class LeaderDownloads {
     // An object can be corrupt where the check has not read it.
     const hasMovedBatch = log.tier.confirmedEndOffset < log.nextOffset && log.nextOffset >= pointer.endOffset;
     const setsAside = (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch;
+    // No download would bring the local records back.
+    const isOnlyCopy = isDiscarded(download, entry) && log.nextOffset > pointer.endOffset;
+    if (isOnlyCopy && !setsAside) return planAppend(download);
     const { storage, logger } = this.#deps;
     if (await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))
       planAppend(download);
@@ -473,12 +476,12 @@ export class LeaderDownloads {
   async #outcomesAfter(
     { restored, plan, replica }: Download,
     entry: CheckpointEntry,
-    lost: TailPiece | Hole,
+    lost: TailPiece | Hole | 'discarded',
   ): Promise<Map<number, boolean | undefined>> {
     const outcomes = new Map<number, boolean | undefined>();
     const transactions: TransactionIdentity[] = [];
     for (const { producerId, producerEpoch, currentTxnStartOffset: firstOffset } of restored.openTransactions) {
-      const state = transactionAfter(lost, entry, { producerId, firstOffset });
+      const state = lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset });
       outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
       if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
     }
@@ -507,15 +510,18 @@ export class LeaderDownloads {
     };
     const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
     download.isResumed ||= hasGoneBack;
-    if (isRestore || hasGoneBack) {
+    if (plan.hasLostEnd && isDiscarded(download, entry)) {
+      // The discarded offsets can contain markers, like any other gap.
+      const outcomes = await this.#outcomesAfter(download, entry, 'discarded');
+      await restored.endTransactions((id) => outcomes.get(id), stamp);
+    } else if (isRestore || hasGoneBack) {
       const uploaded = await uploadedOutcomes(this.#deps.storage, entry, restored.openTransactions);
       await restored.endTransactions((id, offset) => uploaded.get(id) ?? outcomeOf(download, id, offset), stamp);
     }
     // If tiering was disabled before the download, the records are gone, but group offsets can still refer to them.
     if (plan.isRestore)
       await restored.padTo(restoredEndOf(log, image.remoteTopics.get(log.topicId)), stamp.partitionLeaderEpoch);
-    else if (entry.pointer.incarnation !== download.elected.incarnation)
-      await restored.padTo(download.elected.endOffset, stamp.partitionLeaderEpoch);
+    else if (isDiscarded(download, entry)) await restored.padTo(download.elected.endOffset, stamp.partitionLeaderEpoch);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const endOf = (topicId: string, index: number): number | undefined =>
@@ -582,6 +588,11 @@ function checkTruncation(download: Download, offset: number): void {
   download.divergedAt = offset;
   download.plan = { ...download.plan, kind: 'restart' };
   throw new ReplannedError();
+}
+
+/** Returns true if tiering was disabled during a download that is not part of a restore. */
+function isDiscarded({ plan, elected }: Download, { pointer }: CheckpointEntry): boolean {
+  return !plan.isRestore && pointer.incarnation !== elected.incarnation;
 }
 
 function planAppend(download: Download): void {

@@ -484,3 +484,57 @@ test('a restart during an outage does not confirm a corrupt base offset', async 
   await cluster.start();
   expect([await cluster.consume('table'), logOn(cluster, 1).logEndOffset]).toEqual([['a=0', 'b=0', 'c=0'], 3]);
 });
+
+/** Replaces broker 2 with broker 3, which cannot read the objects under the prefix, and then disables tiering. */
+async function disableTieringDuringDownload(cluster: BackedUpCluster, prefix: string): Promise<void> {
+  await cluster.stop(2);
+  cluster.bucket.intercept = ({ key }) => {
+    if (key.startsWith(prefix)) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.start(3);
+  await eventually(() => cluster.lines.some(({ message }) => message.includes('offline until'))).toBe(true);
+  const withoutTiering = { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true };
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, withoutTiering);
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+}
+
+test('a diverged log keeps its records if tiering is disabled while the download waits', async () => {
+  await using cluster = await start([2, 3]);
+  await put(cluster, 'k=0');
+  await eventually(() => (logOn(cluster, 2).tier.roll(), cluster.partition('table')?.remote?.endOffset)).toBe(1);
+  await divergeAndCompact(cluster);
+  await disableTieringDuringDownload(cluster, 'topics/');
+  expect(await cluster.consume('table')).toEqual(['k=0', 'a=3']);
+});
+
+test('a short log keeps its records if tiering is disabled while the download waits', async () => {
+  await using cluster = await start([2, 3]);
+  await put(cluster, 'a=0');
+  await cluster.stop(3);
+  await put(cluster, 'b=0');
+  await eventually(() => (logOn(cluster, 2).tier.roll(), cluster.partition('table')?.remote?.endOffset)).toBe(2);
+  await disableTieringDuringDownload(cluster, 'topics/');
+  expect([await cluster.consume('table'), logOn(cluster, 3).logEndOffset]).toEqual([['a=0'], 2]);
+});
+
+test.for([true, false])(
+  'a transaction keeps its outcome if tiering is disabled while the download waits (committed: %s)',
+  async (isCommit) => {
+    await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
+    denyWrites(cluster, /^topics\//);
+    await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+    const outcome = producer.transaction(async (transaction) => {
+      await transaction.send('table', { key: 'a', value: 'a' });
+      await cluster.backedUp();
+      await cluster.stop(3);
+      if (!isCommit) throw new Error('abort');
+    });
+    await (isCommit ? outcome : expect(outcome).rejects.toThrow('abort'));
+    await eventually(() => logOn(cluster, 2).lastStableOffset).toBe(2);
+    await cluster.backedUp();
+    await disableTieringDuringDownload(cluster, 'tails/');
+    await producer.transaction((transaction) => transaction.send('table', { key: 'b', value: 'b' }));
+    await eventually(() => logOn(cluster, 3).lastStableOffset).toBe(4);
+    expect(await cluster.consume('table')).toEqual(isCommit ? ['a', 'b'] : ['b']);
+  },
+);
