@@ -25,7 +25,13 @@ import {
   type World,
 } from '@tidelog/core';
 import { Semaphore, type LostRange, type PartitionLog } from '@tidelog/log';
-import { hasRemoteData, initialRemotePointer, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
+import {
+  hasRemoteData,
+  initialRemotePointer,
+  type MetadataImage,
+  type PartitionImage,
+  type RemotePointer,
+} from '@tidelog/metadata';
 import {
   entryAt,
   findUnsafeSetting,
@@ -157,8 +163,11 @@ export class LeaderDownloads {
         this.#deps.logger,
       );
       const isResumed = log.tier.hasLostEnd;
-      const { endOffset, incarnation } = remote ?? initialRemotePointer;
-      const elected = { endOffset: Math.max(endOffset, backup?.endOffsets[log.partition] ?? 0), incarnation };
+      const { startOffset, endOffset: remoteEnd, incarnation } = remote ?? initialRemotePointer;
+      const endOffset = Math.max(remoteEnd, backup?.endOffsets[log.partition] ?? 0);
+      // An interrupted download that finds no backup began before tiering was disabled.
+      const isEarlier = isResumed && incarnation > 0 && endOffset === startOffset;
+      const elected = { endOffset, incarnation: isEarlier ? incarnation - 1 : incarnation };
       this.#waiting.set(replica, { replica, restored, leaderEpoch, elected, isResumed, plan, outcomes: [] });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
@@ -261,6 +270,12 @@ export class LeaderDownloads {
     } = this.#deps;
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return undefined;
+    const pointer = pointerOf(log, image);
+    if (isDiscarded(download, pointer)) {
+      // The bucket has nothing to wait for, and no download would bring the local records back.
+      if (log.nextOffset > pointer.endOffset) planAppend(download);
+      return entryAt(log, pointer);
+    }
     const backup = image.remoteTopics.get(log.topicId);
     // In a restored cluster, unlike in a restored topic, the broker's server.properties may be new.
     if (download.plan.isRestore && backup?.originTopicId === log.topicId) {
@@ -405,12 +420,9 @@ export class LeaderDownloads {
     // An object can be corrupt where the check has not read it.
     const hasMovedBatch = log.tier.confirmedEndOffset < log.nextOffset && log.nextOffset >= pointer.endOffset;
     const setsAside = (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch;
-    // No download would bring the local records back.
-    const isOnlyCopy = isDiscarded(download, entry) && log.nextOffset > pointer.endOffset;
-    if (isOnlyCopy && !setsAside) return planAppend(download);
-    const { storage, logger } = this.#deps;
-    if (await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))
-      planAppend(download);
+    const { storage, logger, replicas } = this.#deps;
+    const unless = (): boolean => isCanceled() || pointerOf(log, replicas.image).incarnation !== pointer.incarnation;
+    if (await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless, setsAside })) planAppend(download);
   }
 
   async #checkSegments(log: PartitionLog, entry: CheckpointEntry): Promise<undefined> {
@@ -510,7 +522,7 @@ export class LeaderDownloads {
     };
     const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
     download.isResumed ||= hasGoneBack;
-    if (plan.hasLostEnd && isDiscarded(download, entry)) {
+    if (plan.hasLostEnd && isDiscarded(download, entry.pointer)) {
       // The discarded offsets can contain markers, like any other gap.
       const outcomes = await this.#outcomesAfter(download, entry, 'discarded');
       await restored.endTransactions((id) => outcomes.get(id), stamp);
@@ -521,7 +533,8 @@ export class LeaderDownloads {
     // If tiering was disabled before the download, the records are gone, but group offsets can still refer to them.
     if (plan.isRestore)
       await restored.padTo(restoredEndOf(log, image.remoteTopics.get(log.topicId)), stamp.partitionLeaderEpoch);
-    else if (isDiscarded(download, entry)) await restored.padTo(download.elected.endOffset, stamp.partitionLeaderEpoch);
+    else if (isDiscarded(download, entry.pointer))
+      await restored.padTo(download.elected.endOffset, stamp.partitionLeaderEpoch);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const endOf = (topicId: string, index: number): number | undefined =>
@@ -591,7 +604,7 @@ function checkTruncation(download: Download, offset: number): void {
 }
 
 /** Returns true if tiering was disabled during a download that is not part of a restore. */
-function isDiscarded({ plan, elected }: Download, { pointer }: CheckpointEntry): boolean {
+function isDiscarded({ plan, elected }: Download, pointer: RemotePointer): boolean {
   return !plan.isRestore && pointer.incarnation !== elected.incarnation;
 }
 
@@ -653,5 +666,9 @@ async function entryOf(
       ? undefined
       : (await load(key)).partitions.get(partitionId({ topicId: id, partition }));
   const stored = (await find(image.remoteCheckpoint?.key)) ?? (await find(backup?.originKey, backup?.originTopicId));
-  return entryAt(log, image.topics.partition(topicId, partition)?.remote ?? initialRemotePointer, stored);
+  return entryAt(log, pointerOf(log, image), stored);
+}
+
+function pointerOf({ topicId, partition }: PartitionLog, image: MetadataImage): RemotePointer {
+  return image.topics.partition(topicId, partition)?.remote ?? initialRemotePointer;
 }

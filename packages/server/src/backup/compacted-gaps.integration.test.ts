@@ -485,16 +485,26 @@ test('a restart during an outage does not confirm a corrupt base offset', async 
   expect([await cluster.consume('table'), logOn(cluster, 1).logEndOffset]).toEqual([['a=0', 'b=0', 'c=0'], 3]);
 });
 
+async function disableTiering(cluster: BackedUpCluster): Promise<void> {
+  const withoutTiering = { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true };
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, withoutTiering);
+}
+
 /** Replaces broker 2 with broker 3, which cannot read the objects under the prefix, and then disables tiering. */
-async function disableTieringDuringDownload(cluster: BackedUpCluster, prefix: string): Promise<void> {
+async function disableTieringDuringDownload(
+  cluster: BackedUpCluster,
+  prefix: string,
+  { restarts = false } = {},
+): Promise<void> {
   await cluster.stop(2);
   cluster.bucket.intercept = ({ key }) => {
     if (key.startsWith(prefix)) throw new BucketError('denied', key, 'no access');
   };
   await cluster.start(3);
   await eventually(() => cluster.lines.some(({ message }) => message.includes('offline until'))).toBe(true);
-  const withoutTiering = { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true };
-  await cluster.kafka.admin.alterConfig({ topic: 'table' }, withoutTiering);
+  if (restarts) await cluster.stop(3);
+  await disableTiering(cluster);
+  if (restarts) await cluster.start(3);
   await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
 }
 
@@ -517,9 +527,55 @@ test('a short log keeps its records if tiering is disabled while the download wa
   expect([await cluster.consume('table'), logOn(cluster, 3).logEndOffset]).toEqual([['a=0'], 2]);
 });
 
-test.for([true, false])(
-  'a transaction keeps its outcome if tiering is disabled while the download waits (committed: %s)',
-  async (isCommit) => {
+test.for(['compact', 'delete'])(
+  'a log keeps its records if tiering is disabled while its restart reads the manifest: %s',
+  async (policy) => {
+    await using cluster = await start([2, 3]);
+    await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': policy });
+    await put(cluster, 'a=0');
+    await cluster.stop(3);
+    await put(cluster, 'b=0');
+    await eventually(() => (logOn(cluster, 2).tier.roll(), cluster.partition('table')?.remote?.endOffset)).toBe(2);
+    await cluster.stop(2);
+    const { manifest } = must(cluster.partition('table')?.remote);
+    const [requested, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    cluster.bucket.intercept = async ({ key }) => {
+      if (key === manifest) await (requested.resolve(), released.promise);
+      else if (policy === 'compact' && key.startsWith('topics/')) throw new BucketError('denied', key, 'no access');
+    };
+    await cluster.start(3);
+    await eventually(() => logOn(cluster, 3).tier.hasLostEnd).toBe(true);
+    await requested.promise;
+    await disableTiering(cluster);
+    await eventually(() => logOn(cluster, 3).config.remoteStorageEnable).toBe(false);
+    released.resolve();
+    await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+    expect(await cluster.consume('table')).toEqual(['a=0']);
+  },
+);
+
+test('a rebuild stops waiting for its upload if tiering is disabled', async () => {
+  await using cluster = await start([2]);
+  denyWrites(cluster, /^(topics|tails)\//);
+  const log = logOn(cluster, 2);
+  for (const entry of ['a=0', 'b=0', 'c=0']) {
+    await put(cluster, entry);
+    await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
+  }
+  await put(cluster, 'd=0');
+  const { path } = must(log.segments()[1]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  await cluster.start(2);
+  await eventually(() => cluster.lines.some(({ message }) => message.includes('downloading them'))).toBe(true);
+  await disableTiering(cluster);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(['a=0', 'c=0', 'd=0']);
+});
+
+test.for([true, false].flatMap((isCommit) => [false, true].map((restarts) => ({ isCommit, restarts }))))(
+  'a transaction keeps its outcome if tiering is disabled while the download waits (committed: $isCommit, restart: $restarts)',
+  async ({ isCommit, restarts }) => {
     await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
     denyWrites(cluster, /^topics\//);
     await using producer = cluster.kafka.producer({ transactionalId: 'app' });
@@ -532,7 +588,7 @@ test.for([true, false])(
     await (isCommit ? outcome : expect(outcome).rejects.toThrow('abort'));
     await eventually(() => logOn(cluster, 2).lastStableOffset).toBe(2);
     await cluster.backedUp();
-    await disableTieringDuringDownload(cluster, 'tails/');
+    await disableTieringDuringDownload(cluster, 'tails/', { restarts });
     await producer.transaction((transaction) => transaction.send('table', { key: 'b', value: 'b' }));
     await eventually(() => logOn(cluster, 3).lastStableOffset).toBe(4);
     expect(await cluster.consume('table')).toEqual(isCommit ? ['a', 'b'] : ['b']);

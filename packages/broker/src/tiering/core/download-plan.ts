@@ -84,7 +84,9 @@ export function planDownload(
     isUnclean &&
     endOffset > Math.max(localLogStartOffset, startOffset, remoteEnd) &&
     tier.divergesAt(endOffset, offsets?.lastEpochs[log.partition] ?? -1);
-  const hasLostEnd = logEndOffset < endOffset || hasDiverged || (offsets !== undefined && tier.hasLostEnd);
+  // An interrupted download must end its open transactions even if tiering has been disabled since.
+  const isResumed = tier.hasLostEnd && (offsets !== undefined || (partition.remote?.incarnation ?? 0) > 0);
+  const hasLostEnd = logEndOffset < endOffset || hasDiverged || isResumed;
   const neededFrom = config.keepsWholeLog ? startOffset : Math.max(startOffset, remoteEnd);
   // The share coordinator prunes its log without moving the pointer.
   const hasLostStart =
