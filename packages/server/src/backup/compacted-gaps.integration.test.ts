@@ -574,7 +574,7 @@ test('a rebuild stops waiting for its upload if tiering is disabled', async () =
 });
 
 test.for([true, false].flatMap((isCommit) => [false, true].map((restarts) => ({ isCommit, restarts }))))(
-  'a transaction keeps its outcome if tiering is disabled while the download waits (committed: $isCommit, restart: $restarts)',
+  'a transaction keeps its outcome if its backup is discarded (committed: $isCommit, restart: $restarts)',
   async ({ isCommit, restarts }) => {
     await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
     denyWrites(cluster, /^topics\//);
