@@ -80,5 +80,6 @@ function partitionResponse(result: PartitionResult, version: number, hint: Leade
     hasAllTombstones: result.hasAllTombstones,
     reservedBytes: result.reservedBytes,
     hasLostSegment: result.hasLostSegment,
+    compactionEnd: result.compactionEnd,
   };
 }

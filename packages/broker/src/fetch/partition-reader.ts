@@ -46,6 +46,8 @@ export interface PartitionResult {
   readonly hasAllTombstones?: boolean;
   /** For a follower, with records. See `PartitionLog.reservedBytes`. */
   readonly reservedBytes?: number | undefined;
+  /** For a follower that fetches below it. See `LogTier.compactionEnd`. */
+  readonly compactionEnd?: number | undefined;
   /** With `divergingEpoch`. True if a follower may truncate its log but must not discard it. */
   readonly hasLostSegment?: boolean;
   readonly preferredReadReplica?: number;
@@ -277,7 +279,8 @@ export class PartitionReader {
     const isEmpty = records.byteLength === 0;
     const isFromDisk = !isEmpty && !outcome.fromMemory;
     const reservedBytes = this.isFollower && !isEmpty ? replica.log?.reservedBytes : undefined;
-    const result = { ...before, records, hasUnsentData: isEmpty, isFromDisk, release, reservedBytes };
+    const compactionEnd = this.isFollower ? compactionEndFor(before, replica) : undefined;
+    const result = { ...before, records, hasUnsentData: isEmpty, isFromDisk, release, reservedBytes, compactionEnd };
     if (this.isFollower && maySkipGaps(before, replica)) return { ...result, hasAllTombstones: true };
     // At an offset gap, the follower would discard its log, which may have the only copy of lost records.
     const isAtRisk = this.isFollower && replica.recoverableLoss !== undefined;
@@ -316,6 +319,12 @@ function hasOnlyEmptyBatches(records: Chunks): boolean {
 function maySkipGaps({ partition }: PartitionResult, { log, highWatermark }: Replica): boolean {
   const { fetchOffset } = partition.position;
   return fetchOffset < highWatermark && log !== undefined && fetchOffset >= log.resumableFrom;
+}
+
+/** Call it after the read, because a cleaning can begin during the read. */
+function compactionEndFor({ partition }: PartitionResult, { log }: Replica): number | undefined {
+  const offset = log?.tier.compactionEnd ?? 0;
+  return partition.position.fetchOffset < offset ? offset : undefined;
 }
 
 /**

@@ -24,7 +24,7 @@ import type { TopicMetrics } from '../topic-metrics.ts';
 import { FetcherCore } from './core/fetcher-core.ts';
 import type { ApplyResult, SessionResponse, FetcherEffect, FetcherInput, FetchPlan } from './core/fetcher-events.ts';
 import type { FollowedPartition } from './core/followed-partition.ts';
-import { applyFetched, type FetchedPartitionData } from './follower-append.ts';
+import { applyFetched, fetchOffsetOf, type FetchedPartitionData } from './follower-append.ts';
 import type { SpareSpace } from './follower-space.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicationQuotas } from './replication-quotas.ts';
@@ -209,13 +209,14 @@ export class BrokerFetcher {
 
   #positionsOf(followed: readonly FollowedPartition<Replica>[]): FetchTopics {
     const topics = new Map<string, FetchTopics[number]['partitions'][number][]>();
-    for (const { replica, leaderEpoch, sentOffset, sentLogStartOffset } of followed) {
+    for (const one of followed) {
+      const { replica, leaderEpoch, sentLogStartOffset } = one;
       let partitions = topics.get(replica.topicId);
       if (partitions === undefined) topics.set(replica.topicId, (partitions = []));
       partitions.push({
         partition: replica.partition,
         currentLeaderEpoch: leaderEpoch,
-        fetchOffset: Math.min(sentOffset, replica.log?.tier.confirmedEndOffset ?? Infinity),
+        fetchOffset: fetchOffsetOf(one),
         lastFetchedEpoch: replica.log?.latestEpoch ?? -1,
         logStartOffset: sentLogStartOffset,
         partitionMaxBytes: this.#deps.settings.current['replica.fetch.max.bytes'],

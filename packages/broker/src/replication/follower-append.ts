@@ -57,6 +57,16 @@ const leaderResults: ReadonlySet<number> = new Set([
   ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE,
 ]);
 
+/** Returns the fetch offset, which acknowledges only the records that the follower will keep. */
+export function fetchOffsetOf(followed: Followed): number {
+  const {
+    replica: { log },
+    sentOffset,
+  } = followed;
+  if (log === undefined) return sentOffset;
+  return Math.min(sentOffset, mustStartOver(followed, log) ? log.logStartOffset : log.tier.confirmedEndOffset);
+}
+
 export function applyFetched(
   followed: Followed,
   data: FetchedPartitionData,
@@ -66,9 +76,14 @@ export function applyFetched(
   const { log } = replica;
   if (log === undefined || replica.leaderEpoch !== followed.leaderEpoch) return { kind: 'idle' };
   const { remote: pointer, confirmedEndOffset } = log.tier;
-  // The fetch has not acknowledged the unconfirmed last batch. The log keeps it until a leader can replace it.
-  if (confirmedEndOffset < log.nextOffset && data.divergingEpoch.epoch < 0 && leaderResults.has(data.errorCode))
-    return { kind: 'repairing', done: log.truncateTo(confirmedEndOffset, { unless: () => followed.removed }) };
+  // The log keeps the records that the fetch has not acknowledged until a leader can replace them.
+  if (data.divergingEpoch.epoch < 0 && leaderResults.has(data.errorCode)) {
+    const options = { unless: () => followed.removed };
+    if (mustStartOver(followed, log))
+      return { kind: 'refetching', done: log.truncateFullyAndStartAt(log.logStartOffset, options) };
+    if (confirmedEndOffset < log.nextOffset)
+      return { kind: 'repairing', done: log.truncateTo(confirmedEndOffset, options) };
+  }
   if (remoteStorage !== undefined && pointer !== undefined && skipsToRemoteEnd(followed, log, data.errorCode)) {
     const done = restartAtRemoteEnd(log, { ...remoteStorage, logger, pointer, unless: () => followed.removed });
     return { kind: 'repairing', done };
@@ -104,12 +119,26 @@ export function applyFetched(
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed, setsAside });
     return { kind: 'refetching', done };
   }
+  const { compactionEnd } = data;
+  if (hasGap && compactionEnd > Math.max(log.nextOffset, pointer?.endOffset ?? 0, log.tier.compactionEnd)) {
+    // The next response has the same records.
+    const done = log.tier.raiseCompactionEnd(compactionEnd).then(() => (followed.compactionEnd = compactionEnd));
+    return { kind: 'repairing', done };
+  }
   const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow });
   if (outcome.kind === 'rejected') return { kind: 'failed', detail: `${errorName(outcome.error)}: ${outcome.detail}` };
   const progress = { hasCurrentEpoch: log.latestEpoch === followed.leaderEpoch, highWatermark: data.highWatermark };
   if (isCopyComplete(log.nextOffset, progress)) followed.isFullCopy = false;
   replica.followLeader(data);
   return { kind: 'appended', lastOffset: outcome.lastOffset, sizeInBytes: records.byteLength };
+}
+
+/**
+ * Returns true if the log lacks successors that this leader has not promised. After an unclean election, the leader may
+ * lack them too, and the records that the log has skipped are then current again.
+ */
+function mustStartOver({ compactionEnd }: Followed, { tier }: PartitionLog): boolean {
+  return tier.lacksSuccessors && compactionEnd < tier.compactionEnd;
 }
 
 function truncateDiverged(followed: Followed, log: PartitionLog, data: FetchedPartitionData): FetchedResult {

@@ -59,7 +59,6 @@ import {
   lostBeyondBackup,
   lostOffsetsOf,
   planDownload,
-  restoredEndOf,
   startsAfterRemoteEnd,
   type DownloadPlan,
 } from './core/download-plan.ts';
@@ -89,14 +88,16 @@ interface Download {
   readonly replica: Replica;
   readonly restored: RestoredLog;
   readonly leaderEpoch: number;
-  /** The backup at the election. Disabling tiering discards it and starts the next incarnation. */
-  readonly elected: { readonly endOffset: number; readonly incarnation: number };
+  /** The topic's remote.storage.enable when the plan was made. A log gets a new config after its new pointer. */
+  readonly isTiered: boolean;
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
-  /** True once this download has discarded the log, or has found that a lost object prevents that. */
-  mayTruncate?: boolean;
-  /** The offset at which the log has diverged, until the backup below it has been checked for a restart. */
-  divergedAt?: number | undefined;
+  /** True if the check before a restart has found a lost object, whose records the log may have. */
+  hasOnlyCopy?: boolean;
+  /** True once this download has discarded the log. */
+  hasRestarted?: boolean;
+  /** True if the download has met a lost tail, whose markers the log may lack. */
+  hasLostTail?: boolean;
   plan: DownloadPlan;
   /**
    * The transactions that may be open at the end of the backup. `outcome` is called only for those that are, because
@@ -107,8 +108,6 @@ interface Download {
 
 class NoUploadsError extends Error {}
 class LostOriginError extends Error {}
-/** Ends an attempt whose plan has changed. */
-class ReplannedError extends Error {}
 
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
 const concurrentLogs = 32;
@@ -144,7 +143,8 @@ export class LeaderDownloads {
     const { log, topicId } = replica;
     const { leaderEpoch, remote } = partition;
     if (log === undefined || replica.role === 'leader') return true;
-    if (this.#waiting.get(replica)?.leaderEpoch === leaderEpoch) return false;
+    const waiting = this.#waiting.get(replica);
+    if (waiting?.leaderEpoch === leaderEpoch && !waiting.restored.isCanceled()) return false;
     const backup = this.#deps.replicas.image.remoteTopics.get(topicId);
     const hasDownloaded = this.#downloadedIn.get(replica) === leaderEpoch;
     const plan = hasDownloaded ? undefined : planDownload(log, partition, backup);
@@ -156,19 +156,17 @@ export class LeaderDownloads {
       const lost = lostBeyondBackup(log, backup);
       // A log that has lost its end continues at the end of the backup, so it leaves no gap.
       if (lost !== undefined && !plan.hasLostEnd) this.#logLoss(replica, lost);
-      // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower.
-      const restored = new RestoredLog(
-        log,
-        () => replica.isClosed || replica.leaderEpoch > leaderEpoch,
-        this.#deps.logger,
-      );
+      const incarnation = remote?.incarnation ?? 0;
+      // The caller assigns `leaderEpoch` after this method, so the replica's epoch can still be lower. Disabling
+      // tiering starts the next incarnation, for which the caller assigns the replica again.
+      const isObsolete = (): boolean =>
+        replica.isClosed ||
+        replica.leaderEpoch > leaderEpoch ||
+        pointerOf(log, this.#deps.replicas.image).incarnation > incarnation;
+      const restored = new RestoredLog(log, isObsolete, this.#deps.logger);
       const isResumed = log.tier.hasLostEnd;
-      const { startOffset, endOffset: remoteEnd, incarnation } = remote ?? initialRemotePointer;
-      const endOffset = Math.max(remoteEnd, backup?.endOffsets[log.partition] ?? 0);
-      // An interrupted download that finds no backup began before tiering was disabled.
-      const isEarlier = isResumed && incarnation > 0 && endOffset === startOffset;
-      const elected = { endOffset, incarnation: isEarlier ? incarnation - 1 : incarnation };
-      this.#waiting.set(replica, { replica, restored, leaderEpoch, elected, isResumed, plan, outcomes: [] });
+      const isTiered = log.config.remoteStorageEnable;
+      this.#waiting.set(replica, { replica, restored, leaderEpoch, isTiered, isResumed, plan, outcomes: [] });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -230,7 +228,7 @@ export class LeaderDownloads {
       Array.fromAsync(
         loadAhead(group, concurrentLogs, async ([entry, pieces]) => {
           const download = ready.get(entry);
-          if (download === undefined) return;
+          if (download?.plan.kind !== 'append') return;
           await this.#append(download, entry, pieces).catch((error: unknown) => {
             ready.delete(entry);
             this.#onFailed(error, download);
@@ -270,12 +268,7 @@ export class LeaderDownloads {
     } = this.#deps;
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return undefined;
-    const pointer = pointerOf(log, image);
-    if (isDiscarded(download, pointer)) {
-      // The bucket has nothing to wait for, and no download would bring the local records back.
-      if (log.nextOffset > pointer.endOffset) planAppend(download);
-      return entryAt(log, pointer);
-    }
+    if (download.isTiered !== log.config.remoteStorageEnable) return this.#planAgain(download);
     const backup = image.remoteTopics.get(log.topicId);
     // In a restored cluster, unlike in a restored topic, the broker's server.properties may be new.
     if (download.plan.isRestore && backup?.originTopicId === log.topicId) {
@@ -301,9 +294,9 @@ export class LeaderDownloads {
       const expectsTails = expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic });
       // The upload stops at a corrupt batch.
       if (expectsTails && log.corruption === undefined) return undefined;
-      const problem = 'the log has lost segment files, and cannot be rebuilt because its end has no backup';
+      const problem = 'the log lacks earlier records, and cannot be rebuilt because its end has no backup';
       if (storage.skipsCorrupt?.() !== true) throw new NoUploadsError(problem);
-      this.#deps.logger.error({ topic: log.topic, partition: log.partition }, `${problem}; skipping their records`);
+      this.#deps.logger.error({ topic: log.topic, partition: log.partition }, `${problem}; skipping those records`);
       this.#lead(download);
       return undefined;
     }
@@ -311,11 +304,16 @@ export class LeaderDownloads {
   }
 
   /** Abandons the download, and plans again for a log whose last batch counts as intact. */
-  async #keepLastBatch({ replica, restored }: Download): Promise<undefined> {
+  async #keepLastBatch(download: Download): Promise<undefined> {
+    const { restored } = download;
     // A download never leaves such a batch, so an interrupted one has not changed the log and must not resume.
     if (!restored.isCanceled()) await restored.log.tier.clearLostEnd();
     if (restored.isCanceled()) return;
     restored.log.tier.acceptLastBatch();
+    this.#planAgain(download);
+  }
+
+  #planAgain({ replica }: Download): undefined {
     this.#waiting.delete(replica);
     this.#deps.reassign(replica);
   }
@@ -390,18 +388,11 @@ export class LeaderDownloads {
   async #restart(download: Download, entry: CheckpointEntry): Promise<void> {
     const { log, isCanceled } = download.restored;
     if (isCanceled()) return;
-    if (download.divergedAt !== undefined) {
-      // If an object below the offset is lost, the log may have its only copy and is not discarded.
-      const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
-      const fault = segmentFault ?? (await this.#checkTails(entry, download.divergedAt).catch(objectFault));
-      if (fault !== undefined && this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
-      download.divergedAt = undefined;
-      if (fault !== undefined) return planAppend(download);
-    }
-    if (download.plan.kind === 'rebuild') {
+    const { checksBelow } = download.plan;
+    if (checksBelow !== undefined) {
       // The log may be the last copy of some records, and can replace a lost object only while it is in place.
       const segmentFault = await this.#checkSegments(log, entry).catch(objectFault);
-      const fault = segmentFault ?? (await this.#checkTails(entry).catch(objectFault));
+      const fault = segmentFault ?? (await this.#checkTails(entry, checksBelow).catch(objectFault));
       if (isCanceled()) return;
       if (fault !== undefined && segmentFault === undefined && !download.plan.isRestore) {
         log.updateHighWatermark(entry.pointer.endOffset);
@@ -409,20 +400,23 @@ export class LeaderDownloads {
         if (log.tier.setAsideUpToLoss()) return this.#lead(download);
       }
       if (fault !== undefined && this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
-      // The gap can hide the latest state of any transactional ID, as a lost end does.
-      if (entry.gaps.length > 0 && log.topic === transactionTopic) {
-        download.plan = { ...download.plan, hasLostEnd: true };
-        log.tier.setLostEnd({ isLost: true });
-      }
+      download.hasOnlyCopy = fault !== undefined;
     }
-    download.plan = { ...download.plan, kind: 'restart' };
+    // The gap can hide the latest state of any transactional ID, as a lost end does.
+    if (download.plan.kind === 'rebuild' && entry.gaps.length > 0 && log.topic === transactionTopic) {
+      download.plan = { ...download.plan, hasLostEnd: true };
+      log.tier.setLostEnd({ isLost: true });
+    }
+    download.plan = { ...download.plan, kind: 'restart', checksBelow: undefined };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
     // An object can be corrupt where the check has not read it.
     const hasMovedBatch = log.tier.confirmedEndOffset < log.nextOffset && log.nextOffset >= pointer.endOffset;
-    const setsAside = (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch;
-    const { storage, logger, replicas } = this.#deps;
-    const unless = (): boolean => isCanceled() || pointerOf(log, replicas.image).incarnation !== pointer.incarnation;
-    if (await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless, setsAside })) planAppend(download);
+    const setsAside =
+      (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch || download.hasOnlyCopy === true;
+    const { storage, logger } = this.#deps;
+    if (!(await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))) return;
+    download.hasRestarted = true;
+    download.plan = { ...download.plan, kind: 'append' };
   }
 
   async #checkSegments(log: PartitionLog, entry: CheckpointEntry): Promise<undefined> {
@@ -438,7 +432,7 @@ export class LeaderDownloads {
     }
   }
 
-  async #checkTails(entry: CheckpointEntry, below = Infinity): Promise<undefined> {
+  async #checkTails(entry: CheckpointEntry, below: number): Promise<undefined> {
     for await (const group of readTails(this.#deps.storage.bucket, [entry])) {
       for (const { from, content } of group.get(entry) ?? [])
         if (from < below && content instanceof BucketError) throw content;
@@ -450,15 +444,22 @@ export class LeaderDownloads {
     const { restored } = download;
     const { log } = restored;
     const batches: Chunks[] = [];
-    const merge = (): Promise<void> =>
-      restored.merge(Chunks.join(batches.splice(0)), (offset) => checkTruncation(download, offset));
+    // The diverged records may have superseded earlier ones, which only the backup still has.
+    const mayTruncate = (offset: number): boolean =>
+      download.hasRestarted === true || !truncationNeedsFullCopy(offset, log);
+    const merge = async (): Promise<boolean> => {
+      const checksBelow = await restored.merge(Chunks.join(batches.splice(0)), mayTruncate);
+      if (checksBelow !== undefined) download.plan = { ...download.plan, kind: 'restart', checksBelow };
+      return checksBelow === undefined;
+    };
     for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
       const { from, to, content } = piece;
       if (content instanceof Chunks) {
         batches.push(content);
         continue;
       }
-      await merge();
+      if (!(await merge())) return;
+      download.hasLostTail = true;
       if (to <= log.nextOffset) continue;
       if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
       const outcomes = await this.#outcomesAfter(download, entry, piece);
@@ -480,8 +481,8 @@ export class LeaderDownloads {
         'skipping lost records, and aborting the transactions whose abort markers may be among them',
       );
     }
-    await merge();
-    if ((pieces.at(-1)?.to ?? entry.endOffset) === entry.endOffset) await this.#finish(download, entry);
+    if ((await merge()) && (pieces.at(-1)?.to ?? entry.endOffset) === entry.endOffset)
+      await this.#finish(download, entry);
   }
 
   /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
@@ -514,7 +515,8 @@ export class LeaderDownloads {
     const { topic, partition } = log;
     await restored.padTo(entry.endOffset, entry.lastEpoch);
     // With the origin's epoch, the log still counts as unfinished after a crash, so these steps are repeated.
-    const originEpoch = image.remoteTopics.get(log.topicId)?.originEpoch ?? -1;
+    const { originEpoch = -1, discardedOffsets = [] } = image.remoteTopics.get(log.topicId) ?? {};
+    const discardedEnd = discardedOffsets[partition] ?? 0;
     const isRestore = plan.isRestore && log.latestEpoch <= originEpoch;
     const stamp = {
       partitionLeaderEpoch: isRestore ? originEpoch : leaderEpoch,
@@ -522,19 +524,17 @@ export class LeaderDownloads {
     };
     const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
     download.isResumed ||= hasGoneBack;
-    if (plan.hasLostEnd && isDiscarded(download, entry.pointer)) {
+    if (plan.hasLostEnd && entry.endOffset < discardedEnd) {
       // The discarded offsets can contain markers, like any other gap.
       const outcomes = await this.#outcomesAfter(download, entry, 'discarded');
       await restored.endTransactions((id) => outcomes.get(id), stamp);
     } else if (isRestore || hasGoneBack) {
-      const uploaded = await uploadedOutcomes(this.#deps.storage, entry, restored.openTransactions);
+      const open = download.hasLostTail === true ? [] : restored.openTransactions;
+      const uploaded = await uploadedOutcomes(this.#deps.storage, entry, open);
       await restored.endTransactions((id, offset) => uploaded.get(id) ?? outcomeOf(download, id, offset), stamp);
     }
-    // If tiering was disabled before the download, the records are gone, but group offsets can still refer to them.
-    if (plan.isRestore)
-      await restored.padTo(restoredEndOf(log, image.remoteTopics.get(log.topicId)), stamp.partitionLeaderEpoch);
-    else if (isDiscarded(download, entry.pointer))
-      await restored.padTo(download.elected.endOffset, stamp.partitionLeaderEpoch);
+    // The discarded records are gone, but group offsets can still refer to them.
+    await restored.padTo(discardedEnd, stamp.partitionLeaderEpoch);
     if (hasGoneBack && topic === transactionTopic) await this.#retireProducers(restored, stamp);
     if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
       const endOf = (topicId: string, index: number): number | undefined =>
@@ -581,7 +581,7 @@ export class LeaderDownloads {
   }
 
   #onFailed(error: unknown, { replica: { topic, partition }, restored }: Download): undefined {
-    if (restored.isCanceled() || error instanceof ReplannedError) return;
+    if (restored.isCanceled()) return;
     const isMissing = error instanceof LostOriginError || (error instanceof BucketError && error.isObjectFault);
     const { isRecognized } = this.#deps.storage.ownership;
     // The advice depends on the first check of the prefix, so a later attempt logs it.
@@ -590,27 +590,6 @@ export class LeaderDownloads {
     const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
-}
-
-/**
- * Plans a restart instead of a truncation if the diverged records may have superseded earlier ones, which only the
- * backup still has.
- */
-function checkTruncation(download: Download, offset: number): void {
-  if (download.mayTruncate === true || !truncationNeedsFullCopy(offset, download.restored.log)) return;
-  download.divergedAt = offset;
-  download.plan = { ...download.plan, kind: 'restart' };
-  throw new ReplannedError();
-}
-
-/** Returns true if tiering was disabled during a download that is not part of a restore. */
-function isDiscarded({ plan, elected }: Download, pointer: RemotePointer): boolean {
-  return !plan.isRestore && pointer.incarnation !== elected.incarnation;
-}
-
-function planAppend(download: Download): void {
-  download.mayTruncate = true;
-  download.plan = { ...download.plan, kind: 'append' };
 }
 
 /** Returns true if the log may still have some of the segment's records. */
@@ -662,7 +641,7 @@ async function entryOf(
   const { topicId, partition } = log;
   const backup = image.remoteTopics.get(topicId);
   const find = async (key = '', id = topicId): Promise<CheckpointEntry | undefined> =>
-    key === '' || backup === undefined
+    key === '' || backup === undefined || backup.endOffsets.length === 0
       ? undefined
       : (await load(key)).partitions.get(partitionId({ topicId: id, partition }));
   const stored = (await find(image.remoteCheckpoint?.key)) ?? (await find(backup?.originKey, backup?.originTopicId));

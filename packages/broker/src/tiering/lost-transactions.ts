@@ -104,18 +104,21 @@ export async function uploadedOutcomes(
 ): Promise<Map<number, boolean>> {
   const outcomes = new Map<number, boolean>();
   // After lost records, an open transaction can include later ones of its producer.
-  if (!hasRemoteData(pointer) || gaps.length > 0 || skipsCorrupt?.() === true) return outcomes;
+  if (!hasRemoteData(pointer) || gaps.length > 0) return outcomes;
   const outcomeOf = async ({ producerId, currentTxnStartOffset: from }: ProducerState) => {
-    // A later footer lacks an aborted transaction whose records the cleaner had removed before that upload.
-    const found = await manifests.segments(await manifests.load(pointer.manifest), from).next();
-    if (found.done === true) return undefined;
-    const { aborted } = await readFooter(bucket, found.value);
-    if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset)) return false;
-    // This footer can lack it too, unless the segment has one of its batches.
-    const chunk = await readSegment(bucket, found.value, { from }).next();
-    for (const { header } of chunk.done === true ? [] : batchesOf(chunk.value))
-      if (header.producerId === producerId && header.nextOffset > from) return true;
-    return undefined;
+    let isCommit: true | undefined;
+    for await (const segment of manifests.segments(await manifests.load(pointer.manifest), from)) {
+      const { aborted } = await readFooter(bucket, segment);
+      if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset)) return false;
+      // A footer can lack an aborted transaction unless the segment has one of its batches.
+      for await (const chunk of readSegment(bucket, segment, { from })) {
+        if (batchesOf(chunk).some(({ header }) => header.producerId === producerId && header.nextOffset > from))
+          isCommit = true;
+        // If the download may have skipped a later segment, reading on throws.
+        if (isCommit === true && skipsCorrupt?.() !== true) return true;
+      }
+    }
+    return isCommit;
   };
   for (const producer of open) {
     if (producer.currentTxnStartOffset >= pointer.endOffset) continue;

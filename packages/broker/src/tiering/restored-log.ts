@@ -42,10 +42,10 @@ export class RestoredLog {
   }
 
   /**
-   * Like `append`, but keeps the local batches that have the same leader epochs, and truncates at the first other.
-   * `checkTruncation` throws to prevent that.
+   * Like `append`, but keeps the local batches that have the same leader epochs, and truncates at the first other. If
+   * `mayTruncate` rejects that offset, it returns the offset and leaves the log unchanged.
    */
-  async merge(batches: Chunks, checkTruncation: (offset: number) => void): Promise<void> {
+  async merge(batches: Chunks, mayTruncate: (offset: number) => boolean): Promise<number | undefined> {
     const { log } = this;
     for (const { header, position } of batchesOf(batches)) {
       if (header.nextOffset <= log.localLogStartOffset) continue;
@@ -54,11 +54,13 @@ export class RestoredLog {
       if (header.baseOffset < log.nextOffset || header.partitionLeaderEpoch < log.latestEpoch) {
         // After DeleteRecords, the first batch of a log can start before the log does.
         const offset = Math.max(header.baseOffset, log.localLogStartOffset);
-        checkTruncation(offset);
+        if (!mayTruncate(offset)) return offset;
         await log.truncateTo(offset, { unless: this.isCanceled });
       }
-      return this.append(batches.slice(position));
+      await this.append(batches.slice(position));
+      break;
     }
+    return undefined;
   }
 
   /** The producers that have an open transaction at the end of the log. */

@@ -9,7 +9,13 @@ import {
   type ConfigTexts,
   type TopicConfigValues,
 } from '@tidelog/config';
-import { hasRemoteData, isRemoteStorageEnabled, type MetadataImage, type MetadataRecord } from '@tidelog/metadata';
+import {
+  emptyRemoteTopic,
+  hasRemoteData,
+  isRemoteStorageEnabled,
+  type MetadataImage,
+  type MetadataRecord,
+} from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
@@ -80,10 +86,13 @@ export function planTieringDisabled(context: DecisionContext, change: TopicConfi
     manifestOffset: context.nextOffset,
     incarnation: (remote?.incarnation ?? 0) + 1,
   }));
-  const backup = context.image.remoteTopics.get(topic.id);
-  if (backup === undefined) return pointers;
+  const backup = context.image.remoteTopics.get(topic.id) ?? emptyRemoteTopic;
+  const discardedOffsets = Array.from(topic.partitions, ([index, { remote }]) =>
+    Math.max(remote?.endOffset ?? 0, backup.endOffsets[index] ?? 0, backup.discardedOffsets[index] ?? 0),
+  );
   // No checkpoint may follow before tiering is enabled again, and a leader would then wait for the discarded records.
-  return [...pointers, { ...backup, type: 'remoteTopic', startOffsets: [], endOffsets: [], lastEpochs: [], gaps: [] }];
+  const cleared = { startOffsets: [], endOffsets: [], lastEpochs: [], gaps: [] };
+  return [...pointers, { ...backup, ...cleared, type: 'remoteTopic', topicId: topic.id, discardedOffsets }];
 }
 
 /** Checks only the topic's own local retention. A broker default that exceeds the total retention is capped. */

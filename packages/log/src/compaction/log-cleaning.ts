@@ -55,6 +55,9 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   await state.directory.saveCheckpoints?.();
   const cleanPoint = map.latestOffset + 1;
   const segments = all.filter(({ baseOffset }) => baseOffset < cleanPoint);
+  run.check(segments);
+  await state.tier.raiseCompactionEnd(cleanPoint);
+  run.check(segments);
   const parts = partsOf(state, segments, all[segments.length]?.baseOffset ?? endOffset);
   const { aging, world } = state.context;
   const { highWatermark } = state.offsets;

@@ -131,5 +131,15 @@ export function parseLostSegmentMarker(name: string): LostRange | undefined {
   return match === null ? undefined : { from: Number(match[1]), to: Number(match[2]) };
 }
 
+/** Returns the name of the empty file that records `LogTier.compactionEnd`. */
+export function compactionMarkerName(offset: number): string {
+  return `compaction-end.${offset}`;
+}
+
+export function parseCompactionMarker(name: string): number | undefined {
+  const match = /^compaction-end\.(\d{1,16})$/.exec(name);
+  return match === null ? undefined : Number(match[1]);
+}
+
 /** The empty file that marks a log whose lost end is being downloaded. */
 export const lostEndMarkerName = 'lost-end';

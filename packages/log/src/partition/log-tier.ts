@@ -117,7 +117,7 @@ export class LogTier {
     return tier.overlapsGap(Math.max(from, segments.first.baseOffset), offsets.next);
   }
 
-  /** Lets the cleaner pass the lost segments, because the replica leads without a rebuild. */
+  /** Accepts the lost segments and any missing successors, because the replica leads without a rebuild. */
   onLeading(): void {
     this.#state.tier.onLeading();
   }
@@ -165,6 +165,24 @@ export class LogTier {
     tier.setLostEnd({ isLost: false });
     await files.settled();
     await context.world.disk.syncDirectory(path);
+  }
+
+  /**
+   * The offset below which are the successors of the records that compaction has removed, here or on the leader that
+   * this log has copied. It is committed. It omits the successors that were below the remote end at that time.
+   */
+  get compactionEnd(): number {
+    return this.#state.tier.compactionEnd;
+  }
+
+  /** Must complete before the log lacks a record whose successor is below the offset. Rejects with DiskError. */
+  raiseCompactionEnd(offset: number): Promise<void> {
+    return this.#state.tier.raiseCompactionEnd(offset);
+  }
+
+  /** True if the log may lack both a superseded record and its successor, which the next leader may not have either. */
+  get lacksSuccessors(): boolean {
+    return Math.max(this.#state.offsets.next, this.remote?.endOffset ?? 0) < this.compactionEnd;
   }
 
   /** Keeps the cleaner from the segments that were written since the wall-clock time, until they exceed 1 GiB. */
@@ -223,7 +241,10 @@ export class LogTier {
     const first = segments.all.find(({ indexes }) => indexes.epochs.some(isKept))?.indexes.epochs.find(isKept);
     if (first === undefined) return false;
     const isKnown = Math.max(from, first.firstOffset) < endOffset;
-    return isKnown ? epochs.epochAt(endOffset - 1) !== lastEpoch : first.epoch < lastEpoch;
+    if (isKnown ? epochs.epochAt(endOffset - 1) === lastEpoch : first.epoch >= lastEpoch) return false;
+    // Two logs match up to a common epoch. Its start only appears to be later if Kafka's cleaner has removed it.
+    const isLater = ({ epoch, firstOffset }: EpochRange): boolean => epoch === lastEpoch && firstOffset >= endOffset;
+    return !segments.all.some(({ indexes }) => indexes.epochs.some(isLater));
   }
 
   /**

@@ -353,6 +353,7 @@ function restartLog(
   state.segments.resetTo(fresh);
   state.status.onRestarted();
   state.tier.clearLostRange();
+  state.tier.lowerCompactionEnd(0);
   state.tailCache.clear();
   state.producers.clear();
   removeSnapshots(state, (snapshot) => snapshot !== keptSnapshot);

@@ -10,8 +10,10 @@ import type { LogSegments } from '../core/log-segments.ts';
 import { coveringRange, type LostRange } from '../core/lost-range.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import {
+  compactionMarkerName,
   lostEndMarkerName,
   lostSegmentMarkerName,
+  parseCompactionMarker,
   parseLostSegmentMarker,
   parseRemoteMarker,
   parseStartMarker,
@@ -45,6 +47,9 @@ export class TierState {
   #acceptedRanges: LostRange[] = [];
   #gap: LostRange | undefined;
   #hasLostEnd = false;
+  #compactionEnd = 0;
+  /** The offset in the marker file, which follows `#compactionEnd`. */
+  #markedCompactionEnd: number | undefined;
   #isLoading = false;
   #hasLed = false;
   #cleansBefore: Millis = Infinity;
@@ -219,6 +224,7 @@ export class TierState {
 
   onLeading(): void {
     this.#hasLed = true;
+    this.lowerCompactionEnd(this.#log.offsets.next);
   }
 
   /** The offsets of all missing segment files, including those whose loss is accepted. */
@@ -270,6 +276,35 @@ export class TierState {
     else this.#removeFile(lostEndMarkerName);
   }
 
+  /** See `LogTier.compactionEnd`. */
+  get compactionEnd(): number {
+    return this.#compactionEnd;
+  }
+
+  /** See `LogTier.raiseCompactionEnd`. */
+  async raiseCompactionEnd(offset: number): Promise<void> {
+    const { files, context, path } = this.#log;
+    if (offset <= (this.#remote?.endOffset ?? 0)) return;
+    const raised = (this.#compactionEnd = Math.max(this.#compactionEnd, offset));
+    await files.run(() => this.#markCompactionEnd(raised));
+    await context.world.disk.syncDirectory(path);
+  }
+
+  lowerCompactionEnd(offset: number): void {
+    if (offset >= this.#compactionEnd) return;
+    this.#compactionEnd = offset;
+    this.#log.files.commit(() => this.#markCompactionEnd(offset));
+  }
+
+  async #markCompactionEnd(offset: number): Promise<void> {
+    const former = this.#markedCompactionEnd;
+    const pathOf = (end: number): string => `${this.#log.path}/${compactionMarkerName(end)}`;
+    if (offset === former) return;
+    if (former === undefined || !(await renameIfExists(this.#log, pathOf(former), pathOf(offset))))
+      await this.#log.files.creationOf(pathOf(offset))();
+    this.#markedCompactionEnd = offset;
+  }
+
   /** See `LogTier.cleanOnlyBefore`. */
   get cleansBefore(): Millis {
     return this.#cleansBefore;
@@ -288,6 +323,8 @@ export class TierState {
     this.#markedStart = starts.pop();
     // A failed removal can leave two start markers.
     for (const offset of starts) this.#removeFile(startMarkerName(offset));
+    [this.#markedCompactionEnd] = names.flatMap((name) => parseCompactionMarker(name) ?? []);
+    this.#compactionEnd = this.#markedCompactionEnd ?? 0;
     // Retention moves the start marker first, and removes the markers of expired losses last.
     const deletedEnd = Math.max(logStartOffset, this.#marker === undefined ? (this.#markedStart ?? 0) - 1 : 0);
     const missing = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);

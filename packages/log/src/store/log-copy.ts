@@ -7,6 +7,7 @@ import { DiskError, type DiskFile } from '@tidelog/core';
 import {
   epochFileName,
   lostEndMarkerName,
+  parseCompactionMarker,
   parseFileName,
   parseLostSegmentMarker,
   parseRemoteMarker,
@@ -180,7 +181,8 @@ function nameOf({ path }: Segment): string {
 /** Returns true for the files that belong to a log besides its segments, such as indexes and producer snapshots. */
 function isCompanionFile(name: string): boolean {
   if (name === epochFileName || name === partitionMetadataFileName || name === lostEndMarkerName) return true;
-  if ((parseRemoteMarker(name) ?? parseStartMarker(name) ?? parseLostSegmentMarker(name)) !== undefined) return true;
+  const markers = [parseRemoteMarker, parseStartMarker, parseLostSegmentMarker, parseCompactionMarker];
+  if (markers.some((parse) => parse(name) !== undefined)) return true;
   const suffix = parseFileName(name)?.suffix;
   return suffix !== undefined && suffix !== suffixes.log && !suffix.endsWith(suffixes.deleted);
 }

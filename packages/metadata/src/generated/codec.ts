@@ -727,6 +727,7 @@ function toWireRemoteTopicRecord(record) {
     inheritedOffsets: record.inheritedOffsets.map(wire.checkInt64),
     gaps: record.gaps.map(toWireRemoteGap),
     restoredOffsets: record.restoredOffsets.map(wire.checkInt64),
+    discardedOffsets: record.discardedOffsets.map(wire.checkInt64),
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
@@ -746,6 +747,8 @@ function fromWireRemoteTopicRecord(message) {
     gaps: message.gaps === undefined ? wire.emptyList : message.gaps.map(fromWireRemoteGap),
     restoredOffsets:
       message.restoredOffsets === undefined ? wire.emptyList : message.restoredOffsets.map(wire.checkInt64),
+    discardedOffsets:
+      message.discardedOffsets === undefined ? wire.emptyList : message.discardedOffsets.map(wire.checkInt64),
   };
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
@@ -3410,6 +3413,9 @@ function encodeRemoteTopicRecord(m, w, q) {
   if (m.restoredOffsets != null && m.restoredOffsets.length) {
     w.uint32(82).sint64s(m.restoredOffsets);
   }
+  if (m.discardedOffsets != null && m.discardedOffsets.length) {
+    w.uint32(90).sint64s(m.discardedOffsets);
+  }
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -3520,6 +3526,17 @@ function decodeRemoteTopicRecord(r, l, z, q, g) {
         if (u !== 0) break;
         if (!(m.restoredOffsets && m.restoredOffsets.length)) m.restoredOffsets = [];
         m.restoredOffsets.push(r.sint64());
+        continue;
+      }
+      case 11: {
+        if (u === 2) {
+          if (!(m.discardedOffsets && m.discardedOffsets.length)) m.discardedOffsets = [];
+          r.sint64s(m.discardedOffsets);
+          continue;
+        }
+        if (u !== 0) break;
+        if (!(m.discardedOffsets && m.discardedOffsets.length)) m.discardedOffsets = [];
+        m.discardedOffsets.push(r.sint64());
         continue;
       }
     }

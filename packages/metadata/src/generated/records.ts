@@ -308,6 +308,8 @@ export interface RemoteTopicRecord extends RecordExtras {
    * coordinator can come online much later, and must then lower its group offsets to them.
    */
   readonly restoredOffsets: readonly number[];
+  /** The end offsets of the backup that disabling tiering has discarded. New records must not reuse them. */
+  readonly discardedOffsets: readonly number[];
 }
 
 /** The offsets of a partition from `from` (inclusive) to `to` (exclusive). */

@@ -1,5 +1,6 @@
 /** The committed state of a partition's remote log. See docs/design/tiered-storage.md. */
-import type { ContentOf, RemotePointerRecord } from '../metadata-record.ts';
+import { zeroUuid } from '@tidelog/core';
+import type { ContentOf, RemotePointerRecord, RemoteTopicRecord } from '../metadata-record.ts';
 
 export type RemotePointer = Omit<ContentOf<RemotePointerRecord>, 'topicId' | 'partitionId'>;
 
@@ -12,6 +13,20 @@ export const initialRemotePointer: RemotePointer = {
   sizeInBytes: 0,
   manifestOffset: -1,
   incarnation: 0,
+};
+
+/** The state of a topic that has no backup and was not restored. */
+export const emptyRemoteTopic: Omit<ContentOf<RemoteTopicRecord>, 'topicId'> = {
+  startOffsets: [],
+  endOffsets: [],
+  lastEpochs: [],
+  originKey: '',
+  originTopicId: zeroUuid,
+  originEpoch: 0,
+  inheritedOffsets: [],
+  gaps: [],
+  restoredOffsets: [],
+  discardedOffsets: [],
 };
 
 /** Returns true if the bucket holds records at or above the log start offset. */

@@ -147,6 +147,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     originEpoch: 1009,
     inheritedOffsets: [],
     restoredOffsets: [],
+    discardedOffsets: [],
     gaps: [],
   },
 };

@@ -113,6 +113,8 @@ export const Fetch = api('Fetch', {
         reservedBytes: int64({ since: 12, default: 0, tag: 10_001 }),
         // With a diverging epoch: true if the leader cannot serve a copy of its whole log. Also specific to Tidelog.
         hasLostSegment: boolean({ since: 12, tag: 10_002 }),
+        // The successors of the records that compaction has removed are below this offset. Also specific to Tidelog.
+        compactionEnd: int64({ since: 12, default: 0, tag: 10_003 }),
       }),
     }),
     nodeEndpoints: array(

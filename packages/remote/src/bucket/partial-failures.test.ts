@@ -55,3 +55,13 @@ test('a kind of request that hangs is reported, however long the request timeout
   await read('topics/a');
   expect(bucket.partialFailure).toMatchObject({ kind: 'timeout' });
 });
+
+test('a report does not expire while the next request of its kind hangs', async () => {
+  const { world, bucket, read, write } = setUp(30_000);
+  await read('topics/a');
+  await write();
+  await read('topics/a');
+  bucket.get('topics/a').catch(() => undefined);
+  await world.advance(150_000);
+  expect(bucket.partialFailure).toMatchObject({ kind: 'timeout' });
+});

@@ -18,7 +18,8 @@ export interface BucketRequest {
 }
 
 /** The state when a request began. With its retries, it can outlast both an outage and `expiryMs`. */
-export interface RequestStart {
+export interface RequestStart extends Disposable {
+  readonly name: string;
   readonly at: Millis;
   readonly successes: number;
 }
@@ -37,6 +38,7 @@ const expiryMs: Millis = 120_000;
 export class PartialFailures {
   readonly #clock: Clock;
   readonly #failing = new Map<string, Failing>();
+  readonly #inFlight = new Set<RequestStart>();
   #successes = 0;
 
   constructor(clock: Clock) {
@@ -45,11 +47,23 @@ export class PartialFailures {
 
   get oldest(): BucketFailure | undefined {
     const now = this.#clock.monotonic();
-    return this.#failing.values().find((one) => one.isPartial && isRecent(one, now));
+    for (const [name, failing] of this.#failing) {
+      const isRepetition = (start: RequestStart): boolean => start.name === name && isRecent(failing, start.at);
+      if (failing.isPartial && (isRecent(failing, now) || this.#inFlight.values().some(isRepetition))) return failing;
+    }
+    return undefined;
   }
 
-  begin(): RequestStart {
-    return { at: this.#clock.monotonic(), successes: this.#successes };
+  /** Dispose of the result when the request has ended. Until then, a failure of its kind does not expire. */
+  begin(request: BucketRequest): RequestStart {
+    const start: RequestStart = {
+      name: kindOf(request),
+      at: this.#clock.monotonic(),
+      successes: this.#successes,
+      [Symbol.dispose]: () => void this.#inFlight.delete(start),
+    };
+    this.#inFlight.add(start);
+    return start;
   }
 
   onSucceeded(request: BucketRequest): void {
@@ -60,7 +74,7 @@ export class PartialFailures {
   /** Ignores deletions, because an operator may deny them deliberately and the backup does not need them. */
   onFailed(request: BucketRequest, start: RequestStart, { kind, detail }: BucketError): void {
     if (request.operation === 'delete') return;
-    const name = kindOf(request);
+    const { name } = start;
     const known = this.#failing.get(name);
     const first = { since: this.#clock.wall(), successes: this.#successes, isPartial: false };
     const { since, successes, isPartial } = known !== undefined && isRecent(known, start.at) ? known : first;

@@ -145,7 +145,7 @@ export class ReliableBucket implements Bucket {
   async #run<T>(call: Call<T>): Promise<T> {
     const failures: BucketErrorKind[] = [];
     const count = (kind: BucketErrorKind): number => failures.filter((one) => one === kind).length;
-    const start = this.#partialFailures.begin();
+    using start = this.#partialFailures.begin(call);
     for (;;) {
       try {
         // A hung request is replaced soon, but a store that is only slow gets more time with each attempt.

@@ -1,4 +1,5 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
+import { dirname } from 'node:path';
 import type { NodeSettings } from '@tidelog/config';
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
 import { batchesOf, buildBatch, Fetch } from '@tidelog/protocol';
@@ -15,6 +16,7 @@ const compacted = {
 };
 
 const replicaOn = (cluster: BackedUpCluster, id: number) => cluster.node(id).broker?.broker.replicas.get('table', 0);
+type Replica = NonNullable<ReturnType<typeof replicaOn>>;
 const logOn = (cluster: BackedUpCluster, id: number) => must(replicaOn(cluster, id)?.log);
 
 /** By default, node 1 is the controller, so that the other nodes can be stopped. */
@@ -210,7 +212,8 @@ test('a diverged log is not discarded while it has the only copy of a lost tail'
   await eventually(() => cluster.lines.some(({ message }) => message.includes('Put the object back'))).toBe(true);
   await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
   await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
-  expect(await cluster.consume('table')).toEqual(['k=0', 'b=2']);
+  // Only the record of the lost tail is missing, and the stray directory has it beside the diverged one.
+  expect([await cluster.consume('table'), cluster.strayRecords(3)]).toEqual([['a=0', 'b=2'], 2]);
 });
 
 test.for(['segments', 'tails'])(
@@ -262,26 +265,29 @@ test('the last upload after remote.log.copy.disable keeps a record that a later 
   expect(await restored.consume('table')).toEqual(['b=0', 'a=0', 'a=1']);
 });
 
-test.for([true, false])('a transaction in an uploaded segment keeps its outcome (committed: %s)', async (isCommit) => {
-  await using cluster = await start([2]);
-  const { tier } = logOn(cluster, 2);
-  await put(cluster, 'a=0');
-  await cluster.backedUp();
-  denyWrites(cluster, /^tails\//);
-  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
-  const outcome = producer.transaction(async (transaction) => {
-    await transaction.send('table', { key: 'a', value: 'a=1' });
-    await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(2);
-    if (!isCommit) throw new Error('abort');
-  });
-  await (isCommit ? outcome : expect(outcome).rejects.toThrow('abort'));
-  await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(2);
-  cluster.kill(2);
-  cluster.loseDisk(2);
-  await cluster.start(2);
-  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
-  expect(await cluster.consume('table')).toEqual(isCommit ? ['a=0', 'a=1'] : ['a=0']);
-});
+test.for([true, false].flatMap((isCommit) => [false, true].map((skips) => ({ isCommit, skips }))))(
+  'a transaction in an uploaded segment keeps its outcome (committed: $isCommit, remote.skip.corrupt: $skips)',
+  async ({ isCommit, skips }) => {
+    await using cluster = await start([2], [1], { 'remote.skip.corrupt': skips });
+    const { tier } = logOn(cluster, 2);
+    await put(cluster, 'a=0');
+    await cluster.backedUp();
+    denyWrites(cluster, /^tails\//);
+    await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+    const outcome = producer.transaction(async (transaction) => {
+      await transaction.send('table', { key: 'a', value: 'a=1' });
+      await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(2);
+      if (!isCommit) throw new Error('abort');
+    });
+    await (isCommit ? outcome : expect(outcome).rejects.toThrow('abort'));
+    await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(2);
+    cluster.kill(2);
+    cluster.loseDisk(2);
+    await cluster.start(2);
+    await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+    expect(await cluster.consume('table')).toEqual(isCommit ? ['a=0', 'a=1'] : ['a=0']);
+  },
+);
 
 /** Uploads the offsets below 65 in two steps. In between, the cleaner removes an aborted transaction. */
 async function compactBetweenUploads(cluster: BackedUpCluster): Promise<void> {
@@ -443,6 +449,89 @@ test('a new leader does not remove a record from the backup before its successor
   expect(cluster.partition('table')?.remote?.endOffset).toBe(3);
 });
 
+/** Stops broker 3 when it has copied the log of broker 2 up to `end`, and then stops broker 2. */
+async function copyUpTo(cluster: BackedUpCluster, end: number): Promise<void> {
+  const replicas: Replica = Object.getPrototypeOf(replicaOn(cluster, 2));
+  using _stalls = vi.spyOn(replicas, 'hasDiskSpace', 'get').mockImplementation(function (this: Replica) {
+    return this.localId !== 3 || this.nextOffset < end;
+  });
+  await cluster.start(3);
+  await eventually(() => replicaOn(cluster, 3)?.logEndOffset).toBe(end);
+  await cluster.stop(3);
+  await cluster.stop(2);
+}
+
+/** Backs up `a=0`, `b=0` and `c=0`. Broker 2 then has two more records, the last of which has superseded `a=0`. */
+async function supersedeBeyondBackup(replicas: number[]): Promise<BackedUpCluster> {
+  const cluster = await start(replicas, [1], { 'replica.fetch.max.bytes': 1 });
+  await cluster.stop(3);
+  denyWrites(cluster, /^topics\//);
+  await put(cluster, 'a=0', 'b=0', 'c=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /./);
+  await put(cluster, 'd=0');
+  if (replicas.includes(4)) await cluster.stop(4);
+  await put(cluster, 'a=1');
+  await compact(cluster, 2);
+  return cluster;
+}
+
+test.for([2, 3, 4])('a copy that ends at offset %i downloads the record that it has skipped', async (end) => {
+  await using cluster = await supersedeBeyondBackup([2, 3]);
+  await copyUpTo(cluster, end);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(3);
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0', 'd=0'].slice(0, Math.max(end, 3)));
+});
+
+test('an unfinished copy starts over under a leader that lacks the superseding record', async () => {
+  await using cluster = await supersedeBeyondBackup([2, 3, 4]);
+  await copyUpTo(cluster, 4);
+  await cluster.start(4);
+  await eventually(() => replicaOn(cluster, 4)?.role).toBe('leader');
+  await cluster.start(3);
+  await eventually(() => cluster.partition('table')?.isr).toContain(3);
+  await cluster.stop(4);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0', 'd=0']);
+});
+
+test('a log that has lost the successor of a compacted record downloads that record', async () => {
+  await using cluster = await start([2]);
+  const log = logOn(cluster, 2);
+  denyWrites(cluster, /^topics\//);
+  await put(cluster, 'a=0', 'b=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /./);
+  await put(cluster, 'c=0');
+  await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(3);
+  await put(cluster, 'a=1');
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 100 });
+  await eventually(() => log.config.segmentBytes).toBe(100);
+  await compact(cluster, 2);
+  cluster.kill(2);
+  // A power failure loses the records above the recovery point.
+  cluster.disk(2).remove(`${dirname(log.path)}/recovery-point-offset-checkpoint`);
+  for (const name of cluster.disk(2).list(log.path))
+    if (/^0+[34]\./.test(name)) cluster.disk(2).remove(`${log.path}/${name}`);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
+});
+
+test('a finished copy wins an unclean election while the bucket is down', async () => {
+  await using cluster = await supersedeBeyondBackup([2, 3]);
+  await cluster.start(3);
+  await eventually(() => cluster.partition('table')?.isr).toContain(3);
+  cluster.bucket.intercept = ({ key }) => {
+    throw new BucketError('unavailable', key, 'outage');
+  };
+  await cluster.stop(3);
+  await failOver(cluster, 2, 3);
+  expect(await cluster.consume('table')).toEqual(['b=0', 'c=0', 'd=0', 'a=1']);
+});
+
 test('segments instead of tails follow a gap that may hide a tombstone', async () => {
   await using cluster = await start([1]);
   await put(cluster, 'a=0');
@@ -517,13 +606,13 @@ test('a diverged log keeps its records if tiering is disabled while the download
   expect(await cluster.consume('table')).toEqual(['k=0', 'a=3']);
 });
 
-test('a short log keeps its records if tiering is disabled while the download waits', async () => {
+test.for([false, true])('a short log keeps its offsets if tiering is disabled (restart: %s)', async (restarts) => {
   await using cluster = await start([2, 3]);
   await put(cluster, 'a=0');
   await cluster.stop(3);
   await put(cluster, 'b=0');
   await eventually(() => (logOn(cluster, 2).tier.roll(), cluster.partition('table')?.remote?.endOffset)).toBe(2);
-  await disableTieringDuringDownload(cluster, 'topics/');
+  await disableTieringDuringDownload(cluster, 'topics/', { restarts });
   expect([await cluster.consume('table'), logOn(cluster, 3).logEndOffset]).toEqual([['a=0'], 2]);
 });
 
@@ -553,6 +642,20 @@ test.for(['compact', 'delete'])(
     expect(await cluster.consume('table')).toEqual(['a=0']);
   },
 );
+
+test('a lost disk does not reuse the offsets of a backup that was discarded twice', async () => {
+  await using cluster = await start([2]);
+  await put(cluster, 'a=0', 'b=0');
+  await cluster.backedUp();
+  await cluster.stop(2);
+  cluster.loseDisk(2);
+  await disableTiering(cluster);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'remote.storage.enable': true });
+  await disableTiering(cluster);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(logOn(cluster, 2).logEndOffset).toBe(2);
+});
 
 test('a rebuild stops waiting for its upload if tiering is disabled', async () => {
   await using cluster = await start([2]);

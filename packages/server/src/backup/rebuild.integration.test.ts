@@ -548,20 +548,13 @@ test.for([8, 3])('a last batch after a gap in which the backup ends is kept (hig
   expect(await cluster.consume('orders')).toEqual(['0', '1', '2', '7']);
 });
 
-/**
- * Kills the node, and leaves the log as a follower has it after compaction: the first three batches, the start of a
- * new leader epoch, and the last batch.
- */
+/** Kills the node, and leaves the first three batches and the last one, as Kafka's cleaner can. */
 function killWithGap(cluster: BackedUpCluster): void {
   const { path } = must(logOf(cluster).segments()[0]);
   cluster.kill();
   const bytes = cluster.disk(1).readFile(path);
   const batches = [...batchesOf(Chunks.of(bytes))];
-  const { header, position } = must(batches[3]);
-  const { lastOffset, partitionLeaderEpoch } = header;
-  const start =
-    partitionLeaderEpoch > 0 ? [buildBatch({ baseOffset: 3, lastOffset, partitionLeaderEpoch, records: [] })] : [];
-  const kept = [bytes.subarray(0, position), ...start, bytes.subarray(must(batches.at(-1)).position)];
+  const kept = [bytes.subarray(0, must(batches[3]).position), bytes.subarray(must(batches.at(-1)).position)];
   cluster.disk(1).replaceFile(path, Buffer.concat(kept));
   cluster.disk(1).remove(`${dirname(path)}/leader-epoch-checkpoint`);
 }

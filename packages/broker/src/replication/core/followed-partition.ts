@@ -26,6 +26,8 @@ export class FollowedPartition<R extends FollowedReplica> {
   leaderHighWatermark = -1;
   /** True while the follower copies the log from its start (see full-copy.ts). */
   isFullCopy = false;
+  /** The compaction end that this leader has last reported and the log has recorded, or 0. */
+  compactionEnd = 0;
   /** The number of consecutive failures. */
   failures = 0;
   backoff: DeadlineEntry<FollowedPartition<R>> | undefined;

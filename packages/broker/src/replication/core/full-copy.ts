@@ -32,6 +32,7 @@ export function isCopyComplete(logEndOffset: number, { hasCurrentEpoch, highWate
 export interface CompactedLog {
   readonly highWatermark: number;
   readonly cleanPoint: number | undefined;
+  readonly tier: { readonly compactionEnd: number };
   readonly config: { readonly cleanupPolicy: readonly string[] };
 }
 
@@ -40,8 +41,10 @@ export interface CompactedLog {
  * superseded earlier ones, which the log then lacks. If an unclean election loses the former, the latter are current
  * again. After a crash, the high watermark can be below the offset up to which the log is compacted.
  */
-export function truncationNeedsFullCopy(offset: number, { highWatermark, cleanPoint, config }: CompactedLog): boolean {
-  return offset < Math.max(config.cleanupPolicy.includes('compact') ? highWatermark : 0, cleanPoint ?? 0);
+export function truncationNeedsFullCopy(offset: number, log: CompactedLog): boolean {
+  const { highWatermark, cleanPoint = 0, tier, config } = log;
+  const committed = config.cleanupPolicy.includes('compact') ? highWatermark : 0;
+  return offset < Math.max(committed, cleanPoint, tier.compactionEnd);
 }
 
 /** Returns the lowest offset that a full copy in progress still has to fetch, or Infinity if there is no such copy. */

@@ -7,10 +7,12 @@ export interface DownloadPlan {
   /**
    * - `append`: keeps the log as far as it matches the tails, and appends the rest.
    * - `restart`: discards the log, which ends or diverges below the remote end.
-   * - `rebuild`: discards a log that has lost segment files, but only after a checkpoint has its newest records and
+   * - `rebuild`: discards a log that lacks earlier records, but only after a checkpoint has its newest records and
    *   its gap. No other replica or segment upload can therefore pass a gap that the backup has not recorded.
    */
   readonly kind: 'append' | 'restart' | 'rebuild';
+  /** The log may have the only other copy of the offsets below this one, so the backup is checked before a restart. */
+  readonly checksBelow?: number | undefined;
   /** True if the log may have lost its last records, and with them the markers of its open transactions. */
   readonly hasLostEnd: boolean;
   /** True if the log has had no leader since its topic was restored. */
@@ -41,11 +43,6 @@ export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | u
   return lost && coveringRange([{ from: Math.max(lost.from, backupEnd), to: lost.to }]);
 }
 
-/** Returns the end offset with which a partition was restored. It remains if tiering is disabled. */
-export function restoredEndOf({ partition }: PartitionLog, backup: RemoteTopicImage | undefined): number {
-  return backup?.restoredOffsets[partition] ?? backup?.inheritedOffsets[partition] ?? 0;
-}
-
 /** Returns undefined if the replica has everything that the bucket has. */
 export function planDownload(
   log: PartitionLog,
@@ -67,10 +64,10 @@ export function planDownload(
     partition.leaderEpoch >= backup.originEpoch &&
     log.latestEpoch <= backup.originEpoch &&
     partition.isr.length === 1;
-  const restoredEnd = restoredEndOf(log, backup);
+  const discardedEnd = backup?.discardedOffsets[log.partition] ?? 0;
   const isFromOldCluster =
     isRestore &&
-    logEndOffset > Math.max(endOffset, restoredEnd, logStartOffset) &&
+    logEndOffset > Math.max(endOffset, discardedEnd, logStartOffset) &&
     log.latestEpoch < backup.originEpoch;
   const comparison = tier.compareWithRemote();
   const backupEnd = Math.max(endOffset, remoteEnd);
@@ -85,19 +82,23 @@ export function planDownload(
     endOffset > Math.max(localLogStartOffset, startOffset, remoteEnd) &&
     tier.divergesAt(endOffset, offsets?.lastEpochs[log.partition] ?? -1);
   // An interrupted download must end its open transactions even if tiering has been disabled since.
-  const isResumed = tier.hasLostEnd && (offsets !== undefined || (partition.remote?.incarnation ?? 0) > 0);
-  const hasLostEnd = logEndOffset < endOffset || hasDiverged || isResumed;
+  const isResumed = tier.hasLostEnd && (offsets !== undefined || discardedEnd > 0);
+  const hasLostEnd = logEndOffset < Math.max(endOffset, discardedEnd) || hasDiverged || isResumed;
+  // Otherwise the log can have records that the backup lacks.
+  const isSuperseded = logEndOffset < endOffset || hasDiverged || (isResumed && backupEnd >= discardedEnd);
   const neededFrom = config.keepsWholeLog ? startOffset : Math.max(startOffset, remoteEnd);
   // The share coordinator prunes its log without moving the pointer.
   const hasLostStart =
     offsets !== undefined &&
     log.topic !== shareStateTopic &&
     neededFrom < Math.min(config.keepsWholeLog ? logStartOffset : localLogStartOffset, backupEnd);
-  if (hasLostStart || lostOffsetsOf(log) !== undefined)
-    return { kind: hasLostEnd ? 'restart' : 'rebuild', hasLostEnd, isRestore };
+  const hasLostSegment = hasLostStart || lostOffsetsOf(log) !== undefined;
+  if (hasLostSegment && isSuperseded) return { kind: 'restart', hasLostEnd, isRestore };
+  if (hasLostSegment || (tier.lacksSuccessors && startOffset < backupEnd))
+    return { kind: isSuperseded ? 'restart' : 'rebuild', checksBelow: Infinity, hasLostEnd, isRestore };
   if (!hasLostEnd && !isRestore) return undefined;
   const isComplete = !hasLostEnd && log.activeProducers().every((one) => one.currentTxnStartOffset < 0);
   // A restored topic, unlike a restored cluster, needs only records from its origin, which may be lost.
-  if (isComplete && logEndOffset >= restoredEnd && backup?.originTopicId !== log.topicId) return undefined;
+  if (isComplete && backup?.originTopicId !== log.topicId) return undefined;
   return { kind: logEndOffset < startOffset ? 'restart' : 'append', hasLostEnd, isRestore, isComplete };
 }

@@ -71,8 +71,8 @@ export class CheckpointDraft {
       if (isDiscarded(topic, latest)) continue;
       const isUnstored = round.needsRoot || round.missingOrigins.has(topic.id);
       const keepsOrigin = known !== undefined && (isUnstored || !isComplete || !hasLeaders(topic));
-      const { inheritedOffsets = [], restoredOffsets = [] } = known ?? {};
-      const origin = keepsOrigin ? known : { inheritedOffsets, restoredOffsets };
+      const { inheritedOffsets = [], restoredOffsets = [], discardedOffsets = [] } = known ?? {};
+      const origin = keepsOrigin ? known : { inheritedOffsets, restoredOffsets, discardedOffsets };
       const record = remoteTopicRecord(topic.id, ends, origin);
       if (known === undefined ? entries.length > 0 : !isSame(known, record)) this.records.push(record);
     }

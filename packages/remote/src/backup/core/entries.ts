@@ -1,7 +1,13 @@
 /** The only ways in which a partition's checkpoint entry changes. None of them lowers its end offset. */
-import { assert, zeroUuid, type Uuid } from '@tidelog/core';
+import { assert, type Uuid } from '@tidelog/core';
 import { coveringRange } from '@tidelog/log';
-import { initialRemotePointer, type RemotePointer, type RemoteTopicRecord } from '@tidelog/metadata';
+import {
+  emptyRemoteTopic,
+  initialRemotePointer,
+  type RemotePointer,
+  type RemoteTopicImage,
+  type RemoteTopicRecord,
+} from '@tidelog/metadata';
 import type { Checkpoint, CheckpointEntry, EntryTransaction, Gap, TailRun } from '../../format/checkpoint.ts';
 import { parseKey, partitionId, type RemotePartition } from '../../format/keys.ts';
 import type { Stamp } from '../../format/stamp.ts';
@@ -105,27 +111,14 @@ export function restoredEntry(
   return { ...entry, pointer };
 }
 
-type Origin = Pick<
-  RemoteTopicRecord,
-  'originKey' | 'originTopicId' | 'originEpoch' | 'inheritedOffsets' | 'restoredOffsets'
->;
-
-const noOrigin: Origin = {
-  originKey: '',
-  originTopicId: zeroUuid,
-  originEpoch: 0,
-  inheritedOffsets: [],
-  restoredOffsets: [],
-};
-
 /** Returns the record that publishes the offsets of a topic's entries, which must be in partition order. */
 export function remoteTopicRecord(
   topicId: Uuid,
   entries: readonly CheckpointEntry[],
-  origin: Partial<Origin>,
+  origin: Partial<RemoteTopicImage>,
 ): RemoteTopicRecord {
   return {
-    ...noOrigin,
+    ...emptyRemoteTopic,
     ...origin,
     type: 'remoteTopic',
     topicId,
