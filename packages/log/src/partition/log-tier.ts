@@ -237,14 +237,15 @@ export class LogTier {
     // The next batch then has an upper bound.
     const lost = tier.lostSegments.find(({ from, to }) => from < endOffset && endOffset <= to);
     const from = Math.max(offsets.localStart, lost?.to ?? 0);
-    const isKept = ({ lastOffset }: EpochRange): boolean => lastOffset >= from;
-    const first = segments.all.find(({ indexes }) => indexes.epochs.some(isKept))?.indexes.epochs.find(isKept);
+    const rangeFrom = (offset: number): EpochRange | undefined => {
+      const isKept = ({ lastOffset }: EpochRange): boolean => lastOffset >= offset;
+      return segments.all.find(({ indexes }) => indexes.epochs.some(isKept))?.indexes.epochs.find(isKept);
+    };
+    const first = rangeFrom(from);
     if (first === undefined) return false;
-    const isKnown = Math.max(from, first.firstOffset) < endOffset;
-    if (isKnown ? epochs.epochAt(endOffset - 1) === lastEpoch : first.epoch >= lastEpoch) return false;
+    if (Math.max(from, first.firstOffset) >= endOffset) return first.epoch < lastEpoch;
     // Two logs match up to a common epoch. Its start only appears to be later if Kafka's cleaner has removed it.
-    const isLater = ({ epoch, firstOffset }: EpochRange): boolean => epoch === lastEpoch && firstOffset >= endOffset;
-    return !segments.all.some(({ indexes }) => indexes.epochs.some(isLater));
+    return epochs.epochAt(endOffset - 1) !== lastEpoch && rangeFrom(endOffset - 1)?.epoch !== lastEpoch;
   }
 
   /**
