@@ -98,7 +98,7 @@ export async function resolveTransactions<T extends TransactionIdentity>(
  * the bucket is unavailable.
  */
 export async function uploadedOutcomes(
-  { bucket, manifests, skipsCorrupt }: RemoteStorage,
+  { bucket, manifests, skipsCorrupt }: Pick<RemoteStorage, 'bucket' | 'manifests' | 'skipsCorrupt'>,
   { pointer, gaps }: CheckpointEntry,
   open: readonly ProducerState[],
 ): Promise<Map<number, boolean>> {
