@@ -273,9 +273,19 @@ export class LeaderDownloads {
     // In a restored cluster, unlike in a restored topic, the broker's server.properties may be new.
     if (download.plan.isRestore && backup?.originTopicId === log.topicId) {
       const origin = await this.#load(backup.originKey).catch(objectFault);
-      if (origin instanceof BucketError) return this.#leadWithoutOrigin(download, origin);
-      const unsafe = findUnsafeSetting(origin.settings, this.#deps.settings);
-      if (unsafe !== undefined) throw new Error(unsafe);
+      if (origin instanceof BucketError) {
+        const isDiscarded = backup.discardedOffsets.length > 0;
+        if (!isDiscarded && download.plan.isComplete !== true) throw origin;
+        this.#acceptLostOrigin(download, origin);
+        if (!isDiscarded) {
+          // The entry has no records to download, but an interrupted start may still have to lower the group offsets.
+          await this.#finish(download, entryAt(log, initialRemotePointer));
+          return undefined;
+        }
+      } else {
+        const unsafe = findUnsafeSetting(origin.settings, this.#deps.settings);
+        if (unsafe !== undefined) throw new Error(unsafe);
+      }
     }
     const committedEnd = backup?.endOffsets[log.partition] ?? 0;
     const entry = await entryOf(log, image, (key) => this.#load(key));
@@ -297,8 +307,8 @@ export class LeaderDownloads {
       const problem = 'the log lacks earlier records, and cannot be rebuilt because its end has no backup';
       if (storage.skipsCorrupt?.() !== true) throw new NoUploadsError(problem);
       this.#deps.logger.error({ topic: log.topic, partition: log.partition }, `${problem}; skipping those records`);
-      this.#lead(download);
-      return undefined;
+      this.#skipRebuild(download);
+      if (!download.plan.hasLostEnd) return undefined;
     }
     return entry;
   }
@@ -318,15 +328,18 @@ export class LeaderDownloads {
     this.#deps.reassign(replica);
   }
 
-  /** Throws unless the log is complete and the operator has accepted the loss of the origin. */
-  async #leadWithoutOrigin(download: Download, fault: BucketError): Promise<undefined> {
-    if (download.plan.isComplete !== true) throw fault;
+  /** Throws unless the operator has accepted the loss of the origin. */
+  #acceptLostOrigin(download: Download, fault: BucketError): void {
     if (this.#deps.storage.skipsCorrupt?.() !== true) throw new LostOriginError(fault.message);
     const { topic, partition } = download.replica;
     const message = 'the checkpoint of the restore is lost; leading without checking the deletion settings';
     this.#log.write('warn', 'origin', { topic, partition, key: fault.key }, message);
-    // The entry has no records to download, but an interrupted start may still have to lower the group offsets.
-    await this.#finish(download, entryAt(download.replica, initialRemotePointer));
+  }
+
+  /** Keeps the log with its losses. If it ends below a discarded backup, it must still be extended before it leads. */
+  #skipRebuild(download: Download): void {
+    if (download.plan.hasLostEnd) download.plan = { ...download.plan, kind: 'append', checksBelow: undefined };
+    else this.#lead(download);
   }
 
   /** Sets the outcomes of each download, and removes the downloads that must wait for a coordinator or an operator. */
@@ -397,7 +410,7 @@ export class LeaderDownloads {
       if (fault !== undefined && segmentFault === undefined && !download.plan.isRestore) {
         log.updateHighWatermark(entry.pointer.endOffset);
         // As the leader, the replica replaces the lost tail with its segments.
-        if (log.tier.setAsideUpToLoss()) return this.#lead(download);
+        if (log.tier.setAsideUpToLoss()) return this.#skipRebuild(download);
       }
       if (fault !== undefined && this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
       download.hasOnlyCopy = fault !== undefined;

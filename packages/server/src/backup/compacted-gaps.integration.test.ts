@@ -676,6 +676,29 @@ test('a rebuild stops waiting for its upload if tiering is disabled', async () =
   expect(await cluster.consume('table')).toEqual(['a=0', 'c=0', 'd=0']);
 });
 
+test('a log that skips its rebuild does not reuse the offsets of a discarded backup', async () => {
+  await using cluster = await start([2, 3]);
+  denyWrites(cluster, /^topics\//);
+  const log = logOn(cluster, 3);
+  for (const entry of ['a=0', 'b=0', 'c=0']) {
+    await put(cluster, entry);
+    await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
+  }
+  const { path } = must(log.segments()[1]);
+  await cluster.stop(3);
+  await put(cluster, 'd=0', 'e=0');
+  await cluster.backedUp();
+  await cluster.stop(2);
+  cluster.disk(3).remove(path);
+  await disableTiering(cluster);
+  const { admin } = cluster.kafka;
+  await admin.alterConfig({ topic: 'table' }, { 'remote.storage.enable': true, 'remote.log.copy.disable': true });
+  await admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  await cluster.start(3);
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+  expect(logOn(cluster, 3).logEndOffset).toBe(5);
+});
+
 test.for([true, false].flatMap((isCommit) => [false, true].map((restarts) => ({ isCommit, restarts }))))(
   'a transaction keeps its outcome if its backup is discarded (committed: $isCommit, restart: $restarts)',
   async ({ isCommit, restarts }) => {

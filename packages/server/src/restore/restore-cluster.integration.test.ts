@@ -630,6 +630,18 @@ test('a partition that lacks restored records never leads without its origin', a
   expect(restored.node().broker?.broker.replicas.get('orders', 0)?.role).toBe('offline');
 });
 
+test('a partition whose backup is discarded leads without its origin', async () => {
+  await using restored = await BackedUpCluster.create(await copyOfBackup(), 1, { 'remote.skip.corrupt': true });
+  const { objects } = restored.bucket;
+  await restored.restore({ promotes: false });
+  for (const key of objects.keys()) if (key.startsWith('checkpoint')) objects.delete(key);
+  await restored.start();
+  await restored.kafka.admin.alterConfig({ topic: 'orders' }, withoutTiering);
+  const replica = () => restored.node().broker?.broker.replicas.get('orders', 0);
+  await eventually(() => replica()?.role).toBe('leader');
+  expect(replica()?.log?.logEndOffset).toBe(10);
+});
+
 test('an interrupted restore lowers the group offsets even without its origin', async () => {
   await using lost = await BackedUpCluster.start(new MemoryBucket());
   const { bucket } = lost;
