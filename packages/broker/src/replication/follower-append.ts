@@ -122,7 +122,7 @@ export function applyFetched(
   const { compactionEnd } = data;
   if (hasGap && compactionEnd > Math.max(log.nextOffset, pointer?.endOffset ?? 0, log.tier.compactionEnd)) {
     // The next response has the same records.
-    const done = log.tier.raiseCompactionEnd(compactionEnd).then(() => (followed.compactionEnd = compactionEnd));
+    const done = log.tier.raiseCompactionEnd(compactionEnd).then(() => followed.onCompactionEndRecorded(compactionEnd));
     return { kind: 'repairing', done };
   }
   const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow });

@@ -521,6 +521,7 @@ export class LeaderDownloads {
     const {
       world,
       logger,
+      storage,
       replicas: { image },
     } = this.#deps;
     const { restored, plan, leaderEpoch } = download;
@@ -537,14 +538,14 @@ export class LeaderDownloads {
     };
     const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
     download.isResumed ||= hasGoneBack;
-    if (plan.hasLostEnd && entry.endOffset < discardedEnd) {
+    const isDiscarded = plan.hasLostEnd && entry.endOffset < discardedEnd;
+    if (isDiscarded || isRestore || hasGoneBack) {
       // The discarded offsets can contain markers, like any other gap.
-      const outcomes = await this.#outcomesAfter(download, entry, 'discarded');
-      await restored.endTransactions((id) => outcomes.get(id), stamp);
-    } else if (isRestore || hasGoneBack) {
-      const open = download.hasLostTail === true ? [] : restored.openTransactions;
-      const uploaded = await uploadedOutcomes(this.#deps.storage, entry, open);
-      await restored.endTransactions((id, offset) => uploaded.get(id) ?? outcomeOf(download, id, offset), stamp);
+      const atGap = isDiscarded ? await this.#outcomesAfter(download, entry, 'discarded') : undefined;
+      const uploaded = download.hasLostTail === true ? undefined : await uploadedOutcomes(storage, entry, log);
+      const outcome = (id: number, offset: number): boolean | undefined =>
+        uploaded?.get(id) ?? (atGap === undefined ? outcomeOf(download, id, offset) : atGap.get(id));
+      await restored.endTransactions(outcome, stamp);
     }
     // The discarded records are gone, but group offsets can still refer to them.
     await restored.padTo(discardedEnd, stamp.partitionLeaderEpoch);

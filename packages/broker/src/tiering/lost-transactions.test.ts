@@ -1,7 +1,7 @@
 import { must } from '@tidelog/core';
 import { buildEndTxnMarker } from '@tidelog/protocol';
 import { entryAt, Manifests } from '@tidelog/remote';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { producer, TieredCluster } from '../testing/tiered-cluster.ts';
 import { uploadedOutcomes } from './lost-transactions.ts';
 
@@ -9,7 +9,7 @@ let cluster: TieredCluster;
 afterEach(() => cluster.nodes.stop());
 
 test('a later segment proves a commit, unless the download may have skipped a segment', async () => {
-  cluster = await TieredCluster.start({ replicas: [1] });
+  cluster = await TieredCluster.start({ replicas: [1], topic: { 'cleanup.policy': 'compact' } });
   // The first segment stands for one from which the cleaner has removed the transaction's first batch.
   await cluster.put('x=1');
   await cluster.put('a=2', { ...producer, baseSequence: 0, isTransactional: true });
@@ -22,8 +22,10 @@ test('a later segment proves a commit, unless the download may have skipped a se
   await cluster.uploadedTo(4);
   cluster.ownership.generation = undefined;
   const { bucket, pointer } = cluster;
-  const storage = { bucket, manifests: new Manifests(bucket), skipsCorrupt: () => true };
-  const outcomes = () => uploadedOutcomes(storage, entryAt(cluster.log(1), pointer), open);
+  const storage = { bucket, manifests: new Manifests(bucket) };
+  const log = cluster.log(1);
+  using _open = vi.spyOn(log, 'activeProducers').mockReturnValue(open);
+  const outcomes = () => uploadedOutcomes(storage, entryAt(log, pointer), log);
   expect(await outcomes()).toEqual(new Map([[producer.producerId, true]]));
   bucket.objects.delete(must((await cluster.objects())[3]).key);
   expect(await outcomes()).toEqual(new Map());

@@ -2,7 +2,7 @@
 import type { Settings } from '@tidelog/config';
 import { transactionTopic, type TransactionIdentity } from '@tidelog/coordinator';
 import { must, type TopicPartition } from '@tidelog/core';
-import type { ProducerState } from '@tidelog/log';
+import type { PartitionLog, ProducerState } from '@tidelog/log';
 import { hasRemoteData, LeaderRecoveryState, type MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { batchesOf, ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';
@@ -98,9 +98,9 @@ export async function resolveTransactions<T extends TransactionIdentity>(
  * the bucket is unavailable.
  */
 export async function uploadedOutcomes(
-  { bucket, manifests, skipsCorrupt }: Pick<RemoteStorage, 'bucket' | 'manifests' | 'skipsCorrupt'>,
+  { bucket, manifests }: Pick<RemoteStorage, 'bucket' | 'manifests'>,
   { pointer, gaps }: CheckpointEntry,
-  open: readonly ProducerState[],
+  log: PartitionLog,
 ): Promise<Map<number, boolean>> {
   const outcomes = new Map<number, boolean>();
   // After lost records, an open transaction can include later ones of its producer.
@@ -114,14 +114,14 @@ export async function uploadedOutcomes(
       for await (const chunk of readSegment(bucket, segment, { from })) {
         if (batchesOf(chunk).some(({ header }) => header.producerId === producerId && header.nextOffset > from))
           isCommit = true;
-        // If the download may have skipped a later segment, reading on throws.
-        if (isCommit === true && skipsCorrupt?.() !== true) return true;
+        // The download of a whole log may have skipped a later segment, and reading that one throws.
+        if (isCommit === true && !log.config.keepsWholeLog) return true;
       }
     }
     return isCommit;
   };
-  for (const producer of open) {
-    if (producer.currentTxnStartOffset >= pointer.endOffset) continue;
+  for (const producer of log.activeProducers()) {
+    if (producer.currentTxnStartOffset < 0 || producer.currentTxnStartOffset >= pointer.endOffset) continue;
     const isCommit = await outcomeOf(producer).catch(objectFault);
     if (typeof isCommit === 'boolean') outcomes.set(producer.producerId, isCommit);
   }

@@ -26,16 +26,24 @@ export class FollowedPartition<R extends FollowedReplica> {
   leaderHighWatermark = -1;
   /** True while the follower copies the log from its start (see full-copy.ts). */
   isFullCopy = false;
-  /** The compaction end that this leader has last reported and the log has recorded, or 0. */
-  compactionEnd = 0;
   /** The number of consecutive failures. */
   failures = 0;
   backoff: DeadlineEntry<FollowedPartition<R>> | undefined;
   removed = false;
+  #compactionEnd = 0;
 
   constructor(replica: R) {
     this.replica = replica;
     this.leaderEpoch = replica.leaderEpoch;
+  }
+
+  /** The compaction end that this leader has last reported and the log has recorded, or 0. */
+  get compactionEnd(): number {
+    return this.#compactionEnd;
+  }
+
+  onCompactionEndRecorded(offset: number): void {
+    this.#compactionEnd = offset;
   }
 
   /** True if the local log has reached the leader's high watermark. */
