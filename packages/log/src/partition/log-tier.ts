@@ -117,7 +117,7 @@ export class LogTier {
     return tier.overlapsGap(Math.max(from, segments.first.baseOffset), offsets.next);
   }
 
-  /** Accepts the lost segments and any missing successors, because the replica leads without a rebuild. */
+  /** Lets the cleaner pass the lost segments, because the replica leads without a rebuild. */
   onLeading(): void {
     this.#state.tier.onLeading();
   }

@@ -340,8 +340,10 @@ export class PartitionLog {
 
   /** Records that a leader epoch starts at `startOffset`. A new leader calls this before it appends. */
   assignEpoch(epoch: number, startOffset: number): void {
-    const { epochs, epochFile, offsets, status } = this.#state;
+    const { epochs, epochFile, offsets, status, tier } = this.#state;
     status.onLeading(offsets.next);
+    // The missing successors are now lost. In-sync replicas must not discard their logs for lacking them.
+    tier.lowerCompactionEnd(offsets.next);
     this.confirmEnd();
     if (!epochs.assign(epoch, startOffset)) return;
     epochFile.write();

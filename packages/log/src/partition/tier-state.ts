@@ -224,7 +224,6 @@ export class TierState {
 
   onLeading(): void {
     this.#hasLed = true;
-    this.lowerCompactionEnd(this.#log.offsets.next);
   }
 
   /** The offsets of all missing segment files, including those whose loss is accepted. */

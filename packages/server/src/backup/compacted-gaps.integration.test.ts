@@ -720,3 +720,24 @@ test.for([true, false].flatMap((isCommit) => [false, true].map((restarts) => ({ 
     expect(await cluster.consume('table')).toEqual(isCommit ? ['a', 'b'] : ['b']);
   },
 );
+
+test('without a bucket, an in-sync replica keeps the log of a leader that had not finished its copy', async () => {
+  const settings = { 'remote.storage.url': undefined, 'replica.fetch.max.bytes': 1 };
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 3, settings);
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ table: { assignment: [[2, 3]], config: compacted } });
+  await cluster.stop(3);
+  await put(cluster, 'a=0', 'a=0', 'b=0', 'c=0', 'd=0', 'e=0', 'a=1');
+  await compact(cluster, 2);
+  await copyUpTo(cluster, 3);
+  await cluster.start(3);
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+  await cluster.kafka.admin.alterPartitionReassignments({ table: { 0: [3, 1] } });
+  await eventually(() => cluster.partition('table')?.replicas).toEqual([3, 1]);
+  await cluster.kafka.admin.alterPartitionReassignments({ table: { 0: [1, 3] } });
+  await cluster.kafka.admin.electLeaders('preferred');
+  await eventually(() => replicaOn(cluster, 1)?.role).toBe('leader');
+  await put(cluster, 'f=0');
+  expect(cluster.lines.filter(({ message }) => message.includes('again from its start'))).toEqual([]);
+});
