@@ -180,9 +180,12 @@ export class LogTier {
     return this.#state.tier.raiseCompactionEnd(offset);
   }
 
-  /** True if the log may lack both a superseded record and its successor, which the next leader may not have either. */
+  /**
+   * True if the log may lack both a superseded record and its successor, which the next leader may not have either. A
+   * later remote end proves nothing, because a leader can have reused the successor's offset after an unclean election.
+   */
   get lacksSuccessors(): boolean {
-    return Math.max(this.#state.offsets.next, this.remote?.endOffset ?? 0) < this.compactionEnd;
+    return this.#state.offsets.next < this.compactionEnd;
   }
 
   /** Keeps the cleaner from the segments that were written since the wall-clock time, until they exceed 1 GiB. */

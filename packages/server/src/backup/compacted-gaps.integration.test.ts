@@ -496,6 +496,19 @@ test('an unfinished copy starts over under a leader that lacks the superseding r
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0', 'd=0']);
 });
 
+test('an unfinished copy starts over if other records were uploaded at the offset of the superseding one', async () => {
+  await using cluster = await supersedeBeyondBackup([2, 3, 4]);
+  await copyUpTo(cluster, 4);
+  denyWrites(cluster, undefined);
+  await cluster.start(4);
+  await put(cluster, 'e=0');
+  await eventually(() => (logOn(cluster, 4).tier.roll(), cluster.partition('table')?.remote?.endOffset)).toBe(5);
+  await cluster.start(3);
+  await eventually(() => cluster.partition('table')?.isr).toContain(3);
+  await cluster.stop(4);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0', 'd=0', 'e=0']);
+});
+
 test('a log that has lost the successor of a compacted record downloads that record', async () => {
   await using cluster = await start([2]);
   const log = logOn(cluster, 2);
