@@ -11,7 +11,7 @@ import { isElrEnabled, LeaderRecoveryState, type PartitionImage } from '@tidelog
 import { partitionId, readCheckpoint, type EntryTransaction } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
-import type { LeaderDownloadsDeps } from './leader-downloads.ts';
+import type { LeaderDownloadsDeps } from './download-steps.ts';
 import {
   outcomeWithoutMarker,
   resolveTransactions,

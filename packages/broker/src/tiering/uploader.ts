@@ -110,9 +110,9 @@ export class Uploader {
       bytesBelow: (offset: number) => log.tier.bytesBelow(offset),
     };
     const plan = planUpload(pointer, facts, { ...state, mayReplace });
-    const copiedEnd = log.tier.epochs.at(-1)?.startOffset ?? 0;
+    const copiedEnd = Math.max(log.tier.epochs.at(-1)?.startOffset ?? 0, log.tier.compactionEnd);
     const endOffset = Math.max(plan?.segments.at(-1)?.nextOffset ?? 0, backupEndOf(log, image));
-    // A follower skips superseded records. The backup must keep them until it also has those that superseded them.
+    // The log may lack superseded records. The backup must keep them until it also has those that superseded them.
     if (plan?.kind === 'replace' && isWhole(log) && endOffset < copiedEnd) {
       if (log.tier.activeSegmentOffset < copiedEnd) log.tier.roll();
       return undefined;

@@ -1,0 +1,208 @@
+/** The steps that extend one elected replica's log to the end of its backup. `LeaderDownloads` schedules them. */
+import {
+  OffsetRewind,
+  offsetsTopic,
+  ProducerRetirement,
+  ShareStateRewind,
+  shareStateTopic,
+  transactionTopic,
+  type TransactionIdentity,
+} from '@tidelog/coordinator';
+import { Chunks, type Logger, type World } from '@tidelog/core';
+import type { MetadataImage } from '@tidelog/metadata';
+import type { CheckpointEntry, EntryTransaction, TailPiece } from '@tidelog/remote';
+import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
+import type { Replica } from '../replication/replica.ts';
+import type { DownloadPlan } from './core/download-plan.ts';
+import { splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
+import { resolveTransactions, uploadedOutcomes, type LostTransactionsDeps } from './lost-transactions.ts';
+import type { RecordStamp, RestoredLog } from './restored-log.ts';
+import type { RemoteStorage } from './tiering-deps.ts';
+
+export interface LeaderDownloadsDeps extends LostTransactionsDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly storage: RemoteStorage;
+  readonly replicas: { readonly image: MetadataImage; readonly isSettled: boolean };
+  /** Applies the replica's current metadata again. */
+  readonly reassign: (replica: Replica) => void;
+}
+
+/** The download of one elected replica. It lasts for one leader epoch and one incarnation of the remote log. */
+export interface Download {
+  readonly replica: Replica;
+  readonly restored: RestoredLog;
+  readonly leaderEpoch: number;
+  /** The topic's remote.storage.enable when the plan was made. A log gets a new config after its new pointer. */
+  readonly isTiered: boolean;
+  /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
+  isResumed: boolean;
+  /** True if the check before a restart has found a lost object, whose records the log may have. */
+  hasOnlyCopy?: boolean;
+  /** True once this download has discarded the log. */
+  hasRestarted?: boolean;
+  /** True if this download or an interrupted one may have skipped a lost tail, and with it a marker. */
+  hasLostTail?: boolean;
+  plan: DownloadPlan;
+  /**
+   * The transactions that may be open at the end of the backup. `outcome` is called only for those that are, because
+   * it can throw. If it returns undefined, the transaction stays open.
+   */
+  outcomes: readonly (EntryTransaction & { readonly outcome: () => boolean | undefined })[];
+}
+
+/** Appends the pieces of the entry's tails. Returns false if the log must restart instead, and changes the plan. */
+export async function appendTails(
+  deps: LeaderDownloadsDeps,
+  download: Download,
+  entry: CheckpointEntry,
+  pieces: readonly TailPiece[],
+): Promise<boolean> {
+  const { logger, storage } = deps;
+  const { restored } = download;
+  const { log } = restored;
+  const batches: Chunks[] = [];
+  // The diverged records may have superseded earlier ones, which only the backup still has.
+  const mayTruncate = (offset: number): boolean =>
+    download.hasRestarted === true || !truncationNeedsFullCopy(offset, log);
+  const merge = async (): Promise<boolean> => {
+    const checksBelow = await restored.merge(Chunks.join(batches.splice(0)), mayTruncate);
+    if (checksBelow !== undefined) download.plan = { ...download.plan, kind: 'restart', checksBelow };
+    return checksBelow === undefined;
+  };
+  for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
+    const { from, to, content } = piece;
+    if (content instanceof Chunks) {
+      batches.push(content);
+      continue;
+    }
+    if (!(await merge())) return false;
+    download.hasLostTail ||= to > log.nextOffset || download.isResumed || download.plan.isRestore;
+    if (to <= log.nextOffset) continue;
+    if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
+    const outcomes = await outcomesAfter(deps, download, entry, piece);
+    await restored.skipTo(
+      to,
+      to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
+      (producerId) => outcomes.get(producerId),
+    );
+    const aborted = [...outcomes].flatMap(([producerId, isCommit]) => (isCommit === false ? producerId : []));
+    logger.error(
+      {
+        topic: log.topic,
+        partition: log.partition,
+        from,
+        to,
+        reason: content?.message ?? 'they have no backup',
+        aborted,
+      },
+      'skipping lost records, and aborting the transactions whose abort markers may be among them',
+    );
+  }
+  return merge();
+}
+
+/** Returns whether each producer has committed its open transaction, or undefined if that continues. */
+async function outcomesAfter(
+  deps: LeaderDownloadsDeps,
+  { restored, plan, replica }: Download,
+  entry: CheckpointEntry,
+  lost: TailPiece | Hole | 'discarded',
+): Promise<Map<number, boolean | undefined>> {
+  const outcomes = new Map<number, boolean | undefined>();
+  const transactions: TransactionIdentity[] = [];
+  for (const { producerId, producerEpoch, currentTxnStartOffset: firstOffset } of restored.openTransactions) {
+    const state = lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset });
+    outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
+    if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
+  }
+  if (plan.isRestore || transactions.length === 0) return outcomes;
+  const { decisions } = await resolveTransactions(deps, { lostPartitions: [replica], transactions });
+  for (const [{ producerId }, isCommit] of decisions) outcomes.set(producerId, isCommit);
+  return outcomes;
+}
+
+/** Ends the open transactions and corrects a coordinator's state, once the log has the entry's records. */
+export async function finishDownload(
+  deps: LeaderDownloadsDeps,
+  download: Download,
+  entry: CheckpointEntry,
+): Promise<void> {
+  const {
+    world,
+    logger,
+    storage,
+    replicas: { image },
+  } = deps;
+  const { restored, plan, leaderEpoch } = download;
+  const { log } = restored;
+  const { topic, partition } = log;
+  await restored.padTo(entry.endOffset, entry.lastEpoch);
+  // With the origin's epoch, the log still counts as unfinished after a crash, so these steps are repeated.
+  const { originEpoch = -1, discardedOffsets = [] } = image.remoteTopics.get(log.topicId) ?? {};
+  const discardedEnd = discardedOffsets[partition] ?? 0;
+  const isRestore = plan.isRestore && log.latestEpoch <= originEpoch;
+  const stamp = {
+    partitionLeaderEpoch: isRestore ? originEpoch : leaderEpoch,
+    timestamp: Math.floor(world.clock.wall()),
+  };
+  const hasGoneBack = plan.hasLostEnd && (download.isResumed || log.nextOffset === entry.endOffset);
+  download.isResumed ||= hasGoneBack;
+  const isDiscarded = plan.hasLostEnd && entry.endOffset < discardedEnd;
+  if (isDiscarded || isRestore || hasGoneBack) {
+    // The discarded offsets can contain markers, like any other gap.
+    const atGap = isDiscarded ? await outcomesAfter(deps, download, entry, 'discarded') : undefined;
+    const uploaded = download.hasLostTail === true ? undefined : await uploadedOutcomes(storage, entry, log);
+    const outcome = (id: number, offset: number): boolean | undefined =>
+      uploaded?.get(id) ?? (atGap === undefined ? outcomeOf(download, id, offset) : atGap.get(id));
+    await restored.endTransactions(outcome, stamp);
+  }
+  // The discarded records are gone, but group offsets can still refer to them.
+  await restored.padTo(discardedEnd, stamp.partitionLeaderEpoch);
+  if (hasGoneBack && topic === transactionTopic) await retireProducers(deps, restored, stamp);
+  if (isRestore && (topic === offsetsTopic || topic === shareStateTopic)) {
+    const endOf = (topicId: string, index: number): number | undefined =>
+      image.topics.partition(topicId, index) && (image.remoteTopics.get(topicId)?.restoredOffsets[index] ?? 0);
+    const rewind = topic === offsetsTopic ? new OffsetRewind() : new ShareStateRewind();
+    const count = await restored.rewind(rewind, { topics: image.topics, endOf, wallNow: stamp.timestamp }, stamp);
+    if (count > 0)
+      logger.warn(
+        { topic, partition, count },
+        'lowered group offsets that were beyond the end of a restored partition',
+      );
+  }
+  // The tails lack the abort markers in the gap, so a segment must replace them before the loss is accepted.
+  if (entry.gaps.length > 0 && !restored.isCanceled()) log.tier.rollIfOld(-1);
+  if (!restored.isCanceled()) log.confirmEnd();
+  if (log.config.flushBeforeAck || log.tier.hasLostEnd) await log.flush();
+  if (log.tier.hasLostEnd && !restored.isCanceled()) await log.tier.clearLostEnd();
+  if (restored.isCanceled()) return;
+  // The bucket has these records, so they are committed even before a follower has them.
+  log.updateHighWatermark(isRestore ? log.logEndOffset : entry.endOffset);
+}
+
+async function retireProducers(deps: LeaderDownloadsDeps, restored: RestoredLog, stamp: RecordStamp): Promise<void> {
+  const { logger, replicas } = deps;
+  const ends = { topics: replicas.image.topics, endOf: () => undefined, wallNow: stamp.timestamp };
+  const retirement = new ProducerRetirement((transactionalId, { producerId, startedAt, partitions }) => {
+    const fields = { transactionalId, producerId, startedAt, topics: [...partitions.keys()] };
+    logger.warn(fields, 'this transaction has committed. If it hangs, end it with "tidelog transactions commit"');
+  });
+  const count = await restored.rewind(retirement, ends, stamp);
+  logger.warn(
+    { topic: transactionTopic, partition: restored.log.partition, count },
+    'the transaction coordinator has lost its latest state, so its producers are fenced. Restart them, and run ' +
+      '"tidelog doctor" to find the transactions that it has left hanging',
+  );
+}
+
+function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {
+  // The log's transaction starts later than the listed one if its first records are deleted or lost.
+  const listed = outcomes.findLast(
+    (one) =>
+      one.producerId === producerId &&
+      (one.mayHaveEnded === true ? one.firstOffset === firstOffset : one.firstOffset <= firstOffset),
+  );
+  // A transaction that is not listed began after the recovery point.
+  return listed === undefined ? false : listed.outcome();
+}
