@@ -9,7 +9,9 @@ import {
   type TransactionIdentity,
 } from '@tidelog/coordinator';
 import { Chunks, type Logger, type World } from '@tidelog/core';
+import type { LostRange, PartitionLog } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
+import { batchesOf } from '@tidelog/protocol';
 import type { CheckpointEntry, EntryTransaction, TailPiece } from '@tidelog/remote';
 import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
@@ -37,7 +39,7 @@ export interface Download {
   readonly isTiered: boolean;
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
-  /** True if the check before a restart has found a lost object, whose records the log may have. */
+  /** True if the backup has lost records that the log may have. */
   hasOnlyCopy?: boolean;
   /** True once this download has discarded the log. */
   hasRestarted?: boolean;
@@ -70,16 +72,22 @@ export async function appendTails(
     if (checksBelow !== undefined) download.plan = { ...download.plan, kind: 'restart', checksBelow };
     return checksBelow === undefined;
   };
-  for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
+  const parts = pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends));
+  for (const [index, piece] of parts.entries()) {
     const { from, to, content } = piece;
     if (content instanceof Chunks) {
       batches.push(content);
       continue;
     }
     if (!(await merge())) return false;
+    if (download.hasRestarted !== true && mayDivergeIn(log, piece, entry, parts[index + 1])) {
+      download.hasOnlyCopy = true;
+      download.plan = { ...download.plan, kind: 'restart', checksBelow: to };
+      return false;
+    }
+    if (to > log.nextOffset && content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
     download.hasLostTail ||= to > log.nextOffset || download.isResumed || download.plan.isRestore;
     if (to <= log.nextOffset) continue;
-    if (content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
     const outcomes = await outcomesAfter(deps, download, entry, piece);
     await restored.skipTo(
       to,
@@ -100,6 +108,21 @@ export async function appendTails(
     );
   }
   return merge();
+}
+
+/**
+ * Returns true if the log has records at the lost offsets, and nothing proves that they are the lost ones. The proof is
+ * a record at or after their end whose leader has also written the next batch, a run or the end of the backup.
+ */
+function mayDivergeIn(log: PartitionLog, lost: LostRange, entry: CheckpointEntry, next?: TailPiece | Hole): boolean {
+  const end = Math.min(lost.to, log.nextOffset);
+  if (end <= Math.max(lost.from, log.localLogStartOffset)) return false;
+  const matches = (nextOffset: number, leaderEpoch: number): boolean =>
+    nextOffset >= end && log.epochAt(Math.min(nextOffset, log.nextOffset) - 1) === leaderEpoch;
+  const [batch] = next?.content instanceof Chunks ? batchesOf(next.content) : [];
+  if (batch !== undefined && matches(batch.header.nextOffset, batch.header.partitionLeaderEpoch)) return false;
+  if (matches(entry.endOffset, entry.lastEpoch)) return false;
+  return !entry.runs.some(({ nextOffset, leaderEpoch }) => matches(nextOffset, leaderEpoch));
 }
 
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */

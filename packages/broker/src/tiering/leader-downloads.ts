@@ -350,7 +350,7 @@ export class LeaderDownloads {
         if (log.tier.setAsideUpToLoss()) return this.#skipRebuild(download);
       }
       if (fault !== undefined && this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
-      download.hasOnlyCopy = fault !== undefined;
+      download.hasOnlyCopy ||= fault !== undefined;
     }
     // The gap can hide the latest state of any transactional ID, as a lost end does.
     if (download.plan.kind === 'rebuild' && entry.gaps.length > 0 && log.topic === transactionTopic) {

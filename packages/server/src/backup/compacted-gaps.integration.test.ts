@@ -587,6 +587,78 @@ test('a restart during an outage does not confirm a corrupt base offset', async 
   expect([await cluster.consume('table'), logOn(cluster, 1).logEndOffset]).toEqual([['a=0', 'b=0', 'c=0'], 3]);
 });
 
+test.for(['tail', 'segment'])('a log that diverges in a lost %s does not expose an aborted record', async (lost) => {
+  await using cluster = await start([3, 2], [1], { 'transaction.state.log.replication.factor': 3 });
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  const roll = (log: ReturnType<typeof logOn>) =>
+    eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'aborted' });
+    await cluster.backedUp();
+    await cluster.stop(2);
+    denyWrites(cluster, /^(tails|topics)\//);
+    await put(cluster, 'b=diverged', 'c=diverged', 'd=diverged');
+    await failOver(cluster, 3, 2);
+    await roll(logOn(cluster, 2));
+    await put(cluster, 'b=lost');
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await eventually(() => logOn(cluster, 2).lastStableOffset).toBe(3);
+  await roll(logOn(cluster, 2));
+  if (lost === 'segment') {
+    const { path } = must(logOn(cluster, 2).segments().at(-2));
+    await put(cluster, 'e=0');
+    await cluster.stop(2);
+    cluster.disk(2).remove(path);
+    await cluster.start(2);
+  }
+  denyWrites(cluster, /^topics\//);
+  await cluster.backedUp();
+  await producer.transaction((transaction) => transaction.send('table', { key: 'f', value: 'f=0' }));
+  await eventually(() => logOn(cluster, 2).lastStableOffset).toBe(lost === 'tail' ? 5 : 6);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  const { objects } = cluster.bucket;
+  for (const key of cluster.keys('tail')) if (objects.get(key)?.includes('b=lost') === true) objects.delete(key);
+  await cluster.start(3);
+  if (lost === 'tail') {
+    await eventually(() => cluster.lines.some(({ message }) => message.includes('Put the object back'))).toBe(true);
+    await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+  }
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(lost === 'tail' ? ['f=0'] : ['e=0', 'f=0']);
+  expect(cluster.strayRecords(3)).toBe(4);
+});
+
+test('a restore keeps a committed transaction after its lost tail is put back', async () => {
+  await using cluster = await start([1]);
+  const { tier } = logOn(cluster, 1);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  await producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'a=0' });
+    await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(1);
+    await put(cluster, 'b=0');
+    await cluster.backedUp();
+    denyWrites(cluster, /^tails\//);
+  });
+  await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(1);
+  const stored = cluster.keys('checkpoint').length;
+  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(stored + 2);
+  cluster.kill();
+  denyWrites(cluster, undefined);
+  await using restored = await BackedUpCluster.create(cluster.bucket);
+  await restored.restore({ acceptsPartial: true });
+  const { objects } = cluster.bucket;
+  const [key, content] = must(objects.entries().find(([name, bytes]) => /^tails/.test(name) && bytes.includes('b=0')));
+  objects.delete(key);
+  await restored.start();
+  await eventually(() => restored.lines.some(({ message }) => message.includes('Put the object back'))).toBe(true);
+  objects.set(key, content);
+  expect(await restored.consume('table')).toEqual(['a=0', 'b=0']);
+});
+
 async function disableTiering(cluster: BackedUpCluster): Promise<void> {
   const withoutTiering = { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true };
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, withoutTiering);
