@@ -247,10 +247,13 @@ export class BrokerFetcher {
       return applied({ kind: 'failed', detail: replica.errorMessageFor(ErrorCode.KAFKA_STORAGE_ERROR, 0) });
     }
     if (result.kind === 'refetching') this.#deps.onRefetch(replica, followed.sentOffset);
-    else if (result.kind !== 'repairing') return applied(result);
+    else if (result.kind !== 'repairing' && result.kind !== 'deferred') return applied(result);
     applied({ kind: 'repairing' });
     result.done.then(
-      () => this.submit({ type: 'repaired', followed }),
+      () =>
+        result.kind === 'deferred' && !followed.removed && !this.#closed
+          ? this.#apply(followed, data)
+          : this.submit({ type: 'repaired', followed }),
       (cause: unknown) => this.submit({ type: 'repaired', followed, failure: String(cause) }),
     );
   }

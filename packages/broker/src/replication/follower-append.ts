@@ -31,6 +31,8 @@ export type FetchedResult =
   /** The disk is too full to accept client records. */
   | { readonly kind: 'diskFull' }
   | { readonly kind: 'repairing'; readonly done: Promise<unknown> }
+  /** The same data must be applied again. A new response could be deferred too, so the follower would never advance. */
+  | { readonly kind: 'deferred'; readonly done: Promise<void> }
   /** Compaction may have removed a record or tombstone that this follower needs. The local log is being discarded. */
   | { readonly kind: 'refetching'; readonly done: Promise<void> };
 
@@ -121,9 +123,8 @@ export function applyFetched(
   }
   const { compactionEnd } = data;
   if (hasGap && compactionEnd > Math.max(log.nextOffset, pointer?.endOffset ?? 0, log.tier.compactionEnd)) {
-    // The next response has the same records.
     const done = log.tier.raiseCompactionEnd(compactionEnd).then(() => followed.onCompactionEndRecorded(compactionEnd));
-    return { kind: 'repairing', done };
+    return { kind: 'deferred', done };
   }
   const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow });
   if (outcome.kind === 'rejected') return { kind: 'failed', detail: `${errorName(outcome.error)}: ${outcome.detail}` };

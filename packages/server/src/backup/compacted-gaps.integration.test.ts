@@ -826,3 +826,22 @@ test('without a bucket, an in-sync replica keeps the log of a leader that had no
   await put(cluster, 'f=0');
   expect(cluster.lines.filter(({ message }) => message.includes('again from its start'))).toEqual([]);
 });
+
+test('a follower advances although the leader compacts its log between any two fetches', async () => {
+  await using cluster = await start([2]);
+  denyWrites(cluster, /^topics\//);
+  const supersede = async (): Promise<void> => {
+    await put(cluster, 'a=0', 'a=0', 'a=0');
+    await compact(cluster, 2);
+  };
+  await supersede();
+  const { tier } = logOn(cluster, 2);
+  const tiers: typeof tier = Object.getPrototypeOf(tier);
+  const raise = Reflect.get(tiers, 'raiseCompactionEnd');
+  using _isSlow = vi.spyOn(tiers, 'raiseCompactionEnd').mockImplementation(async function (this: typeof tier, offset) {
+    await raise.call(this, offset);
+    if (logOn(cluster, 1).logEndOffset === 0) await supersede();
+  });
+  await cluster.kafka.admin.alterPartitionReassignments({ table: { 0: [2, 1] } });
+  await eventually(() => cluster.partition('table')?.isr).toContain(1);
+});
