@@ -77,7 +77,10 @@ export function applyFetched(
   const { replica } = followed;
   const { log } = replica;
   if (log === undefined || replica.leaderEpoch !== followed.leaderEpoch) return { kind: 'idle' };
-  const { remote: pointer, confirmedEndOffset } = log.tier;
+  const { remote: pointer, confirmedEndOffset, lostRange } = log.tier;
+  // A truncation could restart the log after the lost records, and nothing on disk would then show the loss.
+  if (lostRange !== undefined && log.corruption !== undefined)
+    return { kind: 'failed', detail: 'the log has lost a segment and waits for its replacement' };
   // The log keeps the records that the fetch has not acknowledged until a leader can replace them.
   if (data.divergingEpoch.epoch < 0 && leaderResults.has(data.errorCode)) {
     const options = { unless: () => followed.removed };

@@ -342,6 +342,9 @@ export class Replicas {
     if (this.tiering === undefined) replica.log?.tier.setRemote(image.remote);
     const mayLead = this.tiering?.onAssigned(replica, image) ?? true;
     const handsOver = this.degraded.reportLostSegments(replica, image);
+    // No further assignment follows if the replica was already marked as degraded before this broker started.
+    if (former === undefined && !image.isr.includes(replica.localId) && this.degraded.shouldReplace(replica, image))
+      return this.#applyPartition(assignedPartition);
     const leader = mayLead && !handsOver ? image.leader : -1;
     const { leaderEpoch, partitionEpoch, replicas, addingReplicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;

@@ -1,5 +1,6 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
 import { dirname } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import type { NodeSettings } from '@tidelog/config';
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
 import { batchesOf, buildBatch, Fetch } from '@tidelog/protocol';
@@ -844,4 +845,52 @@ test('a follower advances although the leader compacts its log between any two f
   });
   await cluster.kafka.admin.alterPartitionReassignments({ table: { 0: [2, 1] } });
   await eventually(() => cluster.partition('table')?.isr).toContain(1);
+});
+
+/** Deletes the first segment of broker 3, and kills that broker before the controller lets it replace its log. */
+async function expectRepairAfterKill(cluster: BackedUpCluster, path: string, values: string[]): Promise<void> {
+  cluster.disk(3).remove(`${path}/00000000000000000000.log`);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  {
+    const { degraded } = must(cluster.node(2).broker).broker.replicas;
+    const prototype: typeof degraded = Object.getPrototypeOf(degraded);
+    using _isDelayed = vi.spyOn(prototype, 'shouldReplace').mockReturnValue(false);
+    await cluster.start(3);
+    await eventually(() => replicaOn(cluster, 3)?.role).toBe('follower');
+    await setTimeout(200);
+    cluster.kill(3);
+  }
+  await cluster.start(3);
+  await eventually(() => cluster.partition('table')?.isr).toContain(3);
+  await cluster.stop(2);
+  expect(await cluster.consume('table')).toEqual(values);
+}
+
+const untiered = { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true };
+
+test('an unfinished copy does not forget the loss of its first segment', async () => {
+  await using cluster = await start([2, 3], [1], { 'replica.fetch.max.bytes': 1 });
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, untiered);
+  const { tier, path } = logOn(cluster, 3);
+  await put(cluster, 'k=0');
+  await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(1);
+  await cluster.stop(3);
+  await put(cluster, 'a=0', 'b=0', 'a=1');
+  await compact(cluster, 2);
+  await copyUpTo(cluster, 3);
+  await expectRepairAfterKill(cluster, path, ['k=0', 'b=0', 'a=1']);
+});
+
+test('a follower that has diverged in its first segment does not forget the loss of that segment', async () => {
+  await using cluster = await start([3, 2]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { ...untiered, 'cleanup.policy': 'delete' });
+  const { tier, path } = logOn(cluster, 3);
+  await put(cluster, 'k=0');
+  await cluster.stop(2);
+  await put(cluster, 'a=0');
+  await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(2);
+  await put(cluster, 'b=0');
+  await cluster.stop(3);
+  await expectRepairAfterKill(cluster, path, ['k=0']);
 });
