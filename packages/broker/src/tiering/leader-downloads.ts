@@ -352,8 +352,9 @@ export class LeaderDownloads {
       if (fault !== undefined && this.#deps.storage.skipsCorrupt?.() !== true) throw fault;
       download.hasOnlyCopy ||= fault !== undefined;
     }
-    // The gap can hide the latest state of any transactional ID, as a lost end does.
-    if (download.plan.kind === 'rebuild' && entry.gaps.length > 0 && log.topic === transactionTopic) {
+    // A gap or a missing successor can hide the latest state of any transactional ID, as a lost end does.
+    const lacksState = entry.gaps.length > 0 || log.tier.lacksSuccessors;
+    if (download.plan.kind === 'rebuild' && lacksState && log.topic === transactionTopic) {
       download.plan = { ...download.plan, hasLostEnd: true };
       log.tier.setLostEnd({ isLost: true });
     }

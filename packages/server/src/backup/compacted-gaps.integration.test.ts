@@ -16,9 +16,10 @@ const compacted = {
   'unclean.leader.election.enable': true,
 };
 
-const replicaOn = (cluster: BackedUpCluster, id: number) => cluster.node(id).broker?.broker.replicas.get('table', 0);
+const replicaOn = (cluster: BackedUpCluster, id: number, topic = 'table') =>
+  cluster.node(id).broker?.broker.replicas.get(topic, 0);
 type Replica = NonNullable<ReturnType<typeof replicaOn>>;
-const logOn = (cluster: BackedUpCluster, id: number) => must(replicaOn(cluster, id)?.log);
+const logOn = (cluster: BackedUpCluster, id: number, topic?: string) => must(replicaOn(cluster, id, topic)?.log);
 
 /** By default, node 1 is the controller, so that the other nodes can be stopped. */
 async function start(replicas: number[], voters = [1], overrides: NodeSettings = {}): Promise<BackedUpCluster> {
@@ -56,9 +57,9 @@ async function setCopyDisable(cluster: BackedUpCluster, id: number, isDisabled: 
 }
 
 /** Compacts the whole log. The node appears to be nearly full, so that the cleaner does not wait for uploads. */
-async function compact(cluster: BackedUpCluster, id: number): Promise<void> {
+async function compact(cluster: BackedUpCluster, id: number, topic?: string): Promise<void> {
   using _isNearlyFull = vi.spyOn(StateLimit.prototype, 'isNearlyFull').mockReturnValue(true);
-  const log = logOn(cluster, id);
+  const log = logOn(cluster, id, topic);
   const { cleaner } = cluster.node(id).store;
   await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
   await eventually(async () => (await cleaner.cleanFilthiest(), log.cleanPoint)).toBe(log.logEndOffset);
@@ -451,13 +452,13 @@ test('a new leader does not remove a record from the backup before its successor
 });
 
 /** Stops broker 3 when it has copied the log of broker 2 up to `end`, and then stops broker 2. */
-async function copyUpTo(cluster: BackedUpCluster, end: number): Promise<void> {
+async function copyUpTo(cluster: BackedUpCluster, end: number, topic?: string): Promise<void> {
   const replicas: Replica = Object.getPrototypeOf(replicaOn(cluster, 2));
   using _stalls = vi.spyOn(replicas, 'hasDiskSpace', 'get').mockImplementation(function (this: Replica) {
     return this.localId !== 3 || this.nextOffset < end;
   });
   await cluster.start(3);
-  await eventually(() => replicaOn(cluster, 3)?.logEndOffset).toBe(end);
+  await eventually(() => replicaOn(cluster, 3, topic)?.logEndOffset).toBe(end);
   await cluster.stop(3);
   await cluster.stop(2);
 }
@@ -893,4 +894,36 @@ test('a follower that has diverged in its first segment does not forget the loss
   await put(cluster, 'b=0');
   await cluster.stop(3);
   await expectRepairAfterKill(cluster, path, ['k=0']);
+});
+
+test('a transaction coordinator that had not finished its copy does not reuse producer epochs', async () => {
+  await using cluster = await start([2, 3], [1], { 'replica.fetch.max.bytes': 1 });
+  const { admin } = cluster.kafka;
+  const topic = '__transaction_state';
+  const commit = async (transactionalId: string, value: string): Promise<void> => {
+    await using producer = cluster.kafka.producer({ transactionalId });
+    await producer.transaction((transaction) => transaction.send('orders', { value }));
+  };
+  await admin.createTopics({ orders: { assignment: [[1]], config: { 'min.insync.replicas': 1 } } });
+  await commit('other', '0');
+  await admin.alterConfig({ topic }, { 'unclean.leader.election.enable': true });
+  await admin.alterPartitionReassignments({ [topic]: { 0: [2] } });
+  await eventually(() => cluster.partition(topic)?.replicas).toEqual([2]);
+  await cluster.stop(3);
+  denyWrites(cluster, /^topics\//);
+  await admin.alterPartitionReassignments({ [topic]: { 0: [2, 3] } });
+  await commit('app', '1');
+  await cluster.backedUp();
+  denyWrites(cluster, /./);
+  await commit('other', '2');
+  await eventually(async () => (await admin.describeTransactions(['other'])).other?.state).toBe('CompleteCommit');
+  const end = logOn(cluster, 2, topic).logEndOffset;
+  await commit('app', '3');
+  await eventually(async () => (await admin.describeTransactions(['app'])).app?.state).toBe('CompleteCommit');
+  await compact(cluster, 2, topic);
+  await copyUpTo(cluster, end, topic);
+  denyWrites(cluster, undefined);
+  await cluster.start(3);
+  await commit('app', '4');
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 5));
 });
