@@ -110,11 +110,10 @@ export class Uploader {
       bytesBelow: (offset: number) => log.tier.bytesBelow(offset),
     };
     const plan = planUpload(pointer, facts, { ...state, mayReplace });
-    const copiedEnd = Math.max(log.tier.epochs.at(-1)?.startOffset ?? 0, log.tier.compactionEnd);
-    const endOffset = Math.max(plan?.segments.at(-1)?.nextOffset ?? 0, backupEndOf(log, image));
+    const successorsEnd = successorsEndOf(log, image);
     // The log may lack superseded records. The backup must keep them until it also has those that superseded them.
-    if (plan?.kind === 'replace' && isWhole(log) && endOffset < copiedEnd) {
-      if (log.tier.activeSegmentOffset < copiedEnd) log.tier.roll();
+    if (plan?.kind === 'replace' && isWhole(log) && (plan.segments.at(-1)?.nextOffset ?? 0) < successorsEnd) {
+      if (log.tier.activeSegmentOffset < successorsEnd) log.tier.roll();
       return undefined;
     }
     return plan && { plan, log, pointer, leaderEpoch, generation, stampOffset: image.offset };
@@ -214,6 +213,15 @@ export class Uploader {
 
 function isWhole({ config, logStartOffset, localLogStartOffset }: PartitionLog): boolean {
   return config.keepsWholeLog && logStartOffset === localLogStartOffset;
+}
+
+/**
+ * Returns the offset that a replacing upload must reach. Tails are no substitute below the compaction end, because
+ * their checkpoint may never be stored. The leader epoch covers a log that an earlier release has copied.
+ */
+function successorsEndOf(log: PartitionLog, image: MetadataImage): number {
+  const epochStart = log.tier.epochs.at(-1)?.startOffset ?? 0;
+  return Math.max(log.tier.compactionEnd, backupEndOf(log, image) < epochStart ? epochStart : 0);
 }
 
 /** Returns the end offset of the partition's backup. */

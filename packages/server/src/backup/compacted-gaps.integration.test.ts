@@ -535,6 +535,20 @@ test('a log that has lost the successor of a compacted record downloads that rec
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
 });
 
+test('a replacing upload has the successors of the skipped records, although tails have them too', async () => {
+  await using cluster = await supersedeBeyondBackup([2, 3]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 150 });
+  await cluster.start(3);
+  await eventually(() => cluster.partition('table')?.isr).toContain(3);
+  denyWrites(cluster, /^topics\//);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+  denyWrites(cluster, undefined);
+  await eventually(() => cluster.partition('table')?.remote?.endOffset ?? 0).toBeGreaterThan(0);
+  expect(cluster.partition('table')?.remote?.endOffset).toBe(5);
+});
+
 test('a finished copy wins an unclean election while the bucket is down', async () => {
   await using cluster = await supersedeBeyondBackup([2, 3]);
   await cluster.start(3);
