@@ -667,7 +667,9 @@ test('a restore keeps a committed transaction after its lost tail is put back', 
   await using restored = await BackedUpCluster.create(cluster.bucket);
   await restored.restore({ acceptsPartial: true });
   const { objects } = cluster.bucket;
-  const [key, content] = must(objects.entries().find(([name, bytes]) => /^tails/.test(name) && bytes.includes('b=0')));
+  const [key, content] = must(
+    objects.entries().find(([name, bytes]) => name.startsWith('tails/') && bytes.includes('b=0')),
+  );
   objects.delete(key);
   await restored.start();
   await eventually(() => restored.lines.some(({ message }) => message.includes('Put the object back'))).toBe(true);
