@@ -102,10 +102,11 @@ const hungRequestShare = 1 / 4;
 /** A response up to this size is allowed even if the response memory budget is exhausted. */
 const guaranteedResponseBytes = 1024 * 1024;
 
-/** One inbound request. Private fields come first to keep V8's fast properties (see docs/design/process.md). */
+/**
+ * One inbound request. To keep V8's fast properties, the class has at most 14 private fields, and they come first. V8
+ * otherwise uses a dictionary for all instances if the first ones were garbage collected.
+ */
 export class Call implements RequestContext, PipelinedCall, LargeRequest {
-  readonly #route: ApiRoute;
-  readonly #header: CallHeader;
   readonly #owner: CallOwner;
   /** Measures handler time for the request quota. Undefined if no request quota applies. */
   readonly #cost: RequestCost | undefined;
@@ -125,6 +126,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #steps: Promise<unknown> | undefined;
   #isHandling = false;
   #onHandled: (() => void) | undefined;
+  readonly route: ApiRoute;
+  readonly header: CallHeader;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
   readonly authenticator: SaslServerAuthenticator | undefined;
@@ -138,8 +141,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   response: readonly Buffer[] = [];
 
   constructor(route: ApiRoute, header: CallHeader, frame: Chunks, owner: CallOwner, receivedAt: Millis) {
-    this.#route = route;
-    this.#header = header;
+    this.route = route;
+    this.header = header;
     this.#frame = frame;
     this.#owner = owner;
     this.frameBytes = frame.byteLength;
@@ -151,23 +154,23 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   get apiName(): string {
-    return this.#route.handler.api.name;
+    return this.route.handler.api.name;
   }
 
   get pipelined(): boolean {
-    return this.#route.handler.pipelined;
+    return this.route.handler.pipelined;
   }
 
   get apiVersion(): number {
-    return this.#header.apiVersion;
+    return this.header.apiVersion;
   }
 
   get correlationId(): number {
-    return this.#header.correlationId;
+    return this.header.correlationId;
   }
 
   get clientId(): string | null {
-    return this.#header.clientId;
+    return this.header.clientId;
   }
 
   get connectionId(): number {
@@ -235,7 +238,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
 
   inSteps<Result>(steps: StepsTo<Result>): Result | Promise<Result> {
     const timed = this.#cost?.timeSteps(steps) ?? steps;
-    const result = this.#route.scheduler.run(this.#queue === undefined ? timed : markingBusy(this, timed));
+    const result = this.route.scheduler.run(this.#queue === undefined ? timed : markingBusy(this, timed));
     if (!(result instanceof Promise)) return result;
     this.isInOrderedWork = true;
     this.#steps = result;
@@ -280,7 +283,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   start(now: Millis): void {
-    const { largeRequests, largeNodeRequests } = this.#route;
+    const { largeRequests, largeNodeRequests } = this.route;
     let small: Decoded<unknown> | undefined;
     try {
       if (this.pipelined || this.frameBytes <= smallRequestBytes) {
@@ -296,7 +299,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   decodeLarge(): ReturnType<LargeRequest['decodeLarge']> {
-    const { clock, largeRequests, usage } = this.#route;
+    const { clock, largeRequests, usage } = this.route;
     let decoded: Decoded<unknown>;
     try {
       decoded = this.#decode(clock.monotonic(), largeRequests.maxElements);
@@ -318,20 +321,20 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   }
 
   #decode(now: Millis, maxElements: number): Decoded<unknown> {
-    const { api } = this.#route.handler;
-    const { apiVersion, bodyAt } = this.#header;
+    const { api } = this.route.handler;
+    const { apiVersion, bodyAt } = this.header;
     this.#startedAt = now;
     this.#cost?.begin();
     this.authenticator?.checkSession(api.key, now);
     const decoded = api.request.decodePrefix(this.#frame as Chunks, apiVersion, bodyAt, { maxElements });
-    this.#route.usage?.bytes.record(this.frameBytes, now);
-    this.#route.usage?.elements.record(decoded.elements, now);
+    this.route.usage?.bytes.record(this.frameBytes, now);
+    this.route.usage?.elements.record(decoded.elements, now);
     this.#elements = decoded.elements;
     return decoded;
   }
 
   #handle(request: unknown): void {
-    const { handle } = this.#route.handler;
+    const { handle } = this.route.handler;
     this.#frame = undefined;
     let reply: unknown;
     this.#isHandling = true;
@@ -341,14 +344,14 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
       return this.#fail(error);
     }
     this.#cost?.end();
-    this.#returnedAt = this.#route.clock.monotonic();
-    if (this.#route.slowHandlers.onHandled(this.#startedAt, this.#returnedAt)) this.#owner.mute?.(1);
+    this.#returnedAt = this.route.clock.monotonic();
+    if (this.route.slowHandlers.onHandled(this.#startedAt, this.#returnedAt)) this.#owner.mute?.(1);
     if (!(reply instanceof Promise)) {
       this.#respond(reply, this.#returnedAt);
       return;
     }
     reply.then(
-      (value) => this.#respond(value, this.#route.clock.monotonic()),
+      (value) => this.#respond(value, this.route.clock.monotonic()),
       (error: unknown) => this.#fail(error),
     );
   }
@@ -380,7 +383,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.#closeCallbacks = undefined;
     if ((reply as NoResponse) === noResponse) return this.#finish([], respondedAt);
     this.throttle(this.#cost?.charge(this) ?? 0);
-    const { api, large = false } = this.#route.handler;
+    const { api, large = false } = this.route.handler;
     // Report the throttle time in the response so that the client can back off by itself (KIP-219).
     const response = this.throttleMs > 0 ? { ...(reply as object), throttleTimeMs: Math.ceil(this.throttleMs) } : reply;
     let body: Chunks | Promise<Chunks>;
@@ -389,15 +392,15 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
       // case it consists mostly of records, which encoding does not copy.
       const isLarge = large || (this.#queue !== undefined && this.#reservedBytes === 0);
       body = isLarge
-        ? this.#route.scheduler.run(markingBusy(this, this.#encodeInSteps(response)))
-        : api.response.encode(response, this.#header.apiVersion);
+        ? this.route.scheduler.run(markingBusy(this, this.#encodeInSteps(response)))
+        : api.response.encode(response, this.header.apiVersion);
     } catch (error) {
       this.#owner.onCallFailed(this, 'encode', error);
       return;
     }
-    if (!(body instanceof Promise)) return this.#finish(framed(this.#route, this.#header, body), respondedAt);
+    if (!(body instanceof Promise)) return this.#finish(framed(this.route, this.header, body), respondedAt);
     body.then(
-      (encoded) => this.#finish(framed(this.#route, this.#header, encoded), respondedAt),
+      (encoded) => this.#finish(framed(this.route, this.header, encoded), respondedAt),
       (error: unknown) => this.#owner.onCallFailed(this, 'encode', error),
     );
   }
@@ -407,7 +410,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
    * response memory budget is exhausted.
    */
   *#encodeInSteps(reply: unknown): Generator<void, Chunks> {
-    const encoding = this.#route.handler.api.response.encodeInSteps(reply, this.#header.apiVersion);
+    const encoding = this.route.handler.api.response.encodeInSteps(reply, this.header.apiVersion);
     for (;;) {
       const next = encoding.next();
       if (next.done === true) return next.value;
@@ -444,7 +447,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #measure(respondedAt: Millis): void {
     let responseBytes = 0;
     for (const piece of this.response) responseBytes += piece.length;
-    this.#route.meter.record({
+    this.route.meter.record({
       version: this.apiVersion,
       throttleMs: this.throttleMs,
       requestBytes: this.frameBytes,
