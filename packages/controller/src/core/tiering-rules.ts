@@ -13,12 +13,14 @@ import {
   emptyRemoteTopic,
   hasRemoteData,
   isRemoteStorageEnabled,
+  LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
 } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
+import { coordinatorTopics } from './topic-policy.ts';
 
 export const tieringKey = 'remote.storage.enable';
 const deleteOnDisableKey = 'remote.log.delete.on.disable';
@@ -51,7 +53,7 @@ export function isTieredByDefault(image: MetadataImage, { current, next }: Topic
 export function checkTiering(context: DecisionContext, change: TopicConfigChange): MaybeRejection {
   const { current, next } = change;
   if (!isTiered(next)) {
-    if (!isTiered(current) || isTrue(next, deleteOnDisableKey)) return undefined;
+    if (!isTiered(current) || isTrue(next, deleteOnDisableKey)) return checkNoDownload(context, change.topic);
     return invalid(
       `Disabling ${tieringKey} deletes the topic's remote records, so it requires ${deleteOnDisableKey}=true. ` +
         `To keep them and stop uploading, set ${copyDisableKey}=true instead.`,
@@ -95,6 +97,24 @@ export function planTieringDisabled(context: DecisionContext, change: TopicConfi
   return [...pointers, { ...backup, ...cleared, type: 'remoteTopic', topicId: topic.id, discardedOffsets }];
 }
 
+/**
+ * Checks that a topic may leave the bucket. That loses no records of a compacted topic, unless a recovering leader has
+ * discarded its log in order to download the backup.
+ */
+export function checkNoDownload(context: DecisionContext, topic: string): MaybeRejection {
+  const { image, settings } = context;
+  if (!isTopicTiered(image, topic) || settings.current['remote.skip.corrupt']) return undefined;
+  if (!coordinatorTopics.has(topic) && !isCompacted(context, image.configs.topic(topic))) return undefined;
+  for (const [index, { leaderRecoveryState }] of image.topics.get(topic)?.partitions ?? []) {
+    if (leaderRecoveryState !== LeaderRecoveryState.RECOVERING) continue;
+    return invalid(
+      `Cannot disable ${tieringKey} while ${topic}-${index} is recovering, because its leader may still need to ` +
+        'download records. Retry when it is online, or set remote.skip.corrupt=true to accept their loss.',
+    );
+  }
+  return undefined;
+}
+
 /** Checks only the topic's own local retention. A broker default that exceeds the total retention is capped. */
 function checkLocalRetention(context: DecisionContext, texts: ConfigTexts, unit: 'ms' | 'bytes'): MaybeRejection {
   const local = overrideOf('topic', texts, `local.retention.${unit}`) ?? -2;
@@ -115,14 +135,17 @@ function checkLocalRetention(context: DecisionContext, texts: ConfigTexts, unit:
 /** The cleaner needs the whole log on disk, which no replica is required to have once records are in the bucket. */
 function checkCompaction(context: DecisionContext, { topic, current, next }: TopicConfigChange): MaybeRejection {
   if (current === undefined || current.get('cleanup.policy') === next.get('cleanup.policy')) return undefined;
-  const isCompacted = (texts: ConfigTexts): boolean => valuesOf(context, texts)['cleanup.policy'].includes('compact');
-  if (isCompacted(current) || !isCompacted(next)) return undefined;
+  if (isCompacted(context, current) || !isCompacted(context, next)) return undefined;
   const partitions = [...(context.image.topics.get(topic)?.partitions.values() ?? [])];
   if (!partitions.some(({ remote }) => hasRemoteData(remote))) return undefined;
   return invalid(
     `Cannot add compact to the cleanup.policy of ${topic}, because some records may be only in remote storage. ` +
       `Create a compacted topic instead, or first delete the remote records by disabling ${tieringKey}.`,
   );
+}
+
+function isCompacted(context: DecisionContext, texts: ConfigTexts): boolean {
+  return valuesOf(context, texts)['cleanup.policy'].includes('compact');
 }
 
 function valuesOf({ image, settings }: DecisionContext, texts: ConfigTexts): TopicConfigValues {

@@ -5,6 +5,7 @@ import {
   deltaFromEmpty,
   imageToRecords,
   isRemoteStorageEnabled,
+  LeaderRecoveryState,
   remoteStorageFeature,
   schemaRegistryTopic,
   schemaRegistryTopicConfigs,
@@ -119,6 +120,19 @@ describe('the topic configs of tiered storage', () => {
     const harness = tieredCluster();
     commit(harness, {});
     expect(replaceConfigs(harness, configs)).toContain(message);
+  });
+
+  test.each([
+    { policy: 'compact', skipsCorrupt: false, isRejected: true },
+    { policy: 'compact', skipsCorrupt: true, isRejected: false },
+    { policy: 'delete', skipsCorrupt: false, isRejected: false },
+  ])('disabling tiering while a leader is recovering: %j', ({ policy, skipsCorrupt, isRejected }) => {
+    const harness = new CoreHarness({ settings: { ...settings, 'remote.skip.corrupt': skipsCorrupt } });
+    harness.bringUp([1]);
+    const { topicId = '' } = harness.createTopic('t', { configs: { 'cleanup.policy': policy } });
+    const leaderRecoveryState = LeaderRecoveryState.RECOVERING;
+    harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, leaderRecoveryState }]);
+    expect(replaceConfigs(harness, disabled)).toEqual(isRejected ? expect.stringContaining('t-0 is recovering') : null);
   });
 
   test('a cluster without a bucket rejects a tiered topic', () => {

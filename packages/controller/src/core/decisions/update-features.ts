@@ -20,7 +20,7 @@ import { topicsOf } from '../partition-changes.ts';
 import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
 import { planInternalTiering, planRegistryUntiered } from '../remote-storage-feature.ts';
 import { managedFeatures, MetadataLevel, metadataLevelOf } from '../supported-features.ts';
-import { isTopicTiered } from '../tiering-rules.ts';
+import { checkNoDownload, isTopicTiered } from '../tiering-rules.ts';
 import { planElrSafety } from './bootstrap.ts';
 
 export type UpdateFeaturesRequest = RequestOf<typeof UpdateFeatures>;
@@ -120,7 +120,8 @@ function checkUpdate(context: UpdateFeaturesContext, update: FeatureUpdate, upgr
   );
 }
 
-function checkRemoteStorageLevel({ image, voterIds = [] }: UpdateFeaturesContext, level: number): MaybeRejection {
+function checkRemoteStorageLevel(context: UpdateFeaturesContext, level: number): MaybeRejection {
+  const { image, voterIds = [] } = context;
   if (level > 0) {
     const unregistered = voterIds.find((id) => !image.cluster.controllers.has(id));
     return unregistered === undefined
@@ -128,7 +129,10 @@ function checkRemoteStorageLevel({ image, voterIds = [] }: UpdateFeaturesContext
       : invalid(`Controller ${unregistered} has not registered. Upgrade and start it.`);
   }
   const tiered = [...image.topics].find(({ name }) => name !== schemaRegistryTopic && isTopicTiered(image, name));
-  return tiered && invalid(`Topic ${tiered.name} is tiered. First set remote.storage.enable=false on every topic.`);
+  if (tiered !== undefined)
+    return invalid(`Topic ${tiered.name} is tiered. First set remote.storage.enable=false on every topic.`);
+  const download = checkNoDownload(context, schemaRegistryTopic);
+  return download && invalid(download.errorMessage);
 }
 
 function checkMetadataLevel({ image, voterIds = [] }: UpdateFeaturesContext, level: number): MaybeRejection {
