@@ -7,7 +7,7 @@ export {
   topicDeletionDefaults,
   topicSettingNames,
 } from './backup/core/deletion-settings.ts';
-export { entryAt, remoteTopicRecord, restoredEntry, tailStartOf } from './backup/core/entries.ts';
+export { entryAt, mayRestoreDeleted, remoteTopicRecord, restoredEntry, tailStartOf } from './backup/core/entries.ts';
 export { checkpointsUpToHorizon } from './backup/core/garbage.ts';
 export { unrecognizedPrefix, type OwnershipState, type OwnershipStatus } from './backup/core/ownership.ts';
 export { isBackedUp, isTiered } from './backup/core/partitions.ts';

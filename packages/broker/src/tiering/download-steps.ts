@@ -9,17 +9,18 @@ import {
   type TransactionIdentity,
 } from '@tidelog/coordinator';
 import { Chunks, type Logger, type World } from '@tidelog/core';
-import type { LostRange, PartitionLog } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
-import { batchesOf } from '@tidelog/protocol';
 import type { CheckpointEntry, EntryTransaction, TailPiece } from '@tidelog/remote';
 import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { DownloadPlan } from './core/download-plan.ts';
-import { splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
+import { findDivergence, splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
 import { resolveTransactions, uploadedOutcomes, type LostTransactionsDeps } from './lost-transactions.ts';
 import type { RecordStamp, RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
+
+/** A log has records in a gap of the backup, but cannot keep them because it may have diverged. */
+export class OnlyCopyError extends Error {}
 
 export interface LeaderDownloadsDeps extends LostTransactionsDeps {
   readonly world: World;
@@ -39,7 +40,7 @@ export interface Download {
   readonly isTiered: boolean;
   /** True if an earlier download of the lost end was interrupted, so that the log may have some of its markers. */
   isResumed: boolean;
-  /** True if the backup has lost records that the log may have. */
+  /** True if the log may have records that the backup has lost, or that it can lose before the download ends. */
   hasOnlyCopy?: boolean;
   /** True once this download has discarded the log. */
   hasRestarted?: boolean;
@@ -72,20 +73,26 @@ export async function appendTails(
     if (checksBelow !== undefined) download.plan = { ...download.plan, kind: 'restart', checksBelow };
     return checksBelow === undefined;
   };
-  const parts = pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends));
-  for (const [index, piece] of parts.entries()) {
+  for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
     const { from, to, content } = piece;
     if (content instanceof Chunks) {
       batches.push(content);
       continue;
     }
     if (!(await merge())) return false;
-    if (download.hasRestarted !== true && mayDivergeIn(log, piece, entry, parts[index + 1])) {
+    const local = { from: Math.max(from, log.localLogStartOffset), to: Math.min(to, log.nextOffset) };
+    const diverged = download.hasRestarted === true ? undefined : findDivergence(log.tier.epochs, entry, local);
+    const discardsLog = diverged !== undefined && !(diverged.isProven && mayTruncate(diverged.offset));
+    if (storage.skipsCorrupt?.() !== true) {
+      if (content !== undefined && (diverged?.offset ?? log.nextOffset) < to) throw content;
+      if (discardsLog) throw new OnlyCopyError(`the log may have the only copy of the offsets ${from} to ${to - 1}`);
+    }
+    if (discardsLog) {
       download.hasOnlyCopy = true;
       download.plan = { ...download.plan, kind: 'restart', checksBelow: to };
       return false;
     }
-    if (to > log.nextOffset && content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
+    if (diverged !== undefined) await log.truncateTo(diverged.offset, { unless: restored.isCanceled });
     download.hasLostTail ||= to > log.nextOffset || download.isResumed || download.plan.isRestore;
     if (to <= log.nextOffset) continue;
     const outcomes = await outcomesAfter(deps, download, entry, piece);
@@ -108,21 +115,6 @@ export async function appendTails(
     );
   }
   return merge();
-}
-
-/**
- * Returns true if the log has records at the lost offsets, and nothing proves that they are the lost ones. The proof is
- * a record at or after their end whose leader has also written the next batch, a run or the end of the backup.
- */
-function mayDivergeIn(log: PartitionLog, lost: LostRange, entry: CheckpointEntry, next?: TailPiece | Hole): boolean {
-  const end = Math.min(lost.to, log.nextOffset);
-  if (end <= Math.max(lost.from, log.localLogStartOffset)) return false;
-  const matches = (nextOffset: number, leaderEpoch: number): boolean =>
-    nextOffset >= end && log.epochAt(Math.min(nextOffset, log.nextOffset) - 1) === leaderEpoch;
-  const [batch] = next?.content instanceof Chunks ? batchesOf(next.content) : [];
-  if (batch !== undefined && matches(batch.header.nextOffset, batch.header.partitionLeaderEpoch)) return false;
-  if (matches(entry.endOffset, entry.lastEpoch)) return false;
-  return !entry.runs.some(({ nextOffset, leaderEpoch }) => matches(nextOffset, leaderEpoch));
 }
 
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */

@@ -9,6 +9,7 @@ import { Semaphore, type LostRange, type PartitionLog } from '@tidelog/log';
 import {
   hasRemoteData,
   initialRemotePointer,
+  LeaderRecoveryState,
   type MetadataImage,
   type PartitionImage,
   type RemotePointer,
@@ -18,6 +19,7 @@ import {
   findUnsafeSetting,
   isBackedUp,
   loadAhead,
+  mayRestoreDeleted,
   objectFault,
   parseKey,
   partitionId,
@@ -36,7 +38,13 @@ import {
 import type { Replica } from '../replication/replica.ts';
 import { tieringBackoff } from './core/backoff.ts';
 import { lostBeyondBackup, lostOffsetsOf, planDownload, startsAfterRemoteEnd } from './core/download-plan.ts';
-import { appendTails, finishDownload, type Download, type LeaderDownloadsDeps } from './download-steps.ts';
+import {
+  appendTails,
+  finishDownload,
+  OnlyCopyError,
+  type Download,
+  type LeaderDownloadsDeps,
+} from './download-steps.ts';
 import { outcomeWithoutMarker, resolveTransactions, UnknownOutcomeError } from './lost-transactions.ts';
 import { restartAtRemoteEnd } from './remote-restart.ts';
 import { GapTooSmallError, RestoredLog } from './restored-log.ts';
@@ -44,6 +52,7 @@ import { expectsCheckpoints } from './tiering-deps.ts';
 import { followsBackup } from './unconfirmed-batch.ts';
 
 class NoUploadsError extends Error {}
+class FirstBackupError extends Error {}
 class LostOriginError extends Error {}
 
 /** Each restart of a compacted log holds up to 4 MiB of downloaded records. */
@@ -103,7 +112,10 @@ export class LeaderDownloads {
       const restored = new RestoredLog(log, isObsolete, this.#deps.logger);
       const isResumed = log.tier.hasLostEnd;
       const isTiered = log.config.remoteStorageEnable;
-      this.#waiting.set(replica, { replica, restored, leaderEpoch, isTiered, isResumed, plan, outcomes: [] });
+      // After a clean election, the controller does not know of the download and lets an operator discard the backup.
+      const hasOnlyCopy = log.config.keepsWholeLog && partition.leaderRecoveryState === LeaderRecoveryState.RECOVERED;
+      const download = { replica, restored, leaderEpoch, isTiered, isResumed, hasOnlyCopy, plan, outcomes: [] };
+      this.#waiting.set(replica, download);
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -239,6 +251,8 @@ export class LeaderDownloads {
     }
     if (download.plan.kind === 'rebuild' && entry.endOffset < log.nextOffset) {
       const expectsTails = expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic });
+      if (expectsTails && storage.skipsCorrupt?.() !== true && mayRestoreDeleted(entry, log, download.leaderEpoch))
+        throw new FirstBackupError('the log lacks earlier records, and its first backup is unfinished');
       // The upload stops at a corrupt batch.
       if (expectsTails && log.corruption === undefined) return undefined;
       const problem = 'the log lacks earlier records, and cannot be rebuilt because its end has no backup';
@@ -365,7 +379,10 @@ export class LeaderDownloads {
     const setsAside =
       (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch || download.hasOnlyCopy === true;
     const { storage, logger } = this.#deps;
-    if (!(await restartAtRemoteEnd(log, { ...storage, logger, pointer, unless: isCanceled, setsAside }))) return;
+    // A retry must not fill the disk with stray directories of partial downloads.
+    const onDiscarded = (): void => void (download.hasOnlyCopy = false);
+    const restart = { ...storage, logger, pointer, unless: isCanceled, setsAside, onDiscarded };
+    if (!(await restartAtRemoteEnd(log, restart))) return;
     download.hasRestarted = true;
     download.plan = { ...download.plan, kind: 'append' };
   }
@@ -429,6 +446,10 @@ function adviceFor(error: unknown): string {
     return 'Set remote.skip.corrupt=true to abort the transaction in this partition, even though it may have committed';
   if (error instanceof GapTooSmallError)
     return 'Put a lost object back, or restore to a time before the gap (docs/backup.md#a-gap-is-too-small)';
+  if (error instanceof OnlyCopyError)
+    return 'Set remote.skip.corrupt=true to move the log to a stray directory (docs/backup.md#a-replica-may-have-diverged)';
+  if (error instanceof FirstBackupError)
+    return 'Set remote.skip.corrupt=true to rebuild it, although deleted keys can return (docs/backup.md#the-first-backup-is-unfinished)';
   if (error instanceof NoUploadsError) {
     return (
       'Resume the backup ("tidelog remote promote" or remote.log.copy.disable=false) if it is stopped, ' +

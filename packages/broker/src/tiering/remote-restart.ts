@@ -22,6 +22,8 @@ export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests
   readonly unless?: () => boolean;
   /** Moves the local segments to a stray directory instead of deleting them. */
   readonly setsAside?: boolean;
+  /** Called when a log that must be whole has discarded its records, before it downloads the first segment. */
+  readonly onDiscarded?: () => void;
 }
 
 /**
@@ -33,8 +35,15 @@ export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests
  */
 export async function restartAtRemoteEnd(log: PartitionLog, restart: RemoteRestart): Promise<boolean> {
   const { pointer, unless = () => false, skipsCorrupt = () => false, setsAside = false } = restart;
+  const { onDiscarded = () => undefined } = restart;
   const downloads = log.config.keepsWholeLog || pointer.startOffset === pointer.endOffset;
-  const isDone = await (downloads ? download : resume)(log, { ...restart, unless, skipsCorrupt, setsAside });
+  const isDone = await (downloads ? download : resume)(log, {
+    ...restart,
+    unless,
+    skipsCorrupt,
+    setsAside,
+    onDiscarded,
+  });
   if (!isDone) return false;
   log.updateHighWatermark(pointer.endOffset);
   log.tier.setRemote(log.tier.remote ?? pointer);
@@ -69,6 +78,7 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
     manifest && (await orSkip(restart, () => Array.fromAsync(manifests.segments(manifest, startOffset))));
   if (restored.isCanceled()) return false;
   await log.truncateFullyAndStartAt(startOffset, restart);
+  restart.onDiscarded();
   const read = new Set<RemoteSegment>();
   for (const [index, segment] of (segments ?? []).entries()) {
     const isRead = await orSkip(restart, async () => {

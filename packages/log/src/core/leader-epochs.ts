@@ -10,6 +10,13 @@ export interface EpochStart {
   readonly startOffset: number;
 }
 
+/** Returns the epochs of the offsets [from, to). The first one starts at `from`, with epoch -1 if that is unknown. */
+export function epochsBetween(epochs: readonly EpochStart[], from: number, to: number): EpochStart[] {
+  if (from >= to) return [];
+  const first = { epoch: epochs.findLast(({ startOffset }) => startOffset <= from)?.epoch ?? -1, startOffset: from };
+  return [first, ...epochs.filter(({ startOffset }) => from < startOffset && startOffset < to)];
+}
+
 export class LeaderEpochs {
   #entries: EpochStart[];
 

@@ -3,7 +3,7 @@
  * sealed segments. The log itself never accesses remote storage.
  */
 import type { Millis } from '@tidelog/core';
-import type { EpochStart } from '../core/leader-epochs.ts';
+import { epochsBetween, type EpochStart } from '../core/leader-epochs.ts';
 import type { ContinuingTransaction, LostRange } from '../core/lost-range.ts';
 import type { UnstableTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
@@ -49,6 +49,23 @@ export class LogTier {
   /** The leader epochs of both tiers. */
   get epochs(): readonly EpochStart[] {
     return this.#state.epochs.entries;
+  }
+
+  /**
+   * Like `epochs`, but with epoch -1 for the lost segments whose epochs are in doubt. An epoch file that was rebuilt
+   * from the batches extends the previous epoch over a loss, so the next batch's epoch must start before its end.
+   */
+  knownEpochs(): readonly EpochStart[] {
+    const { epochs, offsets, tier } = this.#state;
+    let known = epochs.entries;
+    for (const { from, to } of [{ from: 0, to: offsets.localStart }, ...tier.lostSegments]) {
+      const next = this.#firstEpochFrom(to);
+      if (next?.epoch === epochs.epochAt(to - 1)) continue;
+      const before = known.filter(({ startOffset }) => startOffset < from);
+      const end = next?.firstOffset ?? Infinity;
+      known = [...before, ...epochsBetween([], from, end), ...epochsBetween(known, end, Infinity)];
+    }
+    return known;
   }
 
   /** True if retention deletes uploaded segments early. */
@@ -234,21 +251,17 @@ export class LogTier {
    * epoch `lastEpoch`. That record need not be in this log, because compaction keeps the start of each epoch.
    */
   divergesAt(endOffset: number, lastEpoch: number): boolean {
-    const { offsets, epochs, segments, tier } = this.#state;
+    const { offsets, epochs, tier } = this.#state;
     if (lastEpoch < 0) return false;
     // Before the first local batch and in a lost segment, the epochs are unknown or come from a file that may be stale.
     // The next batch then has an upper bound.
     const lost = tier.lostSegments.find(({ from, to }) => from < endOffset && endOffset <= to);
     const from = Math.max(offsets.localStart, lost?.to ?? 0);
-    const rangeFrom = (offset: number): EpochRange | undefined => {
-      const isKept = ({ lastOffset }: EpochRange): boolean => lastOffset >= offset;
-      return segments.all.find(({ indexes }) => indexes.epochs.some(isKept))?.indexes.epochs.find(isKept);
-    };
-    const first = rangeFrom(from);
+    const first = this.#firstEpochFrom(from);
     if (first === undefined) return false;
     if (Math.max(from, first.firstOffset) >= endOffset) return first.epoch < lastEpoch;
     // Two logs match up to a common epoch. Its start only appears to be later if Kafka's cleaner has removed it.
-    return epochs.epochAt(endOffset - 1) !== lastEpoch && rangeFrom(endOffset - 1)?.epoch !== lastEpoch;
+    return epochs.epochAt(endOffset - 1) !== lastEpoch && this.#firstEpochFrom(endOffset - 1)?.epoch !== lastEpoch;
   }
 
   /**
@@ -399,6 +412,12 @@ export class LogTier {
    */
   restartAtRemoteEnd(end: RemoteEnd, options: RestartOptions = {}): Promise<boolean> {
     return this.#host.truncation.restartAtRemoteEnd(end, options);
+  }
+
+  /** Returns the first batches of one leader epoch that end at or after the offset. */
+  #firstEpochFrom(offset: number): EpochRange | undefined {
+    const isKept = ({ lastOffset }: EpochRange): boolean => lastOffset >= offset;
+    return this.#state.segments.all.find(({ indexes }) => indexes.epochs.some(isKept))?.indexes.epochs.find(isKept);
   }
 
   get #mayRoll(): boolean {

@@ -24,7 +24,7 @@ import { Stamps } from '../format/stamp.ts';
 import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
 import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { deletionSettingsOf } from './core/deletion-settings.ts';
-import { entryAt, tailStartOf, withGaps, withTail } from './core/entries.ts';
+import { entryAt, mayBeCompacted, mayRestoreDeleted, tailStartOf, withGaps, withTail } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type CoordinatorReport } from './core/round.ts';
 import { TailMarkers } from './core/tail-markers.ts';
@@ -280,7 +280,8 @@ export class TailUploader {
       this.#tailBytes = Math.min(maxTailBytes, Math.max(this.#tailBytes, 2 * body.byteLength));
       for (const [upload, { nextOffset, lastTail }] of parts) {
         const lastEpoch = upload.log.epochAt(nextOffset - 1);
-        upload.entry = { ...withTail(upload.entry, { ...upload, key, nextOffset, lastEpoch }), lastTail };
+        const epochs = upload.log.tier.knownEpochs();
+        upload.entry = { ...withTail(upload.entry, { ...upload, key, nextOffset, lastEpoch, epochs }), lastTail };
         upload.mayExtendRun = true;
       }
     }
@@ -313,6 +314,8 @@ export class TailUploader {
    */
   async #read({ log, entry, upTo, localStart, rebuild }: Upload, maxBytes: number): Promise<ReadPart | undefined> {
     const { topicId, partition, endOffset: baseOffset, lastTail: previous } = entry;
+    const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
+    if (rebuild !== undefined && !isLossAccepted && mayRestoreDeleted(entry, log, entry.leaderEpoch)) return undefined;
     const markers = new TailMarkers(baseOffset);
     const scheduler = Scheduler.of(this.#options.world);
     const pieces: Chunks[] = [];
@@ -378,7 +381,7 @@ function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: Checkpoint
  * records that it deletes, so segments must replace the backup instead. This function seals the segment of the gap.
  */
 function mayLackTombstones(log: PartitionLog, batches: Chunks, from: number): boolean {
-  if (!log.config.keepsWholeLog || from >= log.resumableFrom) return false;
+  if (!mayBeCompacted(log) || from >= log.resumableFrom) return false;
   let offset = from;
   for (const { header } of batchesOf(batches)) {
     if (offset >= log.resumableFrom) return false;
@@ -412,7 +415,7 @@ async function addContinuingTransactions(uploads: Upload[]): Promise<void> {
 /** An incomplete entry keeps its transactions, which may have ended between its end and the high watermark. */
 function reportedEntry({ entry, upTo, hasAllCommitted, transactions }: Upload): CheckpointEntry {
   const isComplete = hasAllCommitted && entry.endOffset === upTo;
-  if (isComplete) return { ...entry, isComplete, transactions };
+  if (isComplete) return { ...entry, isComplete, wasComplete: entry.startOffset < upTo, transactions };
   if (entry.transactions.some(({ mayHaveEnded }) => mayHaveEnded !== true)) return entry;
   const open = new Set(transactions.map(({ firstOffset }) => firstOffset));
   const ended = entry.transactions.filter(({ firstOffset }) => !open.has(firstOffset));

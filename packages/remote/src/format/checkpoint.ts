@@ -1,7 +1,7 @@
 /** A checkpoint states everything that the backup contains at one time. See docs/design/backup.md. */
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { BucketError, Chunks, must, type Bucket, type Millis, type Scheduler, type Uuid } from '@tidelog/core';
-import type { ContinuingTransaction, LostRange } from '@tidelog/log';
+import type { ContinuingTransaction, EpochStart, LostRange } from '@tidelog/log';
 import type { RemotePointer } from '@tidelog/metadata';
 import { array, boolean, bytes, data, int32, int64, string, struct, uuid } from '@tidelog/protocol';
 import { readEitherCopy } from './copies.ts';
@@ -30,12 +30,16 @@ export interface CheckpointEntry extends RemotePartition {
   /** The leader epoch of the record before `endOffset`, or -1. */
   readonly lastEpoch: number;
   readonly runs: readonly TailRun[];
+  /** The leader epochs of the offsets in `runs`. The epoch is -1 where a lost segment has left it unknown. */
+  readonly epochs: readonly EpochStart[];
   /** The records that were lost before their upload, as one range at most. It is empty once the loss is accepted. */
   readonly gaps: readonly Gap[];
   /** The epoch of the leader that reported the entry in this round, or -1. */
   readonly leaderEpoch: number;
   /** True if the entry has all records that were committed when this round read the high watermark. */
   readonly isComplete: boolean;
+  /** True if the entry has had records ever since a round in which it was complete. */
+  readonly wasComplete: boolean;
   /** The transactions that may be open at `endOffset`. A download aborts any that is not listed. */
   readonly transactions: readonly EntryTransaction[];
   /** The markers of the last tail, which the next tail repeats. */
@@ -133,6 +137,8 @@ const slice = data('checkpoint entries', {
       transactions: array(transaction),
       // The transactions with `mayHaveEnded`. An older node must drop them, and not only their flag.
       earlierTransactions: array(transaction, { tag: 0 }),
+      epochs: array({ epoch: int32(), startOffset: int64() }, { tag: 1 }),
+      wasComplete: boolean({ default: false, tag: 2 }),
       lastTail: struct({
         baseOffset: int64(),
         markers: array({ producerId: int64(), offset: int64(), isCommit: boolean() }),

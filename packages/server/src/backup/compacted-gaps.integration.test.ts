@@ -645,7 +645,8 @@ test.for(['tail', 'segment'])('a log that diverges in a lost %s does not expose 
   }
   await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
   expect(await cluster.consume('table')).toEqual(lost === 'tail' ? ['f=0'] : ['e=0', 'f=0']);
-  expect(cluster.strayRecords(3)).toBe(4);
+  // The checkpoint proves where the log diverged, so the replica truncates it as a follower does.
+  expect(cluster.strayRecords(3)).toBe(0);
 });
 
 test('a restore keeps a committed transaction after its lost tail is put back', async () => {
@@ -677,7 +678,140 @@ test('a restore keeps a committed transaction after its lost tail is put back', 
   expect(await restored.consume('table')).toEqual(['a=0', 'b=0']);
 });
 
+const skipCorrupt = (cluster: BackedUpCluster) =>
+  cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
+const logged = (cluster: BackedUpCluster, text: string) =>
+  eventually(() => cluster.lines.some(({ message }) => message.includes(text))).toBe(true);
+
+/** Leaves the only copy of `b=only` on broker 3, which is stopped. Its log ends in the first leader epoch. */
+async function loseAcrossEpochs(
+  cluster: BackedUpCluster,
+  { lost, diverges }: { readonly lost: string; readonly diverges: boolean },
+): Promise<void> {
+  const roll = () =>
+    eventually(() => (logOn(cluster, 2).tier.roll(), logOn(cluster, 2).tier.activeSegmentOffset)).toBe(
+      logOn(cluster, 2).logEndOffset,
+    );
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await roll();
+  await put(cluster, 'b=only');
+  await cluster.stop(2);
+  if (diverges) await put(cluster, 'c=diverged');
+  await failOver(cluster, 3, 2);
+  await put(cluster, 'd=lost', 'e=lost');
+  if (lost !== 'tail') {
+    await roll();
+    const { path } = must(logOn(cluster, 2).segments().at(-2));
+    await put(cluster, 'f=0');
+    await cluster.stop(2);
+    cluster.disk(2).remove(path);
+    if (lost === 'epoch file') cluster.disk(2).remove(`${dirname(path)}/leader-epoch-checkpoint`);
+    await cluster.start(2);
+  }
+  denyWrites(cluster, /^topics\//);
+  await cluster.backedUp();
+  await put(cluster, 'g=0');
+  await cluster.backedUp();
+  await cluster.stop(2);
+  const { objects } = cluster.bucket;
+  for (const key of cluster.keys('tail')) if (objects.get(key)?.includes('b=only') === true) objects.delete(key);
+}
+
+test.for(['tail', 'segment'].flatMap((lost) => [false, true].map((diverges) => ({ lost, diverges }))))(
+  'a log serves its only copy of the records of a lost $lost (diverges after them: $diverges)',
+  async (options) => {
+    await using cluster = await start([3, 2]);
+    await loseAcrossEpochs(cluster, options);
+    await cluster.start(3);
+    if (options.lost === 'tail') {
+      await logged(cluster, 'Put the object back');
+      await skipCorrupt(cluster);
+    }
+    const later = options.lost === 'tail' ? ['g=0'] : ['f=0', 'g=0'];
+    expect(await cluster.consume('table')).toEqual(['a=0', 'b=only', ...later]);
+  },
+);
+
+test('a log waits for the operator if the leader epochs of a gap are unknown', async () => {
+  await using cluster = await start([3, 2]);
+  await loseAcrossEpochs(cluster, { lost: 'epoch file', diverges: true });
+  await cluster.start(3);
+  await logged(cluster, 'to move the log to a stray directory');
+  expect([replicaOn(cluster, 3)?.role === 'leader', cluster.strayRecords(3)]).toEqual([false, 0]);
+  await skipCorrupt(cluster);
+  expect([await cluster.consume('table'), cluster.strayRecords(3)]).toEqual([['a=0', 'f=0', 'g=0'], 3]);
+});
+
+/** Uploads one segment for each entry, and returns a function that denies the reads of the last one. */
+async function uploadSegments(cluster: BackedUpCluster, ...entries: string[]): Promise<() => void> {
+  const log = logOn(cluster, 2);
+  for (const entry of entries) {
+    await put(cluster, entry);
+    await eventually(() => (log.tier.roll(), cluster.partition('table')?.remote?.endOffset)).toBe(log.logEndOffset);
+  }
+  await cluster.backedUp();
+  const { bucket } = cluster;
+  const denied = cluster.keys('segment').filter((key) => bucket.objects.get(key)?.includes(must(entries.at(-1))));
+  return () => {
+    bucket.intercept = ({ key }) => {
+      if (denied.includes(key)) throw new BucketError('denied', key, 'no access');
+    };
+  };
+}
+
+test('tiering cannot be disabled while a replica downloads the compacted log that it has discarded', async () => {
+  await using cluster = await start([2, 3]);
+  await uploadSegments(cluster, 'a=0');
+  const denyReads = await uploadSegments(cluster, 'b=0');
+  await cluster.stop(3);
+  await uploadSegments(cluster, 'c=0');
+  await cluster.stop(2);
+  denyReads();
+  await cluster.start(3);
+  await logged(cluster, 'offline until');
+  await expect(cluster.kafka.admin.alterConfig({ topic: 'table' }, untiered)).rejects.toThrow('is recovering');
+  denyWrites(cluster, undefined);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, untiered);
+  expect(cluster.strayRecords(3)).toBe(0);
+});
+
+test('a cleanly elected replica sets its compacted log aside once, however often its download fails', async () => {
+  await using cluster = await start([2]);
+  await cluster.kafka.admin.updateFeatures({ 'eligible.leader.replicas.version': 0 }, { downgrade: 'safe' });
+  await uploadSegments(cluster, 'a=0');
+  const denyReads = await uploadSegments(cluster, 'b=0');
+  await uploadSegments(cluster, 'c=0');
+  const { path } = logOn(cluster, 2);
+  await cluster.stop(2);
+  const disk = cluster.disk(2);
+  for (const name of disk.list(path)) if (/^0*[23]\./.test(name)) disk.remove(`${path}/${name}`);
+  for (const name of ['recovery-point', 'replication']) disk.remove(`${dirname(path)}/${name}-offset-checkpoint`);
+  denyReads();
+  const { intercept } = cluster.bucket;
+  const attempts = vi.fn<() => void>();
+  cluster.bucket.intercept = async (request) => {
+    try {
+      await intercept?.(request);
+    } catch (error) {
+      attempts();
+      throw error;
+    }
+  };
+  await cluster.start(2);
+  await eventually(() => attempts.mock.calls.length).toBeGreaterThan(3);
+  expect(cluster.partition('table')?.leaderRecoveryState).toBe(0);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, untiered);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(cluster.strayRecords(2)).toBe(2);
+});
+
+/** The controller accepts this during an unclean election only with remote.skip.corrupt. */
 async function disableTiering(cluster: BackedUpCluster): Promise<void> {
+  if (cluster.partition('table')?.leaderRecoveryState !== 0) await skipCorrupt(cluster);
   const withoutTiering = { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true };
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, withoutTiering);
 }
@@ -824,6 +958,72 @@ test.for([true, false].flatMap((isCommit) => [false, true].map((restarts) => ({ 
   },
 );
 
+/** Discards the backup, and replaces it with the sealed segments of broker 2, which end at `end`. Stops that broker. */
+async function shortenBackup(cluster: BackedUpCluster, end: number): Promise<void> {
+  await cluster.backedUp();
+  denyWrites(cluster, /^tails\//);
+  await disableTiering(cluster);
+  await eventually(() => logOn(cluster, 2).config.remoteStorageEnable).toBe(false);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'remote.storage.enable': true });
+  await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(end);
+  await cluster.stop(2);
+  denyWrites(cluster, undefined);
+}
+
+test('a log that sets its lost start aside does not reuse the offsets of a discarded backup', async () => {
+  await using cluster = await start([2, 3]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  const log = logOn(cluster, 3);
+  for (const [offset, entry] of ['a=0', 'b=0', 'c=0'].entries()) {
+    await put(cluster, entry);
+    for (const { tier } of [logOn(cluster, 2), log])
+      await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(offset + 1);
+  }
+  await put(cluster, 'd=0');
+  const { path } = must(log.segments()[1]);
+  await cluster.stop(3);
+  await put(cluster, 'e=0', 'f=0');
+  await shortenBackup(cluster, 3);
+  cluster.disk(3).remove(path);
+  // The tail that the replica uploads before its rebuild is lost.
+  cluster.bucket.intercept = ({ operation, key }) => {
+    if (operation === 'get' && key.startsWith('tails/3/')) cluster.bucket.objects.delete(key);
+  };
+  await cluster.start(3);
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+  expect([await cluster.consume('table'), logOn(cluster, 3).logEndOffset]).toEqual([['a=0', 'b=0', 'c=0', 'd=0'], 6]);
+});
+
+test('an uploaded segment proves a commit whose marker was in a discarded backup', async () => {
+  await using cluster = await start([2, 3]);
+  const { admin } = cluster.kafka;
+  const topic = '__transaction_state';
+  await admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await admin.createTopics({ orders: { assignment: [[1]], config: { 'min.insync.replicas': 1 } } });
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const commitOrder = () => producer.transaction((transaction) => transaction.send('orders', { value: '0' }));
+  await commitOrder();
+  await admin.alterPartitionReassignments({ [topic]: { 0: [1] } });
+  await eventually(() => cluster.partition(topic)?.replicas).toEqual([1]);
+  const { tier } = logOn(cluster, 2);
+  denyWrites(cluster, /^topics\//);
+  await producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'a=0' });
+    await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(1);
+    await cluster.stop(3);
+  });
+  // Later transactions supersede the decision, so that the coordinator no longer has it.
+  await commitOrder();
+  await commitOrder();
+  await eventually(async () => (await admin.describeTransactions(['app'])).app?.state).toBe('CompleteCommit');
+  await cluster.backedUp();
+  await compact(cluster, 1, topic);
+  await shortenBackup(cluster, 1);
+  await cluster.start(3);
+  await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(['a=0']);
+});
+
 test('without a bucket, an in-sync replica keeps the log of a leader that had not finished its copy', async () => {
   const settings = { 'remote.storage.url': undefined, 'replica.fetch.max.bytes': 1 };
   await using cluster = await BackedUpCluster.create(new MemoryBucket(), 3, settings);
@@ -942,4 +1142,80 @@ test('a transaction coordinator that had not finished its copy does not reuse pr
   await cluster.start(3);
   await commit('app', '4');
   expect(await cluster.consume('orders')).toEqual(numbers(0, 5));
+});
+
+/** Waits for enough rounds of the backup that a leader has uploaded all that the bucket accepts. */
+async function passRounds(cluster: BackedUpCluster): Promise<void> {
+  const stored = cluster.keys('checkpoint').length;
+  await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(stored + 10);
+}
+
+/** Denies the tails that contain the text. */
+function denyTailsWith({ bucket }: BackedUpCluster, text: string): Disposable {
+  const store = bucket.put.bind(bucket);
+  return vi.spyOn(bucket, 'put').mockImplementation(async (key, body) => {
+    await store(key, body);
+    if (!key.startsWith('tails/') || bucket.objects.get(key)?.includes(text) !== true) return;
+    bucket.objects.delete(key);
+    throw new BucketError('denied', key, 'no access');
+  });
+}
+
+test.for([
+  ['segments', 'tombstone', 'tiering'],
+  ['segments', 'tombstone', 'uploads'],
+  ['tails', 'tombstone', 'tiering'],
+  ['tails', 'marker', 'tiering'],
+])('a rebuild waits if the first %s may have a record whose %s was removed without %s', async (kinds) => {
+  const [place, removed, without] = kinds;
+  await using cluster = await start([3, 2], [1], { 'transaction.state.log.replication.factor': 3 });
+  const alter = (config: Record<string, boolean | number>) =>
+    cluster.kafka.admin.alterConfig({ topic: 'table' }, config);
+  await alter(without === 'tiering' ? untiered : { 'remote.log.copy.disable': true });
+  await passRounds(cluster);
+  const log = logOn(cluster, 2);
+  const fillSegment = async (): Promise<void> => {
+    // A tail ends after this record once failed uploads have lowered its size limit.
+    await put(cluster, 'b='.padEnd(100_000, '0'));
+    for (const { tier } of [log, logOn(cluster, 3)])
+      await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(2);
+  };
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  if (removed === 'tombstone') {
+    await put(cluster, 'a=0');
+    await fillSegment();
+    await put(cluster, 'a');
+  } else {
+    const aborted = producer.transaction(async (transaction) => {
+      await transaction.send('table', { key: 'a', value: 'a=0' });
+      await fillSegment();
+      throw new Error('abort');
+    });
+    await expect(aborted).rejects.toThrow('abort');
+  }
+  // Only the follower compacts its log. The segment size keeps the cleaner from merging the first segment.
+  await alter({ 'internal.segment.bytes': 100_200 });
+  for (const value of ['c=1', 'c=2', 'c=3']) {
+    await producer.transaction((transaction) => transaction.send('table', { key: 'c', value }));
+    await eventually(() => log.oldestOpenTransaction).toBeUndefined();
+    await compact(cluster, 2);
+  }
+  {
+    denyWrites(cluster, place === 'tails' ? /^topics\// : /^tails\//);
+    using _isPartial = denyTailsWith(cluster, 'c=1');
+    await alter({ 'remote.storage.enable': true, 'remote.log.copy.disable': false });
+    await passRounds(cluster);
+    denyWrites(cluster, /^(topics|tails)\//);
+  }
+  const { path } = must(log.segments()[0]);
+  await cluster.stop(3);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  denyWrites(cluster, undefined);
+  await cluster.start(2);
+  await logged(cluster, 'deleted keys can return');
+  await passRounds(cluster);
+  expect([replicaOn(cluster, 2)?.role, cluster.strayRecords(2)]).toEqual(['offline', 0]);
+  await skipCorrupt(cluster);
+  expect(await cluster.consume('table')).toContain('c=3');
 });

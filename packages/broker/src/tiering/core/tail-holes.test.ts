@@ -1,7 +1,7 @@
 import { BucketError, Chunks } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { splitAtHoles, transactionAfter } from './tail-holes.ts';
+import { findDivergence, splitAtHoles, transactionAfter } from './tail-holes.ts';
 
 test('a hole that compaction has left between two lost segments is not a loss', () => {
   const records = [{ key: null, value: null, timestamp: 1 }];
@@ -11,6 +11,23 @@ test('a hole that compaction has left between two lost segments is not a loss', 
     { from: 1, to: 4 },
     { from: 8, to: 12 },
   ]);
+});
+
+const startsOf = (starts: Record<number, number>) =>
+  Object.entries(starts).map(([startOffset, epoch]) => ({ epoch, startOffset: Number(startOffset) }));
+
+test.for([
+  { local: { 0: 1 }, backup: { 2: 1, 6: 3 }, found: undefined },
+  { local: { 0: 1, 6: 2 }, backup: { 2: 1, 7: 3 }, found: undefined },
+  { local: { 0: 1 }, backup: { 2: 1, 4: 3 }, found: { offset: 4, isProven: true } },
+  { local: { 0: 1, 3: 2 }, backup: { 2: 1, 4: 3 }, found: { offset: 3, isProven: true } },
+  { local: { 0: 1 }, backup: { 2: 3 }, found: { offset: 2, isProven: true } },
+  { local: { 0: 1 }, backup: { 2: 1, 3: -1, 6: 3 }, found: { offset: 3, isProven: false } },
+  { local: { 0: 1, 6: 3 }, backup: { 2: -1, 6: 3 }, found: undefined },
+  { local: { 0: 1 }, backup: {}, found: { offset: 2, isProven: false } },
+])('a log with the epochs $local is compared with the lost offsets 2 to 5 of $backup', ({ local, backup, found }) => {
+  const entry = { epochs: startsOf(backup), runs: [], endOffset: 9, lastEpoch: 3 };
+  expect(findDivergence(startsOf(local), entry, { from: 2, to: 6 })).toEqual(found);
 });
 
 const transaction = { producerId: 7, firstOffset: 2 };

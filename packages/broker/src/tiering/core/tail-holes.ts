@@ -1,6 +1,6 @@
 /** Finds the lost offsets in a partition's tails, and decides what becomes of the transactions that are open there. */
 import { Chunks } from '@tidelog/core';
-import type { LostRange } from '@tidelog/log';
+import type { EpochStart, LostRange } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
 import type { CheckpointEntry, TailPiece } from '@tidelog/remote';
 
@@ -28,6 +28,36 @@ export function splitAtHoles(piece: TailPiece, lostEnds: readonly number[] | und
   pieces.push({ from, to: end, content: content.slice(start) });
   if (isLost(end, piece.to)) pieces.push({ from: end, to: piece.to });
   return pieces;
+}
+
+/** The first offset at which a log may differ from the backup. It is proven if the backup has another epoch there. */
+export interface Divergence {
+  readonly offset: number;
+  readonly isProven: boolean;
+}
+
+/**
+ * Compares a log with the lost offsets `[from, to)`, all of which it has. Returns undefined if it has the lost records.
+ * Two logs match for as long as both have records of one leader epoch (KIP-101).
+ */
+export function findDivergence(
+  local: readonly EpochStart[],
+  entry: Pick<CheckpointEntry, 'epochs' | 'runs' | 'endOffset' | 'lastEpoch'>,
+  { from, to }: LostRange,
+): Divergence | undefined {
+  const { epochs, runs, endOffset, lastEpoch } = entry;
+  // Up to each of these offsets, the backup has the records that the leader of the epoch had.
+  const ends = [
+    ...epochs.map(({ epoch }, index) => ({ epoch, end: epochs[index + 1]?.startOffset ?? endOffset })),
+    ...runs.map(({ leaderEpoch, nextOffset }) => ({ epoch: leaderEpoch, end: nextOffset })),
+    { epoch: lastEpoch, end: endOffset },
+  ];
+  const offset = ends.reduce((matching, { epoch, end }) => {
+    const index = local.findIndex((one) => one.epoch === epoch);
+    return index < 0 ? matching : Math.max(matching, Math.min(end, local[index + 1]?.startOffset ?? Infinity));
+  }, from);
+  if (offset >= to) return undefined;
+  return { offset, isProven: (epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1) >= 0 };
 }
 
 /**

@@ -1,8 +1,9 @@
 /** The only ways in which a partition's checkpoint entry changes. None of them lowers its end offset. */
 import { assert, type Uuid } from '@tidelog/core';
-import { coveringRange } from '@tidelog/log';
+import { coveringRange, epochsBetween, type EpochStart, type PartitionLog } from '@tidelog/log';
 import {
   emptyRemoteTopic,
+  hasRemoteData,
   initialRemotePointer,
   type RemotePointer,
   type RemoteTopicImage,
@@ -27,9 +28,11 @@ export function entryAt(
   const runs = kept?.runs.filter(({ nextOffset }) => nextOffset > pointer.endOffset) ?? [];
   const transactions = kept?.endOffset === endOffset ? kept.transactions : earlierTransactions(kept);
   const lastTail = kept !== undefined && runs.length > 0 ? kept.lastTail : { baseOffset: endOffset, markers: [] };
+  const epochs = epochsBetween(kept?.epochs ?? [], pointer.endOffset, endOffset);
+  const wasComplete = kept?.wasComplete === true && startOffset < endOffset;
   const unreported = { leaderEpoch: -1, isComplete: false };
   const entry = { topicId, partition, pointer, startOffset, endOffset, lastEpoch, runs, transactions, ...unreported };
-  return withGaps({ ...entry, lastTail }, kept?.gaps ?? []);
+  return withGaps({ ...entry, epochs, wasComplete, lastTail }, kept?.gaps ?? []);
 }
 
 /**
@@ -54,6 +57,8 @@ export function withGaps(entry: Omit<CheckpointEntry, 'gaps'>, gaps: readonly Ga
 export interface WrittenRange extends Pick<TailRun, 'nextOffset' | 'segmentOffset'> {
   readonly key: string;
   readonly lastEpoch: number;
+  /** See `LogTier.knownEpochs`. */
+  readonly epochs: readonly EpochStart[];
   /** False if the garbage collector may have deleted the writer's tails since the last run. */
   readonly mayExtendRun: boolean;
 }
@@ -72,7 +77,10 @@ export function withTail(entry: CheckpointEntry, written: WrittenRange): Checkpo
   const runs = isContinued
     ? entry.runs.toSpliced(-1, 1, { ...last, lastKey: key, nextOffset })
     : [...entry.runs, { topicId, firstKey: key, lastKey: key, baseOffset, nextOffset, leaderEpoch, segmentOffset }];
-  return { ...entry, runs, endOffset: nextOffset, lastEpoch, transactions: earlierTransactions(entry) };
+  const epochs = [...entry.epochs, ...epochsBetween(written.epochs, baseOffset, nextOffset)].filter(
+    ({ epoch }, index, all) => epoch !== all[index - 1]?.epoch,
+  );
+  return { ...entry, runs, epochs, endOffset: nextOffset, lastEpoch, transactions: earlierTransactions(entry) };
 }
 
 /**
@@ -82,6 +90,22 @@ export function withTail(entry: CheckpointEntry, written: WrittenRange): Checkpo
 function earlierTransactions(entry: CheckpointEntry | undefined): EntryTransaction[] {
   const known = entry?.transactions.filter(({ startedAt, isCommitting }) => startedAt >= 0 || isCommitting) ?? [];
   return known.map((one) => ({ ...one, mayHaveEnded: true }));
+}
+
+/**
+ * Returns true if a rebuild in the leader epoch could bring deleted records back by appending the log to the entry.
+ * Before a backup began, the replica may have removed a tombstone or marker that an earlier leader has not uploaded.
+ */
+export function mayRestoreDeleted(entry: CheckpointEntry, log: CleanedLog, leaderEpoch: number): boolean {
+  if (entry.wasComplete || !mayBeCompacted(log)) return false;
+  return hasRemoteData(entry.pointer) || entry.runs.some((run) => run.leaderEpoch !== leaderEpoch);
+}
+
+type CleanedLog = Pick<PartitionLog, 'config' | 'cleanPoint'>;
+
+/** Also returns true for a log whose cleanup.policy no longer has `compact`. */
+export function mayBeCompacted({ config, cleanPoint }: CleanedLog): boolean {
+  return config.keepsWholeLog || cleanPoint !== undefined;
 }
 
 export function stampOfTail(key: string): Stamp {

@@ -18,6 +18,7 @@ const entry = withTail(entryAt(partition, { ...initialRemotePointer, manifestOff
   nextOffset: 1,
   segmentOffset: 0,
   lastEpoch: 0,
+  epochs: [],
   mayExtendRun: true,
 });
 const horizon: Checkpoint = {
