@@ -61,6 +61,7 @@ import { MetadataBudget } from './core/metadata-limits.ts';
 import { decidePeriodic } from './core/periodic-decisions.ts';
 import { PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
 import { withSchemaIdFloor } from './core/schema-registry-rules.ts';
+import { withUncleanCoordinator } from './core/unclean-elections.ts';
 import { WriteQueue } from './write-queue.ts';
 
 export interface ControllerOptions {
@@ -346,7 +347,8 @@ export class Controller {
   *#appendBatch(decided: readonly MetadataRecord[]): Stepped<boolean> {
     const epoch = this.#activeEpoch;
     if (epoch === undefined) return false;
-    const records = withSchemaIdFloor(this.#state.image, decided, this.#options.world.clock.wall());
+    const { image } = this.#state;
+    const records = withSchemaIdFloor(image, withUncleanCoordinator(image, decided), this.#options.world.clock.wall());
     const prepared = yield* this.#state.prepare(records);
     const values = yield* mapEach(records, encodeRecord);
     try {

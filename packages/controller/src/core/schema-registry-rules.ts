@@ -1,17 +1,14 @@
 /** Protects the schema registry's topic, and keeps schema IDs unique when that topic may have lost records. */
 import { overrideOf, type ConfigTexts } from '@tidelog/config';
-import { must } from '@tidelog/core';
 import {
-  changedPartition,
-  LeaderRecoveryState,
   schemaRegistryTopic,
   schemaRegistryTopicConfigs,
   type MetadataImage,
   type MetadataRecord,
 } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
-import { noLeader } from './partition-change.ts';
 import { rejection, type MaybeRejection } from './rejection.ts';
+import { electsUncleanly } from './unclean-elections.ts';
 
 /** Checks the overrides and the partition count that a topic would have. Other topics always pass. */
 export function checkRegistryTopic(topic: string, texts: ConfigTexts, partitions = 1): MaybeRejection {
@@ -62,15 +59,6 @@ export function withSchemaIdFloor(
   records: readonly MetadataRecord[],
   wallNow: number,
 ): readonly MetadataRecord[] {
-  const topic = image.topics.get(schemaRegistryTopic);
-  const mayLoseRecords = (record: MetadataRecord): boolean => {
-    if (record.type !== 'partitionChange' || record.topicId !== topic?.id) return false;
-    const previous = must(topic.partitions.get(0));
-    const { leader, leaderRecoveryState } = changedPartition(previous, record);
-    // Without ELR, the last replica stays in the ISR while it is offline, whatever happens to its log meanwhile.
-    const isUnverified = previous.leader === noLeader && previous.isr.length > 0;
-    // A leader accepts writes while it is recovering, so its successor can lose them.
-    return leader !== noLeader && (isUnverified || leaderRecoveryState === LeaderRecoveryState.RECOVERING);
-  };
-  return records.some(mayLoseRecords) ? [...records, raiseSchemaIdFloor(image, wallNow)] : records;
+  const isUnclean = electsUncleanly(image, records, schemaRegistryTopic);
+  return isUnclean ? [...records, raiseSchemaIdFloor(image, wallNow)] : records;
 }

@@ -135,7 +135,13 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
   },
   remoteOwner: { type: 'remoteOwner', generation: 2, ownerId: sampleUuid, state: 1 },
   schemaIdFloor: { type: 'schemaIdFloor', floor: 31_000_000 },
-  remoteCheckpoint: { type: 'remoteCheckpoint', sequence: 8, key: 'c', recoveryPoint: 2 ** 40 },
+  remoteCheckpoint: {
+    type: 'remoteCheckpoint',
+    sequence: 8,
+    key: 'c',
+    recoveryPoint: 2 ** 40,
+    uncleanElectionOffset: 0,
+  },
   remoteTopic: {
     type: 'remoteTopic',
     topicId: sampleUuid,

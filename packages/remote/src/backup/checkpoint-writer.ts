@@ -76,7 +76,7 @@ type Report = RoundRequest['reports'][number] & Pick<RoundRequest, 'brokerId'>;
 
 const roundsPerCheck = 12;
 const partialRoundsPerWarning = 12;
-const noProgress = { sequence: 0, key: '', recoveryPoint: 0 };
+const noProgress = { sequence: 0, key: '', recoveryPoint: 0, uncleanElectionOffset: 0 };
 
 export class CheckpointWriter {
   readonly #context: ControllerContext;

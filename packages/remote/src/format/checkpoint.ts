@@ -42,6 +42,10 @@ export interface CheckpointEntry extends RemotePartition {
   readonly wasComplete: boolean;
   /** The transactions that may be open at `endOffset`. A download aborts any that is not listed. */
   readonly transactions: readonly EntryTransaction[];
+  /** A coordinator may have lost records of the transactions that began below this offset. Defaults to 0. */
+  readonly unverifiedBelow?: number;
+  /** The metadata's `uncleanElectionOffset` for which `unverifiedBelow` is final. Defaults to 0. */
+  readonly uncleanElectionOffset?: number;
   /** The markers of the last tail, which the next tail repeats. */
   readonly lastTail: MarkerSummary;
 }
@@ -139,6 +143,8 @@ const slice = data('checkpoint entries', {
       earlierTransactions: array(transaction, { tag: 0 }),
       epochs: array({ epoch: int32(), startOffset: int64() }, { tag: 1 }),
       wasComplete: boolean({ default: false, tag: 2 }),
+      unverifiedBelow: int64({ default: 0, tag: 3 }),
+      uncleanElectionOffset: int64({ default: 0, tag: 4 }),
       lastTail: struct({
         baseOffset: int64(),
         markers: array({ producerId: int64(), offset: int64(), isCommit: boolean() }),

@@ -54,7 +54,8 @@ export class CheckpointDraft {
     const shards = coordinators && isBackedUp(round.image, coordinators) ? this.#entriesOf(coordinators) : [];
     this.#followsCoordinatorOutage = shards.some((entry) => this.#followsOutage(entry));
     for (const topic of round.image.topics) {
-      const entries = isTiered(round.image, topic) ? this.#entriesOf(topic).map((one) => this.#withKnownGaps(one)) : [];
+      const tiered = isTiered(round.image, topic) ? this.#entriesOf(topic) : [];
+      const entries = tiered.map((entry) => this.#withUnverified(this.#withKnownGaps(entry)));
       const known = latest.remoteTopics.get(topic.id);
       if (this.#lacksOrigin(entries, known)) {
         this.incompleteTopics.push(topic.name);
@@ -80,7 +81,7 @@ export class CheckpointDraft {
       if (!entry.isComplete || entry.transactions.length === 0) continue;
       const transactions = entry.transactions.map((one) => ({
         ...one,
-        startedAt: Math.max(this.#atCoordinator(one)?.startedAt ?? -1, one.startedAt),
+        startedAt: Math.max(this.#atCoordinator(entry, one)?.startedAt ?? -1, one.startedAt),
         isCommitting: one.isCommitting || (this.isConsistent() && round.committingProducerIds.has(one.producerId)),
       }));
       this.partitions.set(id, { ...entry, transactions });
@@ -101,16 +102,38 @@ export class CheckpointDraft {
     if (!wasHeld || !entry.isComplete || entry.transactions.length === 0) return false;
     const followsOutage = this.#followsCoordinatorOutage || this.#followsOutage(entry);
     const newFrom = followsOutage ? Infinity : (previous.get(partitionId(entry))?.endOffset ?? 0);
+    const exemptFrom = Math.max(newFrom, entry.unverifiedBelow ?? 0);
     return entry.transactions.some(
-      (one) => one.firstOffset < newFrom && !one.isCommitting && this.#atCoordinator(one) === undefined,
+      (one) => one.firstOffset < exemptFrom && !one.isCommitting && this.#atCoordinator(entry, one) === undefined,
     );
   }
 
   /** Finds an open transaction at its coordinator. After a rollback, that can have another one of the same producer. */
-  #atCoordinator({ producerId, producerEpoch }: EntryTransaction): UnfinishedTransaction | undefined {
+  #atCoordinator(entry: CheckpointEntry, transaction: EntryTransaction): UnfinishedTransaction | undefined {
+    const { producerId, producerEpoch, firstOffset } = transaction;
+    if (firstOffset < (entry.unverifiedBelow ?? 0)) return undefined;
     const known = this.#round.unfinished.get(producerId);
     if (known === undefined || known.producerEpoch < 0 || producerEpoch < 0) return known;
     return known.producerEpoch === producerEpoch ? known : undefined;
+  }
+
+  /**
+   * Marks the transactions that were open when a coordinator was elected uncleanly. They may have committed in other
+   * partitions, whatever that coordinator reports now or later. The mark is final once a complete entry is from a round
+   * with an effective hold, because such a round has read its high watermarks after the election.
+   */
+  #withUnverified(entry: CheckpointEntry): CheckpointEntry {
+    const latest = this.#latest.remoteCheckpoint?.uncleanElectionOffset ?? 0;
+    // A new partition is affected only by an election since the previous round.
+    const initial = { unverifiedBelow: 0, uncleanElectionOffset: this.#followsCoordinatorOutage ? 0 : latest };
+    const { unverifiedBelow = 0, uncleanElectionOffset = 0 } = this.#round.previous.get(partitionId(entry)) ?? initial;
+    if (uncleanElectionOffset === latest) return { ...entry, unverifiedBelow, uncleanElectionOffset };
+    const isFinal = entry.isComplete && this.#round.wasHeld;
+    return {
+      ...entry,
+      unverifiedBelow: entry.endOffset,
+      uncleanElectionOffset: isFinal ? latest : uncleanElectionOffset,
+    };
   }
 
   /** Returns true unless the previous round has a complete entry from the same leader. */
