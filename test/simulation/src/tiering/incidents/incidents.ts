@@ -3,21 +3,23 @@
  * under load, and returns what its recovery guarantees.
  */
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
-import { transactionTopic } from '@tidelog/coordinator';
+import { PartitionMarkers, transactionTopic } from '@tidelog/coordinator';
 import { must, type Millis, type SeededRandom } from '@tidelog/core';
-import { RestoreTopic } from '@tidelog/protocol';
-import { CheckpointWriter, verifyBackup } from '@tidelog/remote';
+import { ErrorCode, RestoreTopic } from '@tidelog/protocol';
+import { CheckpointWriter, partitionId, verifyBackup } from '@tidelog/remote';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { pick } from '../../faults/fault.ts';
 import { wrap } from '../../mutating.ts';
 import { Violation } from '../../violation.ts';
 import type { Volume } from '../../world/sim-disk.ts';
 import { epochMs } from '../../world/sim-timers.ts';
-import { topics, type Guarantee, type SentRecord } from './records.ts';
+import { watchCheckpoints } from '../oracle/checkpoint-watch.ts';
+import { partitions, topics, type Guarantee, type SentRecord } from './records.ts';
 import { commandTimeouts, shutDown, type RestoreChoice, type Site } from './site.ts';
 
 export const incidents = {
   'some disks are lost or rolled back': loseSomeDisks,
+  'only the coordinators are rolled back': rollBackCoordinators,
   'all disks are lost or rolled back': loseAllDisks,
   'all disks are lost while commits are slow': loseDuringCommit,
   'all disks are lost while one broker is slow in the rounds': loseDuringSlowRounds,
@@ -43,18 +45,12 @@ async function loseSomeDisks(
   const rollbacks = volumes.map(() => random.next() < 0.5);
   const damages = volumes.map((volume, index) => planDamage(volume, must(rollbacks[index])));
   const snapshots = volumes.filter((_, index) => nodes.length === production.nodes.length && rollbacks[index]);
-  const [since, findUnnoticed] = [site.now, watchCoordinators(production, snapshots)];
-  site.downloadedCoordinators.clear();
+  const findRolledBack = watchRollback(site, snapshots);
   if (production.nodes.length > 1 && random.next() < 0.5)
     damages.push(planDamage(must(nodes[0]).metadataVolume, false));
   await site.sleep(8000 * random.next());
   const { recoveryPoint } = site;
-  const unnoticed = findUnnoticed();
-  // The broker's report of a download can only narrow the exemption, because a bug can omit it.
-  const includes = (partition: number) =>
-    unnoticed.some((one) => one.partition === partition && one.nodeId === site.firstCoordinators.get(partition)) &&
-    !site.downloadedCoordinators.has(partition);
-  const rolledBack = { since, includes, exempt: production.exempt };
+  const rolledBack = findRolledBack();
   production.note(`nodes ${nodes.map(({ id }) => id).join(', ')} lose their disks`);
   for (const node of nodes) node.kill();
   for (const damage of damages) damage();
@@ -65,6 +61,75 @@ async function loseSomeDisks(
   }
   await crashSometimes(site);
   return { recoveryPoint, isConsistent: false, keepsLaterCommits: true, rolledBack };
+}
+
+/** All replicas of __transaction_state lose their last records, while one partition lacks its latest markers. */
+async function rollBackCoordinators(site: Site): Promise<Guarantee> {
+  const { production, random, records } = site;
+  const volumes = production.nodes.flatMap(({ dataVolumes }) => dataVolumes);
+  const late = pick(random, partitions);
+  const undo = wrap(PartitionMarkers.prototype, 'write', (original) => {
+    return function write(this: PartitionMarkers, marker, targets) {
+      const rejected = Promise.resolve(ErrorCode.NOT_ENOUGH_REPLICAS);
+      return targets.flatMap((one) => (one.partition === late ? rejected : original.call(this, marker, [one])));
+    };
+  });
+  const damages = volumes.map((volume) => snapshotCoordinators(volume));
+  const findRolledBack = watchRollback(site, volumes);
+  await site.sleep(1000 * random.next()).finally(undo);
+  const [{ recoveryPoint, now }, rolledBack] = [site, findRolledBack()];
+  production.note('the coordinators are rolled back');
+  site.stopLoad();
+  for (const node of production.nodes) node.kill();
+  for (const damage of damages) damage();
+  site.firstCoordinators.clear();
+  const checkpoints = watchCheckpoints(production);
+  for (const node of production.nodes) node.start();
+  await site.whileFindingHanging(() => site.read());
+  const image = must(production.nodes[0]?.node?.broker).broker.replicas.image;
+  for (const { key, partitions: entries } of checkpoints.filter(
+    (one) => one.isConsistent && one.time > epochMs + now,
+  )) {
+    for (const partition of partitions) {
+      const entry = entries.get(partitionId({ topicId: must(image.topics.get('transfers')).id, partition }));
+      for (const { firstOffset, isCommitting } of must(entry).transactions) {
+        if (isCommitting || !records.isAcknowledged('transfers', partition, firstOffset)) continue;
+        throw new Violation('checkpoint aborts a commit', `offset ${firstOffset} of transfers-${partition} in ${key}`);
+      }
+    }
+  }
+  return { recoveryPoint, isConsistent: false, keepsLaterCommits: true, rolledBack };
+}
+
+/** A log that ends below its checkpointed offsets is corrupt. For the other logs, earlier offsets are harmless. */
+const coordinatorFiles = /\/__transaction_state-|\/(recovery-point|replication)-offset-checkpoint$/;
+
+/** Copies the logs of __transaction_state. Call the result to put the copies back. */
+function snapshotCoordinators(volume: Volume): () => void {
+  const { disk } = volume;
+  const children = (path: string): string[] => disk.list(path).map((name) => `${path}/${name}`);
+  const filesIn = (path: string): string[] => (disk.stat(path)?.isDirectory ? children(path).flatMap(filesIn) : [path]);
+  const list = () => filesIn(volume.mountPoint).filter((path) => coordinatorFiles.test(path));
+  const copies = volume.withoutFaults(() => list().map((path) => [path, Buffer.from(disk.readFile(path))] as const));
+  return () =>
+    volume.withoutFaults(() => {
+      for (const path of list()) disk.remove(path);
+      for (const [path, content] of copies) disk.replaceFile(path, content);
+    });
+}
+
+/** Call this when the snapshots of the volumes are taken, and the result when they are put back. */
+function watchRollback(site: Site, volumes: readonly Volume[]): () => NonNullable<Guarantee['rolledBack']> {
+  const [since, findUnnoticed] = [site.now, watchCoordinators(site.production, volumes)];
+  site.downloadedCoordinators.clear();
+  return () => {
+    const unnoticed = findUnnoticed();
+    // The broker's report of a download can only narrow the exemption, because a bug can omit it.
+    const includes = (partition: number) =>
+      unnoticed.some((one) => one.partition === partition && one.nodeId === site.firstCoordinators.get(partition)) &&
+      !site.downloadedCoordinators.has(partition);
+    return { since, includes, exempt: site.production.exempt };
+  };
 }
 
 /**

@@ -11,7 +11,7 @@ import { Violation } from '../../violation.ts';
 import { Application } from '../../workload/application.ts';
 import { leadersOf } from '../disaster.ts';
 import { watchCheckpoints } from '../oracle/checkpoint-watch.ts';
-import { onlyKafkaErrors, readContent, Records, type Content } from './records.ts';
+import { coordinatorCount, onlyKafkaErrors, readContent, Records, type Content } from './records.ts';
 
 export type RestoreChoice = Omit<Parameters<typeof restoreCluster>[0], 'world' | 'config' | 'logger'>;
 
@@ -34,6 +34,7 @@ export class Site {
   /** The transactions that a broker has reported as hanging since a coordinator lost its state. */
   readonly #hanging: LogLine['fields'][] = [];
   #hasLostCoordinator = false;
+  #findsHanging = false;
   #production: SimCluster;
   #load: Application | undefined;
   #applications = 0;
@@ -161,6 +162,12 @@ export class Site {
     return this.run('all records are read', (kafka) => readContent(kafka, names), cluster);
   }
 
+  /** Meanwhile, the operator also ends the hanging transactions that no broker logs, as after a known rollback. */
+  whileFindingHanging<T>(action: () => Promise<T>): Promise<T> {
+    this.#findsHanging = true;
+    return action().finally(() => (this.#findsHanging = false));
+  }
+
   /** Runs `tidelog restore`, and starts the cluster if that succeeds. */
   async restore(cluster: SimCluster, choice: RestoreChoice): Promise<RestoredCluster> {
     const first = must(cluster.nodes[0]);
@@ -203,7 +210,7 @@ export class Site {
         const isReported = this.#hanging.some(
           (one) => one['topic'] === topic && one['partition'] === partition && one['producerId'] === producerId,
         );
-        if (offset < 0 || !isReported) continue;
+        if (offset < 0 || !(isReported || (this.#findsHanging && isHanging(cluster, producerId)))) continue;
         const marker = {
           ...producer,
           coordinatorEpoch: Math.max(0, producer.coordinatorEpoch),
@@ -233,6 +240,14 @@ export function shutDown({ nodes }: SimCluster): void {
     node.supervised = false;
     node.kill();
   }
+}
+
+/** Returns true if all coordinators are loaded, and none has an unfinished transaction of the producer. */
+function isHanging({ nodes }: SimCluster, producerId: number): boolean {
+  const coordinators = nodes.flatMap(({ node }) => node?.broker?.broker.transactions ?? []);
+  const loaded = coordinators.flatMap((one) => one.epochs().filter(({ partition }) => one.serves(partition)));
+  const unfinished = coordinators.flatMap((one) => [...one.unfinished()]);
+  return loaded.length === coordinatorCount && unfinished.every(([, one]) => one.producerId !== producerId);
 }
 
 function isSettled(cluster: SimCluster): boolean {
