@@ -446,10 +446,18 @@ function adviceFor(error: unknown): string {
     return 'Set remote.skip.corrupt=true to abort the transaction in this partition, even though it may have committed';
   if (error instanceof GapTooSmallError)
     return 'Put a lost object back, or restore to a time before the gap (docs/backup.md#a-gap-is-too-small)';
-  if (error instanceof OnlyCopyError)
-    return 'Set remote.skip.corrupt=true to move the log to a stray directory (docs/backup.md#a-replica-may-have-diverged)';
-  if (error instanceof FirstBackupError)
-    return 'Set remote.skip.corrupt=true to rebuild it, although deleted keys can return (docs/backup.md#the-first-backup-is-unfinished)';
+  if (error instanceof OnlyCopyError) {
+    return (
+      'Set remote.skip.corrupt=true to move the log to a stray directory ' +
+      '(docs/backup.md#a-replica-may-have-diverged)'
+    );
+  }
+  if (error instanceof FirstBackupError) {
+    return (
+      'Set remote.skip.corrupt=true to rebuild it, although deleted keys can return ' +
+      '(docs/backup.md#the-first-backup-is-unfinished)'
+    );
+  }
   if (error instanceof NoUploadsError) {
     return (
       'Resume the backup ("tidelog remote promote" or remote.log.copy.disable=false) if it is stopped, ' +
