@@ -614,6 +614,31 @@ test.each([
   expect(await restore()).toEqual([expect.arrayContaining(['transfer']), ['transfer', 'next']]);
 });
 
+test.each([1, 2])('a download keeps a commit that was open at a coordinator crash in version %d', async (version) => {
+  await using site = await startCluster(version);
+  const { cluster, producer } = site;
+  const denyTails = (): void => {
+    cluster.bucket.intercept = ({ key }) => {
+      if (key.startsWith('tails/2/')) throw new BucketError('denied', key, 'no access');
+    };
+  };
+  await site.stopUploadsOfNode2();
+  await producer.transaction(async (transaction) => {
+    for (const topic of ['intact', 'lost']) await transaction.send(topic, { value: 'committed' });
+    cluster.kill(1);
+    await cluster.start(1);
+    cluster.bucket.intercept = undefined;
+    await eventually(() => cluster.node().broker?.broker.transactions.serves(0)).toBe(true);
+    await eventually(() => cluster.node(2).broker?.broker.replicas.get('lost', 0)?.role).toBe('leader');
+    await awaitRounds(cluster);
+    denyTails();
+  });
+  await eventually(() => cluster.consume('lost')).toEqual(['committed']);
+  site.loseNode2();
+  await cluster.start(2);
+  expect(await cluster.consume('lost')).toEqual(['committed']);
+});
+
 test('the recovery point advances during a transaction whose coordinator moves or restarts cleanly', async () => {
   await using site = await startCluster(1);
   const { cluster, producer } = site;

@@ -106,11 +106,14 @@ test.each([
   const empty = entryAt({ topicId, partition: 0 }, initialRemotePointer);
   const id = partitionId(empty);
   let previous = new Map([[id, { ...empty, leaderEpoch: 0, isComplete: true }]]);
-  const runRound = async ({ firstOffset = 5, endOffset = 10, election = 1, wasHeld = true, isComplete = true }) => {
+  const runRound = async (
+    { firstOffset = 5, endOffset = 10, election = 1, wasHeld = true, isComplete = true },
+    startedAt = -1,
+  ) => {
     const delta = new MetadataDelta(imageWith({}));
     delta.replay({ type: 'remoteCheckpoint', sequence: 1, key: '', recoveryPoint: 0, uncleanElectionOffset: election });
     const image = delta.apply({ offset: 2, epoch: 1 });
-    const open = { producerId: 7, producerEpoch: 3, firstOffset, startedAt: -1, isCommitting: false };
+    const open = { producerId: 7, producerEpoch: 3, firstOffset, startedAt, isCommitting: false };
     const transactions = firstOffset < endOffset ? [open] : [];
     const round = {
       image,
@@ -129,10 +132,10 @@ test.each([
     previous = await decodeEntries(await encodeEntries([...draft.partitions.values()]));
     return { isConsistent: draft.isConsistent(), ...previous.get(id)?.transactions[0] };
   };
-  const hanging = { isConsistent: false, startedAt: -1, isCommitting: false };
+  const hanging = { isConsistent: false, startedAt: 9, isCommitting: false };
   await runRound(first);
   expect(await runRound({})).toMatchObject(hanging);
-  expect(await runRound({ endOffset: 20 })).toMatchObject(hanging);
+  expect(await runRound({ endOffset: 20 }, 8)).toMatchObject({ ...hanging, startedAt: 8 });
   const later = { firstOffset: 15, endOffset: 20 };
   expect(await runRound(later)).toMatchObject({ isConsistent: true, startedAt: 9, isCommitting: true });
   expect(await runRound({ ...later, election: 2 })).toMatchObject(hanging);

@@ -81,7 +81,7 @@ export class CheckpointDraft {
       if (!entry.isComplete || entry.transactions.length === 0) continue;
       const transactions = entry.transactions.map((one) => ({
         ...one,
-        startedAt: Math.max(this.#atCoordinator(entry, one)?.startedAt ?? -1, one.startedAt),
+        startedAt: this.#startOf(entry, one),
         isCommitting: one.isCommitting || (this.isConsistent() && round.committingProducerIds.has(one.producerId)),
       }));
       this.partitions.set(id, { ...entry, transactions });
@@ -102,16 +102,21 @@ export class CheckpointDraft {
     if (!wasHeld || !entry.isComplete || entry.transactions.length === 0) return false;
     const followsOutage = this.#followsCoordinatorOutage || this.#followsOutage(entry);
     const newFrom = followsOutage ? Infinity : (previous.get(partitionId(entry))?.endOffset ?? 0);
-    const exemptFrom = Math.max(newFrom, entry.unverifiedBelow ?? 0);
-    return entry.transactions.some(
-      (one) => one.firstOffset < exemptFrom && !one.isCommitting && this.#atCoordinator(entry, one) === undefined,
-    );
+    const isMissing = (one: EntryTransaction) => one.firstOffset < newFrom && this.#atCoordinator(one) === undefined;
+    return entry.transactions.some((one) => !one.isCommitting && (isUnverified(entry, one) || isMissing(one)));
+  }
+
+  /**
+   * Returns a transaction's start time, or -1. An unverified transaction gets one too, because a download would abort it
+   * otherwise. It keeps its first one, because its coordinator may have moved on to another transaction.
+   */
+  #startOf(entry: CheckpointEntry, transaction: EntryTransaction): number {
+    if (transaction.startedAt >= 0 && isUnverified(entry, transaction)) return transaction.startedAt;
+    return Math.max(this.#atCoordinator(transaction)?.startedAt ?? -1, transaction.startedAt);
   }
 
   /** Finds an open transaction at its coordinator. After a rollback, that can have another one of the same producer. */
-  #atCoordinator(entry: CheckpointEntry, transaction: EntryTransaction): UnfinishedTransaction | undefined {
-    const { producerId, producerEpoch, firstOffset } = transaction;
-    if (firstOffset < (entry.unverifiedBelow ?? 0)) return undefined;
+  #atCoordinator({ producerId, producerEpoch }: EntryTransaction): UnfinishedTransaction | undefined {
     const known = this.#round.unfinished.get(producerId);
     if (known === undefined || known.producerEpoch < 0 || producerEpoch < 0) return known;
     return known.producerEpoch === producerEpoch ? known : undefined;
@@ -187,6 +192,10 @@ export class CheckpointDraft {
       return { ...unchanged, isComplete: isEmpty };
     });
   }
+}
+
+function isUnverified({ unverifiedBelow = 0 }: CheckpointEntry, { firstOffset }: EntryTransaction): boolean {
+  return firstOffset < unverifiedBelow;
 }
 
 /** Returns true if the topic has been deleted since the round read it, or its tiering has been disabled. */
