@@ -58,6 +58,8 @@ interface Term {
   /** The first sequence number whose round may check an outdated prefix again. The brokers wait for that check. */
   nextCheck?: number;
   entries: Map<string, CheckpointEntry>;
+  /** The metadata of the last round. */
+  image?: MetadataImage;
   settings: readonly Setting[];
   /** True until a checkpoint with the entries that were taken from other checkpoints is stored. */
   needsRoot: boolean;
@@ -284,6 +286,7 @@ export class CheckpointWriter {
     const result = {
       image,
       startImage: cut.startImage,
+      previousImage: term.image,
       previous: term.entries,
       needsRoot: term.needsRoot,
       missingOrigins,
@@ -314,6 +317,7 @@ export class CheckpointWriter {
     const { partitions } = draft;
     const dropsTopic = term.entries.keys().some((id) => !partitions.has(id));
     term.entries = partitions;
+    term.image = image;
     // The leaders' entries can add a restored topic too, and its origin must stay until they are stored.
     term.needsRoot ||= [...missingOrigins].some((topicId) => partitions.has(partitionId({ topicId, partition: 0 })));
     // An absent broker may have the values that delete least.

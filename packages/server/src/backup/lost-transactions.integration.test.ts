@@ -639,6 +639,45 @@ test.each([1, 2])('a download keeps a commit that was open at a coordinator cras
   expect(await cluster.consume('lost')).toEqual(['committed']);
 });
 
+test('checkpoints are partial if a topic becomes tiered after a coordinator has lost its commit', async () => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  const { admin } = cluster.kafka;
+  await admin.createTopics({ late: { assignment: [[1]], config: { 'remote.storage.enable': false } } });
+  const resumeRounds = await prepareCoordinatorRollback(cluster);
+  const rollBack = await producer.transaction(async (transaction) => {
+    for (const topic of ['intact', 'late']) await transaction.send(topic, { value: 'transfer' });
+    rejectAppends(cluster, 'late');
+    return takeSnapshot(cluster, '__transaction_state');
+  });
+  await eventually(() => cluster.consume('intact')).toContain('transfer');
+  rollBack();
+  await cluster.start(2);
+  resumeRounds();
+  await cluster.backedUp();
+  await admin.alterConfig({ topic: 'late' }, { 'remote.storage.enable': true });
+  await awaitRounds(cluster);
+  const newest = await readCheckpoint(cluster.bucket, must(cluster.keys('checkpoint').at(-1)));
+  const open = [...newest.partitions.values()].flatMap(({ transactions }) => transactions);
+  expect({ ...newest, open }).toMatchObject({ isConsistent: false, open: [{ isCommitting: false }] });
+});
+
+test('the recovery point advances during a transaction in a topic that is newer than a coordinator crash', async () => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  (await prepareCoordinatorRollback(cluster))();
+  cluster.kill(2);
+  await cluster.start(2);
+  await cluster.backedUp();
+  const resumeRounds = await prepareCoordinatorRollback(cluster);
+  await cluster.kafka.admin.createTopics({ next: { assignment: [[1]] } });
+  await producer.transaction(async (transaction) => {
+    await transaction.send('next', { value: 'open' });
+    resumeRounds();
+    await cluster.backedUp();
+  });
+});
+
 test('the recovery point advances during a transaction whose coordinator moves or restarts cleanly', async () => {
   await using site = await startCluster(1);
   const { cluster, producer } = site;

@@ -18,6 +18,8 @@ export interface RoundResult {
   readonly image: MetadataImage;
   /** The metadata at the start of the round. */
   readonly startImage: MetadataImage;
+  /** The `image` of the previous round, if this controller ran it. */
+  readonly previousImage?: MetadataImage | undefined;
   /** For each broker that has reported, the topics whose new partitions may have records but no entry. */
   readonly unreportedTopics: ReadonlyMap<number, ReadonlySet<string>>;
   /** The entries of the previous checkpoint and those that the brokers have reported, by `partitionId`. */
@@ -129,8 +131,11 @@ export class CheckpointDraft {
    */
   #withUnverified(entry: CheckpointEntry): CheckpointEntry {
     const latest = this.#latest.remoteCheckpoint?.uncleanElectionOffset ?? 0;
-    // A new partition is affected only by an election since the previous round.
-    const initial = { unverifiedBelow: 0, uncleanElectionOffset: this.#followsCoordinatorOutage ? 0 : latest };
+    const { previousImage } = this.#round;
+    // A new partition is affected only by an election since the previous round. A newly tiered one can be older.
+    const isNew = previousImage !== undefined && !previousImage.topics.partition(entry.topicId, entry.partition);
+    const isUnaffected = isNew && !this.#followsCoordinatorOutage;
+    const initial = { unverifiedBelow: 0, uncleanElectionOffset: isUnaffected ? latest : 0 };
     const { unverifiedBelow = 0, uncleanElectionOffset = 0 } = this.#round.previous.get(partitionId(entry)) ?? initial;
     if (uncleanElectionOffset === latest) return { ...entry, unverifiedBelow, uncleanElectionOffset };
     const isFinal = entry.isComplete && this.#round.wasHeld;
