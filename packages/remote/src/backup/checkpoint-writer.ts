@@ -384,7 +384,8 @@ export class CheckpointWriter {
     const topics = draft.incompleteTopics.slice(0, 10);
     const cause =
       topics.length > 0
-        ? 'some partitions have no leader, cannot upload all records or have a hanging transaction'
+        ? 'some partitions have no leader, cannot upload all records or have a hanging transaction. After an unclean ' +
+          'election of a transaction coordinator, each open transaction counts as hanging until it ends'
         : 'a broker or a transaction coordinator is unavailable or slow';
     this.#context.logger.warn(
       { rounds: this.#partialRounds, topics },
