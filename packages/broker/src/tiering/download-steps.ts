@@ -14,7 +14,7 @@ import type { CheckpointEntry, EntryTransaction, TailPiece } from '@tidelog/remo
 import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { DownloadPlan } from './core/download-plan.ts';
-import { findDivergence, splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
+import { epochAtEndOfLoss, findDivergence, splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
 import { resolveTransactions, uploadedOutcomes, type LostTransactionsDeps } from './lost-transactions.ts';
 import type { RecordStamp, RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
@@ -96,11 +96,8 @@ export async function appendTails(
     download.hasLostTail ||= to > log.nextOffset || download.isResumed || download.plan.isRestore;
     if (to <= log.nextOffset) continue;
     const outcomes = await outcomesAfter(deps, download, entry, piece);
-    await restored.skipTo(
-      to,
-      to === entry.endOffset ? entry.lastEpoch : Math.max(0, log.epochAt(log.nextOffset - 1)),
-      (producerId) => outcomes.get(producerId),
-    );
+    const epoch = Math.max(0, log.epochAt(log.nextOffset - 1), epochAtEndOfLoss(entry, to));
+    await restored.skipTo(to, epoch, (producerId) => outcomes.get(producerId));
     const aborted = [...outcomes].flatMap(([producerId, isCommit]) => (isCommit === false ? producerId : []));
     logger.error(
       {

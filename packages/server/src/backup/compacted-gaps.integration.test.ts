@@ -603,7 +603,11 @@ test('a restart during an outage does not confirm a corrupt base offset', async 
   expect([await cluster.consume('table'), logOn(cluster, 1).logEndOffset]).toEqual([['a=0', 'b=0', 'c=0'], 3]);
 });
 
-test.for(['tail', 'segment'])('a log that diverges in a lost %s does not expose an aborted record', async (lost) => {
+test.for([
+  { lost: 'tail', role: 'leader' },
+  { lost: 'segment', role: 'leader' },
+  { lost: 'segment', role: 'follower' },
+])('a $role that diverges in a lost $lost does not expose an aborted record', async ({ lost, role }) => {
   await using cluster = await start([3, 2], [1], { 'transaction.state.log.replication.factor': 3 });
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
   const roll = (log: ReturnType<typeof logOn>) =>
@@ -635,18 +639,22 @@ test.for(['tail', 'segment'])('a log that diverges in a lost %s does not expose 
   await producer.transaction((transaction) => transaction.send('table', { key: 'f', value: 'f=0' }));
   await eventually(() => logOn(cluster, 2).lastStableOffset).toBe(lost === 'tail' ? 5 : 6);
   await cluster.backedUp();
+  if (role === 'follower') {
+    await cluster.start(3);
+    await eventually(() => cluster.partition('table')?.isr).toContain(3);
+  }
   await cluster.stop(2);
   const { objects } = cluster.bucket;
   for (const key of cluster.keys('tail')) if (objects.get(key)?.includes('b=lost') === true) objects.delete(key);
-  await cluster.start(3);
+  if (role === 'leader') await cluster.start(3);
   if (lost === 'tail') {
     await eventually(() => cluster.lines.some(({ message }) => message.includes('Put the object back'))).toBe(true);
     await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
   }
   await eventually(() => replicaOn(cluster, 3)?.role).toBe('leader');
   expect(await cluster.consume('table')).toEqual(lost === 'tail' ? ['f=0'] : ['e=0', 'f=0']);
-  // The checkpoint proves where the log diverged, so the replica truncates it as a follower does.
-  expect(cluster.strayRecords(3)).toBe(0);
+  // Only the checkpoint proves where the log diverged, so a follower sets it aside instead of truncating it.
+  expect(cluster.strayRecords(3)).toBe(role === 'leader' ? 0 : 4);
 });
 
 test('a restore keeps a committed transaction after its lost tail is put back', async () => {

@@ -57,7 +57,24 @@ export function findDivergence(
     return index < 0 ? matching : Math.max(matching, Math.min(end, local[index + 1]?.startOffset ?? Infinity));
   }, from);
   if (offset >= to) return undefined;
-  return { offset, isProven: (epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1) >= 0 };
+  return { offset, isProven: epochAt(epochs, offset) >= 0 };
+}
+
+/**
+ * Returns the leader epoch for the batches that replace the lost offsets below `to`, or -1 if it is unknown. With an
+ * earlier epoch, a follower that has diverged among those offsets would appear to match.
+ */
+export function epochAtEndOfLoss(
+  { epochs, endOffset, lastEpoch }: Pick<CheckpointEntry, 'epochs' | 'endOffset' | 'lastEpoch'>,
+  to: number,
+): number {
+  if (to === endOffset) return lastEpoch;
+  const last = epochAt(epochs, to - 1);
+  return last >= 0 ? last : epochAt(epochs, to);
+}
+
+function epochAt(epochs: readonly EpochStart[], offset: number): number {
+  return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1;
 }
 
 /**
