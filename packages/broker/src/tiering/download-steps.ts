@@ -10,6 +10,7 @@ import {
 } from '@tidelog/coordinator';
 import { Chunks, type Logger, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
+import { batchesOf } from '@tidelog/protocol';
 import type { CheckpointEntry, EntryTransaction, TailPiece } from '@tidelog/remote';
 import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
@@ -46,6 +47,8 @@ export interface Download {
   hasRestarted?: boolean;
   /** True if this download or an interrupted one may have skipped a lost tail, and with it a marker. */
   hasLostTail?: boolean;
+  /** By producer ID, the offset of the last transactional records in the tails that this download has read. */
+  lastRecords?: Map<number, number>;
   plan: DownloadPlan;
   /**
    * The transactions that may be open at the end of the backup. `outcome` is called only for those that are, because
@@ -77,6 +80,7 @@ export async function appendTails(
     const { from, to, content } = piece;
     if (content instanceof Chunks) {
       batches.push(content);
+      if (entry.gaps.length > 0) trackRecords(download, content);
       continue;
     }
     if (!(await merge())) return false;
@@ -114,17 +118,26 @@ export async function appendTails(
   return merge();
 }
 
+function trackRecords(download: Download, batches: Chunks): void {
+  for (const { header } of batchesOf(batches)) {
+    if (header.isTransactional && !header.isControl && header.recordCount > 0)
+      (download.lastRecords ??= new Map()).set(header.producerId, header.baseOffset);
+  }
+}
+
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
 async function outcomesAfter(
   deps: LeaderDownloadsDeps,
-  { restored, plan, replica }: Download,
+  { restored, plan, replica, hasRestarted, lastRecords }: Download,
   entry: CheckpointEntry,
   lost: TailPiece | Hole | 'discarded',
 ): Promise<Map<number, boolean | undefined>> {
   const outcomes = new Map<number, boolean | undefined>();
   const transactions: TransactionIdentity[] = [];
   for (const { producerId, producerEpoch, currentTxnStartOffset: firstOffset } of restored.openTransactions) {
-    const state = lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset });
+    const isLocalOnly = hasRestarted !== true && (lastRecords?.get(producerId) ?? -1) < firstOffset;
+    const state =
+      lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, isLocalOnly });
     outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
     if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
   }

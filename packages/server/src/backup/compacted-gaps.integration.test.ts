@@ -657,6 +657,39 @@ test.for([
   expect(cluster.strayRecords(3)).toBe(role === 'leader' ? 0 : 4);
 });
 
+test('a transaction that another replica has cleaned stays aborted if its marker is in a gap', async () => {
+  await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 1000 });
+  const log = logOn(cluster, 2);
+  // Large records keep the cleaner from merging the segments.
+  const fillSegment = async (key: string): Promise<void> => {
+    await put(cluster, key.padEnd(700, '0'));
+    await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
+  };
+  await put(cluster, 'k=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'aborted' });
+    await fillSegment('p');
+    await cluster.stop(3);
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await eventually(() => log.oldestOpenTransaction).toBeUndefined();
+  for (const key of ['q', 'r']) await fillSegment(key);
+  await compact(cluster, 2);
+  const { path } = must(log.segments()[1]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await cluster.backedUp();
+  await failOver(cluster, 2, 3);
+  expect((await cluster.consume('table')).map((value) => value[0])).toEqual(['k', 'p', 'r']);
+});
+
 test('a restore keeps a committed transaction after its lost tail is put back', async () => {
   await using cluster = await start([1]);
   const { tier } = logOn(cluster, 1);

@@ -77,6 +77,13 @@ function epochAt(epochs: readonly EpochStart[], offset: number): number {
   return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1;
 }
 
+interface OpenTransaction {
+  readonly producerId: number;
+  readonly firstOffset: number;
+  /** True if the tails have none of its records. The log cleaner of another replica may have removed them. */
+  readonly isLocalOnly?: boolean;
+}
+
 /**
  * Returns what the backup knows about a transaction that is open where the log reaches the lost offsets. It is `open`
  * if it continues after them, and `unknown` if they may have its marker.
@@ -84,7 +91,7 @@ function epochAt(epochs: readonly EpochStart[], offset: number): number {
 export function transactionAfter(
   { from, to, lastTail }: TailPiece | Hole,
   { gaps: [gap] }: Pick<CheckpointEntry, 'gaps'>,
-  { producerId, firstOffset }: { readonly producerId: number; readonly firstOffset: number },
+  { producerId, firstOffset, isLocalOnly = false }: OpenTransaction,
 ): 'open' | 'committed' | 'aborted' | 'unknown' {
   // A log that has the first of the lost offsets can have ended an earlier transaction of the producer among them.
   const openFrom = Math.max(from, firstOffset);
@@ -97,5 +104,6 @@ export function transactionAfter(
   // The summary of a tail lacks the markers of earlier tails, and those of the lost segments in its own range.
   const hasNoEarlierMarker = (lostEnd === from || isContinuing === true) && (lastTail?.baseOffset ?? from) <= lostEnd;
   if (hasNoEarlierMarker) return marker === undefined ? 'open' : marker.isCommit ? 'committed' : 'aborted';
+  if (isLocalOnly) return 'unknown';
   return gap?.cleaned.some((range) => range.from <= firstOffset && from < range.to) ? 'committed' : 'unknown';
 }
