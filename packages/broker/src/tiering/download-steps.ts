@@ -9,6 +9,7 @@ import {
   type TransactionIdentity,
 } from '@tidelog/coordinator';
 import { Chunks, type Logger, type World } from '@tidelog/core';
+import { hasOffsetGap, type PartitionLog } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import { batchesOf } from '@tidelog/protocol';
 import type { CheckpointEntry, EntryTransaction, TailPiece } from '@tidelog/remote';
@@ -43,8 +44,8 @@ export interface Download {
   isResumed: boolean;
   /** True if the log may have records that the backup has lost, or that it can lose before the download ends. */
   hasOnlyCopy?: boolean;
-  /** True once this download has discarded the log. */
-  hasRestarted?: boolean;
+  /** The end of the records that the log had before this download. It is 0 if there were none or they are discarded. */
+  localEnd: number;
   /** True if this download or an interrupted one may have skipped a lost tail, and with it a marker. */
   hasLostTail?: boolean;
   /** By producer ID, the offset of the last transactional records in the tails that this download has read. */
@@ -68,13 +69,20 @@ export async function appendTails(
   const { restored } = download;
   const { log } = restored;
   const batches: Chunks[] = [];
-  // The diverged records may have superseded earlier ones, which only the backup still has.
-  const mayTruncate = (offset: number): boolean =>
-    download.hasRestarted === true || !truncationNeedsFullCopy(offset, log);
+  // Diverged records may have superseded earlier ones, and a compacted range may have had tombstones for local records.
+  const mayContinue = (offset: number, rest = Chunks.empty): boolean =>
+    download.localEnd === 0 ||
+    !((offset < log.nextOffset && truncationNeedsFullCopy(offset, log)) || isCompacted(log, rest, offset));
+  const restart = (checksBelow: number): false => {
+    const gap = entry.gaps.find(({ from }) => from < Math.min(checksBelow, download.localEnd));
+    if (gap !== undefined && storage.skipsCorrupt?.() !== true)
+      throw new OnlyCopyError(`the log may have the only copy of the offsets ${gap.from} to ${gap.to - 1}`);
+    download.plan = { ...download.plan, kind: 'restart', checksBelow };
+    return false;
+  };
   const merge = async (): Promise<boolean> => {
-    const checksBelow = await restored.merge(Chunks.join(batches.splice(0)), mayTruncate);
-    if (checksBelow !== undefined) download.plan = { ...download.plan, kind: 'restart', checksBelow };
-    return checksBelow === undefined;
+    const rejected = await restored.merge(Chunks.join(batches.splice(0)), mayContinue);
+    return rejected === undefined || restart(rejected);
   };
   for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
     const { from, to, content } = piece;
@@ -85,18 +93,16 @@ export async function appendTails(
     }
     if (!(await merge())) return false;
     const local = { from: Math.max(from, log.localLogStartOffset), to: Math.min(to, log.nextOffset) };
-    const diverged = download.hasRestarted === true ? undefined : findDivergence(log.tier.epochs, entry, local);
-    const discardsLog = diverged !== undefined && !(diverged.isProven && mayTruncate(diverged.offset));
-    if (storage.skipsCorrupt?.() !== true) {
-      if (content !== undefined && (diverged?.offset ?? log.nextOffset) < to) throw content;
-      if (discardsLog) throw new OnlyCopyError(`the log may have the only copy of the offsets ${from} to ${to - 1}`);
+    const diverged = download.localEnd === 0 ? undefined : findDivergence(log.tier.epochs, entry, local);
+    const isNeeded = (diverged?.offset ?? log.nextOffset) < to;
+    if (isNeeded && content !== undefined && storage.skipsCorrupt?.() !== true) throw content;
+    if (diverged !== undefined) {
+      if (!diverged.isProven || !mayContinue(diverged.offset)) {
+        download.hasOnlyCopy = true;
+        return restart(to);
+      }
+      await log.truncateTo(diverged.offset, { unless: restored.isCanceled });
     }
-    if (discardsLog) {
-      download.hasOnlyCopy = true;
-      download.plan = { ...download.plan, kind: 'restart', checksBelow: to };
-      return false;
-    }
-    if (diverged !== undefined) await log.truncateTo(diverged.offset, { unless: restored.isCanceled });
     download.hasLostTail ||= to > log.nextOffset || download.isResumed || download.plan.isRestore;
     if (to <= log.nextOffset) continue;
     const outcomes = await outcomesAfter(deps, download, entry, piece);
@@ -118,6 +124,16 @@ export async function appendTails(
   return merge();
 }
 
+/** Returns true if the log cleaner has removed records from the batches, which continue a log at the offset. */
+function isCompacted(log: PartitionLog, batches: Chunks, from: number): boolean {
+  let offset = from;
+  for (const { header } of log.config.keepsWholeLog ? batchesOf(batches) : []) {
+    if (hasOffsetGap(header, offset)) return true;
+    offset = header.nextOffset;
+  }
+  return false;
+}
+
 function trackRecords(download: Download, batches: Chunks): void {
   for (const { header } of batchesOf(batches)) {
     if (header.isTransactional && !header.isControl && header.recordCount > 0)
@@ -128,14 +144,14 @@ function trackRecords(download: Download, batches: Chunks): void {
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
 async function outcomesAfter(
   deps: LeaderDownloadsDeps,
-  { restored, plan, replica, hasRestarted, lastRecords }: Download,
+  { restored, plan, replica, localEnd, lastRecords }: Download,
   entry: CheckpointEntry,
   lost: TailPiece | Hole | 'discarded',
 ): Promise<Map<number, boolean | undefined>> {
   const outcomes = new Map<number, boolean | undefined>();
   const transactions: TransactionIdentity[] = [];
   for (const { producerId, producerEpoch, currentTxnStartOffset: firstOffset } of restored.openTransactions) {
-    const isLocalOnly = hasRestarted !== true && (lastRecords?.get(producerId) ?? -1) < firstOffset;
+    const isLocalOnly = localEnd > 0 && (lastRecords?.get(producerId) ?? -1) < firstOffset;
     const state =
       lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, isLocalOnly });
     outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');

@@ -110,12 +110,7 @@ export class LeaderDownloads {
         replica.leaderEpoch > leaderEpoch ||
         pointerOf(log, this.#deps.replicas.image).incarnation > incarnation;
       const restored = new RestoredLog(log, isObsolete, this.#deps.logger);
-      const isResumed = log.tier.hasLostEnd;
-      const isTiered = log.config.remoteStorageEnable;
-      // After a clean election, the controller does not know of the download and lets an operator discard the backup.
-      const hasOnlyCopy = log.config.keepsWholeLog && partition.leaderRecoveryState === LeaderRecoveryState.RECOVERED;
-      const download = { replica, restored, leaderEpoch, isTiered, isResumed, hasOnlyCopy, plan, outcomes: [] };
-      this.#waiting.set(replica, download);
+      this.#waiting.set(replica, { replica, restored, leaderEpoch, plan, ...initialStateOf(log, partition) });
       const fields = { topic: log.topic, partition: log.partition, logEndOffset: log.logEndOffset };
       this.#log.write(
         plan.isRestore ? 'info' : 'warn',
@@ -383,7 +378,7 @@ export class LeaderDownloads {
     const onDiscarded = (): void => void (download.hasOnlyCopy = false);
     const restart = { ...storage, logger, pointer, unless: isCanceled, setsAside, onDiscarded };
     if (!(await restartAtRemoteEnd(log, restart))) return;
-    download.hasRestarted = true;
+    download.localEnd = 0;
     download.plan = { ...download.plan, kind: 'append' };
   }
 
@@ -434,6 +429,20 @@ export class LeaderDownloads {
     const message = `the partition is offline until its leader can download it from remote storage. ${advice}`;
     this.#log.write('error', 'failed', { topic, partition, reason: String(error) }, message);
   }
+}
+
+function initialStateOf(
+  log: PartitionLog,
+  { leaderRecoveryState }: PartitionImage,
+): Omit<Download, 'replica' | 'restored' | 'leaderEpoch' | 'plan'> {
+  const { config, nextOffset, localLogStartOffset, highWatermark } = log;
+  const isResumed = log.tier.hasLostEnd;
+  // A download raises the high watermark only after the last segment.
+  const isDiscarded = isResumed && highWatermark <= localLogStartOffset;
+  // After a clean election, the controller does not know of the download and lets an operator discard the backup.
+  const hasOnlyCopy = config.keepsWholeLog && leaderRecoveryState === LeaderRecoveryState.RECOVERED && !isDiscarded;
+  const localEnd = nextOffset > localLogStartOffset ? nextOffset : 0;
+  return { isTiered: config.remoteStorageEnable, isResumed, hasOnlyCopy, localEnd, outcomes: [] };
 }
 
 /** Returns true if the log may still have some of the segment's records. */

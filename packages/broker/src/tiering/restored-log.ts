@@ -43,21 +43,21 @@ export class RestoredLog {
 
   /**
    * Like `append`, but keeps the local batches that have the same leader epochs, and truncates at the first other. If
-   * `mayTruncate` rejects that offset, it returns the offset and leaves the log unchanged.
+   * `mayContinue` rejects that offset and the remaining batches, it returns the offset and leaves the log unchanged.
    */
-  async merge(batches: Chunks, mayTruncate: (offset: number) => boolean): Promise<number | undefined> {
+  async merge(batches: Chunks, mayContinue: (offset: number, rest: Chunks) => boolean): Promise<number | undefined> {
     const { log } = this;
     for (const { header, position } of batchesOf(batches)) {
       if (header.nextOffset <= log.localLogStartOffset) continue;
       if (header.nextOffset <= log.nextOffset && !log.tier.divergesAt(header.nextOffset, header.partitionLeaderEpoch))
         continue;
-      if (header.baseOffset < log.nextOffset || header.partitionLeaderEpoch < log.latestEpoch) {
-        // After DeleteRecords, the first batch of a log can start before the log does.
-        const offset = Math.max(header.baseOffset, log.localLogStartOffset);
-        if (!mayTruncate(offset)) return offset;
+      // After DeleteRecords, the first batch of a log can start before the log does.
+      const offset = Math.min(Math.max(header.baseOffset, log.localLogStartOffset), log.nextOffset);
+      const rest = batches.slice(position);
+      if (!mayContinue(offset, rest)) return offset;
+      if (header.baseOffset < log.nextOffset || header.partitionLeaderEpoch < log.latestEpoch)
         await log.truncateTo(offset, { unless: this.isCanceled });
-      }
-      await this.append(batches.slice(position));
+      await this.append(rest);
       break;
     }
     return undefined;

@@ -1260,3 +1260,54 @@ test.for([
   await skipCorrupt(cluster);
   expect(await cluster.consume('table')).toContain('c=3');
 });
+
+test('a short log does not keep a key whose tombstone the tails of a rebuild lack', async () => {
+  await using cluster = await start([2, 3]);
+  const { admin } = cluster.kafka;
+  await admin.alterConfig({ topic: 'table' }, { ...untiered, 'internal.segment.bytes': 1000 });
+  const log = logOn(cluster, 2);
+  await put(cluster, 'a=0');
+  await cluster.stop(3);
+  await put(cluster, 'a');
+  for (const key of 'pqr') {
+    await put(cluster, `${key}=`.padEnd(750, '0'));
+    await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
+  }
+  for (const entry of ['c=1', 'c=2', 'c=3']) {
+    await put(cluster, entry);
+    await compact(cluster, 2);
+  }
+  const { path } = must(log.segments()[1]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  await admin.alterConfig({ topic: 'table' }, { 'remote.storage.enable': true });
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await cluster.backedUp();
+  const values = await cluster.consume('table');
+  await failOver(cluster, 2, 3);
+  expect(values).not.toContain('a=0');
+  expect(await cluster.consume('table')).toEqual(values);
+});
+
+test('restarts during a download do not keep adding stray directories', async () => {
+  await using cluster = await start([2]);
+  await uploadSegments(cluster, 'a=0', 'b=0', 'c=0');
+  const { path } = logOn(cluster, 2);
+  const { bucket } = cluster;
+  const last = cluster.keys('segment').filter((key) => bucket.objects.get(key)?.includes('c=0'));
+  await cluster.stop(2);
+  cluster.disk(2).remove(`${path}/00000000000000000000.log`);
+  bucket.intercept = ({ key }) => {
+    if (last.includes(key) && cluster.strayRecords(2) > 0) throw new BucketError('denied', key, 'no access');
+  };
+  const strays: number[] = [];
+  while (strays.length < 4) {
+    cluster.lines.length = 0;
+    await cluster.start(2);
+    await logged(cluster, 'offline until');
+    await cluster.stop(2);
+    strays.push(cluster.strayRecords(2));
+  }
+  expect(strays.at(-1)).toBe(strays[1]);
+});

@@ -42,15 +42,14 @@ export interface Divergence {
  */
 export function findDivergence(
   local: readonly EpochStart[],
-  entry: Pick<CheckpointEntry, 'epochs' | 'runs' | 'endOffset' | 'lastEpoch'>,
+  entry: Pick<CheckpointEntry, 'epochs' | 'runs' | 'endOffset'>,
   { from, to }: LostRange,
 ): Divergence | undefined {
-  const { epochs, runs, endOffset, lastEpoch } = entry;
+  const { epochs, runs, endOffset } = entry;
   // Up to each of these offsets, the backup has the records that the leader of the epoch had.
   const ends = [
     ...epochs.map(({ epoch }, index) => ({ epoch, end: epochs[index + 1]?.startOffset ?? endOffset })),
     ...runs.map(({ leaderEpoch, nextOffset }) => ({ epoch: leaderEpoch, end: nextOffset })),
-    { epoch: lastEpoch, end: endOffset },
   ];
   const offset = ends.reduce((matching, { epoch, end }) => {
     const index = local.findIndex((one) => one.epoch === epoch);

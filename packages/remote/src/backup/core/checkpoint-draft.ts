@@ -109,8 +109,8 @@ export class CheckpointDraft {
   }
 
   /**
-   * Returns a transaction's start time, or -1. An unverified transaction gets one too, because a download would abort it
-   * otherwise. It keeps its first one, because its coordinator may have moved on to another transaction.
+   * Returns a transaction's start time, or -1. An unverified transaction gets one too, because a download would abort
+   * it otherwise. It keeps its first one, because its coordinator may have moved on to another transaction.
    */
   #startOf(entry: CheckpointEntry, transaction: EntryTransaction): number {
     if (transaction.startedAt >= 0 && isUnverified(entry, transaction)) return transaction.startedAt;
