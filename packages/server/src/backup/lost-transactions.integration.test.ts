@@ -113,8 +113,8 @@ test('a coordinator that goes back to its backup does not reuse its producer IDs
   await eventually(() => cluster.consume('intact')).toEqual(['first', ...numbers(0, 5), 'restarted']);
 });
 
-function logOf(cluster: BackedUpCluster, topic = 'lost') {
-  return must(cluster.node(2).broker?.broker.replicas.get(topic, 0)?.log);
+function logOf(cluster: BackedUpCluster, topic = 'lost', id = 2) {
+  return must(cluster.node(id).broker?.broker.replicas.get(topic, 0)?.log);
 }
 
 /** Waits for the backup, and then denies the uploads of the tails of node 2 and of all segments. */
@@ -478,14 +478,14 @@ test('a round reports the transactions that begin or end during it, without a st
   expect(ends()).toMatchObject([{ startedAt: -1 }]);
 });
 
-/** Copies the files of a topic. Call the result to kill node 2 and put the copies back. */
-function takeSnapshot(cluster: BackedUpCluster, topic = 'lost'): () => void {
-  const [disk, { path }] = [cluster.disk(2), logOf(cluster, topic)];
+/** Copies the files of a topic. Call the result to kill the node and put the copies back. */
+function takeSnapshot(cluster: BackedUpCluster, topic = 'lost', id = 2): () => void {
+  const [disk, { path }] = [cluster.disk(id), logOf(cluster, topic, id)];
   const files = disk
     .list(path)
     .map((name) => [`${path}/${name}`, Buffer.from(disk.readFile(`${path}/${name}`))] as const);
   return () => {
-    cluster.kill(2);
+    cluster.kill(id);
     for (const name of disk.list(path)) disk.remove(`${path}/${name}`);
     for (const [file, content] of files) disk.replaceFile(file, content);
     cluster.bucket.intercept = undefined;
@@ -528,6 +528,10 @@ test.each([
 async function prepareCoordinatorRollback(cluster: BackedUpCluster): Promise<() => void> {
   await cluster.kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [2] } });
   await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([2]);
+  return pauseRounds(cluster);
+}
+
+async function pauseRounds(cluster: BackedUpCluster): Promise<() => void> {
   await cluster.backedUp();
   const [paused, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   cluster.bucket.intercept = ({ operation, key }) => {
@@ -637,6 +641,37 @@ test.each([1, 2])('a download keeps a commit that was open at a coordinator cras
   site.loseNode2();
   await cluster.start(2);
   expect(await cluster.consume('lost')).toEqual(['committed']);
+});
+
+test.each([true, false])('a download repeats the marker that ended a hanging transaction: %s', async (isCommit) => {
+  await using site = await startCluster(1);
+  const { cluster, producer } = site;
+  const end = (commits: boolean) => (commits ? undefined : Promise.reject(new Error('abort')));
+  await pauseRounds(cluster);
+  const hanging = producer.transaction(async (transaction) => {
+    await transaction.send('intact', { value: 'hanging' });
+    const rollBack = takeSnapshot(cluster, '__transaction_state', 1);
+    await transaction.send('lost', { value: 'hanging' });
+    rollBack();
+    await cluster.start(1);
+    await eventually(() => cluster.node().broker?.broker.transactions.serves(0)).toBe(true);
+    await awaitRounds(cluster);
+    await end(!isCommit);
+  });
+  await (isCommit ? expect(hanging).rejects.toThrow('abort') : hanging);
+  const next = producer.transaction(async (transaction) => {
+    await transaction.send('lost', { value: 'next' });
+    await awaitRounds(cluster);
+    cluster.bucket.intercept = ({ key }) => {
+      if (key.startsWith('tails/2/')) throw new BucketError('denied', key, 'no access');
+    };
+    await end(isCommit);
+  });
+  await (isCommit ? next : expect(next).rejects.toThrow('abort'));
+  await eventually(() => logOf(cluster).lastStableOffset).toBe(3);
+  site.loseNode2();
+  await cluster.start(2);
+  expect(await cluster.consume('lost')).toEqual(isCommit ? ['hanging', 'next'] : []);
 });
 
 test('checkpoints are partial if a topic becomes tiered after a coordinator has lost its commit', async () => {

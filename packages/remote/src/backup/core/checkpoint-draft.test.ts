@@ -135,7 +135,7 @@ test.each([
   const hanging = { isConsistent: false, startedAt: 9, isCommitting: false };
   await runRound(first);
   expect(await runRound({})).toMatchObject(hanging);
-  expect(await runRound({ endOffset: 20 }, 8)).toMatchObject({ ...hanging, startedAt: 8 });
+  expect(await runRound({ endOffset: 20 }, 8)).toMatchObject(hanging);
   const later = { firstOffset: 15, endOffset: 20 };
   expect(await runRound(later)).toMatchObject({ isConsistent: true, startedAt: 9, isCommitting: true });
   expect(await runRound({ ...later, election: 2 })).toMatchObject(hanging);

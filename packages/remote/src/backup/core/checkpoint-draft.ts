@@ -83,7 +83,7 @@ export class CheckpointDraft {
       if (!entry.isComplete || entry.transactions.length === 0) continue;
       const transactions = entry.transactions.map((one) => ({
         ...one,
-        startedAt: this.#startOf(entry, one),
+        startedAt: Math.max(this.#atCoordinator(one)?.startedAt ?? -1, one.startedAt),
         isCommitting: one.isCommitting || (this.isConsistent() && round.committingProducerIds.has(one.producerId)),
       }));
       this.partitions.set(id, { ...entry, transactions });
@@ -106,15 +106,6 @@ export class CheckpointDraft {
     const newFrom = followsOutage ? Infinity : (previous.get(partitionId(entry))?.endOffset ?? 0);
     const isMissing = (one: EntryTransaction) => one.firstOffset < newFrom && this.#atCoordinator(one) === undefined;
     return entry.transactions.some((one) => !one.isCommitting && (isUnverified(entry, one) || isMissing(one)));
-  }
-
-  /**
-   * Returns a transaction's start time, or -1. An unverified transaction gets one too, because a download would abort
-   * it otherwise. It keeps its first one, because its coordinator may have moved on to another transaction.
-   */
-  #startOf(entry: CheckpointEntry, transaction: EntryTransaction): number {
-    if (transaction.startedAt >= 0 && isUnverified(entry, transaction)) return transaction.startedAt;
-    return Math.max(this.#atCoordinator(transaction)?.startedAt ?? -1, transaction.startedAt);
   }
 
   /** Finds an open transaction at its coordinator. After a rollback, that can have another one of the same producer. */
