@@ -674,6 +674,28 @@ test.each([true, false])('a download repeats the marker that ended a hanging tra
   expect(await cluster.consume('lost')).toEqual(isCommit ? ['hanging', 'next'] : []);
 });
 
+test('a restore does not split a commit in a new topic if the rolled-back coordinator has no backup', async () => {
+  await using site = await startCluster();
+  const { cluster, producer } = site;
+  const { admin } = cluster.kafka;
+  await admin.alterConfig({ topic: '__transaction_state' }, { 'remote.log.copy.disable': true });
+  const resumeRounds = await prepareCoordinatorRollback(cluster);
+  await admin.createTopics({ late: { assignment: [[1]] } });
+  const rollBack = await producer.transaction(async (transaction) => {
+    for (const topic of ['intact', 'late']) await transaction.send(topic, { value: 'transfer' });
+    rejectAppends(cluster, 'late');
+    return takeSnapshot(cluster, '__transaction_state');
+  });
+  await eventually(() => cluster.consume('intact')).toContain('transfer');
+  rollBack();
+  await cluster.start(2);
+  await eventually(() => cluster.node(2).broker?.broker.transactions.serves(0)).toBe(true);
+  resumeRounds();
+  await awaitRounds(cluster);
+  await using restored = await BackedUpCluster.restore(cluster.bucket, 1, { promotes: false });
+  expect(await restored.consume('intact')).toEqual(['first']);
+});
+
 test('checkpoints are partial if a topic becomes tiered after a coordinator has lost its commit', async () => {
   await using site = await startCluster();
   const { cluster, producer } = site;

@@ -125,7 +125,7 @@ export class CheckpointDraft {
     const { previousImage } = this.#round;
     // A new partition is affected only by an election since the previous round. A newly tiered one can be older.
     const isNew = previousImage !== undefined && !previousImage.topics.partition(entry.topicId, entry.partition);
-    const isUnaffected = isNew && !this.#followsCoordinatorOutage;
+    const isUnaffected = isNew && previousImage.remoteCheckpoint?.uncleanElectionOffset === latest;
     const initial = { unverifiedBelow: 0, uncleanElectionOffset: isUnaffected ? latest : 0 };
     const { unverifiedBelow = 0, uncleanElectionOffset = 0 } = this.#round.previous.get(partitionId(entry)) ?? initial;
     if (uncleanElectionOffset === latest) return { ...entry, unverifiedBelow, uncleanElectionOffset };
