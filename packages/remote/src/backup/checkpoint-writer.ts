@@ -409,8 +409,11 @@ export class CheckpointWriter {
 }
 
 /** Returns a record that repeats the committed progress, whose recovery point `RecoveryPointAudit` can change too. */
-function progressRecord({ remoteCheckpoint = noProgress }: MetadataImage): RemoteCheckpointRecord {
-  return { type: 'remoteCheckpoint', ...remoteCheckpoint };
+function progressRecord({ remoteCheckpoint, topics, offset }: MetadataImage): RemoteCheckpointRecord {
+  if (remoteCheckpoint !== undefined) return { type: 'remoteCheckpoint', ...remoteCheckpoint };
+  // The controller has not recorded the elections before the first backup, so any of them may have been unclean.
+  const uncleanElectionOffset = topics.get('__transaction_state') === undefined ? 0 : offset;
+  return { type: 'remoteCheckpoint', ...noProgress, uncleanElectionOffset };
 }
 
 /** Compares two images, except for the pointers and offsets that a checkpoint has itself. */

@@ -696,6 +696,32 @@ test('a restore does not split a commit in a new topic if the rolled-back coordi
   expect(await restored.consume('intact')).toEqual(['first']);
 });
 
+test('checkpoints are partial if the backup is enabled after a coordinator has lost its commit', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 1, { 'remote.storage.url': undefined });
+  await cluster.start();
+  const { admin } = cluster.kafka;
+  const topics = ['intact', 'late'];
+  await admin.createTopics({ intact: { partitions: 1 }, late: { partitions: 1 } });
+  const rollBack = await cluster.kafka.producer({ transactionalId: 'app' }).transaction(async (transaction) => {
+    for (const topic of topics) await transaction.send(topic, { value: 'transfer' });
+    rejectAppends(cluster, 'late');
+    return takeSnapshot(cluster, '__transaction_state', 1);
+  });
+  await eventually(() => cluster.consume('intact')).toContain('transfer');
+  rollBack();
+  await cluster.start();
+  await eventually(() => cluster.node().broker?.broker.transactions.serves(0)).toBe(true);
+  await cluster.stop(1);
+  cluster.settings = {};
+  await cluster.start();
+  await eventually(() => cluster.node().broker?.broker.transactions.serves(0)).toBe(true);
+  for (const topic of topics) await admin.alterConfig({ topic }, { 'remote.storage.enable': true });
+  await awaitRounds(cluster);
+  const newest = await readCheckpoint(cluster.bucket, must(cluster.keys('checkpoint').at(-1)));
+  const open = [...newest.partitions.values()].flatMap(({ transactions }) => transactions);
+  expect({ ...newest, open }).toMatchObject({ isConsistent: false, open: [{ isCommitting: false }] });
+});
+
 test('checkpoints are partial if a topic becomes tiered after a coordinator has lost its commit', async () => {
   await using site = await startCluster();
   const { cluster, producer } = site;
