@@ -297,8 +297,10 @@ export class LeaderDownloads {
       // After the first leader epoch of a restore, an ongoing transaction may have lost records here too.
       const originEpoch = this.#deps.replicas.image.remoteTopics.get(replica.topicId)?.originEpoch ?? 0;
       const isFirstLeader = plan.isRestore && download.leaderEpoch <= originEpoch + 1;
-      if (plan.hasLostEnd && !isFirstLeader && replica.topic !== transactionTopic)
-        lost.set(download, plan.isRestore ? [] : transactions.map((one) => ({ ...one, producerEpoch: -1 })));
+      const { topic, partition } = replica;
+      const identities = transactions.map((one) => ({ ...one, topic, partition, producerEpoch: -1 }));
+      if (plan.hasLostEnd && !isFirstLeader && topic !== transactionTopic)
+        lost.set(download, plan.isRestore ? [] : identities);
     }
     const open = [...lost.values()].flat();
     const resolution = resolveTransactions(this.#deps, {

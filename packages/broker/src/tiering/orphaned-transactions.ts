@@ -84,7 +84,8 @@ export class OrphanedTransactions {
         .get(partitionId(replica))
         ?.transactions.find((one) => one.producerId === producerId && one.firstOffset === firstOffset);
       const producerEpoch = producerOf(open)?.producerEpoch ?? -1;
-      return { open, producerId, producerEpoch, startedAt: listed?.startedAt ?? -1 };
+      const { topic, partition } = replica;
+      return { open, topic, partition, producerId, producerEpoch, startedAt: listed?.startedAt ?? -1 };
     });
     const { decisions } = await resolveTransactions(this.#deps, { transactions });
     for (const transaction of transactions) {

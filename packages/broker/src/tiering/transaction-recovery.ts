@@ -5,7 +5,7 @@
  * transaction too. See docs/design/backup.md.
  */
 import type { TransactionIdentity } from '@tidelog/coordinator';
-import { backoffMs, PeriodicTask, RateLimitedLog, Scheduler, type NextRun, type TopicPartition } from '@tidelog/core';
+import { backoffMs, PeriodicTask, RateLimitedLog, Scheduler, type NextRun } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import { isElrEnabled, LeaderRecoveryState, type PartitionImage } from '@tidelog/metadata';
 import { partitionId, readCheckpoint, type EntryTransaction } from '@tidelog/remote';
@@ -33,7 +33,7 @@ interface Recovery {
   needsCheckpoint?: boolean;
 }
 
-interface OpenTransaction extends TransactionIdentity, TopicPartition {
+interface OpenTransaction extends Required<TransactionIdentity> {
   readonly firstOffset: number;
   readonly isCommitting: boolean;
 }

@@ -92,7 +92,7 @@ export const ResolveTransactions = api('ResolveTransactions', {
       producerId: int64(),
       producerEpoch: int16(),
       startedAt: int64(),
-      // The partition that has the transaction open. The topic is empty if the sender does not need `completed`.
+      // The partition that has the transaction open. The topic is empty if only the epoch identifies the transaction.
       topic: string({ default: '', tag: 0 }),
       partition: int32({ default: 0, tag: 1 }),
     }),

@@ -674,6 +674,31 @@ test.each([true, false])('a download repeats the marker that ended a hanging tra
   expect(await cluster.consume('lost')).toEqual(isCommit ? ['hanging', 'next'] : []);
 });
 
+test('a download does not abort a hanging transaction because of an abort in another partition', async () => {
+  await using site = await startCluster(1);
+  const { cluster, producer } = site;
+  await pauseRounds(cluster);
+  await producer.transaction(async (transaction) => {
+    await transaction.send('intact', { value: 'hanging' });
+    const rollBack = takeSnapshot(cluster, '__transaction_state', 1);
+    await transaction.send('lost', { value: 'hanging' });
+    rollBack();
+    await cluster.start(1);
+    await eventually(() => cluster.node().broker?.broker.transactions.serves(0)).toBe(true);
+    await awaitRounds(cluster);
+  });
+  const next = producer.transaction(async (transaction) => {
+    await transaction.send('intact', { value: 'next' });
+    await awaitRounds(cluster);
+    throw new Error('abort');
+  });
+  await expect(next).rejects.toThrow('abort');
+  site.loseNode2();
+  await cluster.start(2);
+  const waits = () => cluster.lines.some(({ message }) => message.includes('even though it may have committed'));
+  await eventually(waits).toBe(true);
+});
+
 test('a restore does not split a commit in a new topic if the rolled-back coordinator has no backup', async () => {
   await using site = await startCluster();
   const { cluster, producer } = site;

@@ -41,6 +41,16 @@ test.each<[string, Partial<Transaction>[], boolean | undefined, boolean | undefi
   expect(wanted.map((one) => search.hasCommitted(one))).toEqual([byStart, byEpoch]);
 });
 
+test('a decision does not count for a partition that its transaction did not include', () => {
+  const wanted = [0, 1].map((partition) => ({ ...ongoing, producerEpoch: -1, topic: 'orders', partition }));
+  const search = new CommitSearch(wanted);
+  for (const [offset, state] of [abort, { status: 'CompleteAbort', partitions: noPartitions } as const].entries()) {
+    const { key, value } = encodeTransaction({ transactionalId: 'app', value: { ...ongoing, ...state } });
+    search.load({ offset, producerId: -1, key, value });
+  }
+  expect(wanted.map((one) => search.hasCommitted(one))).toEqual([false, undefined]);
+});
+
 test('a decision does not count if its transaction was ongoing when the search began', () => {
   const search = new CommitSearch([ongoing]);
   const { key, value } = encodeTransaction({ transactionalId: 'app', value: { ...ongoing, ...commit } });

@@ -8,7 +8,8 @@ import { isIdle, type Transaction } from './transaction.ts';
 type TransactionStart = Pick<Transaction, 'producerId' | 'startedAt'>;
 
 /** A transaction as a partition knows it. `producerEpoch` is that of its records. A field is -1 if it is unknown. */
-export type TransactionIdentity = Pick<Transaction, 'producerId' | 'producerEpoch' | 'startedAt'>;
+export type TransactionIdentity = Pick<Transaction, 'producerId' | 'producerEpoch' | 'startedAt'> &
+  Partial<TopicPartition>;
 
 export function transactionKey({ producerId, startedAt }: TransactionStart): string {
   return `${producerId}/${startedAt}`;
@@ -40,6 +41,8 @@ export class CommitSearch {
   readonly #decisions = new Map<string, boolean | undefined>();
   /** The keys that the log cannot change, because the coordinator's current state has settled them. */
   readonly #settled = new Set<string>();
+  /** The partitions of each wanted start time. A completed transaction no longer lists them. */
+  readonly #partitions = new Map<string, Transaction['partitions']>();
 
   constructor(wanted: readonly TransactionIdentity[]) {
     this.#wanted = Map.groupBy(wanted, ({ producerId }) => producerId);
@@ -49,7 +52,11 @@ export class CommitSearch {
   /** Returns undefined if the log has no decision, for example because that record is lost or compacted. */
   hasCommitted(wanted: TransactionIdentity): boolean | undefined {
     const byEpoch = this.#decisions.get(epochKey(wanted.producerId, wanted.producerEpoch));
-    return byEpoch ?? this.#decisions.get(transactionKey(wanted));
+    const [key, { topic = '', partition = 0 }] = [transactionKey(wanted), wanted];
+    // Without KIP-890, a checkpoint can give a hanging transaction the start time of a later one in other partitions.
+    const included = topic === '' ? undefined : this.#partitions.get(key);
+    const isOther = included !== undefined && included.get(topic)?.includes(partition) !== true;
+    return byEpoch ?? (isOther ? undefined : this.#decisions.get(key));
   }
 
   /**
@@ -80,6 +87,8 @@ export class CommitSearch {
 
   #apply(state: Transaction): void {
     const { status, partitions, clientVersion, producerId, producerEpoch } = state;
+    if (partitions.size > 0 && this.#decisions.has(transactionKey(state)))
+      this.#partitions.set(transactionKey(state), partitions);
     // The decided transaction was an earlier one that started in the same millisecond.
     if (status === 'Ongoing') return this.#set(transactionKey(state), undefined);
     const isCommit = status === 'PrepareCommit' || status === 'CompleteCommit';
