@@ -73,10 +73,14 @@ export async function appendTails(
   const mayContinue = (offset: number, rest = Chunks.empty): boolean =>
     download.localEnd === 0 ||
     !((offset < log.nextOffset && truncationNeedsFullCopy(offset, log)) || isCompacted(log, rest, offset));
-  const restart = (checksBelow: number): false => {
-    const gap = entry.gaps.find(({ from }) => from < Math.min(checksBelow, download.localEnd));
-    if (gap !== undefined && storage.skipsCorrupt?.() !== true)
-      throw new OnlyCopyError(`the log may have the only copy of the offsets ${gap.from} to ${gap.to - 1}`);
+  const restart = async (checksBelow: number): Promise<false> => {
+    const [gap] = entry.gaps;
+    const end = Math.min(checksBelow, download.localEnd);
+    if (gap !== undefined && (await restored.mayHaveRecords(gap.from, Math.min(gap.to, end)))) {
+      if (storage.skipsCorrupt?.() !== true)
+        throw new OnlyCopyError(`the log may have the only copy of the offsets ${gap.from} to ${gap.to - 1}`);
+      download.hasOnlyCopy = true;
+    }
     download.plan = { ...download.plan, kind: 'restart', checksBelow };
     return false;
   };
@@ -127,7 +131,9 @@ export async function appendTails(
 /** Returns true if the log cleaner has removed records from the batches, which continue a log at the offset. */
 function isCompacted(log: PartitionLog, batches: Chunks, from: number): boolean {
   let offset = from;
-  for (const { header } of log.config.keepsWholeLog ? batchesOf(batches) : []) {
+  // The cleaner may have removed a marker before cleanup.policy changed.
+  const needsAll = log.config.keepsWholeLog || log.oldestOpenTransaction !== undefined;
+  for (const { header } of needsAll ? batchesOf(batches) : []) {
     if (hasOffsetGap(header, offset)) return true;
     offset = header.nextOffset;
   }

@@ -63,6 +63,23 @@ export class RestoredLog {
     return undefined;
   }
 
+  /** Returns false if the log has nothing in [from, to) but the markers and empty batches that `skipTo` writes. */
+  async mayHaveRecords(from: number, to: number): Promise<boolean> {
+    const { log } = this;
+    const upTo = log.logEndOffset;
+    for (let offset = Math.max(from, log.localLogStartOffset); offset < Math.min(to, upTo);) {
+      const outcome = await log.read({ offset, maxBytes: readBytes, minOneBatch: true, upTo });
+      if (outcome.kind !== 'data') return true;
+      offset = upTo;
+      for (const { header } of batchesOf(outcome.records)) {
+        const isFiller = header.recordCount === 0 || (header.isControl && header.maxTimestamp === -1);
+        if (header.baseOffset < to && !isFiller) return true;
+        offset = header.nextOffset;
+      }
+    }
+    return false;
+  }
+
   /** The producers that have an open transaction at the end of the log. */
   get openTransactions(): ProducerState[] {
     return this.log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);

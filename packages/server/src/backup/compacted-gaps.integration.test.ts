@@ -1311,3 +1311,94 @@ test('restarts during a download do not keep adding stray directories', async ()
   }
   expect(strays.at(-1)).toBe(strays[1]);
 });
+
+/** Seals the active segment of node 2. */
+async function seal(cluster: BackedUpCluster): Promise<void> {
+  const log = logOn(cluster, 2);
+  await eventually(() => (log.tier.roll(), log.tier.activeSegmentOffset)).toBe(log.logEndOffset);
+}
+
+/** Stops node 2 and removes its second segment. */
+async function loseSecondSegment(cluster: BackedUpCluster): Promise<void> {
+  const { path } = must(logOn(cluster, 2).segments()[1]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+}
+
+test('an elected replica keeps its records of a gap at the end of the backup', async () => {
+  await using cluster = await start([2, 3]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await put(cluster, 'k=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await seal(cluster);
+  await put(cluster, 'a=0');
+  await cluster.stop(3);
+  await put(cluster, 'b=0');
+  await seal(cluster);
+  await loseSecondSegment(cluster);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await cluster.backedUp();
+  await failOver(cluster, 2, 3);
+  expect(await cluster.consume('table')).toEqual(['k=0', 'a=0']);
+});
+
+test('a diverged log that has no records of an earlier gap is downloaded without remote.skip.corrupt', async () => {
+  await using cluster = await start([2, 3]);
+  await put(cluster, 'k=0');
+  await cluster.backedUp();
+  await cluster.stop(3);
+  denyWrites(cluster, /^(tails|topics)\//);
+  for (const entry of ['a=lost', 'b=0']) {
+    await seal(cluster);
+    await put(cluster, entry);
+  }
+  await loseSecondSegment(cluster);
+  denyWrites(cluster, undefined);
+  await cluster.start(2);
+  await cluster.backedUp();
+  await cluster.start(3);
+  await eventually(() => cluster.partition('table')?.isr.length).toBe(2);
+  await cluster.backedUp();
+  await cluster.stop(3);
+  denyWrites(cluster, /^(tails|topics)\//);
+  await put(cluster, 'c=diverged');
+  await failOver(cluster, 2, 3);
+  denyWrites(cluster, undefined);
+  await put(cluster, 'd=0');
+  await cluster.backedUp();
+  await failOver(cluster, 3, 2);
+  expect(await cluster.consume('table')).toEqual(['k=0', 'b=0', 'd=0']);
+});
+
+test('a short log does not commit a transaction whose marker was removed before cleanup.policy changed', async () => {
+  await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
+  const { admin } = cluster.kafka;
+  await admin.alterConfig({ topic: 'table' }, { ...untiered, 'internal.segment.bytes': 1000 });
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'aborted' });
+    await cluster.stop(3);
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await producer.transaction((transaction) => transaction.send('table', { key: 'b', value: 'b=0' }));
+  await eventually(() => logOn(cluster, 2).oldestOpenTransaction).toBeUndefined();
+  for (const entry of ['p='.padEnd(500, '0'), 'q='.padEnd(750, '0'), 'r='.padEnd(750, '0')]) {
+    await put(cluster, entry);
+    await seal(cluster);
+  }
+  for (const entry of ['c=1', 'c=2', 'c=3', 'c=4']) {
+    await put(cluster, entry);
+    await compact(cluster, 2);
+  }
+  await loseSecondSegment(cluster);
+  await admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await admin.alterConfig({ topic: 'table' }, { 'remote.storage.enable': true });
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await cluster.backedUp();
+  await failOver(cluster, 2, 3);
+  expect((await cluster.consume('table')).map((value) => value[0])).toEqual(['b', 'p', 'r', 'c']);
+});

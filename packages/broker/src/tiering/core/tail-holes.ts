@@ -42,14 +42,16 @@ export interface Divergence {
  */
 export function findDivergence(
   local: readonly EpochStart[],
-  entry: Pick<CheckpointEntry, 'epochs' | 'runs' | 'endOffset'>,
+  entry: Pick<CheckpointEntry, 'epochs' | 'runs' | 'endOffset' | 'lastEpoch'>,
   { from, to }: LostRange,
 ): Divergence | undefined {
-  const { epochs, runs, endOffset } = entry;
+  const { epochs, runs, endOffset, lastEpoch } = entry;
   // Up to each of these offsets, the backup has the records that the leader of the epoch had.
   const ends = [
     ...epochs.map(({ epoch }, index) => ({ epoch, end: epochs[index + 1]?.startOffset ?? endOffset })),
     ...runs.map(({ leaderEpoch, nextOffset }) => ({ epoch: leaderEpoch, end: nextOffset })),
+    // `epochs` lacks the epoch of a gap that no batch follows.
+    { epoch: lastEpoch, end: endOffset },
   ];
   const offset = ends.reduce((matching, { epoch, end }) => {
     const index = local.findIndex((one) => one.epoch === epoch);
