@@ -10,9 +10,9 @@ import {
 } from '@tidelog/coordinator';
 import { Chunks, type Logger, type World } from '@tidelog/core';
 import { hasOffsetGap, type PartitionLog } from '@tidelog/log';
-import type { MetadataImage } from '@tidelog/metadata';
-import { batchesOf } from '@tidelog/protocol';
-import type { CheckpointEntry, EntryTransaction, TailPiece } from '@tidelog/remote';
+import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
+import { batchesOf, type BatchHeader } from '@tidelog/protocol';
+import { objectFault, readSegment, type CheckpointEntry, type EntryTransaction, type TailPiece } from '@tidelog/remote';
 import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { DownloadPlan } from './core/download-plan.ts';
@@ -142,22 +142,50 @@ function isCompacted(log: PartitionLog, batches: Chunks, from: number): boolean 
 
 function trackRecords(download: Download, batches: Chunks): void {
   for (const { header } of batchesOf(batches)) {
-    if (header.isTransactional && !header.isControl && header.recordCount > 0)
-      (download.lastRecords ??= new Map()).set(header.producerId, header.baseOffset);
+    if (hasTransactionalRecords(header)) (download.lastRecords ??= new Map()).set(header.producerId, header.baseOffset);
   }
+}
+
+/** The log cleaner can keep an empty batch of an aborted transaction. */
+function hasTransactionalRecords({ isTransactional, isControl, recordCount }: BatchHeader): boolean {
+  return isTransactional && !isControl && recordCount > 0;
+}
+
+/** Returns true if the uploaded segments have records of a transaction that is open at their end. */
+async function isInSegments(
+  { bucket, manifests }: RemoteStorage,
+  { pointer }: CheckpointEntry,
+  { producerId, firstOffset: from }: Pick<EntryTransaction, 'producerId' | 'firstOffset'>,
+): Promise<boolean> {
+  if (!hasRemoteData(pointer) || from >= pointer.endOffset) return false;
+  for await (const segment of manifests.segments(await manifests.load(pointer.manifest), from)) {
+    for await (const chunk of readSegment(bucket, segment, { from })) {
+      for (const { header } of batchesOf(chunk))
+        if (header.producerId === producerId && header.nextOffset > from && hasTransactionalRecords(header))
+          return true;
+    }
+  }
+  return false;
 }
 
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
 async function outcomesAfter(
   deps: LeaderDownloadsDeps,
-  { restored, plan, replica, localEnd, lastRecords }: Download,
+  download: Download,
   entry: CheckpointEntry,
   lost: TailPiece | Hole | 'discarded',
 ): Promise<Map<number, boolean | undefined>> {
+  const { restored, plan, replica, localEnd, lastRecords } = download;
   const outcomes = new Map<number, boolean | undefined>();
   const transactions: TransactionIdentity[] = [];
   for (const { producerId, producerEpoch, currentTxnStartOffset: firstOffset } of restored.openTransactions) {
-    const isLocalOnly = localEnd > 0 && (lastRecords?.get(producerId) ?? -1) < firstOffset;
+    const isInTails = (lastRecords?.get(producerId) ?? -1) >= firstOffset;
+    const isCleaned = entry.gaps[0]?.cleaned.some(({ from, to }) => from <= firstOffset && firstOffset < to) === true;
+    const isLocalOnly =
+      localEnd > 0 &&
+      isCleaned &&
+      !isInTails &&
+      (await isInSegments(deps.storage, entry, { producerId, firstOffset }).catch(objectFault)) !== true;
     const state =
       lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, isLocalOnly });
     outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');

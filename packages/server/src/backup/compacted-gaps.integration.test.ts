@@ -1402,3 +1402,42 @@ test('a short log does not commit a transaction whose marker was removed before 
   await failOver(cluster, 2, 3);
   expect((await cluster.consume('table')).map((value) => value[0])).toEqual(['b', 'p', 'r', 'c']);
 });
+
+test('a short log keeps a commit whose records are in a segment and whose marker is in a gap', async () => {
+  await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
+  const { admin } = cluster.kafka;
+  await admin.updateFeatures({ 'transaction.version': 1 }, { downgrade: 'safe' });
+  await admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 1000 });
+  // Large records keep the cleaner from merging the segments.
+  const fillSegment = (key: string) => put(cluster, key.padEnd(830, '0')).then(() => seal(cluster));
+  const remoteEnd = () => cluster.partition('table')?.remote?.endOffset;
+  await fillSegment('k');
+  await eventually(remoteEnd).toBe(1);
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  await producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'a=0' });
+    await fillSegment('p');
+    await cluster.stop(3);
+  });
+  await eventually(() => logOn(cluster, 2).oldestOpenTransaction).toBeUndefined();
+  await fillSegment('q');
+  await put(cluster, 'r=0');
+  await compact(cluster, 2);
+  const later = producer.transaction(async (transaction) => {
+    // This open transaction keeps the segment with the gap from being uploaded.
+    await transaction.send('table', { key: 'z', value: 'aborted' });
+    const { path } = must(logOn(cluster, 2).segments()[2]);
+    await cluster.stop(2);
+    cluster.disk(2).remove(path);
+    denyWrites(cluster, undefined);
+    await cluster.start(2);
+    await eventually(remoteEnd).toBe(3);
+    await cluster.backedUp();
+    await failOver(cluster, 2, 3);
+    throw new Error('abort');
+  });
+  await expect(later).rejects.toThrow('abort');
+  expect((await cluster.consume('table')).map((value) => value[0])).toEqual(['k', 'a', 'p', 'r']);
+});

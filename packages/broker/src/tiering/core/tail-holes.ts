@@ -81,7 +81,7 @@ function epochAt(epochs: readonly EpochStart[], offset: number): number {
 interface OpenTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
-  /** True if the tails have none of its records. The log cleaner of another replica may have removed them. */
+  /** True if the backup has none of its records. The log cleaner of another replica may have removed them. */
   readonly isLocalOnly?: boolean;
 }
 
