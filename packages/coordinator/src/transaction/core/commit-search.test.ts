@@ -18,6 +18,7 @@ const ongoing: Transaction = {
 };
 const commit = { status: 'PrepareCommit', producerEpoch: 4 } as const;
 const abort = { status: 'PrepareAbort', producerEpoch: 4 } as const;
+const completeCommit = { status: 'CompleteCommit', partitions: noPartitions } as const;
 const emptyAbort = { status: 'PrepareAbort', producerEpoch: 5, partitions: noPartitions } as const;
 
 test.each<[string, Partial<Transaction>[], boolean | undefined, boolean | undefined]>([
@@ -64,6 +65,8 @@ test.each<[string, Partial<Transaction>, number, boolean]>([
   ['its decision', commit, -1, false],
   ['a later transaction', { producerEpoch: 4, startedAt: 200 }, -1, true],
   ['a later transaction without KIP-890', { startedAt: 200, clientVersion: 0 }, 100, true],
+  ['its completion', { ...completeCommit, producerEpoch: 4 }, 100, false],
+  ['a completion without KIP-890 that hides its partitions', { ...completeCommit, clientVersion: 0 }, 100, true],
   ['a transaction that nothing identifies', { clientVersion: 0 }, -1, false],
 ])('the need for the log if the current state is %s', (_name, state, startedAt, needsLog) => {
   const search = new CommitSearch([{ producerId: 7, producerEpoch: 3, startedAt }]);

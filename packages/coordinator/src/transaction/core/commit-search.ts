@@ -64,7 +64,8 @@ export class CommitSearch {
    * because a decision that the log receives during the search may never be committed.
    */
   loadCurrent(state: Transaction): void {
-    this.#apply(state);
+    // Without KIP-890, a commit counts only for its partitions, and only the log still lists those.
+    if (state.status !== 'CompleteCommit' || state.clientVersion >= 2) this.#apply(state);
     if (state.status === 'Ongoing') this.#settled.add(transactionKey(state));
     for (const { producerId, producerEpoch } of this.#wanted.get(state.producerId) ?? [])
       if (producerEpoch >= state.producerEpoch) this.#settled.add(epochKey(producerId, producerEpoch));
