@@ -12,7 +12,14 @@ import { Chunks, type Logger, type World } from '@tidelog/core';
 import { hasOffsetGap, type PartitionLog } from '@tidelog/log';
 import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
 import { batchesOf, type BatchHeader } from '@tidelog/protocol';
-import { objectFault, readSegment, type CheckpointEntry, type EntryTransaction, type TailPiece } from '@tidelog/remote';
+import {
+  objectFault,
+  readFooter,
+  readSegment,
+  type CheckpointEntry,
+  type EntryTransaction,
+  type TailPiece,
+} from '@tidelog/remote';
 import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { DownloadPlan } from './core/download-plan.ts';
@@ -151,21 +158,24 @@ function hasTransactionalRecords({ isTransactional, isControl, recordCount }: Ba
   return isTransactional && !isControl && recordCount > 0;
 }
 
-/** Returns true if the uploaded segments have records of a transaction that is open at their end. */
-async function isInSegments(
+/** Returns what the uploaded segments have of a transaction that is open at their end. */
+async function findInSegments(
   { bucket, manifests }: RemoteStorage,
   { pointer }: CheckpointEntry,
   { producerId, firstOffset: from }: Pick<EntryTransaction, 'producerId' | 'firstOffset'>,
-): Promise<boolean> {
-  if (!hasRemoteData(pointer) || from >= pointer.endOffset) return false;
+): Promise<'abort' | 'records' | undefined> {
+  if (!hasRemoteData(pointer) || from >= pointer.endOffset) return undefined;
   for await (const segment of manifests.segments(await manifests.load(pointer.manifest), from)) {
+    // A later leader may have uploaded its own copy of the records, which no cleaner has passed.
+    const { aborted } = await readFooter(bucket, segment);
+    if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset)) return 'abort';
     for await (const chunk of readSegment(bucket, segment, { from })) {
       for (const { header } of batchesOf(chunk))
         if (header.producerId === producerId && header.nextOffset > from && hasTransactionalRecords(header))
-          return true;
+          return 'records';
     }
   }
-  return false;
+  return undefined;
 }
 
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
@@ -181,13 +191,13 @@ async function outcomesAfter(
   for (const { producerId, producerEpoch, currentTxnStartOffset: firstOffset } of restored.openTransactions) {
     const isInTails = (lastRecords?.get(producerId) ?? -1) >= firstOffset;
     const isCleaned = entry.gaps[0]?.cleaned.some(({ from, to }) => from <= firstOffset && firstOffset < to) === true;
-    const isLocalOnly =
-      localEnd > 0 &&
-      isCleaned &&
-      !isInTails &&
-      (await isInSegments(deps.storage, entry, { producerId, firstOffset }).catch(objectFault)) !== true;
+    const uploaded =
+      isCleaned && !isInTails
+        ? await findInSegments(deps.storage, entry, { producerId, firstOffset }).catch(objectFault)
+        : undefined;
+    const mayBeUncleaned = uploaded === 'abort' || (localEnd > 0 && !isInTails && uploaded !== 'records');
     const state =
-      lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, isLocalOnly });
+      lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, mayBeUncleaned });
     outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
     if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
   }

@@ -1441,3 +1441,50 @@ test('a short log keeps a commit whose records are in a segment and whose marker
   await expect(later).rejects.toThrow('abort');
   expect((await cluster.consume('table')).map((value) => value[0])).toEqual(['k', 'a', 'p', 'r']);
 });
+
+test.for(['a short log', 'a restore'])(
+  '%s does not commit at a gap the aborted records that a later leader has uploaded',
+  async (reader) => {
+    await using cluster = await start([2, 3, 4], [1], { 'transaction.state.log.replication.factor': 4 });
+    const { admin } = cluster.kafka;
+    await admin.updateFeatures({ 'transaction.version': 1 }, { downgrade: 'safe' });
+    await admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 1000 });
+    const fillSegment = (key: string, size = 830) => put(cluster, key.padEnd(size, '0')).then(() => seal(cluster));
+    const remoteEnd = () => cluster.partition('table')?.remote?.endOffset;
+    await fillSegment('k', 890);
+    await eventually(remoteEnd).toBe(1);
+    await cluster.backedUp();
+    denyWrites(cluster, /^(tails|topics)\//);
+    await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+    // One upload step has 16 segments, so the first step ends before the marker.
+    const keys = 'ABCDEFGHIJKLMNOPQ'.split('');
+    const aborted = producer.transaction(async (transaction) => {
+      await transaction.send('table', { key: 'a', value: 'aborted' });
+      for (const key of keys) await fillSegment(key);
+      await Promise.all([cluster.stop(3), cluster.stop(4)]);
+      throw new Error('abort');
+    });
+    await expect(aborted).rejects.toThrow('abort');
+    await eventually(() => logOn(cluster, 2).oldestOpenTransaction).toBeUndefined();
+    await fillSegment('q');
+    await put(cluster, 'r=0');
+    await compact(cluster, 2);
+    const { path } = must(logOn(cluster, 2).segments()[18]);
+    await cluster.stop(2);
+    cluster.disk(2).remove(path);
+    denyWrites(cluster, /^topics\//);
+    await cluster.start(2);
+    await cluster.backedUp();
+    await failOver(cluster, 2, 3);
+    denyWrites(cluster, /^topics\/.*\/0+18-/);
+    await eventually(remoteEnd).toBe(18);
+    await cluster.backedUp();
+    const restores = reader === 'a restore';
+    if (restores) cluster.kill();
+    else await failOver(cluster, 3, 4);
+    await using restored = restores
+      ? await BackedUpCluster.restore(cluster.bucket, 1, { skipsCorrupt: true, acceptsPartial: true })
+      : undefined;
+    expect((await (restored ?? cluster).consume('table')).map((value) => value[0])).toEqual(['k', ...keys, 'r']);
+  },
+);

@@ -81,8 +81,8 @@ function epochAt(epochs: readonly EpochStart[], offset: number): number {
 interface OpenTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
-  /** True if the backup has none of its records. The log cleaner of another replica may have removed them. */
-  readonly isLocalOnly?: boolean;
+  /** True if its records may be from a replica whose log cleaner has not passed them, so that they prove no commit. */
+  readonly mayBeUncleaned?: boolean;
 }
 
 /**
@@ -92,7 +92,7 @@ interface OpenTransaction {
 export function transactionAfter(
   { from, to, lastTail }: TailPiece | Hole,
   { gaps: [gap] }: Pick<CheckpointEntry, 'gaps'>,
-  { producerId, firstOffset, isLocalOnly = false }: OpenTransaction,
+  { producerId, firstOffset, mayBeUncleaned = false }: OpenTransaction,
 ): 'open' | 'committed' | 'aborted' | 'unknown' {
   // A log that has the first of the lost offsets can have ended an earlier transaction of the producer among them.
   const openFrom = Math.max(from, firstOffset);
@@ -105,6 +105,6 @@ export function transactionAfter(
   // The summary of a tail lacks the markers of earlier tails, and those of the lost segments in its own range.
   const hasNoEarlierMarker = (lostEnd === from || isContinuing === true) && (lastTail?.baseOffset ?? from) <= lostEnd;
   if (hasNoEarlierMarker) return marker === undefined ? 'open' : marker.isCommit ? 'committed' : 'aborted';
-  if (isLocalOnly) return 'unknown';
+  if (mayBeUncleaned) return 'unknown';
   return gap?.cleaned.some((range) => range.from <= firstOffset && from < range.to) ? 'committed' : 'unknown';
 }
