@@ -57,6 +57,7 @@ const slowIntegrationFiles = [
   'packages/server/src/backup/rebuild.integration.test.ts',
   'packages/server/src/backup/recovery-point.integration.test.ts',
   'packages/server/src/recovery/lost-segment.integration.test.ts',
+  'packages/server/src/restore/restore-cluster.integration.test.ts',
   'packages/server/src/restore/restore-schemas.integration.test.ts',
 ];
 
