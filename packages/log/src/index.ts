@@ -4,7 +4,7 @@ export { hasOffsetGap, mayBeLargeBatch, validateLargeBatch, validateSmallBatch }
 export { AgingTime } from './core/aging-time.ts';
 export { CheckedBytes } from './core/checked-bytes.ts';
 export { expiryClockAt, type ExpiryClock } from './core/expiry-clock.ts';
-export { epochsBetween, type EpochStart } from './core/leader-epochs.ts';
+export { epochAt, epochsBetween, type EpochStart } from './core/leader-epochs.ts';
 export {
   defaultLogConfig,
   maxStoredPayloadBytes,

@@ -23,7 +23,14 @@ import {
 import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { DownloadPlan } from './core/download-plan.ts';
-import { epochAtEndOfLoss, findDivergence, splitAtHoles, transactionAfter, type Hole } from './core/tail-holes.ts';
+import {
+  epochAtEndOfLoss,
+  findDivergence,
+  holesBeforeTails,
+  splitAtHoles,
+  transactionAfter,
+  type Hole,
+} from './core/tail-holes.ts';
 import { resolveTransactions, uploadedOutcomes, type LostTransactionsDeps } from './lost-transactions.ts';
 import type { RecordStamp, RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
@@ -95,7 +102,10 @@ export async function appendTails(
     const rejected = await restored.merge(Chunks.join(batches.splice(0)), mayContinue);
     return rejected === undefined || restart(rejected);
   };
-  for (const piece of pieces.flatMap((whole) => splitAtHoles(whole, entry.gaps[0]?.ends))) {
+  for (const piece of [
+    ...holesBeforeTails(entry),
+    ...pieces.flatMap((one) => splitAtHoles(one, entry.gaps[0]?.ends)),
+  ]) {
     const { from, to, content } = piece;
     if (content instanceof Chunks) {
       batches.push(content);
@@ -114,6 +124,7 @@ export async function appendTails(
       }
       await log.truncateTo(diverged.offset, { unless: restored.isCanceled });
     }
+    if (to <= entry.startOffset) continue;
     download.hasLostTail ||= to > log.nextOffset || download.isResumed || download.plan.isRestore;
     if (to <= log.nextOffset) continue;
     const outcomes = await outcomesAfter(deps, download, entry, piece);
@@ -195,7 +206,7 @@ async function outcomesAfter(
       isCleaned && !isInTails
         ? await findInSegments(deps.storage, entry, { producerId, firstOffset }).catch(objectFault)
         : undefined;
-    const mayBeUncleaned = uploaded === 'abort' || (localEnd > 0 && !isInTails && uploaded !== 'records');
+    const mayBeUncleaned = uploaded === undefined ? localEnd > 0 && !isInTails : uploaded !== 'records';
     const state =
       lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, mayBeUncleaned });
     outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
@@ -260,7 +271,7 @@ export async function finishDownload(
   if (entry.gaps.length > 0 && !restored.isCanceled()) log.tier.rollIfOld(-1);
   if (!restored.isCanceled()) log.confirmEnd();
   if (log.config.flushBeforeAck || log.tier.hasLostEnd) await log.flush();
-  if (log.tier.hasLostEnd && !restored.isCanceled()) await log.tier.clearLostEnd();
+  if (!restored.isCanceled()) await log.tier.endDownloadDurably();
   if (restored.isCanceled()) return;
   // The bucket has these records, so they are committed even before a follower has them.
   log.updateHighWatermark(isRestore ? log.logEndOffset : entry.endOffset);

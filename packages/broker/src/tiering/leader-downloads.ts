@@ -118,12 +118,12 @@ export class LeaderDownloads {
         fields,
         'the elected replica lacks records that are in remote storage; downloading them',
       );
-      if (plan.hasLostEnd && !plan.isRestore) log.tier.setLostEnd({ isLost: true });
+      if (plan.hasLostEnd && !plan.isRestore) log.tier.markLostEnd();
       this.#attempts = 0;
       this.#task.wake();
       return false;
     }
-    log.tier.setLostEnd({ isLost: false });
+    log.tier.endDownload();
     log.tier.onLeading();
     if (remote === undefined) return true;
     // Uploaded records are committed, so raise the high watermark to the remote end. `setRemote` can then apply the
@@ -242,11 +242,11 @@ export class LeaderDownloads {
     // The origin can outlast the restore. The coordinators decide the transactions that have begun since then.
     if (download.plan.isRestore && entry.lastEpoch > (backup?.originEpoch ?? Infinity)) {
       download.plan = { ...download.plan, isRestore: false };
-      if (download.plan.hasLostEnd) log.tier.setLostEnd({ isLost: true });
+      if (download.plan.hasLostEnd) log.tier.markLostEnd();
     }
     if (download.plan.kind === 'rebuild' && entry.endOffset < log.nextOffset) {
       const expectsTails = expectsCheckpoints(storage) && isBackedUp(image, { name: log.topic });
-      if (expectsTails && storage.skipsCorrupt?.() !== true && mayRestoreDeleted(entry, log, download.leaderEpoch))
+      if (expectsTails && storage.skipsCorrupt?.() !== true && mayRestoreDeleted(entry, log))
         throw new FirstBackupError('the log lacks earlier records, and its first backup is unfinished');
       // The upload stops at a corrupt batch.
       if (expectsTails && log.corruption === undefined) return undefined;
@@ -263,7 +263,7 @@ export class LeaderDownloads {
   async #keepLastBatch(download: Download): Promise<undefined> {
     const { restored } = download;
     // A download never leaves such a batch, so an interrupted one has not changed the log and must not resume.
-    if (!restored.isCanceled()) await restored.log.tier.clearLostEnd();
+    if (!restored.isCanceled()) await restored.log.tier.endDownloadDurably();
     if (restored.isCanceled()) return;
     restored.log.tier.acceptLastBatch();
     this.#planAgain(download);
@@ -367,7 +367,7 @@ export class LeaderDownloads {
     const lacksState = entry.gaps.length > 0 || log.tier.lacksSuccessors;
     if (download.plan.kind === 'rebuild' && lacksState && log.topic === transactionTopic) {
       download.plan = { ...download.plan, hasLostEnd: true };
-      log.tier.setLostEnd({ isLost: true });
+      log.tier.markLostEnd();
     }
     download.plan = { ...download.plan, kind: 'restart', checksBelow: undefined };
     const pointer = { ...entry.pointer, startOffset: entry.startOffset, endOffset: tailStartOf(entry) };
@@ -376,8 +376,11 @@ export class LeaderDownloads {
     const setsAside =
       (lostOffsetsOf(log) ?? log.corruption) !== undefined || hasMovedBatch || download.hasOnlyCopy === true;
     const { storage, logger } = this.#deps;
-    // A retry must not fill the disk with stray directories of partial downloads.
-    const onDiscarded = (): void => void (download.hasOnlyCopy = false);
+    const onDiscarded = (): void => {
+      // A retry must not fill the disk with stray directories of partial downloads.
+      download.hasOnlyCopy = false;
+      if (!isCanceled()) log.tier.markPartialDownload();
+    };
     const restart = { ...storage, logger, pointer, unless: isCanceled, setsAside, onDiscarded };
     if (!(await restartAtRemoteEnd(log, restart))) return;
     download.localEnd = 0;
@@ -437,14 +440,13 @@ function initialStateOf(
   log: PartitionLog,
   { leaderRecoveryState }: PartitionImage,
 ): Omit<Download, 'replica' | 'restored' | 'leaderEpoch' | 'plan'> {
-  const { config, nextOffset, localLogStartOffset, highWatermark } = log;
-  const isResumed = log.tier.hasLostEnd;
-  // A download raises the high watermark only after the last segment.
-  const isDiscarded = isResumed && highWatermark <= localLogStartOffset;
-  // After a clean election, the controller does not know of the download and lets an operator discard the backup.
-  const hasOnlyCopy = config.keepsWholeLog && leaderRecoveryState === LeaderRecoveryState.RECOVERED && !isDiscarded;
+  const { config, nextOffset, localLogStartOffset, tier } = log;
+  // After a clean election, the controller does not know of the download and lets an operator discard the backup. The
+  // operator then accepts only the loss of the uploaded segments of a topic that is not compacted.
+  const isNeeded = !tier.isPartialDownload && (config.keepsWholeLog || nextOffset > (tier.remote?.endOffset ?? 0));
+  const hasOnlyCopy = isNeeded && leaderRecoveryState === LeaderRecoveryState.RECOVERED;
   const localEnd = nextOffset > localLogStartOffset ? nextOffset : 0;
-  return { isTiered: config.remoteStorageEnable, isResumed, hasOnlyCopy, localEnd, outcomes: [] };
+  return { isTiered: config.remoteStorageEnable, isResumed: tier.hasLostEnd, hasOnlyCopy, localEnd, outcomes: [] };
 }
 
 /** Returns true if the log may still have some of the segment's records. */

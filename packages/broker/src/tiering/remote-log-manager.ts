@@ -141,7 +141,7 @@ export class RemoteLogManager {
       if (image.remote !== undefined) this.#onMoved(replica, log);
     }
     // A follower gets its end from the leader instead.
-    if (image.leader >= 0 && image.leader !== this.#deps.nodeId) log?.tier.setLostEnd({ isLost: false });
+    if (image.leader >= 0 && image.leader !== this.#deps.nodeId) log?.tier.endDownload();
     this.#keepCommitRecords(replica);
     if (image.leader !== this.#deps.nodeId) return true;
     return this.#downloads.mayLead(replica, image) && this.#transactions.mayLead(replica, image);

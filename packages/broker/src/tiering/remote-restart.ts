@@ -22,7 +22,7 @@ export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests
   readonly unless?: () => boolean;
   /** Moves the local segments to a stray directory instead of deleting them. */
   readonly setsAside?: boolean;
-  /** Called when a log that must be whole has discarded its records, before it downloads the first segment. */
+  /** Called when the log has discarded its records, before it downloads any records. */
   readonly onDiscarded?: () => void;
 }
 
@@ -65,7 +65,10 @@ async function resume(log: PartitionLog, restart: Required<RemoteRestart>): Prom
       return decoded;
     }));
   const epochs = manifest?.epochs ?? [{ epoch: pointer.lastEpoch, startOffset: pointer.startOffset }];
-  return !unless() && log.tier.restartAtRemoteEnd({ remote: pointer, epochs, producers: producers ?? [] }, restart);
+  const end = { remote: pointer, epochs, producers: producers ?? [] };
+  const isDone = !unless() && (await log.tier.restartAtRemoteEnd(end, restart));
+  if (isDone) restart.onDiscarded();
+  return isDone;
 }
 
 async function download(log: PartitionLog, restart: Required<RemoteRestart>): Promise<boolean> {
@@ -78,6 +81,7 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
     manifest && (await orSkip(restart, () => Array.fromAsync(manifests.segments(manifest, startOffset))));
   if (restored.isCanceled()) return false;
   await log.truncateFullyAndStartAt(startOffset, restart);
+  if (restored.isCanceled()) return false;
   restart.onDiscarded();
   const read = new Set<RemoteSegment>();
   for (const [index, segment] of (segments ?? []).entries()) {

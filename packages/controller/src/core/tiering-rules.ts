@@ -20,7 +20,6 @@ import {
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
-import { coordinatorTopics } from './topic-policy.ts';
 
 export const tieringKey = 'remote.storage.enable';
 const deleteOnDisableKey = 'remote.log.delete.on.disable';
@@ -97,14 +96,9 @@ export function planTieringDisabled(context: DecisionContext, change: TopicConfi
   return [...pointers, { ...backup, ...cleared, type: 'remoteTopic', topicId: topic.id, discardedOffsets }];
 }
 
-/**
- * Checks that a topic may leave the bucket. That loses no records of a compacted topic, unless a recovering leader has
- * discarded its log in order to download the backup.
- */
-export function checkNoDownload(context: DecisionContext, topic: string): MaybeRejection {
-  const { image, settings } = context;
+/** Checks that a topic may leave the bucket. A recovering leader may have discarded its log to download the backup. */
+export function checkNoDownload({ image, settings }: DecisionContext, topic: string): MaybeRejection {
   if (!isTopicTiered(image, topic) || settings.current['remote.skip.corrupt']) return undefined;
-  if (!coordinatorTopics.has(topic) && !isCompacted(context, image.configs.topic(topic))) return undefined;
   for (const [index, { leaderRecoveryState }] of image.topics.get(topic)?.partitions ?? []) {
     if (leaderRecoveryState !== LeaderRecoveryState.RECOVERING) continue;
     return invalid(

@@ -10,10 +10,15 @@ export interface EpochStart {
   readonly startOffset: number;
 }
 
+/** Returns the leader epoch of an offset, or -1 if it is unknown. */
+export function epochAt(epochs: readonly EpochStart[], offset: number): number {
+  return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1;
+}
+
 /** Returns the epochs of the offsets [from, to). The first one starts at `from`, with epoch -1 if that is unknown. */
 export function epochsBetween(epochs: readonly EpochStart[], from: number, to: number): EpochStart[] {
   if (from >= to) return [];
-  const first = { epoch: epochs.findLast(({ startOffset }) => startOffset <= from)?.epoch ?? -1, startOffset: from };
+  const first = { epoch: epochAt(epochs, from), startOffset: from };
   return [first, ...epochs.filter(({ startOffset }) => from < startOffset && startOffset < to)];
 }
 
@@ -77,9 +82,8 @@ export class LeaderEpochs {
     return { epoch: floor?.epoch ?? epoch, endOffset: higher.startOffset };
   }
 
-  /** Returns the leader epoch of an offset, or -1 if it is unknown. */
   epochAt(offset: number): number {
-    return this.#entries.findLast((entry) => entry.startOffset <= offset)?.epoch ?? -1;
+    return epochAt(this.#entries, offset);
   }
 
   /** Returns true if every batch at or above the log start offset is assigned to its own epoch. */

@@ -143,3 +143,8 @@ export function parseCompactionMarker(name: string): number | undefined {
 
 /** The empty file that marks a log whose lost end is being downloaded. */
 export const lostEndMarkerName = 'lost-end';
+
+/** The empty file that marks a log whose records are all from an unfinished download. */
+export const partialDownloadMarkerName = 'partial-download';
+
+export const downloadMarkerNames: readonly string[] = [lostEndMarkerName, partialDownloadMarkerName];

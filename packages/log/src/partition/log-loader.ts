@@ -102,6 +102,8 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
     hasUnsavedState = state.context.world.disk.stat(snapshotPath(state, end)) === undefined;
   }
   state.tier.onLoaded();
+  // The markers of lost segments come first, because they keep the next startup from trusting a rebuilt file.
+  state.epochFile.writeIfChanged();
   // The orphans and the old start marker prove a loss until its own marker exists.
   if (orphans.size > 0) removeFiles(state, [...orphans.keys()]);
   if (state.status.hasLostSegments) state.tier.allowStartAt(localStart);
@@ -295,7 +297,7 @@ export function onSegmentLost({ context, name, tier }: LogState, { from, to }: L
 function finishEpochs(state: LogState): void {
   const end = state.epochs.truncateFromEnd(state.offsets.end);
   const start = state.epochs.truncateFromStart(state.offsets.start);
-  if (end || start) state.epochFile.write();
+  if (end || start) state.epochFile.onChange();
 }
 
 function restartAt(state: LogState, offset: number): void {

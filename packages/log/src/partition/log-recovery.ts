@@ -65,6 +65,7 @@ export class LogRecovery {
     const start = must(state.segments.all[first]).indexes.nextOffset;
     this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
+    state.tier.onEpochsRebuilt(start);
     state.replaceProducers(await readProducers(state, start));
     for (const [index, segment] of state.segments.all.slice(first + 1).entries()) {
       if (this.#afterLostFile.has(segment) || (index === 0 && this.#isSynced(start))) this.#readSnapshot(segment);
@@ -75,7 +76,7 @@ export class LogRecovery {
     const durableEpochs = state.segments.all.slice(0, first + 1).flatMap(({ indexes }) => indexes.epochs);
     this.#epoch = durableEpochs.reduce((highest, { epoch }) => Math.max(highest, epoch), -1);
     await this.#readFrom(first);
-    state.epochFile.write();
+    state.epochFile.onChange();
     if (this.#unconfirmed !== undefined) {
       const { path, position, from } = this.#unconfirmed;
       const error = corruptionAt(path, position, `the last batch follows an unconfirmed gap at offset ${from}`);

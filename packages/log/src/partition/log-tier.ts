@@ -8,6 +8,7 @@ import type { ContinuingTransaction, LostRange } from '../core/lost-range.ts';
 import type { UnstableTransaction } from '../core/producers.ts';
 import { planTotalRetention, type RemoteLog, type RemoteObject, type TotalRetentionPlan } from '../core/remote-log.ts';
 import type { RetentionHold } from '../core/retention.ts';
+import { lostEndMarkerName, partialDownloadMarkerName } from '../core/segment-names.ts';
 import type { EpochRange } from '../core/segment-summary.ts';
 import { CorruptLogError } from '../shared/log-offline-error.ts';
 import { onSegmentLost } from './log-loader.ts';
@@ -52,13 +53,14 @@ export class LogTier {
   }
 
   /**
-   * Like `epochs`, but with epoch -1 for the lost segments whose epochs are in doubt. An epoch file that was rebuilt
-   * from the batches extends the previous epoch over a loss, so the next batch's epoch must start before its end.
+   * Like `epochs`, but with epoch -1 for the lost segments whose epochs are in doubt. Epochs that were rebuilt from
+   * the batches extend the previous epoch over a loss, so the next batch's epoch must then start before its end.
    */
   knownEpochs(): readonly EpochStart[] {
     const { epochs, offsets, tier } = this.#state;
     let known = epochs.entries;
-    for (const { from, to } of [{ from: 0, to: offsets.localStart }, ...tier.lostSegments]) {
+    const inDoubt = tier.lostSegments.filter(({ to }) => to > tier.epochsKnownBelow);
+    for (const { from, to } of [{ from: 0, to: offsets.localStart }, ...inDoubt]) {
       const next = this.#firstEpochFrom(to);
       if (next?.epoch === epochs.epochAt(to - 1)) continue;
       const before = known.filter(({ startOffset }) => startOffset < from);
@@ -168,18 +170,33 @@ export class LogTier {
   }
 
   get hasLostEnd(): boolean {
-    return this.#state.tier.hasLostEnd;
+    return this.#state.tier.downloadMarkers.has(lostEndMarkerName);
   }
 
   /** Records on disk that a download is unfinished. The log's length does not show that once it has the last tail. */
-  setLostEnd(loss: { readonly isLost: boolean }): void {
-    this.#state.tier.setLostEnd(loss);
+  markLostEnd(): void {
+    this.#state.tier.addDownloadMarker(lostEndMarkerName);
   }
 
-  /** Durably removes the record of a download, which must not resume once this replica has been the leader. */
-  async clearLostEnd(): Promise<void> {
+  get isPartialDownload(): boolean {
+    return this.#state.tier.downloadMarkers.has(partialDownloadMarkerName);
+  }
+
+  /** Records on disk that a download has discarded the log, so that the next attempt need not keep its records. */
+  markPartialDownload(): void {
+    this.#state.tier.addDownloadMarker(partialDownloadMarkerName);
+  }
+
+  /** Removes the markers of a download, because the log will get its next records as a leader or a follower. */
+  endDownload(): void {
+    this.#state.tier.removeDownloadMarkers();
+  }
+
+  /** Like `endDownload`, but durable, because a download must not resume once this replica has been the leader. */
+  async endDownloadDurably(): Promise<void> {
     const { tier, files, context, path } = this.#state;
-    tier.setLostEnd({ isLost: false });
+    if (tier.downloadMarkers.size === 0) return;
+    tier.removeDownloadMarkers();
     await files.settled();
     await context.world.disk.syncDirectory(path);
   }

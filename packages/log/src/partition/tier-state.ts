@@ -11,7 +11,7 @@ import { coveringRange, type LostRange } from '../core/lost-range.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import {
   compactionMarkerName,
-  lostEndMarkerName,
+  downloadMarkerNames,
   lostSegmentMarkerName,
   parseCompactionMarker,
   parseLostSegmentMarker,
@@ -46,7 +46,8 @@ export class TierState {
   /** Losses below the log start offset. Their marker files stay, or recovery would take the gap for a torn write. */
   #acceptedRanges: LostRange[] = [];
   #gap: LostRange | undefined;
-  #hasLostEnd = false;
+  #downloadMarkers = new Set<string>();
+  #epochsKnownBelow = Infinity;
   #compactionEnd = 0;
   /** The offset in the marker file, which follows `#compactionEnd`. */
   #markedCompactionEnd: number | undefined;
@@ -263,16 +264,28 @@ export class TierState {
     return this.#gap !== undefined && Math.max(from, this.#gap.from) < Math.min(to, this.#gap.to);
   }
 
-  /** See `LogTier.setLostEnd`. */
-  get hasLostEnd(): boolean {
-    return this.#hasLostEnd;
+  /** The names of the files that record the progress of an unfinished download. */
+  get downloadMarkers(): ReadonlySet<string> {
+    return this.#downloadMarkers;
   }
 
-  setLostEnd({ isLost }: { readonly isLost: boolean }): void {
-    if (this.#hasLostEnd === isLost) return;
-    this.#hasLostEnd = isLost;
-    if (isLost) this.#createFile(lostEndMarkerName);
-    else this.#removeFile(lostEndMarkerName);
+  addDownloadMarker(name: string): void {
+    if (!this.#downloadMarkers.has(name)) this.#createFile(name);
+    this.#downloadMarkers.add(name);
+  }
+
+  removeDownloadMarkers(): void {
+    for (const name of this.#downloadMarkers) this.#removeFile(name);
+    this.#downloadMarkers.clear();
+  }
+
+  /** The epochs of a lost segment that ends above this offset may have been derived from the remaining batches. */
+  get epochsKnownBelow(): number {
+    return this.#epochsKnownBelow;
+  }
+
+  onEpochsRebuilt(from: number): void {
+    this.#epochsKnownBelow = Math.min(this.#epochsKnownBelow, from);
   }
 
   /** See `LogTier.compactionEnd`. */
@@ -329,7 +342,9 @@ export class TierState {
     const missing = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);
     this.#lostRanges = missing.filter(({ to }) => to > deletedEnd);
     this.#acceptedRanges = missing.filter(({ to }) => to <= deletedEnd);
-    this.#hasLostEnd = names.includes(lostEndMarkerName);
+    // The startup that found the loss may have rebuilt the epoch file.
+    if (missing.length > 0) this.onEpochsRebuilt(0);
+    this.#downloadMarkers = new Set(downloadMarkerNames.filter((name) => names.includes(name)));
   }
 
   /**

@@ -15,8 +15,8 @@ import {
   type PeriodicTask,
   type Uuid,
 } from '@tidelog/core';
-import { coveringRange, hasOffsetGap, LogOfflineError, type LostRange, type PartitionLog } from '@tidelog/log';
-import { initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
+import { coveringRange, epochAt, hasOffsetGap, LogOfflineError, type LostRange, type PartitionLog } from '@tidelog/log';
+import { emptyRemoteTopic, initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { decodeEntries, encodeEntries, type CheckpointEntry, type EntryTransaction } from '../format/checkpoint.ts';
 import { partitionId, tailKey, type RemotePartition } from '../format/keys.ts';
@@ -24,7 +24,15 @@ import { Stamps } from '../format/stamp.ts';
 import { encodeTail, maxTailParts, type TailPart } from '../format/tail.ts';
 import { createBackupTask, type BackupContext } from './backup-context.ts';
 import { deletionSettingsOf } from './core/deletion-settings.ts';
-import { entryAt, mayBeCompacted, mayRestoreDeleted, tailStartOf, withGaps, withTail } from './core/entries.ts';
+import {
+  entryAt,
+  limitCleaned,
+  mayBeCompacted,
+  mayRestoreDeleted,
+  tailStartOf,
+  withGaps,
+  withTail,
+} from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
 import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type CoordinatorReport } from './core/round.ts';
 import { TailMarkers } from './core/tail-markers.ts';
@@ -217,14 +225,17 @@ export class TailUploader {
     const { logStartOffset, localLogStartOffset: localStart, tier } = log;
     const lost = leader.rebuild?.lost;
     const gap = lost && coveringRange([{ from: Math.max(lost.from, entry.endOffset), to: lost.to }]);
+    const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
+    const awaitsOperator = leader.rebuild !== undefined && !isLossAccepted && mayRestoreDeleted(entry, log);
     // Retention may have deleted records before tiering was enabled.
-    if (entry.startOffset === entry.endOffset && entry.endOffset < logStartOffset) {
+    if (!awaitsOperator && entry.startOffset === entry.endOffset && entry.endOffset < logStartOffset) {
       entry = { ...entry, startOffset: logStartOffset, endOffset: logStartOffset };
     }
-    const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
     const ends = [localStart, ...tier.lostSegments.map(({ to }) => to)];
     const cleaned = [{ from: entry.endOffset, to: log.cleanPoint ?? 0 }];
-    const gaps = previous.gaps.concat(gap === undefined ? [] : { ...gap, ends, continuing: [], cleaned });
+    const keptEnd = Math.min(previous.endOffset, entry.endOffset);
+    const earlier = previous.gaps.map((one) => limitCleaned(one, keptEnd, gap && log.cleanPoint));
+    const gaps = earlier.concat(gap === undefined ? [] : { ...gap, ends, continuing: [], cleaned });
     // Tails lack the abort markers in a gap, so even an accepted gap stays until segments have replaced them.
     entry = withGaps(entry, isLossAccepted ? gaps.filter(({ to }) => to > tailStartOf(entry)) : gaps);
     const unstable = tier.unstableTransactions;
@@ -241,6 +252,7 @@ export class TailUploader {
     return [
       {
         ...leader,
+        upTo: awaitsOperator ? entry.endOffset : leader.upTo,
         entry,
         transactions,
         localStart,
@@ -252,7 +264,7 @@ export class TailUploader {
 
   /** Uploads until all partitions are complete, the time is up, or the bucket fails. */
   async #upload({ generation, round }: Response, uploads: readonly Upload[]): Promise<void> {
-    const { world, bucket, settings, onBucketError } = this.#options;
+    const { world, bucket, settings, source, onBucketError } = this.#options;
     const timeoutMs = reportTimeoutMs(settings.current['remote.tail.interval.ms']) / 2;
     const deadline = world.clock.monotonic() + timeoutMs;
     // Segment uploads share the copy quota, so one tail gets a quarter of what it allows until the deadline.
@@ -279,8 +291,8 @@ export class TailUploader {
       this.#uploadedBytes.add(body.byteLength);
       this.#tailBytes = Math.min(maxTailBytes, Math.max(this.#tailBytes, 2 * body.byteLength));
       for (const [upload, { nextOffset, lastTail }] of parts) {
-        const lastEpoch = upload.log.epochAt(nextOffset - 1);
         const epochs = upload.log.tier.knownEpochs();
+        const lastEpoch = epochBefore(nextOffset, upload, source.image());
         upload.entry = { ...withTail(upload.entry, { ...upload, key, nextOffset, lastEpoch, epochs }), lastTail };
         upload.mayExtendRun = true;
       }
@@ -314,8 +326,6 @@ export class TailUploader {
    */
   async #read({ log, entry, upTo, localStart, rebuild }: Upload, maxBytes: number): Promise<ReadPart | undefined> {
     const { topicId, partition, endOffset: baseOffset, lastTail: previous } = entry;
-    const isLossAccepted = this.#options.settings.current['remote.skip.corrupt'];
-    if (rebuild !== undefined && !isLossAccepted && mayRestoreDeleted(entry, log, entry.leaderEpoch)) return undefined;
     const markers = new TailMarkers(baseOffset);
     const scheduler = Scheduler.of(this.#options.world);
     const pieces: Chunks[] = [];
@@ -374,6 +384,17 @@ export class TailUploader {
 function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: CheckpointEntry): boolean {
   if (runs.length === 0 || endOffset <= log.localLogStartOffset) return true;
   return endOffset <= log.logEndOffset && !log.tier.divergesAt(endOffset, lastEpoch);
+}
+
+/**
+ * Returns the leader epoch in which a tail ends. If it ends with a lost segment whose epoch is in doubt, that is the
+ * current epoch, which has no records yet. A replica that has diverged in those offsets then cannot appear to match.
+ */
+function epochBefore(offset: number, { log, rebuild, leaderEpoch }: Upload, image: MetadataImage): number {
+  if (offset !== rebuild?.lost?.to || epochAt(log.tier.knownEpochs(), offset - 1) >= 0) return log.epochAt(offset - 1);
+  const { originKey, originEpoch } = image.remoteTopics.get(log.topicId) ?? emptyRemoteTopic;
+  // With a later epoch than the origin's, the download would omit the last steps of a restore.
+  return originKey !== '' && log.latestEpoch <= originEpoch ? Math.min(leaderEpoch, originEpoch) : leaderEpoch;
 }
 
 /**

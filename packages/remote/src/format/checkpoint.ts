@@ -27,7 +27,7 @@ export interface CheckpointEntry extends RemotePartition {
   readonly pointer: RemotePointer;
   readonly startOffset: number;
   readonly endOffset: number;
-  /** The leader epoch of the record before `endOffset`, or -1. */
+  /** The leader epoch of the record before `endOffset`, or -1. If that record is lost, it can be a later epoch. */
   readonly lastEpoch: number;
   readonly runs: readonly TailRun[];
   /** The leader epochs of the offsets in `runs`. The epoch is -1 where a lost segment has left it unknown. */

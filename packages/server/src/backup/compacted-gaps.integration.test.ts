@@ -1261,6 +1261,15 @@ test.for([
   expect(await cluster.consume('table')).toContain('c=3');
 });
 
+/** Starts node 2, and lets it rebuild a compacted log that has no backup yet. */
+async function acceptFirstRebuild(cluster: BackedUpCluster): Promise<void> {
+  await cluster.start(2);
+  await logged(cluster, 'deleted keys can return');
+  await skipCorrupt(cluster);
+  await cluster.backedUp();
+  await cluster.kafka.admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': false });
+}
+
 test('a short log does not keep a key whose tombstone the tails of a rebuild lack', async () => {
   await using cluster = await start([2, 3]);
   const { admin } = cluster.kafka;
@@ -1282,8 +1291,7 @@ test('a short log does not keep a key whose tombstone the tails of a rebuild lac
   cluster.disk(2).remove(path);
   await admin.alterConfig({ topic: 'table' }, { 'remote.storage.enable': true });
   denyWrites(cluster, /^topics\//);
-  await cluster.start(2);
-  await cluster.backedUp();
+  await acceptFirstRebuild(cluster);
   const values = await cluster.consume('table');
   await failOver(cluster, 2, 3);
   expect(values).not.toContain('a=0');
@@ -1325,7 +1333,7 @@ async function loseSecondSegment(cluster: BackedUpCluster): Promise<void> {
   cluster.disk(2).remove(path);
 }
 
-test('an elected replica keeps its records of a gap at the end of the backup', async () => {
+test.for(['a shutdown', 'a crash'])('a log keeps its records of a gap that ends the backup after %s', async (after) => {
   await using cluster = await start([2, 3]);
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
   await put(cluster, 'k=0');
@@ -1336,7 +1344,11 @@ test('an elected replica keeps its records of a gap at the end of the backup', a
   await cluster.stop(3);
   await put(cluster, 'b=0');
   await seal(cluster);
-  await loseSecondSegment(cluster);
+  const { path } = must(logOn(cluster, 2).segments()[1]);
+  // The shutdown stores the recovery point.
+  await cluster.stop(2);
+  if (after === 'a crash') await cluster.start(2).then(() => cluster.kill(2));
+  cluster.disk(2).remove(path);
   denyWrites(cluster, /^topics\//);
   await cluster.start(2);
   await cluster.backedUp();
@@ -1397,8 +1409,7 @@ test('a short log does not commit a transaction whose marker was removed before 
   await admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
   await admin.alterConfig({ topic: 'table' }, { 'remote.storage.enable': true });
   denyWrites(cluster, /^topics\//);
-  await cluster.start(2);
-  await cluster.backedUp();
+  await acceptFirstRebuild(cluster);
   await failOver(cluster, 2, 3);
   expect((await cluster.consume('table')).map((value) => value[0])).toEqual(['b', 'p', 'r', 'c']);
 });
@@ -1488,3 +1499,255 @@ test.for(['a short log', 'a restore'])(
     expect((await (restored ?? cluster).consume('table')).map((value) => value[0])).toEqual(['k', ...keys, 'r']);
   },
 );
+
+test('a cleanly elected replica sets its compacted log aside after a restart before its download', async () => {
+  await using cluster = await start([2]);
+  await cluster.kafka.admin.updateFeatures({ 'eligible.leader.replicas.version': 0 }, { downgrade: 'safe' });
+  await uploadSegments(cluster, 'a=0');
+  const denyReads = await uploadSegments(cluster, 'b=0');
+  await uploadSegments(cluster, 'c=0');
+  const { path } = logOn(cluster, 2);
+  await cluster.stop(2);
+  const disk = cluster.disk(2);
+  for (const name of disk.list(path)) if (/^0*[23]\./.test(name)) disk.remove(`${path}/${name}`);
+  for (const name of ['recovery-point', 'replication']) disk.remove(`${dirname(path)}/${name}-offset-checkpoint`);
+  cluster.bucket.intercept = ({ key }) => {
+    if (key.startsWith('topics/')) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.start(2);
+  await logged(cluster, 'offline until');
+  cluster.kill(2);
+  denyReads();
+  await cluster.start(2);
+  await eventually(() => logOn(cluster, 2).logEndOffset).toBe(1);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, untiered);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(cluster.strayRecords(2)).toBe(2);
+  await eventually(() => disk.list(path)).not.toContain('partial-download');
+});
+
+test('tiering cannot be disabled during a download even if cleanup.policy has changed', async () => {
+  await using cluster = await start([2, 3]);
+  await uploadSegments(cluster, 'a=0');
+  const denyReads = await uploadSegments(cluster, 'b=0');
+  await cluster.stop(3);
+  await uploadSegments(cluster, 'c=0');
+  await cluster.stop(2);
+  denyReads();
+  await cluster.start(3);
+  await logged(cluster, 'offline until');
+  cluster.bucket.intercept = ({ key }) => {
+    if (key.startsWith('topics/')) throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await expect(cluster.kafka.admin.alterConfig({ topic: 'table' }, untiered)).rejects.toThrow('is recovering');
+  denyWrites(cluster, undefined);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
+});
+
+test.for(
+  ['a shutdown', 'a crash', 'the loss of the epoch file'].flatMap((after) =>
+    ['leader', 'follower'].map((role) => ({ after, role })),
+  ),
+)('a $role does not keep its diverged records at a gap that ends the backup after $after', async ({ after, role }) => {
+  await using cluster = await start([3, 2]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await cluster.stop(2);
+  await put(cluster, 'b=diverged', 'c=diverged');
+  await failOver(cluster, 3, 2);
+  await seal(cluster);
+  await put(cluster, 'd=lost', 'e=lost');
+  await seal(cluster);
+  await logOn(cluster, 2).flush();
+  const { path } = must(logOn(cluster, 2).segments()[1]);
+  if (after === 'a crash') cluster.kill(2);
+  else await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  if (after === 'the loss of the epoch file') cluster.disk(2).remove(`${dirname(path)}/leader-epoch-checkpoint`);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  await cluster.backedUp();
+  if (role === 'follower') {
+    await cluster.start(3);
+    await eventually(() => cluster.partition('table')?.isr).toContain(3);
+  }
+  await cluster.stop(2);
+  if (role === 'leader') await cluster.start(3);
+  // Only an epoch file that was synced with the lost segment proves where the log has diverged.
+  if (role === 'leader' && after !== 'a shutdown') {
+    await logged(cluster, 'to move the log to a stray directory');
+    await skipCorrupt(cluster);
+  }
+  expect(await cluster.consume('table')).toEqual(['a=0']);
+});
+
+test.for([false, true])(
+  'a log is compared with a gap before the start of the backup (diverges: %s)',
+  async (diverges) => {
+    await using cluster = await start([3, 2], [1], { 'transaction.state.log.replication.factor': 3 });
+    await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+    denyWrites(cluster, /^(tails|topics)\//);
+    await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+    const aborted = producer.transaction(async (transaction) => {
+      await transaction.send('table', { key: 'a', value: 'aborted' });
+      await put(cluster, 'b=only');
+      await cluster.stop(2);
+      if (diverges) await put(cluster, 'c=diverged');
+      await failOver(cluster, 3, 2);
+      if (!diverges) await cluster.start(3);
+      throw new Error('abort');
+    });
+    await expect(aborted).rejects.toThrow('abort');
+    await eventually(() => logOn(cluster, 2).lastStableOffset).toBe(3);
+    await seal(cluster);
+    await put(cluster, 'd=0');
+    if (!diverges) await eventually(() => logOn(cluster, 3).logEndOffset).toBe(4);
+    await cluster.stop(3);
+    await producer.transaction((transaction) => transaction.send('table', { key: 'e', value: 'e=0' }));
+    await eventually(() => logOn(cluster, 2).lastStableOffset).toBe(6);
+    const { path } = must(logOn(cluster, 2).segments()[0]);
+    await cluster.stop(2);
+    cluster.disk(2).remove(path);
+    denyWrites(cluster, /^topics\//);
+    await cluster.start(2);
+    await cluster.backedUp();
+    await cluster.stop(2);
+    await cluster.start(3);
+    if (diverges) {
+      await logged(cluster, 'to move the log to a stray directory');
+      await skipCorrupt(cluster);
+    }
+    expect(await cluster.consume('table')).toEqual(diverges ? ['d=0', 'e=0'] : ['b=only', 'd=0', 'e=0']);
+  },
+);
+
+test('an aborted transaction stays aborted if an uncleaned replica continues an interrupted rebuild', async () => {
+  await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
+  const { admin } = cluster.kafka;
+  await admin.updateFeatures({ 'transaction.version': 1 }, { downgrade: 'safe' });
+  await admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 1000 });
+  const fillSegment = async (key: string): Promise<void> => {
+    await put(cluster, key.padEnd(830, '0'));
+    const { logEndOffset } = logOn(cluster, 2);
+    for (const { tier } of [logOn(cluster, 2), logOn(cluster, 3)])
+      await eventually(() => (tier.roll(), tier.activeSegmentOffset)).toBe(logEndOffset);
+  };
+  await fillSegment('k');
+  await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(1);
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'aborted' });
+    await fillSegment('p');
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await eventually(() => logOn(cluster, 2).oldestOpenTransaction).toBeUndefined();
+  for (const key of 'qr') await fillSegment(key);
+  await compact(cluster, 2);
+  const paths = [2, 3].map(
+    (id) =>
+      must(
+        logOn(cluster, id)
+          .segments()
+          .find(({ baseOffset }) => baseOffset === 3),
+      ).path,
+  );
+  await cluster.stop(3);
+  await cluster.stop(2);
+  for (const [index, path] of paths.entries()) cluster.disk(2 + index).remove(path);
+  await cluster.start(2);
+  await eventually(() =>
+    cluster
+      .node()
+      .broker?.broker.replicas.image.remoteTopics.values()
+      .some(({ gaps }) => gaps.length > 0),
+  ).toBe(true);
+  await cluster.stop(2);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(3);
+  expect((await cluster.consume('table')).map((value) => value[0])).toEqual(['k', 'p', 'r']);
+});
+
+test('a restore does not combine uncleaned segments with the first tails of a rebuild', async () => {
+  await using cluster = await start([2, 3]);
+  const { admin } = cluster.kafka;
+  await admin.alterConfig({ topic: 'table' }, { ...untiered, 'internal.segment.bytes': 1000 });
+  await put(cluster, 'k=0', 'a=0');
+  await eventually(() => (logOn(cluster, 3).tier.roll(), logOn(cluster, 3).tier.activeSegmentOffset)).toBe(2);
+  await put(cluster, 'a');
+  await admin.alterConfig({ topic: 'table' }, { 'internal.segment.bytes': 1000000 });
+  for (const entry of ['c=1', 'c=2', 'c=3']) {
+    await put(cluster, entry);
+    await compact(cluster, 2);
+  }
+  await put(cluster, 'q=0');
+  await seal(cluster);
+  await put(cluster, 'r=0');
+  const { path } = must(logOn(cluster, 2).segments().at(-2));
+  await cluster.stop(3);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  await admin.alterConfig({ topic: 'table' }, { 'remote.storage.enable': true });
+  await cluster.start(2);
+  await logged(cluster, 'deleted keys can return');
+  await failOver(cluster, 2, 3);
+  await eventually(() => cluster.partition('table')?.remote?.endOffset).toBeGreaterThan(0);
+  await cluster.backedUp();
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(cluster.bucket, 1, { skipsCorrupt: true });
+  expect(await restored.consume('table')).toEqual(['k=0', 'a=0', 'null', 'c=1', 'c=2', 'c=3', 'q=0', 'r=0']);
+});
+
+test('a log does not keep an aborted record that retention had deleted before the first backup', async () => {
+  await using cluster = await start([2, 3], [1], { 'transaction.state.log.replication.factor': 3 });
+  const alter = (config: Record<string, boolean | number | string>) =>
+    cluster.kafka.admin.alterConfig({ topic: 'table' }, config);
+  await alter({ ...untiered, 'cleanup.policy': 'delete' });
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'aborted' });
+    await cluster.stop(3);
+    await put(cluster, 'b=diverged', 'c=diverged');
+    await failOver(cluster, 2, 3);
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  const log = logOn(cluster, 3);
+  await eventually(() => log.lastStableOffset).toBe(2);
+  await alter({ 'retention.bytes': 0 });
+  await eventually(() => (log.tier.roll(), log.logStartOffset)).toBe(2);
+  await alter({ 'retention.bytes': -1, 'remote.storage.enable': true });
+  await eventually(() => log.config.remoteStorageEnable).toBe(true);
+  await producer.transaction((transaction) => transaction.send('table', { key: 'd', value: 'd=0' }));
+  await eventually(() => log.lastStableOffset).toBe(4);
+  await cluster.backedUp();
+  await failOver(cluster, 3, 2);
+  expect(await cluster.consume('table')).toEqual(['d=0']);
+});
+
+test('a rebuild that waits for the operator does not keep the start of an intact replica out of the backup', async () => {
+  await using cluster = await start([2, 3]);
+  denyWrites(cluster, /^(tails|topics)\//);
+  await put(cluster, 'a=0');
+  await seal(cluster);
+  await put(cluster, 'b=0');
+  const { path } = must(logOn(cluster, 2).segments()[0]);
+  await cluster.stop(3);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  denyWrites(cluster, undefined);
+  await cluster.start(2);
+  await logged(cluster, 'deleted keys can return');
+  await passRounds(cluster);
+  await failOver(cluster, 2, 3);
+  await cluster.backedUp();
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(cluster.bucket, 1, { skipsCorrupt: true });
+  expect(await restored.consume('table')).toEqual(['a=0', 'b=0']);
+});

@@ -26,7 +26,7 @@ test.for([
   { local: { 0: 1, 6: 3 }, backup: { 2: -1, 6: 3 }, found: undefined },
   { local: { 0: 1 }, backup: {}, found: { offset: 2, isProven: false } },
 ])('a log with the epochs $local is compared with the lost offsets 2 to 5 of $backup', ({ local, backup, found }) => {
-  const entry = { epochs: startsOf(backup), runs: [], endOffset: 9, lastEpoch: 3 };
+  const entry = { epochs: startsOf(backup), runs: [], endOffset: 9 };
   expect(findDivergence(startsOf(local), entry, { from: 2, to: 6 })).toEqual(found);
 });
 

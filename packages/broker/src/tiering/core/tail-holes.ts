@@ -1,6 +1,6 @@
 /** Finds the lost offsets in a partition's tails, and decides what becomes of the transactions that are open there. */
 import { Chunks } from '@tidelog/core';
-import type { EpochStart, LostRange } from '@tidelog/log';
+import { epochAt, type EpochStart, type LostRange } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
 import type { CheckpointEntry, TailPiece } from '@tidelog/remote';
 
@@ -30,6 +30,14 @@ export function splitAtHoles(piece: TailPiece, lostEnds: readonly number[] | und
   return pieces;
 }
 
+/**
+ * Returns the offsets before the first tail of a backup that has no segments. They were deleted or lost before their
+ * backup, and a log that still has them may have diverged there.
+ */
+export function holesBeforeTails({ startOffset, endOffset, pointer }: CheckpointEntry): Hole[] {
+  return pointer.endOffset <= startOffset && startOffset < endOffset ? [{ from: 0, to: startOffset }] : [];
+}
+
 /** The first offset at which a log may differ from the backup. It is proven if the backup has another epoch there. */
 export interface Divergence {
   readonly offset: number;
@@ -42,16 +50,14 @@ export interface Divergence {
  */
 export function findDivergence(
   local: readonly EpochStart[],
-  entry: Pick<CheckpointEntry, 'epochs' | 'runs' | 'endOffset' | 'lastEpoch'>,
+  entry: Pick<CheckpointEntry, 'epochs' | 'runs' | 'endOffset'>,
   { from, to }: LostRange,
 ): Divergence | undefined {
-  const { epochs, runs, endOffset, lastEpoch } = entry;
+  const { epochs, runs, endOffset } = entry;
   // Up to each of these offsets, the backup has the records that the leader of the epoch had.
   const ends = [
     ...epochs.map(({ epoch }, index) => ({ epoch, end: epochs[index + 1]?.startOffset ?? endOffset })),
     ...runs.map(({ leaderEpoch, nextOffset }) => ({ epoch: leaderEpoch, end: nextOffset })),
-    // `epochs` lacks the epoch of a gap that no batch follows.
-    { epoch: lastEpoch, end: endOffset },
   ];
   const offset = ends.reduce((matching, { epoch, end }) => {
     const index = local.findIndex((one) => one.epoch === epoch);
@@ -72,10 +78,6 @@ export function epochAtEndOfLoss(
   if (to === endOffset) return lastEpoch;
   const last = epochAt(epochs, to - 1);
   return last >= 0 ? last : epochAt(epochs, to);
-}
-
-function epochAt(epochs: readonly EpochStart[], offset: number): number {
-  return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1;
 }
 
 interface OpenTransaction {

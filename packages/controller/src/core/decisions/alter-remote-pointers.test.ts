@@ -125,7 +125,7 @@ describe('the topic configs of tiered storage', () => {
   test.each([
     { policy: 'compact', skipsCorrupt: false, isRejected: true },
     { policy: 'compact', skipsCorrupt: true, isRejected: false },
-    { policy: 'delete', skipsCorrupt: false, isRejected: false },
+    { policy: 'delete', skipsCorrupt: false, isRejected: true },
   ])('disabling tiering while a leader is recovering: %j', ({ policy, skipsCorrupt, isRejected }) => {
     const harness = new CoreHarness({ settings: { ...settings, 'remote.skip.corrupt': skipsCorrupt } });
     harness.bringUp([1]);
@@ -174,7 +174,7 @@ describe('remote.storage.version', () => {
 
   test('can be downgraded only when no topic is tiered, and then untiers the schema registry', () => {
     const harness = tieredCluster();
-    harness.createTopic(schemaRegistryTopic, { configs: schemaRegistryTopicConfigs });
+    const { topicId = '' } = harness.createTopic(schemaRegistryTopic, { configs: schemaRegistryTopicConfigs });
     expect(tieringOf(harness, schemaRegistryTopic)).toBe('true');
     const featureUpdates = [
       { feature: remoteStorageFeature, maxVersionLevel: 0, upgradeType: 2, allowDowngrade: true },
@@ -183,6 +183,10 @@ describe('remote.storage.version', () => {
     const downgrade = (): number => harness.decide((context) => decideUpdateFeatures(context, request, 1)).errorCode;
     expect(downgrade()).toBe(ErrorCode.INVALID_UPDATE_VERSION);
     replaceConfigs(harness, disabled);
+    const change = { type: 'partitionChange', topicId, partitionId: 0 } as const;
+    harness.apply([{ ...change, leaderRecoveryState: LeaderRecoveryState.RECOVERING }]);
+    expect(downgrade()).toBe(ErrorCode.INVALID_UPDATE_VERSION);
+    harness.apply([{ ...change, leaderRecoveryState: LeaderRecoveryState.RECOVERED }]);
     expect(downgrade()).toBe(ErrorCode.NONE);
     expect(tieringOf(harness, schemaRegistryTopic)).toBeUndefined();
   });

@@ -3,7 +3,6 @@ import { assert, type Uuid } from '@tidelog/core';
 import { coveringRange, epochsBetween, type EpochStart, type PartitionLog } from '@tidelog/log';
 import {
   emptyRemoteTopic,
-  hasRemoteData,
   initialRemotePointer,
   type RemotePointer,
   type RemoteTopicImage,
@@ -54,6 +53,15 @@ export function withGaps(entry: Omit<CheckpointEntry, 'gaps'>, gaps: readonly Ga
   return { ...entry, gaps: [{ ...range, ends, continuing: [...continuing.values()], cleaned }] };
 }
 
+/**
+ * Ends the gap's cleaned ranges at `endOffset`, because the tails after it may come from a log that is not cleaned. The
+ * range of the log that is being rebuilt stays, and is identified by its clean point.
+ */
+export function limitCleaned(gap: Gap, endOffset: number, cleanPoint: number | undefined): Gap {
+  const cleaned = gap.cleaned.map(({ from, to }) => ({ from, to: to === cleanPoint ? to : Math.min(to, endOffset) }));
+  return { ...gap, cleaned };
+}
+
 export interface WrittenRange extends Pick<TailRun, 'nextOffset' | 'segmentOffset'> {
   readonly key: string;
   readonly lastEpoch: number;
@@ -93,12 +101,11 @@ function earlierTransactions(entry: CheckpointEntry | undefined): EntryTransacti
 }
 
 /**
- * Returns true if a rebuild in the leader epoch could bring deleted records back by appending the log to the entry.
- * Before a backup began, the replica may have removed a tombstone or marker that an earlier leader has not uploaded.
+ * Returns true if a rebuild could bring deleted records back by appending the log to the entry. Before a backup began,
+ * the replica may have removed a tombstone or marker whose records an earlier or later leader uploads.
  */
-export function mayRestoreDeleted(entry: CheckpointEntry, log: CleanedLog, leaderEpoch: number): boolean {
-  if (entry.wasComplete || !mayBeCompacted(log)) return false;
-  return hasRemoteData(entry.pointer) || entry.runs.some((run) => run.leaderEpoch !== leaderEpoch);
+export function mayRestoreDeleted(entry: CheckpointEntry, log: CleanedLog): boolean {
+  return !entry.wasComplete && mayBeCompacted(log);
 }
 
 type CleanedLog = Pick<PartitionLog, 'config' | 'cleanPoint'>;
