@@ -1,6 +1,12 @@
 export { defaultCleanerConfig, type CleanerConfig } from './compaction/cleaner-config.ts';
 export type { LogCleaner } from './compaction/log-cleaner.ts';
-export { hasOffsetGap, mayBeLargeBatch, validateLargeBatch, validateSmallBatch } from './core/admission.ts';
+export {
+  findOffsetGap,
+  hasOffsetGap,
+  mayBeLargeBatch,
+  validateLargeBatch,
+  validateSmallBatch,
+} from './core/admission.ts';
 export { AgingTime } from './core/aging-time.ts';
 export { CheckedBytes } from './core/checked-bytes.ts';
 export { expiryClockAt, type ExpiryClock } from './core/expiry-clock.ts';

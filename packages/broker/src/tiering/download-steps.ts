@@ -9,17 +9,10 @@ import {
   type TransactionIdentity,
 } from '@tidelog/coordinator';
 import { Chunks, type Logger, type World } from '@tidelog/core';
-import { hasOffsetGap, type PartitionLog } from '@tidelog/log';
-import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
-import { batchesOf, type BatchHeader } from '@tidelog/protocol';
-import {
-  objectFault,
-  readFooter,
-  readSegment,
-  type CheckpointEntry,
-  type EntryTransaction,
-  type TailPiece,
-} from '@tidelog/remote';
+import { findOffsetGap, type PartitionLog } from '@tidelog/log';
+import { type MetadataImage } from '@tidelog/metadata';
+import { batchesOf } from '@tidelog/protocol';
+import { objectFault, type CheckpointEntry, type EntryTransaction, type TailPiece } from '@tidelog/remote';
 import { truncationNeedsFullCopy } from '../replication/core/full-copy.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { DownloadPlan } from './core/download-plan.ts';
@@ -31,7 +24,13 @@ import {
   transactionAfter,
   type Hole,
 } from './core/tail-holes.ts';
-import { resolveTransactions, uploadedOutcomes, type LostTransactionsDeps } from './lost-transactions.ts';
+import {
+  findInSegments,
+  hasTransactionalRecords,
+  resolveTransactions,
+  uploadedOutcomes,
+  type LostTransactionsDeps,
+} from './lost-transactions.ts';
 import type { RecordStamp, RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
 
@@ -148,45 +147,15 @@ export async function appendTails(
 
 /** Returns true if the log cleaner has removed records from the batches, which continue a log at the offset. */
 function isCompacted(log: PartitionLog, batches: Chunks, from: number): boolean {
-  let offset = from;
   // The cleaner may have removed a marker before cleanup.policy changed.
   const needsAll = log.config.keepsWholeLog || log.oldestOpenTransaction !== undefined;
-  for (const { header } of needsAll ? batchesOf(batches) : []) {
-    if (hasOffsetGap(header, offset)) return true;
-    offset = header.nextOffset;
-  }
-  return false;
+  return needsAll && findOffsetGap(batches, from) !== undefined;
 }
 
 function trackRecords(download: Download, batches: Chunks): void {
   for (const { header } of batchesOf(batches)) {
     if (hasTransactionalRecords(header)) (download.lastRecords ??= new Map()).set(header.producerId, header.baseOffset);
   }
-}
-
-/** The log cleaner can keep an empty batch of an aborted transaction. */
-function hasTransactionalRecords({ isTransactional, isControl, recordCount }: BatchHeader): boolean {
-  return isTransactional && !isControl && recordCount > 0;
-}
-
-/** Returns what the uploaded segments have of a transaction that is open at their end. */
-async function findInSegments(
-  { bucket, manifests }: RemoteStorage,
-  { pointer }: CheckpointEntry,
-  { producerId, firstOffset: from }: Pick<EntryTransaction, 'producerId' | 'firstOffset'>,
-): Promise<'abort' | 'records' | undefined> {
-  if (!hasRemoteData(pointer) || from >= pointer.endOffset) return undefined;
-  for await (const segment of manifests.segments(await manifests.load(pointer.manifest), from)) {
-    // A later leader may have uploaded its own copy of the records, which no cleaner has passed.
-    const { aborted } = await readFooter(bucket, segment);
-    if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset)) return 'abort';
-    for await (const chunk of readSegment(bucket, segment, { from })) {
-      for (const { header } of batchesOf(chunk))
-        if (header.producerId === producerId && header.nextOffset > from && hasTransactionalRecords(header))
-          return 'records';
-    }
-  }
-  return undefined;
 }
 
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
@@ -202,6 +171,7 @@ async function outcomesAfter(
   for (const { producerId, producerEpoch, currentTxnStartOffset: firstOffset } of restored.openTransactions) {
     const isInTails = (lastRecords?.get(producerId) ?? -1) >= firstOffset;
     const isCleaned = entry.gaps[0]?.cleaned.some(({ from, to }) => from <= firstOffset && firstOffset < to) === true;
+    // A later leader may have uploaded its own copy of the records, which no cleaner has passed.
     const uploaded =
       isCleaned && !isInTails
         ? await findInSegments(deps.storage, entry, { producerId, firstOffset }).catch(objectFault)

@@ -2,10 +2,10 @@
 import type { Settings } from '@tidelog/config';
 import { transactionTopic, type TransactionIdentity } from '@tidelog/coordinator';
 import { must, type TopicPartition } from '@tidelog/core';
-import type { PartitionLog, ProducerState } from '@tidelog/log';
+import type { PartitionLog } from '@tidelog/log';
 import { hasRemoteData, LeaderRecoveryState, type MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
-import { batchesOf, ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';
+import { batchesOf, ErrorCode, errorName, ResolveTransactions, type BatchHeader } from '@tidelog/protocol';
 import { objectFault, readFooter, readSegment, type CheckpointEntry, type EntryTransaction } from '@tidelog/remote';
 import type { RemoteStorage } from './tiering-deps.ts';
 
@@ -92,38 +92,73 @@ export async function resolveTransactions<T extends TransactionIdentity>(
   return result;
 }
 
+type Storage = Pick<RemoteStorage, 'bucket' | 'manifests'>;
+type OpenTransaction = Pick<EntryTransaction, 'producerId' | 'firstOffset'>;
+
+/** The log cleaner can keep an empty batch of an aborted transaction. */
+export function hasTransactionalRecords({ isTransactional, isControl, recordCount }: BatchHeader): boolean {
+  return isTransactional && !isControl && recordCount > 0;
+}
+
 /**
- * Returns whether each producer has committed the transaction that it began below the remote end. A segment is uploaded
- * only after its transactions have ended, and its footer lists those that were aborted. Rejects with a BucketError if
- * the bucket is unavailable.
+ * Yields the uploaded batches of a transaction that is open at the remote end. A segment is uploaded only after its
+ * transactions have ended, and the scan ends with `abort` at a footer that lists this one as aborted.
+ */
+async function* scanSegments(
+  { bucket, manifests }: Storage,
+  { pointer }: CheckpointEntry,
+  { producerId, firstOffset: from }: OpenTransaction,
+): AsyncGenerator<BatchHeader | 'abort'> {
+  if (!hasRemoteData(pointer) || from >= pointer.endOffset) return;
+  for await (const segment of manifests.segments(await manifests.load(pointer.manifest), from)) {
+    const { aborted } = await readFooter(bucket, segment);
+    if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset))
+      return yield 'abort';
+    for await (const chunk of readSegment(bucket, segment, { from })) {
+      for (const { header } of batchesOf(chunk))
+        if (header.producerId === producerId && header.nextOffset > from) yield header;
+    }
+  }
+}
+
+/** Returns whether the segments have records of the transaction, or list it as aborted. Rejects with a BucketError. */
+export async function findInSegments(
+  storage: Storage,
+  entry: CheckpointEntry,
+  transaction: OpenTransaction,
+): Promise<'abort' | 'records' | undefined> {
+  for await (const found of scanSegments(storage, entry, transaction)) {
+    if (found === 'abort') return found;
+    if (hasTransactionalRecords(found)) return 'records';
+  }
+  return undefined;
+}
+
+/**
+ * Returns whether each producer has committed the transaction that it began below the remote end. Rejects with a
+ * BucketError if the bucket is unavailable.
  */
 export async function uploadedOutcomes(
-  { bucket, manifests }: Pick<RemoteStorage, 'bucket' | 'manifests'>,
-  { pointer, gaps }: CheckpointEntry,
+  storage: Storage,
+  entry: CheckpointEntry,
   log: PartitionLog,
 ): Promise<Map<number, boolean>> {
   const outcomes = new Map<number, boolean>();
   // After lost records, an open transaction can include later ones of its producer.
-  if (!hasRemoteData(pointer) || gaps.length > 0) return outcomes;
-  const outcomeOf = async ({ producerId, currentTxnStartOffset: from }: ProducerState) => {
-    let isCommit: true | undefined;
-    for await (const segment of manifests.segments(await manifests.load(pointer.manifest), from)) {
-      const { aborted } = await readFooter(bucket, segment);
-      if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset)) return false;
-      // A footer can lack an aborted transaction unless the segment has one of its batches.
-      for await (const chunk of readSegment(bucket, segment, { from })) {
-        if (batchesOf(chunk).some(({ header }) => header.producerId === producerId && header.nextOffset > from))
-          isCommit = true;
-        // The download of a whole log may have skipped a later segment, and reading that one throws.
-        if (isCommit === true && !log.config.keepsWholeLog) return true;
-      }
+  if (entry.gaps.length > 0) return outcomes;
+  const outcomeOf = async (transaction: OpenTransaction): Promise<boolean | undefined> => {
+    let isCommit: boolean | undefined;
+    // A footer can lack an aborted transaction unless the segment has one of its batches, which may be empty.
+    for await (const found of scanSegments(storage, entry, transaction)) {
+      isCommit = found !== 'abort';
+      // The download of a whole log may have skipped a later segment, and reading that one throws.
+      if (!log.config.keepsWholeLog) break;
     }
     return isCommit;
   };
-  for (const producer of log.activeProducers()) {
-    if (producer.currentTxnStartOffset < 0 || producer.currentTxnStartOffset >= pointer.endOffset) continue;
-    const isCommit = await outcomeOf(producer).catch(objectFault);
-    if (typeof isCommit === 'boolean') outcomes.set(producer.producerId, isCommit);
+  for (const { producerId, currentTxnStartOffset: firstOffset } of log.activeProducers()) {
+    const isCommit = firstOffset < 0 ? undefined : await outcomeOf({ producerId, firstOffset }).catch(objectFault);
+    if (typeof isCommit === 'boolean') outcomes.set(producerId, isCommit);
   }
   return outcomes;
 }

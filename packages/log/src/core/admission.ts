@@ -5,6 +5,7 @@
  */
 import { Chunks } from '@tidelog/core';
 import {
+  batchesOf,
   batchHeaderLength,
   codecId,
   compress,
@@ -330,4 +331,14 @@ export function readMarker(records: Chunks, at: number, header: BatchHeader): Tr
 /** Returns true if compaction has removed records from the batch, or between `expectedOffset` and the batch. */
 export function hasOffsetGap(header: BatchHeader, expectedOffset: number): boolean {
   return header.baseOffset > expectedOffset || header.recordCount <= header.lastOffsetDelta;
+}
+
+/** Returns the offset from which compaction has first removed records from batches that continue a log at `from`. */
+export function findOffsetGap(batches: Chunks, from: number): number | undefined {
+  let offset = from;
+  for (const { header } of batchesOf(batches)) {
+    if (hasOffsetGap(header, offset)) return offset;
+    offset = header.nextOffset;
+  }
+  return undefined;
 }

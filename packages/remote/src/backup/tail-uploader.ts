@@ -15,7 +15,14 @@ import {
   type PeriodicTask,
   type Uuid,
 } from '@tidelog/core';
-import { coveringRange, epochAt, hasOffsetGap, LogOfflineError, type LostRange, type PartitionLog } from '@tidelog/log';
+import {
+  coveringRange,
+  epochAt,
+  findOffsetGap,
+  LogOfflineError,
+  type LostRange,
+  type PartitionLog,
+} from '@tidelog/log';
 import { emptyRemoteTopic, initialRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, ErrorCode, type BackupRound, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { decodeEntries, encodeEntries, type CheckpointEntry, type EntryTransaction } from '../format/checkpoint.ts';
@@ -403,17 +410,11 @@ function epochBefore(offset: number, { log, rebuild, leaderEpoch }: Upload, imag
  */
 function mayLackTombstones(log: PartitionLog, batches: Chunks, from: number): boolean {
   if (!mayBeCompacted(log) || from >= log.resumableFrom) return false;
-  let offset = from;
-  for (const { header } of batchesOf(batches)) {
-    if (offset >= log.resumableFrom) return false;
-    if (hasOffsetGap(header, offset)) {
-      if (offset >= log.tier.activeSegmentOffset) log.tier.roll();
-      return true;
-    }
-    offset = header.nextOffset;
-  }
+  const gap = findOffsetGap(batches, from) ?? Infinity;
   // The read is empty if the high watermark is inside a gap.
-  return offset === from;
+  if (gap >= log.resumableFrom) return batches.byteLength === 0;
+  if (gap >= log.tier.activeSegmentOffset) log.tier.roll();
+  return true;
 }
 
 /**
