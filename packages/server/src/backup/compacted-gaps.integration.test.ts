@@ -1333,7 +1333,7 @@ async function loseSecondSegment(cluster: BackedUpCluster): Promise<void> {
   cluster.disk(2).remove(path);
 }
 
-test.for(['a shutdown', 'a crash'])('a log keeps its records of a gap that ends the backup after %s', async (after) => {
+test.for(['a shutdown', 'a crash'])('a log keeps its records of a final gap after %s', async (after) => {
   await using cluster = await start([2, 3]);
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
   await put(cluster, 'k=0');
@@ -1731,7 +1731,7 @@ test('a log does not keep an aborted record that retention had deleted before th
   expect(await cluster.consume('table')).toEqual(['d=0']);
 });
 
-test('a rebuild that waits for the operator does not keep the start of an intact replica out of the backup', async () => {
+test('a rebuild that waits for the operator does not move the start of the backup', async () => {
   await using cluster = await start([2, 3]);
   denyWrites(cluster, /^(tails|topics)\//);
   await put(cluster, 'a=0');
