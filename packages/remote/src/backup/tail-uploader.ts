@@ -388,9 +388,13 @@ export class TailUploader {
  * Returns false if the entry's tails have other records than the log. The two logs must not be spliced. A leader that
  * does not own the prefix downloads the last stored checkpoint, although the controller can have a later entry.
  */
-function continues(log: PartitionLog, { runs, endOffset, lastEpoch }: CheckpointEntry): boolean {
+function continues(log: PartitionLog, { runs, epochs, endOffset, lastEpoch }: CheckpointEntry): boolean {
   if (runs.length === 0 || endOffset <= log.localLogStartOffset) return true;
-  return endOffset <= log.logEndOffset && !log.tier.divergesAt(endOffset, lastEpoch);
+  if (endOffset > log.logEndOffset) return false;
+  const last = epochs.at(-1);
+  if (last?.epoch !== -1) return !log.tier.divergesAt(endOffset, lastEpoch);
+  // The tails end with a loss, so `lastEpoch` does not match even a log that has the lost records. See `epochBefore`.
+  return !log.tier.divergesAt(last.startOffset, epochAt(epochs, last.startOffset - 1));
 }
 
 /**

@@ -1751,3 +1751,27 @@ test('a rebuild that waits for the operator does not move the start of the backu
   await using restored = await BackedUpCluster.restore(cluster.bucket, 1, { skipsCorrupt: true });
   expect(await restored.consume('table')).toEqual(['a=0', 'b=0']);
 });
+
+test('a cleanly elected replica does not shorten a backup that ends with a gap of unknown epochs', async () => {
+  await using cluster = await start([2, 3]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete', 'min.insync.replicas': 2 });
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await seal(cluster);
+  await put(cluster, 'b=0', 'c=0');
+  await seal(cluster);
+  const { path, topicId } = logOn(cluster, 2);
+  await cluster.stop(3);
+  await loseSecondSegment(cluster);
+  cluster.disk(2).remove(`${path}/leader-epoch-checkpoint`);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  denyWrites(cluster, /^(tails|topics)\//);
+  await failOver(cluster, 2, 3);
+  await passRounds(cluster);
+  expect(cluster.node().broker?.broker.replicas.image.remoteTopics.get(topicId)?.endOffsets).toEqual([3]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'min.insync.replicas': 1 });
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
+});
