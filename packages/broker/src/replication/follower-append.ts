@@ -190,7 +190,9 @@ function hasOnlyRemoteRecords({ config, logStartOffset, localLogStartOffset, nex
  * the leader never had, it would also keep their producer state, and their transactions would never end.
  */
 function mayHaveDiverged(log: PartitionLog, leaderEpoch: number, records: Chunks | undefined): boolean {
-  if (log.highWatermark < log.nextOffset && log.latestEpoch < leaderEpoch) return true;
+  // After an unclean election, even committed records can be in the place of the marker of an open transaction.
+  const isInDoubt = log.highWatermark < log.nextOffset || log.oldestOpenTransaction !== undefined;
+  if (isInDoubt && log.latestEpoch < leaderEpoch) return true;
   // A batch that starts below the log end offset also indicates divergence. Only an empty log can accept such a batch.
   const first = records && readBatchHeader(records, 0);
   return first !== undefined && first.baseOffset < log.nextOffset && log.sizeInBytes > 0;

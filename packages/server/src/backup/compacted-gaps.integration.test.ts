@@ -1775,3 +1775,32 @@ test('a cleanly elected replica does not shorten a backup that ends with a gap o
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'min.insync.replicas': 1 });
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
 });
+
+test('a follower does not keep a transaction open that has ended before the start of its leader', async () => {
+  await using cluster = await start([3, 2], [1], { 'transaction.state.log.replication.factor': 3 });
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  denyWrites(cluster, /^(tails|topics)\//);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'a', value: 'aborted' });
+    await cluster.stop(2);
+    await put(cluster, 'b=diverged');
+    await failOver(cluster, 3, 2);
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await eventually(() => logOn(cluster, 2).lastStableOffset).toBe(2);
+  await seal(cluster);
+  await put(cluster, 'c=0');
+  const { path } = must(logOn(cluster, 2).segments()[0]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await cluster.backedUp();
+  await cluster.start(3);
+  await eventually(() => cluster.partition('table')?.isr).toContain(3);
+  await cluster.stop(2);
+  expect(await cluster.consume('table')).toEqual(['c=0']);
+  expect(cluster.strayRecords(3)).toBe(2);
+});
