@@ -394,9 +394,13 @@ test.each([false, true])(
     await using restored = await BackedUpCluster.create(await lostCluster());
     const { admin } = restored.kafka;
     await restored.restore();
-    for (const key of restored.keys('segment')) restored.bucket.objects.delete(key);
+    const segments = restored.keys('segment');
+    restored.bucket.intercept = ({ key }) => {
+      if (segments.includes(key)) throw new BucketError('unavailable', key, 'no route');
+    };
     await restored.start();
     await eventually(() => restored.lines.some(({ message }) => message.includes('offline until'))).toBe(true);
+    await admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
     await admin.alterConfig({ topic: 'orders' }, withoutTiering);
     if (enablesAgain) await admin.alterConfig({ topic: 'orders' }, { 'remote.storage.enable': true });
     await using producer = restored.kafka.producer();
