@@ -3,6 +3,7 @@ export type { LogCleaner } from './compaction/log-cleaner.ts';
 export {
   findOffsetGap,
   hasOffsetGap,
+  isFiller,
   mayBeLargeBatch,
   validateLargeBatch,
   validateSmallBatch,

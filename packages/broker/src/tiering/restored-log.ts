@@ -1,7 +1,7 @@
 /** Rebuilds the log of one partition from a backup, while its replica neither leads nor follows. */
 import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator';
 import { Chunks, type Logger, type Millis } from '@tidelog/core';
-import type { PartitionLog, ProducerState } from '@tidelog/log';
+import { isFiller, type PartitionLog, type ProducerState } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker, maxOffsetDelta } from '@tidelog/protocol';
 
 const readBytes = 1024 * 1024;
@@ -72,8 +72,7 @@ export class RestoredLog {
       if (outcome.kind !== 'data') return true;
       offset = upTo;
       for (const { header } of batchesOf(outcome.records)) {
-        const isFiller = header.recordCount === 0 || (header.isControl && header.maxTimestamp === -1);
-        if (header.baseOffset < to && !isFiller) return true;
+        if (header.baseOffset < to && !isFiller(header)) return true;
         offset = header.nextOffset;
       }
     }

@@ -328,9 +328,14 @@ export function readMarker(records: Chunks, at: number, header: BatchHeader): Tr
   return undefined;
 }
 
-/** Returns true if compaction has removed records from the batch, or between `expectedOffset` and the batch. */
+/** Returns true for an empty batch, and for a marker that a download has written in place of a lost record. */
+export function isFiller({ recordCount, isControl, maxTimestamp }: BatchHeader): boolean {
+  return recordCount === 0 || (isControl && maxTimestamp === -1);
+}
+
+/** Returns true if compaction or a loss has removed records from the batch, or between `expectedOffset` and it. */
 export function hasOffsetGap(header: BatchHeader, expectedOffset: number): boolean {
-  return header.baseOffset > expectedOffset || header.recordCount <= header.lastOffsetDelta;
+  return header.baseOffset > expectedOffset || header.recordCount <= header.lastOffsetDelta || isFiller(header);
 }
 
 /** Returns the offset from which compaction has first removed records from batches that continue a log at `from`. */

@@ -6,9 +6,9 @@ import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-clust
 const logOf = (cluster: BackedUpCluster, topic = 'orders') =>
   must(cluster.node(2).broker?.broker.replicas.get(topic, 0)?.log);
 
-/** Node 1 has the transaction coordinator. Node 2 has the only replica of `orders`, with four records per segment. */
-async function start(config: Record<string, string | number | boolean> = {}): Promise<BackedUpCluster> {
-  const cluster = await BackedUpCluster.create(new MemoryBucket(), 2, {
+/** Node 1 has the transaction coordinator. The others have `orders`, with four records per segment. Node 2 leads. */
+async function start(config: Record<string, string | number | boolean> = {}, size = 2): Promise<BackedUpCluster> {
+  const cluster = await BackedUpCluster.create(new MemoryBucket(), size, {
     'transaction.state.log.replication.factor': 1,
     'transaction.state.log.min.isr': 1,
     'min.insync.replicas': 1,
@@ -20,8 +20,11 @@ async function start(config: Record<string, string | number | boolean> = {}): Pr
   await admin.createTopics({ intact: { assignment: [[1]] } });
   await using producer = cluster.kafka.producer({ transactionalId: 'first' });
   await producer.transaction((transaction) => transaction.send('intact', { value: 'first' }));
-  await cluster.start(2);
-  await admin.createTopics({ orders: { assignment: [[2]], config: { 'internal.segment.bytes': 300, ...config } } });
+  const replicas = cluster.ids.slice(1);
+  await cluster.start(...replicas);
+  await admin.createTopics({
+    orders: { assignment: [replicas], config: { 'internal.segment.bytes': 300, ...config } },
+  });
   await cluster.backedUp();
   cluster.bucket.intercept = ({ key }) => {
     if (/^(tails\/2|topics)\//.test(key)) throw new BucketError('denied', key, 'no access');
@@ -37,6 +40,34 @@ async function loseSegments(cluster: BackedUpCluster, offsets: number[], how: 's
     cluster.disk(2).remove(must(segments.findLast(({ baseOffset }) => baseOffset <= offset)).path);
   await cluster.start(2);
 }
+
+test('a follower that ends inside a gap does not miss an abort if markers fill the whole gap', async () => {
+  await using cluster = await start({ 'internal.segment.bytes': 100_000 }, 3);
+  const producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const roll = () => eventually(() => (logOf(cluster).tier.roll(), logOf(cluster).tier.activeSegmentOffset));
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('orders', { value: 'aborted' });
+    await cluster.kafka.producer({ transactionalId: 'other' }).transaction(async (other) => {
+      await other.send('orders', { value: 'other' });
+      await roll().toBe(2);
+    });
+    await eventually(() => logOf(cluster).highWatermark).toBe(3);
+    await cluster.stop(3);
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await eventually(() => logOf(cluster).lastStableOffset).toBe(4);
+  await roll().toBe(4);
+  await cluster.produce('orders', ['after']);
+  // The download writes the two markers in the opposite order.
+  await loseSegments(cluster, [2]);
+  cluster.bucket.intercept = undefined;
+  await producer.transaction((transaction) => transaction.send('orders', { value: 'committed' }));
+  await cluster.start(3);
+  await eventually(() => cluster.partition('orders')?.isr).toHaveLength(2);
+  await cluster.stop(2);
+  expect(await cluster.consume('orders')).toEqual(['other', 'after', 'committed']);
+});
 
 test('a transaction that begins in one lost segment and spans another stays committed', async () => {
   await using cluster = await start();
