@@ -1804,3 +1804,65 @@ test('a follower does not keep a transaction open that has ended before the star
   expect(await cluster.consume('table')).toEqual(['c=0']);
   expect(cluster.strayRecords(3)).toBe(2);
 });
+
+/** Restarts node 2 without its last sealed segment and its leader epochs, and waits until the gap is committed. */
+async function loseEndAndEpochs(cluster: BackedUpCluster, deniedKeys: RegExp): Promise<() => unknown> {
+  const { path, topicId, logEndOffset } = logOn(cluster, 2);
+  const endOffsets = () => cluster.node().broker?.broker.replicas.image.remoteTopics.get(topicId)?.endOffsets;
+  await loseSecondSegment(cluster);
+  cluster.disk(2).remove(`${path}/leader-epoch-checkpoint`);
+  denyWrites(cluster, deniedKeys);
+  await cluster.start(2);
+  await eventually(endOffsets).toEqual([logEndOffset]);
+  return endOffsets;
+}
+
+test('a leader that has skipped a lost tail with a gap of unknown epochs does not shorten the backup', async () => {
+  await using cluster = await start([2], [1], { 'remote.skip.corrupt': true });
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await put(cluster, 'b=lost');
+  await seal(cluster);
+  await put(cluster, 'c=0');
+  await seal(cluster);
+  const endOffsets = await loseEndAndEpochs(cluster, /^topics\//);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  denyWrites(cluster, /^(tails|topics)\//);
+  await cluster.stop(2);
+  for (const [key, body] of cluster.bucket.objects) if (body.includes('b=lost')) cluster.bucket.objects.delete(key);
+  cluster.loseDisk(2);
+  await cluster.start(2);
+  expect(await cluster.consume('table')).toEqual(['a=0']);
+  await passRounds(cluster);
+  expect(endOffsets()).toEqual([3]);
+});
+
+test('the backup gets the records that a later leader has written in an unstored gap of unknown epochs', async () => {
+  await using cluster = await start([2]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await seal(cluster);
+  await put(cluster, 'b=lost');
+  await seal(cluster);
+  await loseEndAndEpochs(cluster, /^(checkpoint|topics\/)/);
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  // Only node 2 notices the lost claim, so it does not wait for the checkpoint.
+  cluster.node().backup?.ownership.stop();
+  const { bucket } = cluster;
+  const claim = must(cluster.keys('generation')[0]);
+  const content = must(bucket.objects.get(claim));
+  bucket.objects.delete(claim);
+  await cluster.start(2);
+  await put(cluster, 'c=0', 'd=0');
+  bucket.objects.set(claim, content);
+  denyWrites(cluster, /^topics\//);
+  await cluster.backedUp();
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
+  expect(await restored.consume('table')).toEqual(['a=0', 'c=0', 'd=0']);
+});
