@@ -8,7 +8,7 @@ import {
   transactionTopic,
   type TransactionIdentity,
 } from '@tidelog/coordinator';
-import { Chunks, type Logger, type World } from '@tidelog/core';
+import { BucketError, Chunks, type Logger, type World } from '@tidelog/core';
 import { findOffsetGap, type PartitionLog } from '@tidelog/log';
 import { type MetadataImage } from '@tidelog/metadata';
 import { batchesOf } from '@tidelog/protocol';
@@ -78,7 +78,7 @@ export async function appendTails(
   entry: CheckpointEntry,
   pieces: readonly TailPiece[],
 ): Promise<boolean> {
-  const { logger, storage } = deps;
+  const { storage } = deps;
   const { restored } = download;
   const { log } = restored;
   const batches: Chunks[] = [];
@@ -125,24 +125,30 @@ export async function appendTails(
     }
     if (to <= entry.startOffset) continue;
     download.hasLostTail ||= to > log.nextOffset || download.isResumed || download.plan.isRestore;
-    if (to <= log.nextOffset) continue;
-    const outcomes = await outcomesAfter(deps, download, entry, piece);
-    const epoch = Math.max(0, log.epochAt(log.nextOffset - 1), epochAtEndOfLoss(entry, to));
-    await restored.skipTo(to, epoch, (producerId) => outcomes.get(producerId));
-    const aborted = [...outcomes].flatMap(([producerId, isCommit]) => (isCommit === false ? producerId : []));
-    logger.error(
-      {
-        topic: log.topic,
-        partition: log.partition,
-        from,
-        to,
-        reason: content?.message ?? 'they have no backup',
-        aborted,
-      },
-      'skipping lost records, and aborting the transactions whose abort markers may be among them',
-    );
+    if (to > log.nextOffset) await skipLost(deps, download, entry, piece);
   }
   return merge();
+}
+
+/** Extends the log to the end of the lost offsets, and ends the transactions whose markers may be among them. */
+async function skipLost(
+  deps: LeaderDownloadsDeps,
+  download: Download,
+  entry: CheckpointEntry,
+  piece: TailPiece | Hole,
+): Promise<void> {
+  const { restored } = download;
+  const { log } = restored;
+  const { from, to, content } = piece;
+  const reason = content instanceof BucketError ? content.message : 'they have no backup';
+  const outcomes = await outcomesAfter(deps, download, entry, piece);
+  const epoch = Math.max(0, log.epochAt(log.nextOffset - 1), epochAtEndOfLoss(entry, to));
+  await restored.skipTo(to, epoch, (producerId) => outcomes.get(producerId));
+  const aborted = [...outcomes].flatMap(([producerId, isCommit]) => (isCommit === false ? producerId : []));
+  deps.logger.error(
+    { topic: log.topic, partition: log.partition, from, to, reason, aborted },
+    'skipping lost records, and aborting the transactions whose abort markers may be among them',
+  );
 }
 
 /** Returns true if the log cleaner has removed records from the batches, which continue a log at the offset. */

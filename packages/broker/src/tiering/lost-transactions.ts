@@ -112,8 +112,10 @@ async function* scanSegments(
   if (!hasRemoteData(pointer) || from >= pointer.endOffset) return;
   for await (const segment of manifests.segments(await manifests.load(pointer.manifest), from)) {
     const { aborted } = await readFooter(bucket, segment);
-    if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset))
-      return yield 'abort';
+    if (aborted.some((one) => one.producerId === producerId && one.lastOffset >= pointer.endOffset)) {
+      yield 'abort';
+      return;
+    }
     for await (const chunk of readSegment(bucket, segment, { from })) {
       for (const { header } of batchesOf(chunk))
         if (header.producerId === producerId && header.nextOffset > from) yield header;

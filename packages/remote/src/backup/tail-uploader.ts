@@ -389,11 +389,12 @@ export class TailUploader {
  * does not own the prefix downloads the last stored checkpoint, although the controller can have a later entry.
  */
 function continues(log: PartitionLog, { runs, epochs, endOffset, lastEpoch }: CheckpointEntry): boolean {
-  if (runs.length === 0 || endOffset <= log.localLogStartOffset) return true;
+  const run = runs.at(-1);
+  if (run === undefined || endOffset <= log.localLogStartOffset) return true;
   if (endOffset > log.logEndOffset) return false;
   if (!log.tier.divergesAt(endOffset, lastEpoch)) return true;
   const last = epochs.at(-1);
-  if (last?.epoch !== -1 || log.epochAt(endOffset - 1) > lastEpoch) return false;
+  if (last?.epoch !== -1 || log.epochAt(endOffset - 1) > run.leaderEpoch) return false;
   // The tails end with a loss, so `lastEpoch` does not match even a log that has the lost records. See `epochBefore`.
   return !log.tier.divergesAt(last.startOffset, epochAt(epochs, last.startOffset - 1));
 }
