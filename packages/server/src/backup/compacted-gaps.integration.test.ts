@@ -1866,3 +1866,35 @@ test('the backup gets the records that a later leader has written in an unstored
   await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
   expect(await restored.consume('table')).toEqual(['a=0', 'c=0', 'd=0']);
 });
+
+test('replicas do not diverge if a backup continues a gap with records from before the rebuild', async () => {
+  await using cluster = await start([3, 2, 4]);
+  const { admin } = cluster.kafka;
+  await admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete', 'min.insync.replicas': 3 });
+  const putUncommitted = async (...values: string[]): Promise<void> => {
+    await using producer = cluster.kafka.producer({ idempotent: false, acks: 1 });
+    for (const value of values) await producer.send('table', { value });
+  };
+  await put(cluster, 'a=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await seal(cluster);
+  await Promise.all([cluster.stop(2), cluster.stop(4)]);
+  await putUncommitted('in the gap', 'b=0', 'c=0');
+  await failOver(cluster, 3, 2);
+  await putUncommitted('lost');
+  await seal(cluster);
+  const endOffsets = await loseEndAndEpochs(cluster, /^topics\//);
+  await cluster.start(4);
+  await eventually(() => logOn(cluster, 4).logEndOffset).toBe(2);
+  await cluster.stop(4);
+  await putUncommitted('x=diverged', 'y=diverged');
+  await failOver(cluster, 2, 3);
+  await admin.alterConfig({ topic: 'table' }, { 'min.insync.replicas': 1 });
+  await eventually(endOffsets).toEqual([4]);
+  await failOver(cluster, 3, 4);
+  await cluster.start(2);
+  await eventually(() => cluster.partition('table')?.isr).toContain(2);
+  await cluster.stop(4);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
+});

@@ -54,10 +54,16 @@ export function findDivergence(
   { from, to }: LostRange,
 ): Divergence | undefined {
   const { epochs, runs, endOffset } = entry;
+  // A later leader can continue a final gap with records that are older than the rebuild. The rebuilt log must not keep
+  // its batches in that gap, because their epoch would extend over those records.
+  const isSuperseded = ({ leaderEpoch, nextOffset }: CheckpointEntry['runs'][number]): boolean => {
+    const next = epochAt(epochs, nextOffset);
+    return epochAt(epochs, nextOffset - 1) < 0 && next >= 0 && next < leaderEpoch;
+  };
   // Up to each of these offsets, the backup has the records that the leader of the epoch had.
   const ends = [
     ...epochs.map(({ epoch }, index) => ({ epoch, end: epochs[index + 1]?.startOffset ?? endOffset })),
-    ...runs.map(({ leaderEpoch, nextOffset }) => ({ epoch: leaderEpoch, end: nextOffset })),
+    ...runs.flatMap((run) => (isSuperseded(run) ? [] : { epoch: run.leaderEpoch, end: run.nextOffset })),
   ];
   const offset = ends.reduce((matching, { epoch, end }) => {
     const index = local.findIndex((one) => one.epoch === epoch);
