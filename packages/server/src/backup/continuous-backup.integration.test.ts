@@ -232,9 +232,13 @@ test.each([false, true])(
     const leader = cluster.partition('orders')?.leader ?? -1;
     await cluster.stop(leader);
     cluster.loseDisk(leader);
-    for (const key of cluster.keys('segment')) cluster.bucket.objects.delete(key);
+    const segments = cluster.keys('segment');
+    cluster.bucket.intercept = ({ key }) => {
+      if (segments.includes(key)) throw new BucketError('unavailable', key, 'no route');
+    };
     await cluster.start(leader);
     await eventually(() => cluster.lines.some(({ message }) => message.includes('offline until'))).toBe(true);
+    await admin.alterConfig({ broker: null }, { 'remote.skip.corrupt': true });
     await admin.alterConfig(
       { topic: 'orders' },
       { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true },
