@@ -259,6 +259,10 @@ test('the last upload after remote.log.copy.disable keeps a record that a later 
   await eventually(() => logOn(cluster, 1).lastStableOffset).toBe(4);
   await cluster.backedUp();
   await cluster.node().store.cleaner.cleanFilthiest();
+  // The attempt that is in flight may have been planned before the transaction's segment was sealed.
+  const puts = vi.spyOn(cluster.bucket, 'put');
+  const segmentKeys = () => new Set(puts.mock.calls.map(([key]) => key).filter((key) => key.startsWith('topics/')));
+  await eventually(() => segmentKeys().size).toBeGreaterThan(1);
   denyWrites(cluster, undefined);
   await eventually(remoteEnd).toBeGreaterThan(1);
   await cluster.backedUp();

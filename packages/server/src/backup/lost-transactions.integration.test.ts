@@ -229,7 +229,9 @@ test.each(['a crash during the rebuild', 'a restore before the rebuild'])(
     let isDiscarded = false;
     await loseSegment(cluster, 9, {
       intercept: ({ operation, key }) => {
-        if (operation !== 'get' || !key.startsWith('tails/2/') || logOf(cluster).logEndOffset === 18) return undefined;
+        // The controller's audit can read a tail while node 2 is still starting.
+        if (operation !== 'get' || !key.startsWith('tails/2/') || !cluster.isRunning(2)) return undefined;
+        if ((cluster.node(2).broker?.broker.replicas.get('lost', 0)?.log?.logEndOffset ?? 18) === 18) return undefined;
         isDiscarded = true;
         return new Promise(() => undefined);
       },

@@ -100,6 +100,11 @@ export class BackedUpCluster implements AsyncDisposable {
     return must(this.#nodes.get(id)?.running);
   }
 
+  /** Returns false while the node is stopped or still starting. */
+  isRunning(id: number): boolean {
+    return this.#nodes.get(id)?.running !== undefined;
+  }
+
   /** The ownership state of node 1. */
   get state(): string | undefined {
     return this.node().backup?.ownership.status.state;
