@@ -1902,3 +1902,66 @@ test('replicas do not diverge if a backup continues a gap with records from befo
   await cluster.stop(4);
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
 });
+
+/** Restores the cluster or the topic of `old`. No checkpoint can be written afterward, so the topic keeps its origin. */
+async function restoreTo(old: BackedUpCluster, scope: string, replicas: number[]): Promise<BackedUpCluster> {
+  const denied = /^(checkpoint|tails\/|topics\/)/;
+  let cluster = old;
+  await old.backedUp();
+  if (scope === 'cluster') {
+    old.kill();
+    cluster = await BackedUpCluster.create(old.bucket, old.ids.length, old.settings);
+    cluster.voters = [1];
+    await cluster.restore();
+    denyWrites(cluster, denied);
+    await cluster.start();
+  } else {
+    await cluster.kafka.admin.deleteTopics(['table']);
+    await cluster.backedUp();
+    denyWrites(cluster, denied);
+    expect(await cluster.restoreTopic('table')).toBe('');
+  }
+  const { admin } = cluster.kafka;
+  await admin.alterPartitionReassignments({ table: { 0: replicas } });
+  await eventually(() => cluster.partition('table')?.isr.toSorted((a, b) => a - b)).toEqual(replicas);
+  if (cluster.partition('table')?.leader !== 2) await admin.electLeaders('preferred');
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  return cluster;
+}
+
+/** Starts a cluster whose topic is not compacted, and has `a=0` in a tail. */
+async function startWithTail(replicas: number[]): Promise<BackedUpCluster> {
+  const cluster = await start(replicas);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'delete' });
+  denyWrites(cluster, /^topics\//);
+  await put(cluster, 'a=0');
+  return cluster;
+}
+
+test.for([
+  ['cluster', 'has'],
+  ['topic', 'has'],
+  ['cluster', 'no longer has'],
+] as const)('a restored %s that %s its origin records a final gap of unknown epochs', async ([scope, origin]) => {
+  await using old = await startWithTail([2, 3]);
+  await using cluster = await restoreTo(old, scope, [2, 3]);
+  if (origin === 'no longer has') {
+    denyWrites(cluster, /^topics\//);
+    const { topicId } = logOn(cluster, 2);
+    await eventually(() => cluster.node().broker?.broker.replicas.image.remoteTopics.get(topicId)?.originKey).toBe('');
+    denyWrites(cluster, /^(tails|topics)\//);
+  }
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'min.insync.replicas': 2 });
+  await seal(cluster);
+  await put(cluster, 'b=0', 'c=0');
+  await seal(cluster);
+  await cluster.stop(3);
+  const endOffsets = await loseEndAndEpochs(cluster, /^topics\//);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  denyWrites(cluster, /^(tails|topics)\//);
+  await failOver(cluster, 2, 3);
+  await passRounds(cluster);
+  expect(endOffsets()).toEqual([3]);
+  await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'min.insync.replicas': 1 });
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
+});

@@ -43,6 +43,13 @@ export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | u
   return lost && coveringRange([{ from: Math.max(lost.from, backupEnd), to: lost.to }]);
 }
 
+/** Returns the log end offset without the lost segments at the end, whose leader epochs the log may no longer know. */
+function endOfRecords({ logEndOffset, tier }: PartitionLog): number {
+  return tier.lostSegments
+    .toSorted((a, b) => b.to - a.to)
+    .reduce((end, { from, to }) => (to < end ? end : Math.min(end, from)), logEndOffset);
+}
+
 /** Returns undefined if the replica has everything that the bucket has. */
 export function planDownload(
   log: PartitionLog,
@@ -67,7 +74,7 @@ export function planDownload(
   const discardedEnd = backup?.discardedOffsets[log.partition] ?? 0;
   const isFromOldCluster =
     isRestore &&
-    logEndOffset > Math.max(endOffset, discardedEnd, logStartOffset) &&
+    endOfRecords(log) > Math.max(endOffset, discardedEnd, logStartOffset) &&
     log.latestEpoch < backup.originEpoch;
   const comparison = tier.compareWithRemote();
   const backupEnd = Math.max(endOffset, remoteEnd);
