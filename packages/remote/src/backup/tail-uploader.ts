@@ -403,11 +403,12 @@ function continues(log: PartitionLog, { runs, epochs, endOffset, lastEpoch }: Ch
  * Returns the leader epoch in which a tail ends. If it ends with a lost segment whose epoch is in doubt, that is the
  * current epoch, which has no records yet. A replica that has diverged in those offsets then cannot appear to match.
  */
-function epochBefore(offset: number, { log, rebuild, leaderEpoch }: Upload, image: MetadataImage): number {
+function epochBefore(offset: number, { log, entry, rebuild, leaderEpoch }: Upload, image: MetadataImage): number {
   if (offset !== rebuild?.lost?.to || epochAt(log.tier.knownEpochs(), offset - 1) >= 0) return log.epochAt(offset - 1);
   const { originKey, originEpoch } = image.remoteTopics.get(log.topicId) ?? emptyRemoteTopic;
   // With a later epoch than the origin's, the download would omit the last steps of a restore.
-  return originKey !== '' && log.latestEpoch <= originEpoch ? Math.min(leaderEpoch, originEpoch) : leaderEpoch;
+  const isRestore = originKey !== '' && Math.max(log.latestEpoch, entry.lastEpoch) <= originEpoch;
+  return isRestore ? Math.min(leaderEpoch, originEpoch) : leaderEpoch;
 }
 
 /**

@@ -1965,3 +1965,36 @@ test.for([
   await cluster.kafka.admin.alterConfig({ topic: 'table' }, { 'min.insync.replicas': 1 });
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
 });
+
+test('a final gap does not make a download abort a transaction that has committed since the restore', async () => {
+  await using cluster = await startWithTail([2, 3]);
+  const { admin } = cluster.kafka;
+  await restoreTo(cluster, 'topic', [2]);
+  // The topic keeps its origin while a partition is offline.
+  await admin.createPartitions({ table: { count: 2, assignment: [[3]] } });
+  await cluster.stop(3);
+  denyWrites(cluster, /^topics\//);
+  await seal(cluster);
+  await using producer = cluster.kafka.producer({ transactionalId: 'app' });
+  await producer.transaction(async (transaction) => {
+    await transaction.send('table', { partition: 0, key: 'b', value: 'b=0' });
+    await passRounds(cluster);
+    denyWrites(cluster, /^(tails|topics)\//);
+  });
+  await eventually(() => logOn(cluster, 2).logEndOffset).toBe(3);
+  await admin.alterPartitionReassignments({ __transaction_state: { 0: [1] } });
+  await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([1]);
+  await seal(cluster);
+  const { path } = logOn(cluster, 2);
+  await loseSecondSegment(cluster);
+  cluster.disk(2).remove(`${path}/leader-epoch-checkpoint`);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  await cluster.stop(2);
+  cluster.loseDisk(2);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  await cluster.start(3);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0']);
+});
