@@ -30,6 +30,25 @@ test.for([
   expect(findDivergence(startsOf(local), entry, { from: 2, to: 6 })).toEqual(found);
 });
 
+test.for([
+  { backup: { 0: 1, 2: -1 }, found: undefined },
+  { backup: { 0: 1, 2: -1, 6: 7 }, found: undefined },
+  { backup: { 0: 1, 2: -1, 4: 3 }, found: { offset: 2, isProven: false } },
+  { backup: { 0: 1, 2: -1, 6: 3 }, found: { offset: 2, isProven: false } },
+])('a log that was rebuilt in epoch 5 keeps its gap unless older records follow: $backup', ({ backup, found }) => {
+  const run = {
+    topicId: '',
+    firstKey: '',
+    lastKey: '',
+    segmentOffset: 0,
+    baseOffset: 2,
+    nextOffset: 4,
+    leaderEpoch: 5,
+  };
+  const entry = { epochs: startsOf(backup), runs: [run], endOffset: 9 };
+  expect(findDivergence(startsOf({ 0: 1, 2: 5 }), entry, { from: 2, to: 4 })).toEqual(found);
+});
+
 const transaction = { producerId: 7, firstOffset: 2 };
 const gap = { from: 4, to: 12, ends: [8, 12], continuing: [{ ...transaction, openAt: 8 }], cleaned: [] };
 

@@ -57,8 +57,8 @@ export function findDivergence(
   // A later leader can continue a final gap with records that are older than the rebuild. The rebuilt log must not keep
   // its batches in that gap, because their epoch would extend over those records.
   const isSuperseded = ({ leaderEpoch, nextOffset }: CheckpointEntry['runs'][number]): boolean => {
-    const next = epochAt(epochs, nextOffset);
-    return epochAt(epochs, nextOffset - 1) < 0 && next >= 0 && next < leaderEpoch;
+    const next = epochs.find(({ epoch, startOffset }) => epoch >= 0 && startOffset >= nextOffset);
+    return epochAt(epochs, nextOffset - 1) < 0 && next !== undefined && next.epoch < leaderEpoch;
   };
   // Up to each of these offsets, the backup has the records that the leader of the epoch had.
   const ends = [
