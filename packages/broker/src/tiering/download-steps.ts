@@ -185,8 +185,11 @@ async function outcomesAfter(
     const mayBeUncleaned = uploaded === undefined ? localEnd > 0 && !isInTails : uploaded !== 'records';
     const state =
       lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, mayBeUncleaned });
-    outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
-    if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
+    const isCommitting = entry.transactions.some(
+      (one) => one.isCommitting && one.producerId === producerId && one.firstOffset === firstOffset,
+    );
+    outcomes.set(producerId, state === 'open' ? undefined : state === 'committed' || isCommitting);
+    if (state === 'unknown' && !isCommitting) transactions.push({ producerId, producerEpoch, startedAt: -1 });
   }
   if (plan.isRestore || transactions.length === 0) return outcomes;
   const { decisions } = await resolveTransactions(deps, { lostPartitions: [replica], transactions });

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { NodeSettings } from '@tidelog/config';
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
-import { batchesOf, buildBatch, Fetch } from '@tidelog/protocol';
+import { batchesOf, buildBatch, ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
@@ -1996,5 +1996,22 @@ test('a final gap does not make a download abort a transaction that has committe
   await cluster.start(2);
   await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
   await cluster.start(3);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0']);
+});
+
+test('a transaction that a restore has committed stays committed if its marker is lost before its backup', async () => {
+  await using old = await startWithTail([2]);
+  await old.kafka.producer({ transactionalId: 'app' }).transaction(async (transaction) => {
+    await transaction.send('table', { key: 'b', value: 'b=0' });
+    const rejected = { kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] } as const;
+    vi.spyOn(must(replicaOn(old, 2)), 'append').mockReturnValue(rejected);
+  });
+  await using cluster = await restoreTo(old, 'cluster', [2]);
+  await seal(cluster);
+  const { path } = must(logOn(cluster, 2).segments()[0]);
+  await cluster.stop(2);
+  cluster.disk(2).remove(path);
+  denyWrites(cluster, /^topics\//);
+  await cluster.start(2);
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0']);
 });
