@@ -183,13 +183,12 @@ async function outcomesAfter(
         ? await findInSegments(deps.storage, entry, { producerId, firstOffset }).catch(objectFault)
         : undefined;
     const mayBeUncleaned = uploaded === undefined ? localEnd > 0 && !isInTails : uploaded !== 'records';
-    const state =
+    const atGap =
       lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, mayBeUncleaned });
-    const isCommitting = entry.transactions.some(
-      (one) => one.isCommitting && one.producerId === producerId && one.firstOffset === firstOffset,
-    );
-    outcomes.set(producerId, state === 'open' ? undefined : state === 'committed' || isCommitting);
-    if (state === 'unknown' && !isCommitting) transactions.push({ producerId, producerEpoch, startedAt: -1 });
+    const listed = entry.transactions.find((one) => one.producerId === producerId && one.firstOffset === firstOffset);
+    const state = atGap === 'unknown' && listed?.isCommitting === true ? 'committed' : atGap;
+    outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
+    if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
   }
   if (plan.isRestore || transactions.length === 0) return outcomes;
   const { decisions } = await resolveTransactions(deps, { lostPartitions: [replica], transactions });

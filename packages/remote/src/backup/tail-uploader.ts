@@ -441,14 +441,21 @@ async function addContinuingTransactions(uploads: Upload[]): Promise<void> {
   }
 }
 
-/** An incomplete entry keeps its transactions, which may have ended between its end and the high watermark. */
+/**
+ * An incomplete entry keeps its transactions, which may have ended between its end and the high watermark. A complete
+ * one keeps the committing transactions whose markers may be in a gap, until segments have replaced those tails.
+ */
 function reportedEntry({ entry, upTo, hasAllCommitted, transactions }: Upload): CheckpointEntry {
   const isComplete = hasAllCommitted && entry.endOffset === upTo;
-  if (isComplete) return { ...entry, isComplete, wasComplete: entry.startOffset < upTo, transactions };
-  if (entry.transactions.some(({ mayHaveEnded }) => mayHaveEnded !== true)) return entry;
+  if (!isComplete && entry.transactions.some(({ mayHaveEnded }) => mayHaveEnded !== true)) return entry;
   const open = new Set(transactions.map(({ firstOffset }) => firstOffset));
   const ended = entry.transactions.filter(({ firstOffset }) => !open.has(firstOffset));
-  return { ...entry, transactions: [...ended, ...transactions] };
+  if (!isComplete) return { ...entry, transactions: [...ended, ...transactions] };
+  const gapEnd = entry.gaps.find(({ to }) => to > tailStartOf(entry))?.to ?? 0;
+  const committed = ended.flatMap((one) =>
+    one.isCommitting && one.firstOffset < gapEnd ? { ...one, mayHaveEnded: true } : [],
+  );
+  return { ...entry, isComplete, wasComplete: entry.startOffset < upTo, transactions: [...committed, ...transactions] };
 }
 
 /** This broker's metadata can lag behind the controller's at the start of the round. */

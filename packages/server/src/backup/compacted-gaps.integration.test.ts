@@ -2014,4 +2014,10 @@ test('a transaction that a restore has committed stays committed if its marker i
   denyWrites(cluster, /^topics\//);
   await cluster.start(2);
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0']);
+  // Only the rebuilt log has the marker now.
+  await cluster.backedUp();
+  await cluster.stop(2);
+  cluster.loseDisk(2);
+  await cluster.start(2);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0']);
 });
