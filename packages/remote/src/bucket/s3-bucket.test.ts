@@ -66,6 +66,15 @@ test('a download that is cut short fails instead of returning part of the object
   expect(requests[0]?.url).toMatch(/^\/backups\/prod\/eu\/key\b/);
 });
 
+test("a proxy's web page with HTTP 200 does not count as a response of the store", async () => {
+  const { bucket } = await openScripted((_, response) => {
+    response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end('<html>Request Rejected</html>');
+  });
+  const calls = [bucket.put('key', Chunks.of(Buffer.from('1'))), bucket.get('key'), bucket.list('')];
+  const failure = { reason: { kind: 'unavailable', detail: expect.stringContaining('received a web page') } };
+  expect(await Promise.allSettled(calls)).toMatchObject([failure, failure, failure]);
+});
+
 test('the listing of a store that ignores the key order is completed and sorted', async () => {
   const { bucket } = await openScripted(({ url = '' }, response) => {
     const isFirst = !url.includes('continuation-token');

@@ -51,6 +51,12 @@ export interface S3BucketOptions extends S3Settings {
 
 type Checksums = Pick<PutObjectCommandInput, 'ChecksumCRC32C' | 'ContentMD5'>;
 
+interface RawResponse {
+  readonly statusCode: number;
+  readonly headers: Readonly<Record<string, string | undefined>>;
+  readonly body: Readable;
+}
+
 /** The callers limit their concurrency. A request that waited for one of the SDK's 50 sockets could time out unsent. */
 const agent = { keepAlive: true, maxSockets: Infinity };
 
@@ -67,7 +73,7 @@ export class S3Bucket implements Bucket {
   #listsInOrder: boolean | undefined;
 
   private constructor(config: S3ClientConfig, options: S3BucketOptions) {
-    this.#client = new S3Client(config);
+    this.#client = createClient(config);
     this.#config = config;
     this.#options = options;
   }
@@ -155,7 +161,7 @@ export class S3Bucket implements Bucket {
   reloadCredentials(): void {
     const { requestHandler, systemClockOffset } = this.#client.config;
     const config = { ...this.#config, requestHandler, systemClockOffset, ignoreCache: true };
-    this.#client = new S3Client(config);
+    this.#client = createClient(config);
   }
 
   close(): void {
@@ -207,6 +213,27 @@ export class S3Bucket implements Bucket {
   #locate(key: string): { readonly Bucket: string; readonly Key: string } {
     return { Bucket: this.#options.bucket, Key: this.#options.prefix + key };
   }
+}
+
+/**
+ * A firewall or proxy can respond with HTTP 200 and its own web page. The SDK would take that for a completed upload,
+ * an empty listing or the content of an object.
+ */
+function createClient(config: S3ClientConfig): S3Client {
+  const client = new S3Client(config);
+  client.middlewareStack.add(
+    (next) => async (request) => {
+      const result = await next(request);
+      const { statusCode, headers, body } = result.response as RawResponse;
+      const isWebPage = headers['content-type']?.startsWith('text/html') === true && headers['content-length'] !== '0';
+      if (statusCode >= 300 || statusCode === 204 || !isWebPage) return result;
+      if (Object.keys(headers).some((name) => name.startsWith('x-amz'))) return result;
+      body.destroy();
+      throw new Error('received a web page instead of an S3 response. Check remote.storage.endpoint and any proxy');
+    },
+    { step: 'deserialize', priority: 'low' },
+  );
+  return client;
 }
 
 function abortOn(abortSignal: AbortSignal | undefined): { readonly abortSignal?: AbortSignal } {
