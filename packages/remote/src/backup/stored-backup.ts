@@ -162,8 +162,10 @@ export function choiceRequired(consistentTime: Millis, partialTime: Millis): NoC
   );
 }
 
-/** A cluster whose newest checkpoint is older than its interval by this much has stopped, even if clocks differ. */
-const maxClockSkewMs: Millis = 300_000;
+/** A cluster whose newest checkpoint is overdue by this much has stopped, unless the clocks differ by even more. */
+const overdueMs: Millis = 300_000;
+/** Limits the wait for such a cluster. It covers two default intervals. */
+const overdueQuietMs: Millis = 11_000;
 
 /** Returns true if a cluster is still writing checkpoints. It normally waits for two of that cluster's intervals. */
 export async function isBackupLive(world: Pick<World, 'clock' | 'timers'>, bucket: Bucket): Promise<boolean> {
@@ -172,8 +174,8 @@ export async function isBackupLive(world: Pick<World, 'clock' | 'timers'>, bucke
   if (newest === undefined) return false;
   const { intervalMs, isConsistent, time } = newest;
   const quietMs = 2 * intervalMs + (isConsistent ? 1000 : reportTimeoutMs(intervalMs));
-  if (world.clock.wall() - time > quietMs + maxClockSkewMs) return false;
-  const deadline = world.clock.monotonic() + quietMs;
+  const isOverdue = world.clock.wall() - time > quietMs + overdueMs;
+  const deadline = world.clock.monotonic() + (isOverdue ? Math.min(quietMs, overdueQuietMs) : quietMs);
   while (world.clock.monotonic() < deadline) {
     await sleep(world, Math.min(intervalMs, 1000));
     if ((await listCheckpoints(bucket, all[0]?.key)).length > 0) return true;

@@ -1,7 +1,7 @@
 import { OffsetRewind } from '@tidelog/coordinator';
-import { BucketError, must } from '@tidelog/core';
+import { BucketError, createNodeWorld, must } from '@tidelog/core';
 import { batchesOf, ErrorCode } from '@tidelog/protocol';
-import { CheckpointDraft, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
+import { CheckpointDraft, isBackupLive, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
@@ -217,6 +217,15 @@ test('a restore neither overwrites a node that has data nor overlooks a running 
   bucket.intercept = waitForCheckpoint(running);
   await expect(mistaken.restore({ isForced: false })).rejects.toThrow('a running cluster is still writing');
   expect(running.keys('generation')).toHaveLength(1);
+});
+
+test('a running cluster is detected even if its clock is ten minutes behind', async () => {
+  await using running = await BackedUpCluster.start(new MemoryBucket());
+  await running.backedUp();
+  const { clock, timers } = createNodeWorld();
+  const ahead = { ...clock, monotonic: () => clock.monotonic(), wall: () => clock.wall() + 600_000 };
+  running.bucket.intercept = waitForCheckpoint(running);
+  expect(await isBackupLive({ clock: ahead, timers }, running.bucket)).toBe(true);
 });
 
 test('a corrupt tail stops a restore unless it skips damage, which keeps the lost offsets unused', async () => {
