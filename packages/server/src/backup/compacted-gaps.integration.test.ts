@@ -2021,3 +2021,23 @@ test('a transaction that a restore has committed stays committed if its marker i
   await cluster.start(2);
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0']);
 });
+
+test('a restore discards a log of the old cluster that has lost its last segment', async () => {
+  await using cluster = await startWithTail([2]);
+  await cluster.backedUp();
+  denyWrites(cluster, /./);
+  await seal(cluster);
+  await put(cluster, 'b=old');
+  await seal(cluster);
+  const metadataPath = `${dirname(logOn(cluster, 2).path)}/__cluster_metadata-0`;
+  await loseSecondSegment(cluster);
+  cluster.kill(1);
+  cluster.loseDisk(1);
+  for (const name of cluster.disk(2).list(metadataPath)) cluster.disk(2).remove(`${metadataPath}/${name}`);
+  cluster.disk(2).remove(metadataPath);
+  denyWrites(cluster, undefined);
+  await cluster.restore({ brokers: [2], promotes: false });
+  await cluster.start();
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  expect(await cluster.consume('table')).toEqual(['a=0']);
+});

@@ -1,6 +1,6 @@
 /** Decides what an elected replica must download before it leads. It needs only the log and the metadata. */
 import { shareStateTopic } from '@tidelog/coordinator';
-import { coveringRange, type LostRange, type PartitionLog } from '@tidelog/log';
+import { coveringRange, epochAt, type LostRange, type PartitionLog } from '@tidelog/log';
 import { LeaderRecoveryState, type PartitionImage, type RemoteTopicImage } from '@tidelog/metadata';
 
 export interface DownloadPlan {
@@ -43,8 +43,9 @@ export function lostBeyondBackup(log: PartitionLog, backup: RemoteTopicImage | u
   return lost && coveringRange([{ from: Math.max(lost.from, backupEnd), to: lost.to }]);
 }
 
-/** Returns the log end offset without the lost segments at the end, whose leader epochs the log may no longer know. */
-function endOfRecords({ logEndOffset, tier }: PartitionLog): number {
+/** Returns the log end offset, or the start of the lost segments at the end if their last leader epoch is unknown. */
+function endOfKnownEpochs({ logEndOffset, tier }: PartitionLog): number {
+  if (epochAt(tier.knownEpochs(), logEndOffset - 1) >= 0) return logEndOffset;
   return tier.lostSegments
     .toSorted((a, b) => b.to - a.to)
     .reduce((end, { from, to }) => (to < end ? end : Math.min(end, from)), logEndOffset);
@@ -74,7 +75,7 @@ export function planDownload(
   const discardedEnd = backup?.discardedOffsets[log.partition] ?? 0;
   const isFromOldCluster =
     isRestore &&
-    endOfRecords(log) > Math.max(endOffset, discardedEnd, logStartOffset) &&
+    endOfKnownEpochs(log) > Math.max(endOffset, discardedEnd, logStartOffset) &&
     log.latestEpoch < backup.originEpoch;
   const comparison = tier.compareWithRemote();
   const backupEnd = Math.max(endOffset, remoteEnd);
