@@ -164,6 +164,23 @@ function trackRecords(download: Download, batches: Chunks): void {
   }
 }
 
+/**
+ * Returns true if the producer has records after a lost segment that may have had the transaction's marker. A commit
+ * marker that does not fit there leaves the transaction open, and those records can be from one that does not commit.
+ */
+function mayIncludeLater(
+  { lastRecords }: Download,
+  { gaps: [gap] }: CheckpointEntry,
+  { producerId, firstOffset }: EntryTransaction,
+): boolean {
+  const lastOffset = lastRecords?.get(producerId) ?? -1;
+  const continuesAt = (end: number): boolean =>
+    gap?.continuing.some(
+      (one) => one.producerId === producerId && one.firstOffset === firstOffset && one.openAt === end,
+    ) === true;
+  return gap?.ends.some((end) => firstOffset < end && end <= lastOffset && !continuesAt(end)) === true;
+}
+
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
 async function outcomesAfter(
   deps: LeaderDownloadsDeps,
@@ -186,7 +203,8 @@ async function outcomesAfter(
     const atGap =
       lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, mayBeUncleaned });
     const listed = entry.transactions.find((one) => one.producerId === producerId && one.firstOffset === firstOffset);
-    const state = atGap === 'unknown' && listed?.isCommitting === true ? 'committed' : atGap;
+    const isCommitting = listed?.isCommitting === true && !mayIncludeLater(download, entry, listed);
+    const state = atGap === 'unknown' && isCommitting ? 'committed' : atGap;
     outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
     if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
   }
@@ -228,7 +246,7 @@ export async function finishDownload(
     const atGap = isDiscarded ? await outcomesAfter(deps, download, entry, 'discarded') : undefined;
     const uploaded = download.hasLostTail === true ? undefined : await uploadedOutcomes(storage, entry, log);
     const outcome = (id: number, offset: number): boolean | undefined =>
-      uploaded?.get(id) ?? (atGap === undefined ? outcomeOf(download, id, offset) : atGap.get(id));
+      uploaded?.get(id) ?? (atGap === undefined ? outcomeOf(download, entry, id, offset) : atGap.get(id));
     await restored.endTransactions(outcome, stamp);
   }
   // The discarded records are gone, but group offsets can still refer to them.
@@ -270,13 +288,19 @@ async function retireProducers(deps: LeaderDownloadsDeps, restored: RestoredLog,
   );
 }
 
-function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {
+function outcomeOf(
+  download: Download,
+  entry: CheckpointEntry,
+  producerId: number,
+  firstOffset: number,
+): boolean | undefined {
   // The log's transaction starts later than the listed one if its first records are deleted or lost.
-  const listed = outcomes.findLast(
+  const listed = download.outcomes.findLast(
     (one) =>
       one.producerId === producerId &&
       (one.mayHaveEnded === true ? one.firstOffset === firstOffset : one.firstOffset <= firstOffset),
   );
+  if (listed?.isCommitting === true && mayIncludeLater(download, entry, listed)) return false;
   // A transaction that is not listed began after the recovery point.
   return listed === undefined ? false : listed.outcome();
 }

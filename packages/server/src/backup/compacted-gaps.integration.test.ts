@@ -2041,3 +2041,67 @@ test('a restore discards a log of the old cluster that has lost its last segment
   await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
   expect(await cluster.consume('table')).toEqual(['a=0']);
 });
+
+test.for(['aborted in a second gap', 'open at the end'])(
+  'a committing transaction whose marker does not fit does not commit a later one that is %s',
+  async (later) => {
+    await using cluster = await startWithTail([2]);
+    const { kafka } = cluster;
+    const log = logOn(cluster, 2);
+    const producer = kafka.producer({ transactionalId: 'app' });
+    await using other = kafka.producer({ transactionalId: 'other' });
+    // Without the producer snapshots, both transactions need a marker in a gap of one offset.
+    await other.transaction(async (outer) => {
+      await outer.send('table', { key: 'o', value: 'o=0' });
+      const append = vi.spyOn(must(replicaOn(cluster, 2)), 'append');
+      await producer.transaction(async (transaction) => {
+        await transaction.send('table', { key: 'b', value: 'b=0' });
+        await seal(cluster);
+        append.mockReturnValue({
+          kind: 'rejected',
+          error: ErrorCode.NOT_ENOUGH_REPLICAS,
+          detail: '',
+          recordErrors: [],
+        });
+      });
+      await cluster.backedUp();
+      denyWrites(cluster, /^(tails|topics)\//);
+      append.mockRestore();
+      await eventually(() => log.logEndOffset).toBe(4);
+      await seal(cluster);
+    });
+    await eventually(() => log.logEndOffset).toBe(5);
+    await kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [1] } });
+    await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([1]);
+    const abortAfter = async (step: () => Promise<void>): Promise<void> => {
+      const transaction = producer.transaction(async (one) => {
+        await one.send('table', { key: 'x', value: 'x=aborted' });
+        await step();
+        throw new Error('abort');
+      });
+      await expect(transaction).rejects.toThrow('abort');
+    };
+    if (later === 'aborted in a second gap') {
+      await abortAfter(() => seal(cluster));
+      await eventually(() => log.logEndOffset).toBe(7);
+      await seal(cluster);
+    }
+    const lost = log.segments().filter(({ baseOffset }) => baseOffset === 3 || baseOffset === 6);
+    await cluster.stop(2);
+    const disk = cluster.disk(2);
+    for (const { path } of lost) disk.remove(path);
+    for (const name of disk.list(log.path)) if (name.endsWith('.snapshot')) disk.remove(`${log.path}/${name}`);
+    denyWrites(cluster, /^topics\//);
+    await cluster.start(2);
+    await cluster.backedUp();
+    if (later === 'open at the end') {
+      await abortAfter(async () => {
+        await cluster.backedUp();
+        await cluster.stop(2);
+        cluster.loseDisk(2);
+        await cluster.start(2);
+      });
+    }
+    expect(await cluster.consume('table')).toEqual(['a=0', 'o=0']);
+  },
+);
