@@ -254,7 +254,7 @@ export class LeaderDownloads {
       if (storage.skipsCorrupt?.() !== true) throw new NoUploadsError(problem);
       this.#deps.logger.error({ topic: log.topic, partition: log.partition }, `${problem}; skipping those records`);
       this.#skipRebuild(download);
-      if (!download.plan.hasLostEnd) return undefined;
+      if (!download.plan.hasLostEnd && !download.plan.isRestore) return undefined;
     }
     return entry;
   }
@@ -282,9 +282,10 @@ export class LeaderDownloads {
     this.#log.write('warn', 'origin', { topic, partition, key: fault.key }, message);
   }
 
-  /** Keeps the log with its losses. If it ends below a discarded backup, it must still be extended before it leads. */
+  /** Keeps the log with its losses. It must still reach the end of a discarded backup, or complete its restore. */
   #skipRebuild(download: Download): void {
-    if (download.plan.hasLostEnd) download.plan = { ...download.plan, kind: 'append', checksBelow: undefined };
+    const { hasLostEnd, isRestore } = download.plan;
+    if (hasLostEnd || isRestore) download.plan = { ...download.plan, kind: 'append', checksBelow: undefined };
     else this.#lead(download);
   }
 

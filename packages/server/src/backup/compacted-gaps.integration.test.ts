@@ -2022,24 +2022,39 @@ test('a transaction that a restore has committed stays committed if its marker i
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0']);
 });
 
-test('a restore discards a log of the old cluster that has lost its last segment', async () => {
+test.for(['known', 'unknown'])('a restore handles an old log whose lost end has %s epochs', async (epochs) => {
   await using cluster = await startWithTail([2]);
+  const producer = cluster.kafka.producer({ transactionalId: 'app' });
+  const sent = Promise.withResolvers<void>();
+  void producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'x', value: 'x=open' });
+    sent.resolve();
+    await new Promise(() => undefined);
+  });
+  await sent.promise;
   await cluster.backedUp();
   denyWrites(cluster, /./);
   await seal(cluster);
   await put(cluster, 'b=old');
   await seal(cluster);
-  const metadataPath = `${dirname(logOn(cluster, 2).path)}/__cluster_metadata-0`;
+  const { path } = logOn(cluster, 2);
+  const metadataPath = `${dirname(path)}/__cluster_metadata-0`;
   await loseSecondSegment(cluster);
   cluster.kill(1);
   cluster.loseDisk(1);
-  for (const name of cluster.disk(2).list(metadataPath)) cluster.disk(2).remove(`${metadataPath}/${name}`);
-  cluster.disk(2).remove(metadataPath);
+  const disk = cluster.disk(2);
+  for (const name of disk.list(metadataPath)) disk.remove(`${metadataPath}/${name}`);
+  disk.remove(metadataPath);
+  if (epochs === 'unknown') {
+    disk.remove(`${path}/leader-epoch-checkpoint`);
+    cluster.settings = { ...cluster.settings, 'remote.skip.corrupt': true };
+  }
   denyWrites(cluster, undefined);
   await cluster.restore({ brokers: [2], promotes: false });
   await cluster.start();
   await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
-  expect(await cluster.consume('table')).toEqual(['a=0']);
+  await put(cluster, 'c=0');
+  expect(await cluster.consume('table')).toEqual(['a=0', 'c=0']);
 });
 
 test.for(['aborted in a second gap', 'open at the end'])(
