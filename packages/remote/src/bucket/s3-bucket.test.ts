@@ -66,13 +66,46 @@ test('a download that is cut short fails instead of returning part of the object
   expect(requests[0]?.url).toMatch(/^\/backups\/prod\/eu\/key\b/);
 });
 
-test("a proxy's web page with HTTP 200 does not count as a response of the store", async () => {
-  const { bucket } = await openScripted((_, response) => {
-    response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end('<html>Request Rejected</html>');
-  });
+test.each([
+  ['a web page', { 'content-type': 'text/html; charset=utf-8' }, '<html>Request Rejected</html>'],
+  ['a page from a CDN', { 'content-type': 'text/html', 'x-amz-cf-id': '1', etag: '"1"' }, '<html>Maintenance</html>'],
+  ['JSON', { 'content-type': 'application/json' }, '{"blocked":true}'],
+])("a proxy's HTTP 200 with %s does not count as a response of the store", async (_, headers, body) => {
+  const { bucket } = await openScripted((__, response) => response.writeHead(200, headers).end(body));
   const calls = [bucket.put('key', Chunks.of(Buffer.from('1'))), bucket.get('key'), bucket.list('')];
-  const failure = { reason: { kind: 'unavailable', detail: expect.stringContaining('received a web page') } };
+  const failure = { reason: { kind: 'unavailable', detail: expect.stringContaining('not an S3 response') } };
   expect(await Promise.allSettled(calls)).toMatchObject([failure, failure, failure]);
+});
+
+test('an empty HTTP 200 is neither a listing nor an upload to a store that returns ETags', async () => {
+  const { bucket } = await openScripted(({ url = '' }, response) => {
+    response.writeHead(200, url.includes('/stored') ? { etag: '"1"' } : {}).end();
+  });
+  const put = (key: string) => bucket.put(key, Chunks.of(Buffer.from('1')));
+  await put('stored');
+  const failure = { reason: { kind: 'unavailable' } };
+  expect(await Promise.allSettled([put('dropped'), bucket.list('')])).toMatchObject([failure, failure]);
+});
+
+test('a store that labels every response as HTML works', async () => {
+  const { bucket } = await openScripted(({ method, url = '' }, response) => {
+    const content = url.includes('list-type') ? '<ListBucketResult></ListBucketResult>' : 'content';
+    response.writeHead(200, { 'content-type': 'text/html' }).end(method === 'GET' ? content : '');
+  });
+  await bucket.put('key', Chunks.of(Buffer.from('content')));
+  await bucket.delete('key');
+  expect([String(await bucket.get('key')), (await bucket.list('')).objects]).toEqual(['content', []]);
+});
+
+test('a listing that cannot be continued and a download that ignores its range fail', async () => {
+  const { bucket } = await openScripted((_, response) => {
+    response.end('<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>');
+  });
+  const calls = [bucket.list(''), bucket.get('key', { range: { position: 2, length: 3 } })];
+  expect(await Promise.allSettled(calls)).toMatchObject([
+    { reason: { kind: 'unavailable', detail: expect.stringContaining('ListObjectsV2') } },
+    { reason: { kind: 'unavailable', detail: expect.stringContaining('Range') } },
+  ]);
 });
 
 test('the listing of a store that ignores the key order is completed and sorted', async () => {

@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import {
   DeleteObjectCommand,
@@ -54,7 +55,7 @@ type Checksums = Pick<PutObjectCommandInput, 'ChecksumCRC32C' | 'ContentMD5'>;
 interface RawResponse {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, string | undefined>>;
-  readonly body: Readable;
+  body: Readable;
 }
 
 /** The callers limit their concurrency. A request that waited for one of the SDK's 50 sockets could time out unsent. */
@@ -71,6 +72,8 @@ export class S3Bucket implements Bucket {
   #checksum: 'crc32c' | 'md5' | undefined;
   /** False for a store such as rclone, which lists by modification time. Its listings are then read completely. */
   #listsInOrder: boolean | undefined;
+  /** Once the store has confirmed an upload with an ETag, a response without one is a proxy's. */
+  #returnsETag = false;
 
   private constructor(config: S3ClientConfig, options: S3BucketOptions) {
     this.#client = createClient(config);
@@ -120,7 +123,10 @@ export class S3Bucket implements Bucket {
       const command = new GetObjectCommand({ ...this.#locate(key), Range });
       const { Body } = await this.#client.send(command, abortOn(signal));
       const pieces: Buffer[] = [];
+      let size = 0;
       for await (const piece of Body as AsyncIterable<Buffer>) {
+        size += piece.length;
+        if (size > (range?.length ?? Infinity)) throw unexpectedResponse('ignores the Range header');
         pieces.push(piece);
         onProgress?.();
       }
@@ -180,6 +186,8 @@ export class S3Bucket implements Bucket {
       onProgress?.();
       for (const { Key = '', Size = 0 } of page.Contents ?? []) sizes.set(Key.slice(root.length), Size);
       ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
+      if (page.IsTruncated === true && !ContinuationToken)
+        throw unexpectedResponse('is a truncated listing without the continuation token of ListObjectsV2');
     } while (ContinuationToken !== undefined && sizes.size < minObjects);
     const objects = Array.from(sizes, ([key, size]) => ({ key, size })).sort((a, b) => (a.key < b.key ? -1 : 1));
     return { objects, hasMore: ContinuationToken !== undefined };
@@ -199,7 +207,11 @@ export class S3Bucket implements Bucket {
     const encryption = { ServerSideEncryption: this.#options.encryption, SSEKMSKeyId: this.#options.kmsKeyId };
     const command = new PutObjectCommand({ ...this.#locate(key), ...checksums, ...encryption, Body, ContentLength });
     try {
-      return await this.#client.send(command, abortOn(AbortSignal.any([failure.signal, ...(signal ? [signal] : [])])));
+      const anySignal = AbortSignal.any([failure.signal, ...(signal ? [signal] : [])]);
+      const response = await this.#client.send(command, abortOn(anySignal));
+      if (response.ETag !== undefined) this.#returnsETag = true;
+      else if (this.#returnsETag) throw unexpectedResponse('to an upload lacks the ETag that this store returns');
+      return response;
     } catch (error) {
       const sourceError = failure.signal.aborted ? (failure.signal.reason as Error) : undefined;
       // The store may reject a request before it has read the body. The connection is then unusable.
@@ -216,24 +228,38 @@ export class S3Bucket implements Bucket {
 }
 
 /**
- * A firewall or proxy can respond with HTTP 200 and its own web page. The SDK would take that for a completed upload,
+ * A firewall or proxy can respond with HTTP 200 and its own content. The SDK would take that for a completed upload,
  * an empty listing or the content of an object.
  */
 function createClient(config: S3ClientConfig): S3Client {
   const client = new S3Client(config);
   client.middlewareStack.add(
-    (next) => async (request) => {
-      const result = await next(request);
-      const { statusCode, headers, body } = result.response as RawResponse;
-      const isWebPage = headers['content-type']?.startsWith('text/html') === true && headers['content-length'] !== '0';
-      if (statusCode >= 300 || statusCode === 204 || !isWebPage) return result;
-      if (Object.keys(headers).some((name) => name.startsWith('x-amz'))) return result;
-      body.destroy();
-      throw new Error('received a web page instead of an S3 response. Check remote.storage.endpoint and any proxy');
-    },
+    (next, { commandName }) =>
+      async (request) => {
+        const result = await next(request);
+        const response = result.response as RawResponse;
+        const expected = expectedBody(commandName, response);
+        if (expected === undefined) return result;
+        const body = await buffer(response.body);
+        if (!expected.test(body.toString('utf8', 0, 1024))) throw unexpectedResponse('is not an S3 response');
+        response.body = Readable.from([body]);
+        return result;
+      },
     { step: 'deserialize', priority: 'low' },
   );
   return client;
+}
+
+/** Returns the pattern that the start of the body must match, or undefined if the response needs no check. */
+function expectedBody(commandName: string | undefined, { statusCode, headers }: RawResponse): RegExp | undefined {
+  if (statusCode >= 300 || statusCode === 206 || 'x-amz-request-id' in headers) return undefined;
+  if (commandName === 'ListObjectsV2Command') return /<(\w+:)?List(Bucket|Objects)/;
+  // Some servers label every response as HTML. Neither an object nor an empty body starts like a document.
+  return /html|json/i.test(headers['content-type'] ?? '') ? /^(?!\s*[<{])/ : undefined;
+}
+
+function unexpectedResponse(problem: string): Error {
+  return new Error(`the response ${problem}. Check remote.storage.endpoint and any proxy`);
 }
 
 function abortOn(abortSignal: AbortSignal | undefined): { readonly abortSignal?: AbortSignal } {
