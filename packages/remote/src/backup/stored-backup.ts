@@ -91,8 +91,10 @@ export async function readBackup(
   const all = await listCheckpoints(bucket);
   const newest = all.at(-1);
   if (newest === undefined) return undefined;
-  // The exact time of a checkpoint selects it, so that a time from a command's output can be used.
-  const inTime = all.filter(({ time, durationMs }) => time + durationMs <= at || time === at);
+  // The exact time of a checkpoint selects it, so that a time from a command's output can be used. Later
+  // checkpoints have earlier times if the clock was set back, or if the next controller's clock is behind.
+  const exact = all.findLastIndex(({ time }) => time === at);
+  const inTime = exact >= 0 ? all.slice(0, exact + 1) : all.filter(({ time, durationMs }) => time + durationMs <= at);
   const skipped = new Map<string, Damage>();
   const candidates = acceptsPartial ? inTime : await consistentAncestors(bucket, inTime, scheduler);
   const found = await readLastBackup(bucket, candidates, scheduler, skipped);
@@ -214,6 +216,7 @@ export async function readHistory(bucket: Bucket): Promise<BackupHistory> {
     const isContinued =
       last?.generation === generation &&
       last.isConsistent === isConsistent &&
+      time >= last.to &&
       time - last.to < 2 * reportTimeoutMs(intervalMs);
     if (isContinued) periods.splice(-1, 1, { ...last, to: time, checkpoints: last.checkpoints + 1 });
     else periods.push({ generation, from: time, to: time, isConsistent, checkpoints: 1 });
