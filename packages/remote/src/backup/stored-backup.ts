@@ -164,20 +164,17 @@ export function choiceRequired(consistentTime: Millis, partialTime: Millis): NoC
   );
 }
 
-/** A cluster whose newest checkpoint is overdue by this much has stopped, unless the clocks differ by even more. */
-const overdueMs: Millis = 300_000;
-/** Limits the wait for such a cluster. It covers two default intervals. */
-const overdueQuietMs: Millis = 11_000;
-
-/** Returns true if a cluster is still writing checkpoints. It normally waits for two of that cluster's intervals. */
+/**
+ * Returns true if a cluster is still writing checkpoints. It waits for two of that cluster's intervals even if the
+ * newest checkpoint seems old, because that cluster's clock may be behind.
+ */
 export async function isBackupLive(world: Pick<World, 'clock' | 'timers'>, bucket: Bucket): Promise<boolean> {
   const all = (await listCheckpoints(bucket)).reverse();
   const newest = await readFirstCheckpoint(bucket, all);
   if (newest === undefined) return false;
-  const { intervalMs, isConsistent, time } = newest;
+  const { intervalMs, isConsistent } = newest;
   const quietMs = 2 * intervalMs + (isConsistent ? 1000 : reportTimeoutMs(intervalMs));
-  const isOverdue = world.clock.wall() - time > quietMs + overdueMs;
-  const deadline = world.clock.monotonic() + (isOverdue ? Math.min(quietMs, overdueQuietMs) : quietMs);
+  const deadline = world.clock.monotonic() + quietMs;
   while (world.clock.monotonic() < deadline) {
     await sleep(world, Math.min(intervalMs, 1000));
     if ((await listCheckpoints(bucket, all[0]?.key)).length > 0) return true;
