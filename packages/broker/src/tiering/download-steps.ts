@@ -31,7 +31,7 @@ import {
   uploadedOutcomes,
   type LostTransactionsDeps,
 } from './lost-transactions.ts';
-import type { RecordStamp, RestoredLog } from './restored-log.ts';
+import { isCommitting, type RecordStamp, type RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
 
 /** A log has records in a gap of the backup, but cannot keep them because it may have diverged. */
@@ -143,7 +143,7 @@ async function skipLost(
   const reason = content instanceof BucketError ? content.message : 'they have no backup';
   const outcomes = await outcomesAfter(deps, download, entry, piece);
   const epoch = Math.max(0, log.epochAt(log.nextOffset - 1), epochAtEndOfLoss(entry, to));
-  await restored.skipTo(to, epoch, (producerId) => outcomes.get(producerId));
+  await restored.skipTo(to, epoch, (producerId) => outcomes.get(producerId), entry.transactions);
   const aborted = [...outcomes].flatMap(([producerId, isCommit]) => (isCommit === false ? producerId : []));
   deps.logger.error(
     { topic: log.topic, partition: log.partition, from, to, reason, aborted },
@@ -162,23 +162,6 @@ function trackRecords(download: Download, batches: Chunks): void {
   for (const { header } of batchesOf(batches)) {
     if (hasTransactionalRecords(header)) (download.lastRecords ??= new Map()).set(header.producerId, header.baseOffset);
   }
-}
-
-/**
- * Returns true if the producer has records after a lost segment that may have had the transaction's marker. A commit
- * marker that does not fit there leaves the transaction open, and those records can be from one that does not commit.
- */
-function mayIncludeLater(
-  { lastRecords }: Download,
-  { gaps: [gap] }: CheckpointEntry,
-  { producerId, firstOffset }: EntryTransaction,
-): boolean {
-  const lastOffset = lastRecords?.get(producerId) ?? -1;
-  const continuesAt = (end: number): boolean =>
-    gap?.continuing.some(
-      (one) => one.producerId === producerId && one.firstOffset === firstOffset && one.openAt === end,
-    ) === true;
-  return gap?.ends.some((end) => firstOffset < end && end <= lastOffset && !continuesAt(end)) === true;
 }
 
 /** Returns whether each producer has committed its open transaction, or undefined if that continues. */
@@ -202,9 +185,8 @@ async function outcomesAfter(
     const mayBeUncleaned = uploaded === undefined ? localEnd > 0 && !isInTails : uploaded !== 'records';
     const atGap =
       lost === 'discarded' ? 'unknown' : transactionAfter(lost, entry, { producerId, firstOffset, mayBeUncleaned });
-    const listed = entry.transactions.find((one) => one.producerId === producerId && one.firstOffset === firstOffset);
-    const isCommitting = listed?.isCommitting === true && !mayIncludeLater(download, entry, listed);
-    const state = atGap === 'unknown' && isCommitting ? 'committed' : atGap;
+    const state =
+      atGap === 'unknown' && isCommitting(entry.transactions, producerId, firstOffset) ? 'committed' : atGap;
     outcomes.set(producerId, state === 'open' ? undefined : state === 'committed');
     if (state === 'unknown') transactions.push({ producerId, producerEpoch, startedAt: -1 });
   }
@@ -246,7 +228,7 @@ export async function finishDownload(
     const atGap = isDiscarded ? await outcomesAfter(deps, download, entry, 'discarded') : undefined;
     const uploaded = download.hasLostTail === true ? undefined : await uploadedOutcomes(storage, entry, log);
     const outcome = (id: number, offset: number): boolean | undefined =>
-      uploaded?.get(id) ?? (atGap === undefined ? outcomeOf(download, entry, id, offset) : atGap.get(id));
+      uploaded?.get(id) ?? (atGap === undefined ? outcomeOf(download, id, offset) : atGap.get(id));
     await restored.endTransactions(outcome, stamp);
   }
   // The discarded records are gone, but group offsets can still refer to them.
@@ -288,19 +270,13 @@ async function retireProducers(deps: LeaderDownloadsDeps, restored: RestoredLog,
   );
 }
 
-function outcomeOf(
-  download: Download,
-  entry: CheckpointEntry,
-  producerId: number,
-  firstOffset: number,
-): boolean | undefined {
+function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {
   // The log's transaction starts later than the listed one if its first records are deleted or lost.
-  const listed = download.outcomes.findLast(
+  const listed = outcomes.findLast(
     (one) =>
       one.producerId === producerId &&
       (one.mayHaveEnded === true ? one.firstOffset === firstOffset : one.firstOffset <= firstOffset),
   );
-  if (listed?.isCommitting === true && mayIncludeLater(download, entry, listed)) return false;
   // A transaction that is not listed began after the recovery point.
   return listed === undefined ? false : listed.outcome();
 }

@@ -382,7 +382,8 @@ export class LeaderDownloads {
       download.hasOnlyCopy = false;
       if (!isCanceled()) log.tier.markPartialDownload();
     };
-    const restart = { ...storage, logger, pointer, unless: isCanceled, setsAside, onDiscarded };
+    const { transactions } = entry;
+    const restart = { ...storage, logger, pointer, transactions, unless: isCanceled, setsAside, onDiscarded };
     if (!(await restartAtRemoteEnd(log, restart))) return;
     download.localEnd = 0;
     download.plan = { ...download.plan, kind: 'append' };

@@ -9,6 +9,7 @@ import {
   readProducerSnapshot,
   readSegment,
   type AbortedRange,
+  type EntryTransaction,
   type RemoteSegment,
 } from '@tidelog/remote';
 import { RestoredLog } from './restored-log.ts';
@@ -18,6 +19,8 @@ export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests
   readonly logger: Logger;
   /** The committed remote log. */
   readonly pointer: RemoteLog;
+  /** The transactions of the backup's entry. See `RestoredLog.skipTo`. */
+  readonly transactions?: readonly EntryTransaction[];
   /** Called before each change to the log. Returning true cancels the restart. */
   readonly unless?: () => boolean;
   /** Moves the local segments to a stray directory instead of deleting them. */
@@ -35,7 +38,7 @@ export interface RemoteRestart extends Pick<RemoteStorage, 'bucket' | 'manifests
  */
 export async function restartAtRemoteEnd(log: PartitionLog, restart: RemoteRestart): Promise<boolean> {
   const { pointer, unless = () => false, skipsCorrupt = () => false, setsAside = false } = restart;
-  const { onDiscarded = () => undefined } = restart;
+  const { onDiscarded = () => undefined, transactions = [] } = restart;
   const downloads = log.config.keepsWholeLog || pointer.startOffset === pointer.endOffset;
   const isDone = await (downloads ? download : resume)(log, {
     ...restart,
@@ -43,6 +46,7 @@ export async function restartAtRemoteEnd(log: PartitionLog, restart: RemoteResta
     skipsCorrupt,
     setsAside,
     onDiscarded,
+    transactions,
   });
   if (!isDone) return false;
   log.updateHighWatermark(pointer.endOffset);
@@ -106,10 +110,11 @@ async function download(log: PartitionLog, restart: Required<RemoteRestart>): Pr
     // If the gap is too small for all markers, the next segment shows which transactions need none.
     const next = open.size > lost.to - lost.from ? segments?.[index + 1] : undefined;
     const continuing = next && (await orSkip(restart, () => findContinuing(bucket, next, open)));
-    await restored.skipTo(lost.to, epoch, (id) => {
+    const outcomeOf = (id: number): boolean | undefined => {
       const isCommit = hasCommitted(id, aborted, lost);
       return isCommit === true && continuing?.has(id) === true ? undefined : isCommit;
-    });
+    };
+    await restored.skipTo(lost.to, epoch, outcomeOf, restart.transactions);
   }
   await restored.padTo(endOffset, lastEpoch);
   if (startOffset < endOffset) await log.flush();

@@ -30,6 +30,13 @@ test('an abort marker has priority in a gap, and a commit marker that does not f
   expect(error.mock.calls).toMatchObject([[{ transactions: [{ producerId: 7, firstOffset: 0 }] }, expect.any(String)]]);
 });
 
+test('the marker of a transaction that the backup lists as committing must fit in a gap', async () => {
+  const listed = [{ producerId: 8, producerEpoch: 0, firstOffset: 1, startedAt: -1, isCommitting: true }];
+  await expect(restored.skipTo(3, 0, (id) => id === 8, listed)).rejects.toThrow('the producers 7, 8');
+  await restored.skipTo(3, 0, () => true, listed);
+  expect(restored.openTransactions).toMatchObject([{ producerId: 7 }]);
+});
+
 test('a gap can have more offsets than one batch can cover', async () => {
   await restored.skipTo(2 ** 32 + 10, 0, () => false);
   expect(restored.log.logEndOffset).toBe(2 ** 32 + 10);

@@ -3,6 +3,7 @@ import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator'
 import { Chunks, type Logger, type Millis } from '@tidelog/core';
 import { isFiller, type PartitionLog, type ProducerState } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker, maxOffsetDelta } from '@tidelog/protocol';
+import type { EntryTransaction } from '@tidelog/remote';
 
 const readBytes = 1024 * 1024;
 const recordsPerBatch = 100;
@@ -88,26 +89,32 @@ export class RestoredLog {
    * Continues after lost records. The gap may hide markers, so its first offsets end the open transactions. A
    * transaction stays open if `hasCommitted` returns undefined.
    *
-   * A transaction whose marker does not fit would get the outcome of its producer's next one. That can only hide a
-   * committed transaction, which is logged. It could make an aborted one visible, so this throws GapTooSmallError.
+   * A transaction whose marker does not fit would merge with its producer's next one, and get that one's outcome. That
+   * can only hide a committed transaction, which is logged. It could make aborted records visible if the transaction is
+   * aborted, or if it is `listed` as committing, because the backup then commits the merged one.
+   *
+   * @throws {GapTooSmallError} If the markers of those two kinds do not fit.
    */
   async skipTo(
     offset: number,
     partitionLeaderEpoch: number,
     hasCommitted: (producerId: number) => boolean | undefined,
+    listed: readonly EntryTransaction[] = [],
   ): Promise<void> {
     const { topic, partition, nextOffset: from } = this.log;
-    const ending = (isCommit: boolean) =>
-      this.openTransactions.filter((one) => hasCommitted(one.producerId) === isCommit);
-    const aborted = ending(false).map(({ producerId }) => producerId);
-    const spareOffsets = Math.max(0, offset - from) - aborted.length;
+    const ending = this.openTransactions.filter(({ producerId }) => hasCommitted(producerId) !== undefined);
+    const mustEnd = ({ producerId, currentTxnStartOffset }: ProducerState): boolean =>
+      hasCommitted(producerId) === false || isCommitting(listed, producerId, currentTxnStartOffset);
+    const required = ending.filter(mustEnd).map(({ producerId }) => producerId);
+    const spareOffsets = Math.max(0, offset - from) - required.length;
     if (spareOffsets < 0) {
       throw new GapTooSmallError(
-        `cannot abort the transactions of the producers ${aborted.join(', ')}: each needs an offset for its marker, ` +
+        `cannot end the transactions of the producers ${required.join(', ')}: each needs an offset for its marker, ` +
           `but only the offsets ${from} to ${offset - 1} are lost`,
       );
     }
-    const transactions = ending(true)
+    const transactions = ending
+      .filter((one) => !mustEnd(one))
       .slice(spareOffsets)
       .map(({ producerId, currentTxnStartOffset: firstOffset }) => ({ producerId, firstOffset }));
     const leftOpen = new Set(transactions.map(({ producerId }) => producerId));
@@ -170,4 +177,9 @@ export class RestoredLog {
     }
     return all.length;
   }
+}
+
+/** Returns true if a consistent checkpoint has found the transaction in PrepareCommit. */
+export function isCommitting(listed: readonly EntryTransaction[], producerId: number, firstOffset: number): boolean {
+  return listed.some((one) => one.isCommitting && one.producerId === producerId && one.firstOffset === firstOffset);
 }

@@ -34,6 +34,7 @@ import { deletionSettingsOf } from './core/deletion-settings.ts';
 import {
   entryAt,
   limitCleaned,
+  listedAfterGap,
   mayBeCompacted,
   mayRestoreDeleted,
   tailStartOf,
@@ -247,7 +248,9 @@ export class TailUploader {
     entry = withGaps(entry, isLossAccepted ? gaps.filter(({ to }) => to > tailStartOf(entry)) : gaps);
     const unstable = tier.unstableTransactions;
     if (unstable === undefined) return [];
-    const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));
+    // A log that has lost a marker can show an ended transaction as open, with the records of a later one.
+    const listed = previous.transactions.filter((one) => leader.rebuild === undefined || one.mayHaveEnded !== true);
+    const known = new Map(listed.map((one) => [one.firstOffset, one]));
     // The next leader may reuse an offset after `upTo` for another transaction of the same producer.
     const replicated = unstable.filter(({ firstOffset }) => firstOffset < leader.upTo);
     const transactions = replicated.map(({ producerId, producerEpoch, firstOffset }) => {
@@ -445,7 +448,8 @@ async function addContinuingTransactions(uploads: Upload[]): Promise<void> {
  * An incomplete entry keeps its transactions, which may have ended between its end and the high watermark. A complete
  * one keeps the committing transactions whose markers may be in a gap, until segments have replaced those tails.
  */
-function reportedEntry({ entry, upTo, hasAllCommitted, transactions }: Upload): CheckpointEntry {
+function reportedEntry({ entry, upTo, hasAllCommitted, rebuild, transactions: inLog }: Upload): CheckpointEntry {
+  const transactions = rebuild === undefined ? inLog : inLog.map((one) => listedAfterGap(one, entry.gaps[0]));
   const isComplete = hasAllCommitted && entry.endOffset === upTo;
   if (!isComplete && entry.transactions.some(({ mayHaveEnded }) => mayHaveEnded !== true)) return entry;
   const open = new Set(transactions.map(({ firstOffset }) => firstOffset));

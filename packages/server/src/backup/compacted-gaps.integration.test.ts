@@ -2057,8 +2057,18 @@ test.for(['known', 'unknown'])('a restore handles an old log whose lost end has 
   expect(await cluster.consume('table')).toEqual(['a=0', 'c=0']);
 });
 
-test.for(['aborted in a second gap', 'open at the end'])(
-  'a committing transaction whose marker does not fit does not commit a later one that is %s',
+/** Keeps a rebuild from continuing after its upload, until the caller restores the spy. */
+function stallTailReads({ bucket }: BackedUpCluster) {
+  const get = bucket.get.bind(bucket);
+  return vi
+    .spyOn(bucket, 'get')
+    .mockImplementation((key, ...rest) =>
+      key.startsWith('tails/') ? new Promise(() => undefined) : get(key, ...rest),
+    );
+}
+
+test.for(['aborted in a second gap', 'open at the end', 'open during the rebuild'])(
+  'a committing transaction that ends in a gap does not commit a later one that is %s',
   async (later) => {
     await using cluster = await startWithTail([2]);
     const { kafka } = cluster;
@@ -2096,27 +2106,40 @@ test.for(['aborted in a second gap', 'open at the end'])(
       });
       await expect(transaction).rejects.toThrow('abort');
     };
+    const loseSegments = async (...baseOffsets: number[]): Promise<void> => {
+      const lost = log.segments().filter(({ baseOffset }) => baseOffsets.includes(baseOffset));
+      await cluster.stop(2);
+      const disk = cluster.disk(2);
+      for (const { path } of lost) disk.remove(path);
+      for (const name of disk.list(log.path)) if (name.endsWith('.snapshot')) disk.remove(`${log.path}/${name}`);
+      denyWrites(cluster, /^topics\//);
+      await cluster.start(2);
+    };
+    const loseDisk = async (): Promise<void> => {
+      await cluster.backedUp();
+      await cluster.stop(2);
+      cluster.loseDisk(2);
+      await cluster.start(2);
+    };
     if (later === 'aborted in a second gap') {
       await abortAfter(() => seal(cluster));
       await eventually(() => log.logEndOffset).toBe(7);
       await seal(cluster);
-    }
-    const lost = log.segments().filter(({ baseOffset }) => baseOffset === 3 || baseOffset === 6);
-    await cluster.stop(2);
-    const disk = cluster.disk(2);
-    for (const { path } of lost) disk.remove(path);
-    for (const name of disk.list(log.path)) if (name.endsWith('.snapshot')) disk.remove(`${log.path}/${name}`);
-    denyWrites(cluster, /^topics\//);
-    await cluster.start(2);
-    await cluster.backedUp();
-    if (later === 'open at the end') {
+      await loseSegments(3, 6);
+    } else if (later === 'open at the end') {
+      await loseSegments(3);
+      await abortAfter(loseDisk);
+    } else {
       await abortAfter(async () => {
-        await cluster.backedUp();
-        await cluster.stop(2);
+        const stalled = stallTailReads(cluster);
+        await loseSegments(3);
+        await passRounds(cluster);
+        cluster.kill(2);
         cluster.loseDisk(2);
+        stalled.mockRestore();
         await cluster.start(2);
       });
     }
-    expect(await cluster.consume('table')).toEqual(['a=0', 'o=0']);
+    expect(await cluster.consume('table')).toEqual(['a=0', 'o=0', 'b=0']);
   },
 );

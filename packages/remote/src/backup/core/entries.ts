@@ -101,6 +101,18 @@ function earlierTransactions(entry: CheckpointEntry | undefined): EntryTransacti
 }
 
 /**
+ * Returns how an entry lists a transaction that is open in a log with a gap. Unless a producer snapshot shows that it
+ * continues, the log may have merged it with a later one. The later one must not inherit its outcome.
+ */
+export function listedAfterGap(transaction: EntryTransaction, gap: Gap | undefined): EntryTransaction {
+  const { producerId, producerEpoch, firstOffset } = transaction;
+  const own = gap?.continuing.filter((one) => one.producerId === producerId && one.firstOffset === firstOffset) ?? [];
+  const ends = gap?.ends.filter((end) => firstOffset < end && !own.some(({ openAt }) => openAt === end)) ?? [];
+  if (ends.length === 0) return transaction;
+  return { producerId, producerEpoch, firstOffset: Math.max(...ends), startedAt: -1, isCommitting: false };
+}
+
+/**
  * Returns true if a rebuild could bring deleted records back by appending the log to the entry. Before a backup began,
  * the replica may have removed a tombstone or marker whose records an earlier or later leader uploads.
  */
