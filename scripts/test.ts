@@ -38,9 +38,20 @@ function checkSteps(paths: readonly string[]): Step[] {
 }
 
 /** The conformance tests take longest and mostly wait, so they start first and the other steps yield to them. */
-const conformanceSteps: readonly Step[] = [
-  { ...project('conformance'), background: true },
-  { ...project('simulation', '--maxWorkers=1'), background: true, nice: 5 },
+function conformanceSteps(...options: readonly string[]): Step[] {
+  return [
+    { ...project('conformance', ...options), background: true },
+    { ...project('simulation', '--maxWorkers=1'), background: true, nice: 5 },
+  ];
+}
+
+const excluding = (files: readonly string[]): string[] => files.map((file) => `--exclude=${file}`);
+
+/** These conformance tests start many processes. They run with `npm run conformance`, to keep CI below 15 minutes. */
+const slowConformanceFiles = [
+  'test/conformance/src/examples.conformance.ts',
+  'test/conformance/src/groups-command.conformance.ts',
+  'test/conformance/src/process-options.conformance.ts',
 ];
 
 /** The slowest integration tests. They run with `npm run conformance -- --all`, to keep CI below 15 minutes. */
@@ -80,19 +91,23 @@ const [suite, ...args] = process.argv.slice(2);
 if (suite === 'test' && args.length === 0) {
   // The integration tests often wait, so they run while the simulator can use the idle time. The unit tests are
   // CPU-bound, and keep every core busy after the background steps have ended.
-  const options = ['--maxWorkers=100%', ...slowIntegrationFiles.map((file) => `--exclude=${file}`)];
+  const options = ['--maxWorkers=100%', ...excluding(slowIntegrationFiles)];
   const tests = ['integration', 'unit'].map((name) => ({ ...project(name, ...options), nice: 5 }));
-  const results = await runSteps([...conformanceSteps, ...staticSteps([]), ...tests]);
+  const results = await runSteps([
+    ...conformanceSteps(...excluding(slowConformanceFiles)),
+    ...staticSteps([]),
+    ...tests,
+  ]);
   console.log('\nNot part of this run: the long scenarios and the slowest tests (npm run conformance -- --all).');
   finish(results);
 } else if (suite === 'check' && args.map(fromRoot).every((path) => existsSync(path))) {
   finish(await runSteps(checkSteps(args.map(fromRoot))));
 } else if (suite === 'conformance' && args.length === 0) {
-  finish(await runSteps(conformanceSteps));
+  finish(await runSteps(conformanceSteps()));
 } else if (suite === 'conformance' && args.join() === '--all') {
   process.env['TIDELOG_CONFORMANCE'] = 'all';
   const slowSteps = [project('integration', ...slowIntegrationFiles), project('long')];
-  finish(combine([await runSteps(conformanceSteps), await runSteps(slowSteps)]));
+  finish(combine([await runSteps(conformanceSteps()), await runSteps(slowSteps)]));
 } else if (args.includes('--help') || args.includes('-h')) {
   console.log(help);
 } else {

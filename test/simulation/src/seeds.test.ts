@@ -11,12 +11,12 @@ test.each(isAll ? [1, 2] : [])('seed %i violates no invariant with all features'
   expect(violation, state).toBeUndefined();
 });
 
-test('a seed with all features produces the same trace twice', async () => {
+test('a short run with all features violates no invariant, and produces the same trace twice with --all', async () => {
   const options = { seed: 3, faultMs: 12_000, settings: withAllFeatures };
   const first = await runSeed(options);
   expect(first.violation, first.state).toBeUndefined();
   expect(first.acknowledged).toBeGreaterThan(20);
-  expect((await runSeed(options)).traceHash).toBe(first.traceHash);
+  if (isAll) expect((await runSeed(options)).traceHash).toBe(first.traceHash);
 });
 
 test.each(isAll ? [3, 4, 6] : [3])(

@@ -1903,7 +1903,7 @@ test('replicas do not diverge if a backup continues a gap with records from befo
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=0']);
 });
 
-/** Restores the cluster or the topic of `old`. No checkpoint can be written afterward, so the topic keeps its origin. */
+/** Restores the cluster or the topic of `old`. No checkpoint can then be written, so the topic keeps its origin. */
 async function restoreTo(old: BackedUpCluster, scope: string, replicas: number[]): Promise<BackedUpCluster> {
   const denied = /^(checkpoint|tails\/|topics\/)/;
   let cluster = old;
