@@ -9,7 +9,7 @@ import {
   type TransactionIdentity,
 } from '@tidelog/coordinator';
 import { BucketError, Chunks, type Logger, type World } from '@tidelog/core';
-import { findOffsetGap, type PartitionLog } from '@tidelog/log';
+import { findOffsetGap, type PartitionLog, type ProducerState } from '@tidelog/log';
 import { type MetadataImage } from '@tidelog/metadata';
 import { batchesOf } from '@tidelog/protocol';
 import { objectFault, type CheckpointEntry, type EntryTransaction, type TailPiece } from '@tidelog/remote';
@@ -227,8 +227,11 @@ export async function finishDownload(
     // The discarded offsets can contain markers, like any other gap.
     const atGap = isDiscarded ? await outcomesAfter(deps, download, entry, 'discarded') : undefined;
     const uploaded = download.hasLostTail === true ? undefined : await uploadedOutcomes(storage, entry, log);
+    const merged = new Set(restored.openTransactions.flatMap((one) => (isMerged(entry, one) ? one.producerId : [])));
+    const listedOutcome = (id: number, offset: number): boolean | undefined =>
+      merged.has(id) ? false : outcomeOf(download, id, offset);
     const outcome = (id: number, offset: number): boolean | undefined =>
-      uploaded?.get(id) ?? (atGap === undefined ? outcomeOf(download, id, offset) : atGap.get(id));
+      uploaded?.get(id) ?? (atGap === undefined ? listedOutcome(id, offset) : atGap.get(id));
     await restored.endTransactions(outcome, stamp);
   }
   // The discarded records are gone, but group offsets can still refer to them.
@@ -268,6 +271,14 @@ async function retireProducers(deps: LeaderDownloadsDeps, restored: RestoredLog,
     'the transaction coordinator has lost its latest state, so its producers are fenced. Restart them, and run ' +
       '"tidelog doctor" to find the transactions that it has left hanging',
   );
+}
+
+/** Returns true if a listed transaction has lost its marker, and includes records of a later producer epoch. */
+function isMerged({ transactions }: CheckpointEntry, open: ProducerState): boolean {
+  const listed = transactions.find(
+    ({ producerId, firstOffset }) => producerId === open.producerId && firstOffset === open.currentTxnStartOffset,
+  );
+  return listed !== undefined && listed.producerEpoch >= 0 && listed.producerEpoch < open.producerEpoch;
 }
 
 function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {

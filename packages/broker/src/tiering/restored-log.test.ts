@@ -6,6 +6,7 @@ import { RestoredLog } from './restored-log.ts';
 let cluster: TieredCluster;
 let restored: RestoredLog;
 const error = vi.fn();
+const committing = { producerId: 8, producerEpoch: 0, firstOffset: 1, startedAt: -1, isCommitting: true };
 
 /** The producers 7 and 8 have open transactions at the offsets 0 and 1. */
 beforeEach(async () => {
@@ -31,10 +32,15 @@ test('an abort marker has priority in a gap, and a commit marker that does not f
 });
 
 test('the marker of a transaction that the backup lists as committing must fit in a gap', async () => {
-  const listed = [{ producerId: 8, producerEpoch: 0, firstOffset: 1, startedAt: -1, isCommitting: true }];
+  const listed = [{ ...committing, mayHaveEnded: true }];
   await expect(restored.skipTo(3, 0, (id) => id === 8, listed)).rejects.toThrow('the producers 7, 8');
   await restored.skipTo(3, 0, () => true, listed);
   expect(restored.openTransactions).toMatchObject([{ producerId: 7 }]);
+});
+
+test('a committing transaction that is open at the end of the backup needs no marker in a gap', async () => {
+  await restored.skipTo(3, 0, (id) => id === 8, [committing]);
+  expect(restored.openTransactions).toMatchObject([{ producerId: 8 }]);
 });
 
 test('a gap can have more offsets than one batch can cover', async () => {

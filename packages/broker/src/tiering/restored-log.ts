@@ -91,7 +91,7 @@ export class RestoredLog {
    *
    * A transaction whose marker does not fit would merge with its producer's next one, and get that one's outcome. That
    * can only hide a committed transaction, which is logged. It could make aborted records visible if the transaction is
-   * aborted, or if it is `listed` as committing, because the backup then commits the merged one.
+   * aborted, or if it is `listed` as committing and may have ended, because the backup then commits the merged one.
    *
    * @throws {GapTooSmallError} If the markers of those two kinds do not fit.
    */
@@ -103,8 +103,9 @@ export class RestoredLog {
   ): Promise<void> {
     const { topic, partition, nextOffset: from } = this.log;
     const ending = this.openTransactions.filter(({ producerId }) => hasCommitted(producerId) !== undefined);
+    const earlier = listed.filter(({ mayHaveEnded }) => mayHaveEnded === true);
     const mustEnd = ({ producerId, currentTxnStartOffset }: ProducerState): boolean =>
-      hasCommitted(producerId) === false || isCommitting(listed, producerId, currentTxnStartOffset);
+      hasCommitted(producerId) === false || isCommitting(earlier, producerId, currentTxnStartOffset);
     const required = ending.filter(mustEnd).map(({ producerId }) => producerId);
     const spareOffsets = Math.max(0, offset - from) - required.length;
     if (spareOffsets < 0) {

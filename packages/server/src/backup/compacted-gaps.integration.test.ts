@@ -2143,3 +2143,95 @@ test.for(['aborted in a second gap', 'open at the end', 'open during the rebuild
     expect(await cluster.consume('table')).toEqual(['a=0', 'o=0', 'b=0']);
   },
 );
+
+test('a rebuild does not list a later transaction as committing if the lost marker has a backup', async () => {
+  await using cluster = await startWithTail([2]);
+  const { kafka } = cluster;
+  await kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'compact' });
+  const log = logOn(cluster, 2);
+  const producer = kafka.producer({ transactionalId: 'app' });
+  const append = vi.spyOn(must(replicaOn(cluster, 2)), 'append');
+  await producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'b', value: 'b=0' });
+    await kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [1] } });
+    await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([1]);
+    await seal(cluster);
+    append.mockReturnValue({ kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] });
+  });
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  append.mockRestore();
+  await eventually(() => log.logEndOffset).toBe(3);
+  await seal(cluster);
+  const later = producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'x', value: 'x=aborted' });
+    // Only a segment gets the marker, so the entry stays incomplete and still lists the committed transaction.
+    denyWrites(cluster, /^tails\//);
+    await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(3);
+    await passRounds(cluster);
+    const { path } = must(log.segments()[1]);
+    cluster.kill(2);
+    const disk = cluster.disk(2);
+    disk.remove(path);
+    for (const name of disk.list(log.path)) if (name.endsWith('.snapshot')) disk.remove(`${log.path}/${name}`);
+    denyWrites(cluster, /^topics\//);
+    const stalled = stallTailReads(cluster);
+    await cluster.start(2);
+    await passRounds(cluster);
+    cluster.kill(2);
+    cluster.loseDisk(2);
+    stalled.mockRestore();
+    await cluster.start(2);
+    throw new Error('abort');
+  });
+  await expect(later).rejects.toThrow('abort');
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0']);
+});
+
+test('a committed transaction whose marker does not fit in lost tails does not commit a later one', async () => {
+  await using cluster = await startWithTail([2]);
+  const { kafka, bucket } = cluster;
+  const log = logOn(cluster, 2);
+  /** Returns the function that ends the transaction. */
+  const begin = async (producer: ReturnType<typeof kafka.producer>, value: string) => {
+    const sent = Promise.withResolvers<void>();
+    const outcome = Promise.withResolvers<'commit' | 'abort'>();
+    const transaction = producer.transaction(async (one) => {
+      await one.send('table', { key: value[0], value });
+      sent.resolve();
+      if ((await outcome.promise) === 'abort') throw new Error('abort');
+    });
+    await sent.promise;
+    return (end: 'commit' | 'abort') => (outcome.resolve(end), transaction);
+  };
+  const others = [];
+  for (const id of ['m', 'n', 'o']) others.push(await begin(kafka.producer({ transactionalId: id }), id));
+  await kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [1] } });
+  await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([1]);
+  const producer = kafka.producer({ transactionalId: 'app' });
+  const endFirst = await begin(producer, 'b=0');
+  await cluster.backedUp();
+  denyWrites(cluster, /^(tails|topics)\//);
+  await endFirst('commit');
+  await eventually(() => log.logEndOffset).toBe(6);
+  // After failed uploads, each large record ends a tail. The markers of the others need all three lost offsets.
+  await put(cluster, 'l=lost'.padEnd(70_000), 'l=lost'.padEnd(200_000));
+  for (const end of others) await end('commit');
+  await eventually(() => log.logEndOffset).toBe(11);
+  const endSecond = await begin(producer, 'x=aborted');
+  await put(cluster, 'z=0'.padEnd(500_000), 'p=denied');
+  await expect(endSecond('abort')).rejects.toThrow('abort');
+  await eventually(() => log.logEndOffset).toBe(15);
+  await passRounds(cluster);
+  using _denied = denyTailsWith(cluster, 'p=denied');
+  denyWrites(cluster, /^topics\//);
+  const { replicas } = must(cluster.node().broker).broker;
+  await eventually(() => replicas.image.remoteTopics.get(log.topicId)?.endOffsets).toEqual([13]);
+  await passRounds(cluster);
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  for (const key of cluster.keys('tail')) if (bucket.objects.get(key)?.includes('l=lost')) bucket.objects.delete(key);
+  cluster.settings = { ...cluster.settings, 'remote.skip.corrupt': true };
+  await cluster.start(2);
+  expect((await cluster.consume('table')).map((value) => value.trim())).toEqual(['a=0', 'm', 'n', 'o', 'z=0']);
+});
