@@ -19,6 +19,7 @@ import { commandTimeouts, shutDown, type RestoreChoice, type Site } from './site
 
 export const incidents = {
   'some disks are lost or rolled back': loseSomeDisks,
+  'only the disk of an absent node survives': outliveOtherDisks,
   'only the coordinators are rolled back': rollBackCoordinators,
   'all disks are lost or rolled back': loseAllDisks,
   'all disks are lost while commits are slow': loseDuringCommit,
@@ -61,6 +62,39 @@ async function loseSomeDisks(
   }
   await crashSometimes(site);
   return { recoveryPoint, isConsistent: false, keepsLaterCommits: true, rolledBack };
+}
+
+/**
+ * One node is stopped or partitioned, and the others then lose their data disks. Its replicas lag or have diverged.
+ * They are elected as eligible leader replicas (KIP-966) or uncleanly.
+ */
+async function outliveOtherDisks(site: Site): Promise<Guarantee> {
+  const { production, random } = site;
+  const { network, nodes } = production;
+  if (nodes.length === 1) return loseSomeDisks(site);
+  const absent = must(pick(random, nodes));
+  const others = nodes.filter((node) => node !== absent);
+  const links = others.flatMap(({ hostName }) => [
+    network.link(hostName, absent.hostName),
+    network.link(absent.hostName, hostName),
+  ]);
+  const isStopped = random.next() < 0.5;
+  production.note(`node ${absent.id} is ${isStopped ? 'stopped' : 'partitioned'}`);
+  if (isStopped) absent.stop(10_000, () => undefined);
+  else for (const link of links) link.cut();
+  await site.sleep(12_000 + 20_000 * random.next());
+  const { recoveryPoint } = site;
+  production.note('the other nodes lose their disks');
+  for (const node of others) node.kill();
+  for (const volume of others.flatMap(({ dataVolumes }) => dataVolumes)) volume.replace();
+  if (isStopped) absent.start();
+  else for (const link of links) link.heal();
+  for (const node of others) {
+    await site.sleep(12_000 * random.next() ** 2);
+    node.start();
+  }
+  await crashSometimes(site);
+  return { recoveryPoint, isConsistent: false, keepsLaterCommits: true };
 }
 
 /** All replicas of __transaction_state lose their last records, while one partition lacks its latest markers. */

@@ -94,6 +94,11 @@ export async function startSite(site: Site): Promise<void> {
   for (const node of nodes) node.start();
   await site.until('the cluster starts', () => nodes.every(({ state }) => state === 'up'));
   await site.awaitBackup();
+  if (settings.transactions === 'old') {
+    await site.run('KIP-890 is disabled', ({ admin }) =>
+      admin.updateFeatures({ 'transaction.version': 1 }, { downgrade: 'safe' }),
+    );
+  }
   const definitions = topics.map((topic) => {
     const config = { 'cleanup.policy': topic === 'state' ? 'compact' : 'delete', 'min.insync.replicas': 2 };
     return [topic, { partitions: partitions.length, replicationFactor: settings.replicationFactor, config }] as const;
