@@ -52,6 +52,8 @@ export interface PutOptions extends BucketCallOptions {
    * to them, which must not wait for a backlog.
    */
   readonly isThrottled?: boolean | undefined;
+  /** The monotonic time in milliseconds at which the upload fails with `timeout`, even if it is making progress. */
+  readonly deadline?: number | undefined;
 }
 
 export interface ByteRange {

@@ -2,7 +2,7 @@
  * The local side of a tiered log (KIP-405). The owner of the log supplies the committed remote log, and uploads the
  * sealed segments. The log itself never accesses remote storage.
  */
-import type { Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/core';
 import { epochsBetween, type EpochStart } from '../core/leader-epochs.ts';
 import type { ContinuingTransaction, LostRange } from '../core/lost-range.ts';
 import type { UnstableTransaction } from '../core/producers.ts';
@@ -399,6 +399,23 @@ export class LogTier {
   /** Returns the size of the segments that start below the offset. */
   bytesBelow(offset: number): number {
     return this.#state.segments.all.reduce((sum, one) => sum + (one.baseOffset < offset ? one.writtenBytes : 0), 0);
+  }
+
+  /** Estimates the size of the batches from the offset on, without reading from the disk. */
+  bytesFrom(offset: number): number {
+    const { segments, offsets } = this.#state;
+    let [bytes, end] = [0, offsets.end];
+    for (let index = segments.all.length - 1; index >= 0 && offset < end; index--) {
+      const segment = must(segments.all[index]);
+      const { baseOffset, writtenBytes } = segment;
+      bytes += writtenBytes;
+      if (baseOffset < offset) {
+        const interpolated = (writtenBytes * (offset - baseOffset)) / (end - baseOffset);
+        bytes -= segment.cachedPositionBefore(offset)?.position ?? interpolated;
+      }
+      end = baseOffset;
+    }
+    return bytes;
   }
 
   /**

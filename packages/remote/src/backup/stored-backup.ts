@@ -8,7 +8,7 @@ import { objectFault } from '../format/copies.ts';
 import { checkpointsPrefix, parseCheckpointKey, partitionId, type CheckpointName } from '../format/keys.ts';
 import { readMetadataObject, type MetadataObject } from '../format/metadata-object.ts';
 import { isTiered } from './core/partitions.ts';
-import { reportTimeoutMs } from './core/round.ts';
+import { reportTimeoutMs, stepTimeoutMs } from './core/round.ts';
 
 /** An object that is missing or corrupt. */
 export interface Damage {
@@ -165,15 +165,19 @@ export function choiceRequired(consistentTime: Millis, partialTime: Millis): NoC
 }
 
 /**
- * Returns true if a cluster is still writing checkpoints. It waits for two of that cluster's intervals even if the
- * newest checkpoint seems old, because that cluster's clock may be behind.
+ * Returns true if a cluster is still writing checkpoints. It waits until that cluster's next round has timed out, and
+ * for two of its intervals even if the newest checkpoint seems old, because that cluster's clock may be behind.
  */
 export async function isBackupLive(world: Pick<World, 'clock' | 'timers'>, bucket: Bucket): Promise<boolean> {
   const all = (await listCheckpoints(bucket)).reverse();
   const newest = await readFirstCheckpoint(bucket, all);
   if (newest === undefined) return false;
-  const { intervalMs, isConsistent } = newest;
-  const quietMs = 2 * intervalMs + (isConsistent ? 1000 : reportTimeoutMs(intervalMs));
+  const { intervalMs, isConsistent, time } = newest;
+  const roundMs = stepTimeoutMs + reportTimeoutMs(intervalMs);
+  // A round that takes longer than the interval delays the next one. The previous round shows whether this one did.
+  const periodMs = isConsistent ? Math.min(time - (all[1]?.time ?? time), roundMs) : Infinity;
+  const dueInMs = time + Math.max(intervalMs, periodMs) + roundMs - world.clock.wall();
+  const quietMs = Math.max(2 * intervalMs + 1000, Math.min(dueInMs, intervalMs + roundMs));
   const deadline = world.clock.monotonic() + quietMs;
   while (world.clock.monotonic() < deadline) {
     await sleep(world, Math.min(intervalMs, 1000));

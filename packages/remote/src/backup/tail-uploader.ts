@@ -42,7 +42,14 @@ import {
   withTail,
 } from './core/entries.ts';
 import { isBackedUp } from './core/partitions.ts';
-import { encodeUnfinished, maxHoldMs, reportTimeoutMs, RoundStep, type CoordinatorReport } from './core/round.ts';
+import {
+  encodeUnfinished,
+  maxHoldMs,
+  reportTimeoutMs,
+  RoundStep,
+  stepTimeoutMs,
+  type CoordinatorReport,
+} from './core/round.ts';
 import { TailMarkers } from './core/tail-markers.ts';
 import type { PrefixOwnership } from './prefix-ownership.ts';
 
@@ -275,24 +282,20 @@ export class TailUploader {
   /** Uploads until all partitions are complete, the time is up, or the bucket fails. */
   async #upload({ generation, round }: Response, uploads: readonly Upload[]): Promise<void> {
     const { world, bucket, settings, source, onBucketError } = this.#options;
-    const timeoutMs = reportTimeoutMs(settings.current['remote.tail.interval.ms']) / 2;
-    const deadline = world.clock.monotonic() + timeoutMs;
-    // Segment uploads share the copy quota, so one tail gets a quarter of what it allows until the deadline.
-    const quotaBytes = (settings.current['remote.log.manager.copy.max.bytes.per.second'] * timeoutMs) / 4000;
-    // Small backlogs come first, so that a large one cannot delay them.
-    const backlogOf = ({ upTo, entry }: Upload): number => upTo - entry.endOffset;
-    const pending = new Set(
-      uploads
-        .filter((upload) => backlogOf(upload) > 0 && !awaitsSegments(upload))
-        .sort((a, b) => backlogOf(a) - backlogOf(b)),
-    );
-    while (world.clock.monotonic() < deadline) {
+    const timeoutMs = reportTimeoutMs(settings.current['remote.tail.interval.ms']);
+    const startedAt = world.clock.monotonic();
+    // The controller drops a late report, and with it the tails that this round has already uploaded.
+    const deadline = startedAt + timeoutMs - stepTimeoutMs;
+    // Segment uploads can take half of the copy quota, so a tail of this size needs up to a quarter of the timeout.
+    const quotaBytes = (settings.current['remote.log.manager.copy.max.bytes.per.second'] * timeoutMs) / 8000;
+    const pending = new Set(smallestBacklogFirst(uploads));
+    while (world.clock.monotonic() < startedAt + timeoutMs / 2) {
       const parts = await this.#readTail(pending, Math.min(this.#tailBytes, Math.ceil(quotaBytes)));
       if (parts.size === 0 || this.#task.isStopped) return;
       const key = tailKey(settings.nodeId, this.#stamps.next({ generation, offset: round }));
       const body = encodeTail(key, [...parts.values()]);
       try {
-        await bucket.put(key, body, { isThrottled: true });
+        await bucket.put(key, body, { isThrottled: true, deadline });
       } catch (error) {
         if (!(error instanceof BucketError)) throw error;
         this.#onTailsUnused();
@@ -322,6 +325,8 @@ export class TailUploader {
     for (const upload of pending) {
       if (leftBytes <= 0 || parts.size === maxTailParts) break;
       const part = await this.#read(upload, leftBytes);
+      // A batch that exceeds the limit may not be uploaded in time, so it does not share a tail with smaller backlogs.
+      if (parts.size > 0 && (part?.batches.byteLength ?? 0) > leftBytes + maxBytes) break;
       if (part === undefined || part.nextOffset >= upload.upTo) pending.delete(upload);
       if (part === undefined) continue;
       parts.set(upload, part);
@@ -465,6 +470,15 @@ function reportedEntry({ entry, upTo, hasAllCommitted, rebuild, transactions: in
 /** This broker's metadata can lag behind the controller's at the start of the round. */
 function newerOf(a: RemotePointer, b: RemotePointer): RemotePointer {
   return a.manifestOffset < b.manifestOffset || a.startOffset < b.startOffset ? b : a;
+}
+
+/** Returns the uploads that need tails, in an order in which a large backlog cannot delay the small ones. */
+function smallestBacklogFirst(uploads: readonly Upload[]): Upload[] {
+  return uploads
+    .filter((upload) => upload.entry.endOffset < upload.upTo && !awaitsSegments(upload))
+    .map((upload) => ({ upload, bytes: upload.log.tier.bytesFrom(upload.entry.endOffset) }))
+    .sort((a, b) => a.bytes - b.bytes)
+    .map(({ upload }) => upload);
 }
 
 /** Returns true if so many sealed segments wait for their upload that tails would only duplicate them. */

@@ -9,6 +9,8 @@ export class CopyQuota {
   readonly #bytesPerSecond: () => number;
   readonly #world: Pick<World, 'clock' | 'timers'>;
   readonly #tokens: TokenBucket;
+  /** The last wait of each kind of upload. */
+  readonly #queues = new Map<string, Promise<void>>();
 
   constructor(world: Pick<World, 'clock' | 'timers'>, bytesPerSecond: () => number) {
     this.#world = world;
@@ -16,12 +18,15 @@ export class CopyQuota {
     this.#bytesPerSecond = bytesPerSecond;
   }
 
-  /** Returns a body that yields the same content no faster than the quota allows. */
-  throttle(body: ObjectBody): ObjectBody {
+  /**
+   * Returns a body that yields the same content no faster than the quota allows. Each kind of upload gets an equal
+   * share, so that many concurrent segments cannot starve the tails.
+   */
+  throttle(body: ObjectBody, kind = ''): ObjectBody {
     return {
       size: body instanceof Chunks ? body.byteLength : body.size,
       crc32c: body instanceof Chunks ? crc32cOf(body) : body.crc32c,
-      read: (purpose) => (purpose === 'checksum' ? partsOf(body, purpose) : this.#paced(partsOf(body))),
+      read: (purpose) => (purpose === 'checksum' ? partsOf(body, purpose) : this.#paced(partsOf(body), kind)),
     };
   }
 
@@ -29,16 +34,23 @@ export class CopyQuota {
    * Splits the parts into smaller ones if the quota is low, because an object store closes a connection that is idle
    * for too long.
    */
-  async *#paced(parts: AsyncIterable<Chunks>): AsyncGenerator<Chunks> {
+  async *#paced(parts: AsyncIterable<Chunks>, kind: string): AsyncGenerator<Chunks> {
     for await (const part of parts) {
       for (let from = 0; from < part.byteLength;) {
         const rate = this.#bytesPerSecond();
         const to = Math.min(part.byteLength, from + Math.ceil((rate * burstMs) / 1000));
-        const delayMs = this.#tokens.take(to - from, rate, this.#world.clock.monotonic());
-        if (delayMs > 0) await sleep(this.#world, delayMs);
+        const wait = this.#take(to - from, rate, this.#queues.get(kind));
+        this.#queues.set(kind, wait);
+        await wait;
         yield part.slice(from, to);
         from = to;
       }
     }
+  }
+
+  async #take(bytes: number, rate: number, previous: Promise<void> | undefined): Promise<void> {
+    await previous;
+    const delayMs = this.#tokens.take(bytes, rate, this.#world.clock.monotonic());
+    if (delayMs > 0) await sleep(this.#world, delayMs);
   }
 }

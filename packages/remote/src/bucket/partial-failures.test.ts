@@ -56,6 +56,18 @@ test('a kind of request that hangs is reported, however long the request timeout
   expect(bucket.partialFailure).toMatchObject({ kind: 'timeout' });
 });
 
+test('uploads that keep missing their deadlines are reported', async () => {
+  const { world, store, bucket } = setUp(30_000);
+  store.intercept = ({ operation }) => (operation === 'put' ? hang() : undefined);
+  for (const key of ['tails/1/a', 'tails/1/b']) {
+    const upload = bucket.put(key, Chunks.empty, { deadline: world.clock.monotonic() + 1000 }).catch(String);
+    await world.advance(1000);
+    expect(await upload).toContain('did not complete in time');
+    await world.run(bucket.list('generations/'));
+  }
+  expect(bucket.partialFailure).toMatchObject({ kind: 'timeout' });
+});
+
 test('a report does not expire while the next request of its kind hangs', async () => {
   const { world, bucket, read, write } = setUp(30_000);
   await read('topics/a');

@@ -87,6 +87,6 @@ function isRecent({ failedAt }: Failing, at: Millis): boolean {
   return at - failedAt < expiryMs;
 }
 
-function kindOf({ operation, key }: BucketRequest): string {
+export function kindOf({ operation, key }: BucketRequest): string {
   return `${operation.toUpperCase()} ${key.slice(0, key.indexOf('/') + 1)}`;
 }

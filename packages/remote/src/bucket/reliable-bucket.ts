@@ -24,7 +24,7 @@ import {
   type World,
 } from '@tidelog/core';
 import { CopyQuota } from './copy-quota.ts';
-import { PartialFailures, type BucketFailure, type BucketRequest } from './partial-failures.ts';
+import { kindOf, PartialFailures, type BucketFailure, type BucketRequest } from './partial-failures.ts';
 
 export interface ReliableBucketOptions {
   /** remote.storage.request.timeout.ms */
@@ -65,7 +65,15 @@ interface Request {
 
 interface Call<T> extends BucketRequest {
   readonly signal: AbortSignal | undefined;
+  readonly deadline?: Millis | undefined;
   readonly send: (request: Request) => Promise<T>;
+}
+
+class DeadlineError extends BucketError {
+  constructor(key: string) {
+    const advice = 'Check the throughput of the object store and remote.log.manager.copy.max.bytes.per.second';
+    super('timeout', key, `the upload did not complete in time. ${advice}`);
+  }
 }
 
 export class ReliableBucket implements Bucket {
@@ -111,13 +119,13 @@ export class ReliableBucket implements Bucket {
   }
 
   /** For a streamed body, the deadline applies to each part and excludes the time that a quota delays the source. */
-  put(key: string, body: ObjectBody, { signal, isThrottled }: PutOptions = {}): Promise<void> {
-    const paced = isThrottled === true ? this.#quota.throttle(body) : body;
+  put(key: string, body: ObjectBody, { signal, isThrottled, deadline }: PutOptions = {}): Promise<void> {
+    const paced = isThrottled === true ? this.#quota.throttle(body, kindOf({ operation: 'put', key })) : body;
     const send = (request: Request): Promise<void> => {
       if (paced instanceof Chunks) request.extend(paced.byteLength);
       return this.#bucket.put(key, withProgress(paced, request), optionsOf(request));
     };
-    return this.#run({ operation: 'put', key, signal, send });
+    return this.#run({ operation: 'put', key, signal, deadline, send });
   }
 
   get(key: string, { range, signal }: GetOptions = {}): Promise<Buffer> {
@@ -157,7 +165,7 @@ export class ReliableBucket implements Bucket {
         if (!(error instanceof BucketError) || this.#isCanceled(call)) throw error;
         this.#onError(call, error);
         failures.push(error.kind);
-        if (count(error.kind) >= maxFailures[error.kind]) {
+        if (error instanceof DeadlineError || count(error.kind) >= maxFailures[error.kind]) {
           if (error.isObjectFault) this.#partialFailures.onSucceeded(call);
           else this.#partialFailures.onFailed(call, start, error);
           throw error;
@@ -172,7 +180,7 @@ export class ReliableBucket implements Bucket {
   }
 
   async #attempt<T>(call: Call<T>, timeoutFactor: number): Promise<T> {
-    const { operation, key, signal, send } = call;
+    const { operation, key, signal, deadline, send } = call;
     const canceled = (): BucketError =>
       new BucketError('unavailable', key, this.#isClosed ? 'the node is shutting down' : 'the request was canceled');
     if (this.#isCanceled(call)) throw canceled();
@@ -190,6 +198,9 @@ export class ReliableBucket implements Bucket {
       );
     };
     let timer = arm(0);
+    const leftMs = deadline === undefined ? undefined : Math.max(0, deadline - this.#world.clock.monotonic());
+    const expiry =
+      leftMs === undefined ? undefined : this.#world.timers.after(leftMs, () => abort(new DeadlineError(key)));
     const extend = (bytes: number): void => {
       timer.cancel();
       if (this.#inFlight.has(cancel)) timer = arm(bytes);
@@ -201,6 +212,7 @@ export class ReliableBucket implements Bucket {
       return await Promise.race([aborted, send({ signal: controller.signal, extend, suspend: () => timer.cancel() })]);
     } finally {
       timer.cancel();
+      expiry?.cancel();
       this.#inFlight.delete(cancel);
       signal?.removeEventListener('abort', cancel);
     }

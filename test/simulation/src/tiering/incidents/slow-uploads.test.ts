@@ -1,0 +1,55 @@
+/** The copy quota or a hung request delays some uploads for longer than a round of the backup may take. */
+import { must, SeededRandom } from '@tidelog/core';
+import { listCheckpoints, ReliableBucket, verifyBackup } from '@tidelog/remote';
+import { expect, onTestFinished, test } from 'vitest';
+import { wrap } from '../../mutating.ts';
+import { pickIncidentSettings, startSite } from './run-incidents.ts';
+import { Site } from './site.ts';
+
+async function start(settings: Record<string, string> = {}): Promise<Site> {
+  const random = new SeededRandom(1);
+  const overrides = { 'remote.tail.interval.ms': '5000', 'remote.segment.max.age.ms': '3600000', ...settings };
+  const picked = { ...pickIncidentSettings(random), brokers: 1, replicationFactor: 1, overrides };
+  const site = new Site(random, picked, () => undefined);
+  must(site.production.objectStore).heal();
+  await startSite(site);
+  return site;
+}
+
+/** Sends each record in its own batch. */
+function produce(site: Site, topic: string, partitions: readonly number[], bytes: number): Promise<void> {
+  return site.run('the records are sent', async (kafka) => {
+    const producer = kafka.producer({ compression: 'none' });
+    for (const partition of partitions) await producer.send(topic, { partition, value: 'x'.repeat(bytes) });
+  });
+}
+
+test.each([
+  { name: 'fit in a round', batchBytes: 20_000 },
+  { name: 'take longer than a round', batchBytes: 200_000 },
+])('a throttled backlog whose batches $name does not stop the backup of other topics', async ({ batchBytes }) => {
+  const site = await start({ 'remote.log.manager.copy.max.bytes.per.second': '10000' });
+  const config = { 'internal.segment.bytes': 1.5 * batchBytes };
+  await site.run('the topic is created', ({ admin }) => admin.createTopics({ bulk: { partitions: 12, config } }));
+  const spread = Array.from({ length: 48 }, (_, index) => index % 12);
+  await produce(site, 'bulk', spread, batchBytes);
+  await produce(site, 'results', Array<number>(20).fill(0), 1000);
+  await site.sleep(35_000);
+  const { partitions, damage } = must(await verifyBackup(site.bucket, { acceptsPartial: true }));
+  expect(damage).toEqual([]);
+  expect(partitions.find(({ topic }) => topic === 'results')?.endOffset).toBe(20);
+});
+
+test('a restore detects a live cluster whose round waits for a hung upload', async () => {
+  const site = await start();
+  onTestFinished(
+    wrap(ReliableBucket.prototype, 'put', (original) => {
+      return function put(this: ReliableBucket, key, body, options) {
+        return key.startsWith('tails/') ? new Promise(() => undefined) : original.call(this, key, body, options);
+      };
+    }),
+  );
+  await produce(site, 'results', [0], 1);
+  expect((await listCheckpoints(site.bucket)).at(-1)?.isConsistent).toBe(true);
+  await expect(site.restore(site.addCluster(), { promotes: true })).rejects.toThrow('a running cluster');
+});
