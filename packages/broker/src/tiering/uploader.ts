@@ -109,6 +109,9 @@ export class Uploader {
       sealedSegments: (from: number) => log.tier.sealedSegments(from),
       bytesBelow: (offset: number) => log.tier.bytesBelow(offset),
     };
+    // A replacement must reach the remote end, which an earlier leader can have left inside this log's active segment.
+    const mustReplace = state.cannotAppend && facts.isWhole && facts.mayCopy;
+    if (mustReplace && log.tier.activeSegmentOffset < pointer.endOffset) log.tier.roll();
     const plan = planUpload(pointer, facts, { ...state, mayReplace });
     const successorsEnd = successorsEndOf(log, image);
     // The log may lack superseded records. The backup must keep them until it also has those that superseded them.

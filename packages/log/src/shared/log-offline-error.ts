@@ -15,7 +15,9 @@ export class LogOfflineError extends Error {
 
 /** Creates the error for corruption in data that was already durable. */
 export function corruptLogError(path: string, position: number, problem: string): LogOfflineError {
-  const advice = 'Nothing was truncated. Restore the file, or delete this replica so that it is replicated again';
+  const advice =
+    'Nothing was truncated. Restore the file, or move this replica aside so that it is replicated again or ' +
+    'downloaded from the backup (docs/troubleshooting.md#corrupt-segment)';
   return new LogOfflineError(`${path} is corrupt at byte ${position}: ${problem}. ${advice}`, { path, position });
 }
 

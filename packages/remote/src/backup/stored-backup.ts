@@ -45,7 +45,7 @@ const maxImplicitRounds = 12;
 const concurrentImages = 4;
 
 export function damageOf({ key, kind, detail }: BucketError): Damage {
-  return { key, problem: kind === 'notFound' ? 'the object is missing' : detail };
+  return { key, problem: kind === 'notFound' && !key.endsWith('/') ? 'the object is missing' : detail };
 }
 
 /**

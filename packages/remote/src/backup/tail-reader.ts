@@ -61,7 +61,7 @@ export async function* readTails(
         for (const one of must(byPartition.get(partitionId(range)))) {
           if (!includes(one, tail.stamp)) continue;
           if (previous === undefined) one.cursor.onFault(batches);
-          else one.cursor.add(range, Chunks.of(batches), previous);
+          else one.cursor.add(tail.key, range, Chunks.of(batches), previous);
         }
       }
       if (scheduler?.mustYield) await scheduler.yield();
@@ -100,6 +100,7 @@ class Cursor {
   #offset: number;
   /** The last corrupt tail, which explains the next gap. */
   #fault: BucketError | undefined;
+  #lastKey: string | undefined;
   readonly #pieces: TailPiece[] = [];
 
   constructor(entry: CheckpointEntry) {
@@ -112,11 +113,13 @@ class Cursor {
   }
 
   add(
+    key: string,
     { baseOffset, nextOffset: to }: Pick<TailRun, 'baseOffset' | 'nextOffset'>,
     batches: Chunks,
     previous: MarkerSummary,
   ): void {
     this.skipTo(baseOffset, previous);
+    this.#lastKey = key;
     const from = this.#offset;
     if (to <= from) return;
     this.#pieces.push({ from, to, content: baseOffset === from ? batches : batchesFrom(batches, from) });
@@ -128,7 +131,9 @@ class Cursor {
     if (to > from) {
       const run = this.entry.runs.find(({ nextOffset }) => nextOffset > from);
       const key = run?.baseOffset === from ? run.firstKey : run?.nextOffset === to ? run.lastKey : tailsPrefix();
-      const content = this.#fault ?? new BucketError('notFound', key, 'a tail is missing');
+      // A run names only its first and last tail.
+      const tail = key === tailsPrefix() ? `a tail after ${this.#lastKey ?? run?.firstKey}` : 'a tail';
+      const content = this.#fault ?? new BucketError('notFound', key, `${tail} is missing`);
       this.#pieces.push({ from, to, content, lastTail });
       this.#offset = to;
     }

@@ -511,3 +511,51 @@ test('an earlier checkpoint has the records of a lost manifest, and uploads resu
   await cluster.backedUp();
   expect(await verifyBackup(cluster.bucket)).toMatchObject({ damage: [] });
 });
+
+test('a compacted log replaces a lost segment although its active segment has uploaded records', async () => {
+  const settings = { 'min.insync.replicas': 1, 'remote.tail.interval.ms': 10, 'log.cleaner.backoff.ms': 10 };
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, settings);
+  cluster.voters = [1];
+  await cluster.start();
+  const config = { ...compacted, 'min.cleanable.dirty.ratio': 0 };
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config } });
+  await cluster.produce('orders', ['0', '0', '0', '1', '2', '3']);
+  // Only the leader rolls, as it does at remote.segment.max.age.ms.
+  must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log).tier.roll();
+  await eventually(() => cluster.partition('orders')?.remote?.endOffset).toBe(6);
+  await cluster.stop(2);
+  await eventually(() => cluster.node(1).broker?.broker.replicas.get('orders', 0)?.log?.cleanPoint).toBe(4);
+  await cluster.backedUp();
+  cluster.bucket.objects.delete(must(cluster.keys('segment')[0]));
+  await eventually(() => verifyBackup(cluster.bucket)).toMatchObject({ partitions: [{ endOffset: 6 }], damage: [] });
+});
+
+test('the only replica downloads a truncated log once the operator has set it aside', async () => {
+  await using cluster = await clusterWith(keptOnDisk);
+  const log = must(cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log);
+  const { path } = must(log.segments().at(-1));
+  const disk = cluster.disk(2);
+  await cluster.stop(2);
+  disk.replaceFile(path, disk.readFile(path).subarray(0, -10));
+  await cluster.start(2);
+  await eventually(() => cluster.lines.some(({ message }) => message.includes('#corrupt-segment'))).toBe(true);
+  await cluster.stop(2);
+  disk.rename(log.path, `${log.path}.corrupt-stray`);
+  await cluster.start(2);
+  await expectWhole(cluster);
+});
+
+test('verify names the predecessor of a tail that is missing from the middle of a run', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.admin.createTopics({ orders: {} });
+  for (const value of numbers(0, 3)) {
+    await cluster.produce('orders', [value]);
+    await cluster.backedUp();
+  }
+  cluster.kill();
+  const [first, lost] = cluster.keys('tail');
+  cluster.bucket.objects.delete(must(lost));
+  expect((await verifyBackup(cluster.bucket))?.damage).toEqual([
+    { key: 'tails/', problem: `a tail after ${first} is missing (offsets 1 to 1 of orders-0)` },
+  ]);
+});
