@@ -255,13 +255,13 @@ export class TailUploader {
     entry = withGaps(entry, isLossAccepted ? gaps.filter(({ to }) => to > tailStartOf(entry)) : gaps);
     const unstable = tier.unstableTransactions;
     if (unstable === undefined) return [];
-    // A log that has lost a marker can show an ended transaction as open, with the records of a later one.
-    const listed = previous.transactions.filter((one) => leader.rebuild === undefined || one.mayHaveEnded !== true);
-    const known = new Map(listed.map((one) => [one.firstOffset, one]));
+    const known = new Map(previous.transactions.map((one) => [one.firstOffset, one]));
     // The next leader may reuse an offset after `upTo` for another transaction of the same producer.
     const replicated = unstable.filter(({ firstOffset }) => firstOffset < leader.upTo);
     const transactions = replicated.map(({ producerId, producerEpoch, firstOffset }) => {
       const same = known.get(firstOffset);
+      // A log that has lost a marker can show an ended transaction as open, with the records of a later one.
+      if (leader.rebuild !== undefined && same?.mayHaveEnded === true) return same;
       const { startedAt = -1, isCommitting = false } = same?.producerId === producerId ? same : {};
       return { producerId, producerEpoch, firstOffset, startedAt, isCommitting };
     });

@@ -2235,3 +2235,39 @@ test('a committed transaction whose marker does not fit in lost tails does not c
   await cluster.start(2);
   expect((await cluster.consume('table')).map((value) => value.trim())).toEqual(['a=0', 'm', 'n', 'o', 'z=0']);
 });
+
+test('a rebuild keeps the start time of a transaction whose marker a power failure has lost', async () => {
+  await using cluster = await startWithTail([2]);
+  const { kafka } = cluster;
+  await kafka.admin.updateFeatures({ 'transaction.version': 1 }, { downgrade: 'safe' });
+  await kafka.admin.createTopics({ other: { assignment: [[1]] } });
+  await kafka.admin.alterConfig({ topic: 'table' }, { 'cleanup.policy': 'compact' });
+  await seal(cluster);
+  await put(cluster, 'b=0');
+  await seal(cluster);
+  const log = logOn(cluster, 2);
+  const disk = cluster.disk(2);
+  const activePath = () => must(log.segments().at(-1)).path;
+  const producer = kafka.producer({ transactionalId: 'app' });
+  const withoutMarker = await producer.transaction(async (transaction) => {
+    await transaction.send('table', { key: 'c', value: 'c=committed' });
+    await kafka.admin.alterPartitionReassignments({ __transaction_state: { 0: [1] } });
+    await eventually(() => cluster.partition('__transaction_state')?.replicas).toEqual([1]);
+    await cluster.backedUp();
+    // A segment moves the end of the entry, which then lists the transaction as one that may have ended.
+    denyWrites(cluster, /^tails\//);
+    await put(cluster, 'd=0');
+    await seal(cluster);
+    await put(cluster, 'e=0');
+    return Buffer.from(disk.readFile(activePath()));
+  });
+  await producer.transaction((transaction) => transaction.send('other', { value: 'later' }));
+  await eventually(() => cluster.partition('table')?.remote?.endOffset).toBe(4);
+  await passRounds(cluster);
+  cluster.kill(2);
+  disk.replaceFile(activePath(), withoutMarker);
+  disk.remove(must(log.segments()[1]).path);
+  denyWrites(cluster, undefined);
+  await cluster.start(2);
+  expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=committed', 'd=0', 'e=0']);
+});
