@@ -31,7 +31,7 @@ import {
   uploadedOutcomes,
   type LostTransactionsDeps,
 } from './lost-transactions.ts';
-import { isCommitting, type RecordStamp, type RestoredLog } from './restored-log.ts';
+import { findListed, isCommitting, type RecordStamp, type RestoredLog } from './restored-log.ts';
 import type { RemoteStorage } from './tiering-deps.ts';
 
 /** A log has records in a gap of the backup, but cannot keep them because it may have diverged. */
@@ -282,12 +282,7 @@ function isMerged({ transactions }: CheckpointEntry, open: ProducerState): boole
 }
 
 function outcomeOf({ outcomes }: Download, producerId: number, firstOffset: number): boolean | undefined {
-  // The log's transaction starts later than the listed one if its first records are deleted or lost.
-  const listed = outcomes.findLast(
-    (one) =>
-      one.producerId === producerId &&
-      (one.mayHaveEnded === true ? one.firstOffset === firstOffset : one.firstOffset <= firstOffset),
-  );
+  const listed = findListed(outcomes, producerId, firstOffset);
   // A transaction that is not listed began after the recovery point.
   return listed === undefined ? false : listed.outcome();
 }

@@ -182,5 +182,19 @@ export class RestoredLog {
 
 /** Returns true if a consistent checkpoint has found the transaction in PrepareCommit. */
 export function isCommitting(listed: readonly EntryTransaction[], producerId: number, firstOffset: number): boolean {
-  return listed.some((one) => one.isCommitting && one.producerId === producerId && one.firstOffset === firstOffset);
+  return findListed(listed, producerId, firstOffset)?.isCommitting === true;
+}
+
+/** Finds a log's open transaction among those of an entry. */
+export function findListed<T extends EntryTransaction>(
+  listed: readonly T[],
+  producerId: number,
+  firstOffset: number,
+): T | undefined {
+  // The log's transaction starts later than the listed one if its first records are deleted or lost.
+  return listed.findLast(
+    (one) =>
+      one.producerId === producerId &&
+      (one.mayHaveEnded === true ? one.firstOffset === firstOffset : one.firstOffset <= firstOffset),
+  );
 }

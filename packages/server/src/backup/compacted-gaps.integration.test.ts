@@ -2271,3 +2271,21 @@ test('a rebuild keeps the start time of a transaction whose marker a power failu
   await cluster.start(2);
   expect(await cluster.consume('table')).toEqual(['a=0', 'b=0', 'c=committed', 'd=0', 'e=0']);
 });
+
+test('a restore commits all parts of a committing transaction that spans two series of lost tails', async () => {
+  await using cluster = await startWithTail([2]);
+  const { kafka, bucket } = cluster;
+  await kafka.producer({ transactionalId: 'app' }).transaction(async (transaction) => {
+    for (const value of ['b=0', 'l=lost', 'l=lost', 'c=0', 'l=lost', 'l=lost', 'd=0']) {
+      await transaction.send('table', { value });
+      await cluster.backedUp();
+    }
+    const rejected = { kind: 'rejected', error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: '', recordErrors: [] } as const;
+    vi.spyOn(must(replicaOn(cluster, 2)), 'append').mockReturnValue(rejected);
+  });
+  await cluster.backedUp();
+  cluster.kill();
+  for (const key of cluster.keys('tail')) if (bucket.objects.get(key)?.includes('l=lost')) bucket.objects.delete(key);
+  await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
+  expect(await restored.consume('table')).toEqual(['a=0', 'b=0', 'c=0', 'd=0']);
+});
