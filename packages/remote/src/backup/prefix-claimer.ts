@@ -21,6 +21,8 @@ export class PrefixClaimer {
   readonly #task: PeriodicTask;
   /** The last listing with a conflict that this controller has examined. */
   #examined: PrefixListing | undefined;
+  /** A promotion can outlast its command. A second check would take this cluster's checkpoints for another's. */
+  #promotion: Promise<number | string> | undefined;
 
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -37,7 +39,12 @@ export class PrefixClaimer {
   }
 
   /** Claims the next generation, unless the cluster is the owner. Returns its generation, or an error message. */
-  async promote({ isForced }: { readonly isForced: boolean }): Promise<number | string> {
+  promote(options: { readonly isForced: boolean }): Promise<number | string> {
+    if (options.isForced) return this.#promote(options);
+    return (this.#promotion ??= this.#promote(options).finally(() => (this.#promotion = undefined)));
+  }
+
+  async #promote({ isForced }: { readonly isForced: boolean }): Promise<number | string> {
     const { world, bucket, controller, ownership } = this.#context;
     const {
       activeEpoch = -1,

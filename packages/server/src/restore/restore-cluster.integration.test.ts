@@ -228,6 +228,14 @@ test('a running cluster is detected even if its clock is ten minutes behind', as
   expect(await isBackupLive({ clock: ahead, timers }, running.bucket)).toBe(true);
 });
 
+test('a promotion that is repeated during its check does not take its own cluster for another', async () => {
+  await using restored = await BackedUpCluster.restore(await copyOfBackup(), 1, { promotes: false });
+  const list = vi.spyOn(restored.bucket, 'list');
+  const first = restored.promote();
+  await eventually(() => list.mock.calls.length).toBeGreaterThan(20);
+  expect(await Promise.all([first, restored.promote()])).toEqual(['', '']);
+});
+
 test('a corrupt tail stops a restore unless it skips damage, which keeps the lost offsets unused', async () => {
   const bucket = await copyOfBackup();
   for (const [key, bytes] of bucket.objects) {
