@@ -96,7 +96,7 @@ export function printCheckpoint(
   if (!isConsistent) {
     console.log(`Partial checkpoint: ${withAge(time)}`);
     console.log('After the recovery point, transactions may be incomplete and groups may skip work.');
-  } else if (newest !== true && skipped.length === 0 && newestTime > time) {
+  } else if (newest !== true && skipped.length === 0 && newestTime !== time) {
     console.log(`Some partitions are backed up until ${timeText(newestTime)}. --newest includes those records.`);
   }
 }

@@ -102,7 +102,8 @@ export async function readBackup(
     const { checkpoint } = found;
     const later = inTime.filter(({ key }) => key > checkpoint.key);
     const { time: latestTime } = later.at(-1) ?? checkpoint;
-    if (!acceptsPartial && later.length > maxImplicitRounds && latestTime - checkpoint.time > maxImplicitLossMs)
+    const lossMs = later.reduce((sum, { time }, i) => sum + Math.max(0, time - (later[i - 1] ?? checkpoint).time), 0);
+    if (!acceptsPartial && later.length > maxImplicitRounds && lossMs > maxImplicitLossMs)
       throw choiceRequired(checkpoint.time, latestTime);
     const recoveryPoint = checkpoint.recoveryPoint === 0 ? null : checkpoint.recoveryPoint;
     return { ...found, recoveryPoint, latestTime, skipped: [...skipped.values()] };

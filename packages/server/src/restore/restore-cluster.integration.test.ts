@@ -236,6 +236,16 @@ test('a promotion that is repeated during its check does not take its own cluste
   expect(await Promise.all([first, restored.promote()])).toEqual(['', '']);
 });
 
+test('ten minutes of partial checkpoints require a choice even if the clock was set back', async () => {
+  const bucket = await copyOfBackup();
+  const { time } = must(await verifyBackup(bucket));
+  for (let round = 0; round < 120; round++) {
+    const key = `checkpoints/000001-${100_000_000_000 + round}-${time - 3_600_000 + 5000 * round}-3-partial`;
+    bucket.objects.set(key, Buffer.alloc(0));
+  }
+  await expect(verifyBackup(bucket)).rejects.toThrow('add --newest');
+});
+
 test('a corrupt tail stops a restore unless it skips damage, which keeps the lost offsets unused', async () => {
   const bucket = await copyOfBackup();
   for (const [key, bytes] of bucket.objects) {
