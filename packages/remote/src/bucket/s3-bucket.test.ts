@@ -77,14 +77,16 @@ test.each([
   expect(await Promise.allSettled(calls)).toMatchObject([failure, failure, failure]);
 });
 
-test('an empty HTTP 200 is neither a listing nor an upload to a store that returns ETags', async () => {
+test('an empty HTTP 200 is no listing, upload or download of a store that returns ETags', async () => {
   const { bucket } = await openScripted(({ url = '' }, response) => {
     response.writeHead(200, url.includes('/stored') ? { etag: '"1"' } : {}).end();
   });
   const put = (key: string) => bucket.put(key, Chunks.of(Buffer.from('1')));
   await put('stored');
+  await bucket.get('stored');
   const failure = { reason: { kind: 'unavailable' } };
-  expect(await Promise.allSettled([put('dropped'), bucket.list('')])).toMatchObject([failure, failure]);
+  const calls = [put('dropped'), bucket.get('blocked'), bucket.list('')];
+  expect(await Promise.allSettled(calls)).toMatchObject([failure, failure, failure]);
 });
 
 test('a store that labels every response as HTML works', async () => {

@@ -72,8 +72,8 @@ export class S3Bucket implements Bucket {
   #checksum: 'crc32c' | 'md5' | undefined;
   /** False for a store such as rclone, which lists by modification time. Its listings are then read completely. */
   #listsInOrder: boolean | undefined;
-  /** Once the store has confirmed an upload with an ETag, a response without one is a proxy's. */
-  #returnsETag = false;
+  /** The operations for which the store has returned a validator, such as an ETag. */
+  readonly #returnsValidator = new Set<string>();
 
   private constructor(config: S3ClientConfig, options: S3BucketOptions) {
     this.#client = createClient(config);
@@ -121,7 +121,7 @@ export class S3Bucket implements Bucket {
     const Range = range && `bytes=${range.position}-${range.position + range.length - 1}`;
     try {
       const command = new GetObjectCommand({ ...this.#locate(key), Range });
-      const { Body } = await this.#client.send(command, abortOn(signal));
+      const { Body, ETag, LastModified } = await this.#client.send(command, abortOn(signal));
       const pieces: Buffer[] = [];
       let size = 0;
       for await (const piece of Body as AsyncIterable<Buffer>) {
@@ -130,6 +130,8 @@ export class S3Bucket implements Bucket {
         pieces.push(piece);
         onProgress?.();
       }
+      // A store can lack the ETag of a file that was copied into its directory.
+      this.#checkValidator('download', ETag ?? LastModified);
       return Buffer.concat(pieces);
     } catch (error) {
       const startsAfterEnd = statusOf(error) === 416;
@@ -209,8 +211,7 @@ export class S3Bucket implements Bucket {
     try {
       const anySignal = AbortSignal.any([failure.signal, ...(signal ? [signal] : [])]);
       const response = await this.#client.send(command, abortOn(anySignal));
-      if (response.ETag !== undefined) this.#returnsETag = true;
-      else if (this.#returnsETag) throw unexpectedResponse('to an upload lacks the ETag that this store returns');
+      this.#checkValidator('upload', response.ETag);
       return response;
     } catch (error) {
       const sourceError = failure.signal.aborted ? (failure.signal.reason as Error) : undefined;
@@ -220,6 +221,13 @@ export class S3Bucket implements Bucket {
     } finally {
       Body.destroy();
     }
+  }
+
+  /** Once the store has returned a validator for an operation, a response without one is a proxy's. */
+  #checkValidator(operation: 'upload' | 'download', validator: string | Date | undefined): void {
+    if (validator !== undefined) this.#returnsValidator.add(operation);
+    else if (this.#returnsValidator.has(operation))
+      throw unexpectedResponse(`to the ${operation} lacks the ETag that this store returns`);
   }
 
   #locate(key: string): { readonly Bucket: string; readonly Key: string } {
