@@ -476,7 +476,7 @@ function adviceFor(error: unknown): string {
   if (error instanceof NoUploadsError) {
     return (
       'Resume the backup ("tidelog remote promote" or remote.log.copy.disable=false) if it is stopped, ' +
-      'or set remote.skip.corrupt=true to continue without the lost records'
+      'or set remote.skip.corrupt=true to continue without the lost records, which can make aborted records visible'
     );
   }
   if (error instanceof LostOriginError) {
