@@ -67,6 +67,7 @@ export { objectSizeOf, type AbortedRange, type RemoteSegment, type SegmentFooter
 export { readFooter, readProducerSnapshot, readSegment } from './format/segment-reader.ts';
 export { writeSegment, type SegmentUpload } from './format/segment-writer.ts';
 export { compareStamps, formatStamp, parseStamp, Stamps, type Stamp } from './format/stamp.ts';
+export { checkTail } from './format/tail.ts';
 export { Manifests, type ManifestChange } from './manifests.ts';
 export { Miss, type ReadContext, type ReadWaiter } from './read/pending-loads.ts';
 export { RemoteReader, type TimestampSearch } from './read/remote-reader.ts';

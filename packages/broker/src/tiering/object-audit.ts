@@ -7,6 +7,7 @@ import { BucketError, PeriodicTask, RateLimitedLog, Scheduler, type Logger, type
 import type { PartitionLog } from '@tidelog/log';
 import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
 import {
+  checkTail,
   copyKey,
   entriesWithLostTails,
   listAll,
@@ -19,6 +20,7 @@ import {
   readProducerSnapshot,
   readSegment,
   writeSegment,
+  type CheckpointEntry,
   type RemoteSegment,
 } from '@tidelog/remote';
 import type { Replica } from '../replication/replica.ts';
@@ -60,6 +62,10 @@ export class ObjectAudit {
   readonly #suspects = new Set<string>();
   readonly #scrub = new ScrubCursor();
   readonly #manifestScrub = new ScrubCursor();
+  /** It can read more tails than a broker normally writes between two audits. */
+  readonly #tailScrub = new ScrubCursor(4 * intervalsPerAudit);
+  /** The keys of the tails that the last audit has found corrupt or denied. The next one reads them again. */
+  #corruptTails = new Set<string>();
 
   constructor(deps: ObjectAuditDeps) {
     this.#deps = deps;
@@ -185,7 +191,7 @@ export class ObjectAudit {
     );
     const entries = [...led.keys()].flatMap((id) => partitions.get(id) ?? []);
     this.#partitionsWithGaps = entries.filter(({ gaps }) => gaps.length > 0).length;
-    const lost = await entriesWithLostTails(storage.bucket, entries, Scheduler.of(world));
+    const lost = await this.#findLostTails(entries);
     this.#lostTails = new Map();
     for (const entry of lost) {
       const log = led.get(partitionId(entry));
@@ -196,11 +202,27 @@ export class ObjectAudit {
         'error',
         'tail',
         { partitions: lost.length },
-        'a tail is missing from remote storage; uploading its records again as segments',
+        'a tail is missing from remote storage or corrupt; uploading its records again as segments',
       );
-    // Only downloads read tails, so nothing else would show that the store rejects those reads.
+    // If the store denies all reads of tails, the report must not end when segments have replaced the current ones.
     const tail = entries.find(({ runs }) => runs.length > 0)?.runs.at(-1)?.lastKey;
     if (tail !== undefined) await storage.bucket.get(tail, { range: { position: 0, length: 1 } }).catch(objectFault);
+  }
+
+  /** Returns the entries that lack a tail, or have a corrupt one among those that this audit reads. */
+  async #findLostTails(entries: readonly CheckpointEntry[]): Promise<CheckpointEntry[]> {
+    const { world, storage } = this.#deps;
+    const corrupt = new Set<string>();
+    this.#tailScrub.beginAudit();
+    const lost = await entriesWithLostTails(storage.bucket, entries, Scheduler.of(world), async (tail) => {
+      const isDue = this.#tailScrub.visit(tail.size) || this.#corruptTails.has(tail.key);
+      const fault = isDue ? await checkTail(storage.bucket, tail).catch(readFault) : undefined;
+      if (fault !== undefined) corrupt.add(tail.key);
+      return fault === undefined;
+    });
+    this.#tailScrub.endAudit();
+    this.#corruptTails = corrupt;
+    return lost;
   }
 
   /**

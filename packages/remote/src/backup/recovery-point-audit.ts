@@ -5,7 +5,7 @@
 import { Scheduler, type Millis, type PeriodicTask } from '@tidelog/core';
 import type { Checkpoint } from '../format/checkpoint.ts';
 import { readFault } from '../format/copies.ts';
-import { readTail } from '../format/tail.ts';
+import { checkTail } from '../format/tail.ts';
 import { startAudit } from './backup-context.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
 import { consistentAncestors, listCheckpoints, readLastBackup } from './stored-backup.ts';
@@ -96,7 +96,7 @@ export class RecoveryPointAudit {
     const tails = await listTails(bucket, [...partitions.values()], Scheduler.of(world));
     for (const tail of tails.slice(this.#nextTail)) {
       if (leftBytes <= 0) return;
-      for (const part of await readTail(bucket, tail, () => true)) if (part.previous === undefined) throw part.batches;
+      await checkTail(bucket, tail);
       leftBytes -= Math.max(tail.size, minChargedBytes);
       this.#nextTail++;
     }

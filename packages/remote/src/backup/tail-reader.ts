@@ -72,15 +72,17 @@ export async function* readTails(
   yield new Map(cursors.flatMap((cursor) => cursor.take()));
 }
 
-/** Returns the entries that have a run from which a tail is missing or empty. It reads only listings. */
+/** Returns the entries that have a run from which a tail is missing, is empty or fails `isIntact`. */
 export async function entriesWithLostTails(
   bucket: Bucket,
   entries: readonly CheckpointEntry[],
   scheduler?: Scheduler,
+  isIntact?: (tail: ListedObject) => Promise<boolean>,
 ): Promise<CheckpointEntry[]> {
-  const tails = (await listTails(bucket, entries, scheduler))
-    .filter(({ size }) => size > 0)
-    .sort((a, b) => a.stamp.writer.localeCompare(b.stamp.writer));
+  const tails: ListedTail[] = [];
+  for (const tail of await listTails(bucket, entries, scheduler))
+    if (tail.size > 0 && (await isIntact?.(tail)) !== false) tails.push(tail);
+  tails.sort((a, b) => a.stamp.writer.localeCompare(b.stamp.writer));
   const positions = new Map(tails.map(({ key }, index) => [key, index]));
   const isWhole = (run: TailRun): boolean => {
     const { first, last } = boundsOf(run);

@@ -559,3 +559,13 @@ test('verify names the predecessor of a tail that is missing from the middle of 
     { key: 'tails/', problem: `a tail after ${first} is missing (offsets 1 to 1 of orders-0)` },
   ]);
 });
+
+test.each([
+  { name: 'truncated', damage: (content: Buffer) => content.subarray(0, -10) },
+  { name: 'corrupt', damage: (content: Buffer) => Buffer.from(content).fill(7, content.length - 10) },
+])('the leader uploads the records of a $name tail again', async ({ damage }) => {
+  await using cluster = await clusterWith(keptOnDisk);
+  const key = must(cluster.keys('tail').at(-2));
+  cluster.bucket.objects.set(key, damage(must(cluster.bucket.objects.get(key))));
+  await expectWhole(cluster);
+});

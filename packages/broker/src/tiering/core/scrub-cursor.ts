@@ -1,14 +1,18 @@
 /** With the default interval between audits, a broker reads 9 GiB per day. */
 const bytesPerAudit = 32 * 1024 * 1024;
-/** Limits the number of requests for small segments. */
-const minChargedBytes = 1024 * 1024;
 
-/** Selects the segments that an audit reads completely. Each audit continues where the previous one has stopped. */
+/** Selects the objects that an audit reads completely. Each audit continues where the previous one has stopped. */
 export class ScrubCursor {
   /** A large segment makes it negative, and the following audits then read nothing. */
   #creditBytes = 0;
   #visited = 0;
   #next = 0;
+  readonly #minChargedBytes: number;
+
+  /** `maxObjects` limits the number of requests that an audit sends for small objects. */
+  constructor(maxObjects = 32) {
+    this.#minChargedBytes = bytesPerAudit / maxObjects;
+  }
 
   beginAudit(): void {
     this.#visited = 0;
@@ -24,7 +28,7 @@ export class ScrubCursor {
   visit(sizeInBytes: number): boolean {
     if (this.#visited++ < this.#next || this.#creditBytes <= 0) return false;
     this.#next++;
-    this.#creditBytes -= Math.max(sizeInBytes, minChargedBytes);
+    this.#creditBytes -= Math.max(sizeInBytes, this.#minChargedBytes);
     return true;
   }
 }
