@@ -42,7 +42,7 @@ export class NoCheckpointError extends Error {
 /** If the last consistent checkpoint is older than a partial one by more than this, the operator must choose. */
 const maxImplicitLossMs: Millis = 300_000;
 const maxImplicitRounds = 12;
-const concurrentImages = 4;
+const concurrentImages = 16;
 
 export function damageOf({ key, kind, detail }: BucketError): Damage {
   return { key, problem: kind === 'notFound' && !key.endsWith('/') ? 'the object is missing' : detail };

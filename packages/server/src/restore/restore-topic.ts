@@ -29,6 +29,9 @@ export interface RestoreTopicDeps {
 
 type Request = RequestOf<typeof RestoreTopic>;
 
+/** The search for a deleted topic must end before the request times out, which takes 30 seconds by default. */
+const maxSearchMs = 20_000;
+
 /** Rejects with NoCheckpointError or BucketError. */
 export async function restoreTopic(
   deps: RestoreTopicDeps,
@@ -85,15 +88,22 @@ async function findBackup(
   request: Request,
 ): Promise<StoredBackup> {
   const scheduler = Scheduler.of(world);
+  const deadline = world.clock.monotonic() + maxSearchMs;
   const all = await listCheckpoints(bucket);
   const existing = Array.from(controller.image.topics, ({ id }) => id);
   let at = request.at < 0 ? undefined : request.at;
   for await (const { topic, lastSeenAt } of at === undefined
     ? deletedTopics(bucket, all, { scheduler, existing })
     : []) {
-    if (topic !== request.name) continue;
-    at = lastSeenAt;
-    break;
+    if (topic === request.name) {
+      at = lastSeenAt;
+      break;
+    }
+    if (world.clock.monotonic() < deadline) continue;
+    throw new NoCheckpointError(
+      `the search for ${request.name} among the deleted topics timed out: add --at with its LAST BACKUP from ` +
+        '"tidelog remote history"',
+    );
   }
   // A checkpoint that was written during the search may be the first one without the topic.
   at ??= all.at(-1)?.time;

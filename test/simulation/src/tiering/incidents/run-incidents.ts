@@ -107,6 +107,22 @@ export async function startSite(site: Site): Promise<void> {
   await site.awaitBackup();
 }
 
+/** Starts one node with a healthy bucket and the default upload intervals. */
+export async function startSingleNode(settings: Record<string, string> = {}): Promise<Site> {
+  const random = new SeededRandom(1);
+  const overrides = {
+    'remote.tail.interval.ms': '5000',
+    'remote.segment.max.age.ms': '3600000',
+    'transaction.state.log.replication.factor': '1',
+    ...settings,
+  };
+  const picked = { ...pickIncidentSettings(random), brokers: 1, replicationFactor: 1, overrides };
+  const site = new Site(random, picked, () => undefined);
+  must(site.production.objectStore).heal();
+  await startSite(site);
+  return site;
+}
+
 async function runIncident(site: Site, name: IncidentName): Promise<void> {
   const { records, random, bucket } = site;
   site.startLoad();

@@ -1,20 +1,10 @@
 /** The copy quota or a hung request delays some uploads for longer than a round of the backup may take. */
-import { must, SeededRandom } from '@tidelog/core';
+import { must } from '@tidelog/core';
 import { listCheckpoints, ReliableBucket, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test } from 'vitest';
 import { wrap } from '../../mutating.ts';
-import { pickIncidentSettings, startSite } from './run-incidents.ts';
-import { Site } from './site.ts';
-
-async function start(settings: Record<string, string> = {}): Promise<Site> {
-  const random = new SeededRandom(1);
-  const overrides = { 'remote.tail.interval.ms': '5000', 'remote.segment.max.age.ms': '3600000', ...settings };
-  const picked = { ...pickIncidentSettings(random), brokers: 1, replicationFactor: 1, overrides };
-  const site = new Site(random, picked, () => undefined);
-  must(site.production.objectStore).heal();
-  await startSite(site);
-  return site;
-}
+import { startSingleNode } from './run-incidents.ts';
+import type { Site } from './site.ts';
 
 /** Sends each record in its own batch. */
 function produce(site: Site, topic: string, partitions: readonly number[], bytes: number): Promise<void> {
@@ -28,7 +18,7 @@ test.each([
   { name: 'fit in a round', batchBytes: 20_000 },
   { name: 'take longer than a round', batchBytes: 200_000 },
 ])('a throttled backlog whose batches $name does not stop the backup of other topics', async ({ batchBytes }) => {
-  const site = await start({ 'remote.log.manager.copy.max.bytes.per.second': '10000' });
+  const site = await startSingleNode({ 'remote.log.manager.copy.max.bytes.per.second': '10000' });
   const config = { 'internal.segment.bytes': 1.5 * batchBytes };
   await site.run('the topic is created', ({ admin }) => admin.createTopics({ bulk: { partitions: 12, config } }));
   const spread = Array.from({ length: 48 }, (_, index) => index % 12);
@@ -41,7 +31,7 @@ test.each([
 });
 
 test('a restore detects a live cluster whose round waits for a hung upload', async () => {
-  const site = await start();
+  const site = await startSingleNode();
   onTestFinished(
     wrap(ReliableBucket.prototype, 'put', (original) => {
       return function put(this: ReliableBucket, key, body, options) {

@@ -6,12 +6,14 @@
  *
  * As in Kafka, nothing expires until `offsets.retention.check.interval.ms` after the coordinator has loaded. Consumers
  * thus have time to return after an outage that lasted longer than the retention period. An earlier pass removes only
- * the offsets of topics that were deleted while the groups had no coordinator.
+ * the offsets of topics that were deleted while the groups had no coordinator. In a restored cluster, that grace
+ * period starts after the promotion, because the operator starts the consumers only then.
  *
  * Each pass over all groups is spread over several event loop iterations, so that a million offsets do not block the
  * event loop.
  */
 import { zeroUuid, type Millis } from '@tidelog/core';
+import { RemoteOwnerState } from '@tidelog/metadata';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { CommittedOffset } from '../group-records.ts';
@@ -34,6 +36,7 @@ export class OffsetExpiry {
   #graceEndsAt: Millis = Infinity;
   /** False if the current pass started before `#graceEndsAt`. */
   #appliesRetention = false;
+  #isReadOnly = false;
   /** The groups that the current pass has not checked yet, or undefined between passes. */
   #groups: string[] | undefined;
   #groupId: string | undefined;
@@ -65,6 +68,10 @@ export class OffsetExpiry {
 
   /** Runs the next part of a pass, then schedules either the following part or the next pass. */
   #onDue(ctx: GroupContext): void {
+    // The promotion can come just before the next pass, so that pass must not apply the retention either.
+    const wasReadOnly = this.#isReadOnly;
+    this.#isReadOnly = this.#host.image().remoteOwner?.state === RemoteOwnerState.READ_ONLY;
+    if (wasReadOnly || this.#isReadOnly) this.#graceEndsAt = ctx.now + this.#checkIntervalMs;
     if (this.#groups === undefined) this.#appliesRetention = ctx.now >= this.#graceEndsAt;
     const nextPassAt = this.#appliesRetention ? ctx.now + this.#checkIntervalMs : this.#graceEndsAt;
     this.#host.timers.arm(this.#timer, this.#advance(ctx) ? nextPassAt : ctx.now + slicePauseMs);
