@@ -147,3 +147,18 @@ test('the high watermark stops waiting for a stalled follower that is outside th
   expect(leader.fetch(2, 20)).toBe('');
   expect(leader.checkProgress(4500)).toBe('probation 3, hw 20, NONE');
 });
+
+test('a restarted follower neither delays commits nor gets a probation while it catches up', () => {
+  const leader = leaderWithRecords();
+  leader.fetch(2, 10);
+  leader.fenced.add(3);
+  leader.assign({ isr: [1, 2], partitionEpoch: 5 });
+  leader.checkProgress(5000);
+  leader.fenced.delete(3);
+  leader.epochs.set(3, 7);
+  leader.fetch(3, 0, { replicaEpoch: 7 });
+  leader.append(20);
+  expect(leader.fetch(2, 20)).toBe('hw 20, NONE');
+  expect(leader.checkProgress(500)).toBe('');
+  expect(leader.fetch(3, 20, { replicaEpoch: 7 })).toBe('alter isr [1,2,3]');
+});

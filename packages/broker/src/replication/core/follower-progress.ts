@@ -54,6 +54,11 @@ export class FollowerProgress {
     this.#probationEndsAt = now + backoffMs(this.#probations, { baseMs: 2 * timeoutMs, maxMs: 16 * timeoutMs });
   }
 
+  /** Forgets when the follower's previous process was caught up, so that its downtime does not count as a stall. */
+  onRestarted(): void {
+    this.#lastCaughtUpMs = this.#lastFetchMs = -Infinity;
+  }
+
   onFetched(fetch: FollowerFetch, leaderLogEndOffset: number, now: Millis): void {
     if (fetch.offset >= leaderLogEndOffset) this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, now);
     else if (fetch.offset >= this.#leaderEndAtLastFetch) {

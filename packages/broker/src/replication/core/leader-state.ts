@@ -177,11 +177,13 @@ export class LeaderState {
     if (follower === undefined) return;
     const previousEnd = follower.logEndOffset;
     const previousStart = follower.logStartOffset;
+    const isMember = this.inSync.maximal.includes(fetch.replicaId);
+    if (!isMember && fetch.replicaEpoch > follower.brokerEpoch) follower.onRestarted();
     follower.onFetched(fetch, this.logEndOffset, now);
     const progress = { hasCurrentEpoch: fetch.offset > this.epochStartOffset, highWatermark: this.highWatermark };
     if (fetch.offset <= fetch.logStartOffset) follower.isFullCopy = true;
     else if (isCopyComplete(fetch.offset, progress)) follower.isFullCopy = false;
-    if (!this.inSync.maximal.includes(fetch.replicaId)) this.#proposeExpansion(now, out);
+    if (!isMember) this.#proposeExpansion(now, out);
     if (follower.logEndOffset !== previousEnd) this.#advance(now, out);
     if (follower.logStartOffset !== previousStart) this.#releaseDeletes(out);
   }
