@@ -138,7 +138,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Partitions are offline and cannot be read or written
-          description: Restore the brokers that host their replicas. If those replicas are lost, "tidelog leader-election --election-type unclean" elects another one, which can lose records.
+          description: Restore the brokers that host their replicas. If those replicas are lost, "tidelog leader-election --election-type unclean" elects another one, which can lose records. For a corrupt replica, see docs/troubleshooting.md#corrupt-segment.
           runbook_url: docs/troubleshooting.md#offline-or-under-replicated-partitions
       - alert: TidelogUnderMinIsrPartitions
         expr: max by (kafka_cluster) (tidelog_health_findings{job="tidelog",cause="under-min-isr"}) > 0

@@ -105,7 +105,8 @@ export const causes = {
     summary: 'Partitions are offline and cannot be read or written',
     advice:
       'Restore the brokers that host their replicas. If those replicas are lost, "tidelog leader-election ' +
-      '--election-type unclean" elects another one, which can lose records.',
+      '--election-type unclean" elects another one, which can lose records. For a corrupt replica, see ' +
+      'docs/troubleshooting.md#corrupt-segment.',
     isSensitive: true,
   },
   'queue-offline': {
