@@ -337,6 +337,7 @@ export class CheckpointWriter {
       mayBeOutdated: term.mayBeOutdated,
       imageKey: await this.#uploadImage(term, cut, sequence),
       intervalMs: settings.current['remote.tail.interval.ms'],
+      elapsedMs: Math.ceil(this.#context.world.clock.wall()) - time,
       settings: term.settings,
       partitions,
     };

@@ -173,11 +173,12 @@ export async function isBackupLive(world: Pick<World, 'clock' | 'timers'>, bucke
   const all = (await listCheckpoints(bucket)).reverse();
   const newest = await readFirstCheckpoint(bucket, all);
   if (newest === undefined) return false;
-  const { intervalMs, isConsistent, time } = newest;
+  const { intervalMs, isConsistent, time, elapsedMs = 0 } = newest;
   const roundMs = stepTimeoutMs + reportTimeoutMs(intervalMs);
-  // A round that takes longer than the interval delays the next one. The previous round shows whether this one did.
+  // A round that takes longer than the interval delays the next one. Only the previous round's period includes the
+  // upload of a checkpoint.
   const periodMs = isConsistent ? Math.min(time - (all[1]?.time ?? time), roundMs) : Infinity;
-  const dueInMs = time + Math.max(intervalMs, periodMs) + roundMs - world.clock.wall();
+  const dueInMs = time + Math.max(intervalMs, elapsedMs, periodMs) + roundMs - world.clock.wall();
   const quietMs = Math.max(2 * intervalMs + 1000, Math.min(dueInMs, intervalMs + roundMs));
   const deadline = world.clock.monotonic() + quietMs;
   while (world.clock.monotonic() < deadline) {

@@ -87,6 +87,8 @@ export interface Checkpoint extends CheckpointName {
   readonly mayBeOutdated: boolean;
   readonly imageKey: string;
   readonly intervalMs: Millis;
+  /** The time from the start of the round until the upload of this checkpoint began. */
+  readonly elapsedMs?: Millis;
   /** The values of the broker settings that govern deletion. */
   readonly settings: readonly Setting[];
   /** The tiered partitions, by `partitionId`. */
@@ -167,6 +169,7 @@ const format = new ObjectFormat(
       settings: array({ name: string(), value: string() }),
       slices: array(bytes()),
       mayBeOutdated: boolean({ default: false, tag: 0 }),
+      elapsedMs: int64({ default: 0, tag: 1 }),
     },
   }),
 );

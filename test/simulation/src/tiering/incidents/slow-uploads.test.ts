@@ -43,3 +43,22 @@ test('a restore detects a live cluster whose round waits for a hung upload', asy
   expect((await listCheckpoints(site.bucket)).at(-1)?.isConsistent).toBe(true);
   await expect(site.restore(site.addCluster(), { promotes: true })).rejects.toThrow('a running cluster');
 });
+
+/** Starts a node that uploads 10 kB per second. */
+async function startThrottled(topic: { partitions: number; segmentBytes: number }): Promise<Site> {
+  const site = await startSingleNode({ 'remote.log.manager.copy.max.bytes.per.second': '10000' });
+  const bulk = { partitions: topic.partitions, config: { 'internal.segment.bytes': topic.segmentBytes } };
+  await site.run('the topic is created', ({ admin }) => admin.createTopics({ bulk }));
+  await site.awaitBackup();
+  return site;
+}
+
+test('a restore detects a live cluster after its first slow round', async () => {
+  const site = await startThrottled({ partitions: 1, segmentBytes: 10_000_000 });
+  await produce(site, 'bulk', [0], 125_000);
+  await site.sleep(7000);
+  await produce(site, 'bulk', [0], 125_000);
+  const last = (await listCheckpoints(site.bucket)).at(-1)?.key;
+  await site.until('the round ends', async () => (await listCheckpoints(site.bucket, last)).length > 0);
+  await expect(site.restore(site.addCluster(), { promotes: true })).rejects.toThrow('a running cluster');
+});
