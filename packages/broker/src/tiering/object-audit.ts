@@ -64,8 +64,8 @@ export class ObjectAudit {
   readonly #manifestScrub = new ScrubCursor();
   /** It can read more tails than a broker normally writes between two audits. */
   readonly #tailScrub = new ScrubCursor(4 * intervalsPerAudit);
-  /** The keys of the tails that the last audit has found corrupt or denied. The next one reads them again. */
-  #corruptTails = new Set<string>();
+  /** The keys of the tails whose last read has failed. Each audit reads them again. */
+  #suspectTails = new Set<string>();
 
   constructor(deps: ObjectAuditDeps) {
     this.#deps = deps;
@@ -209,19 +209,29 @@ export class ObjectAudit {
     if (tail !== undefined) await storage.bucket.get(tail, { range: { position: 0, length: 1 } }).catch(objectFault);
   }
 
-  /** Returns the entries that lack a tail, or have a corrupt one among those that this audit reads. */
+  /** Returns the entries that lack a tail, or have an unreadable one among those that this audit reads. */
   async #findLostTails(entries: readonly CheckpointEntry[]): Promise<CheckpointEntry[]> {
     const { world, storage } = this.#deps;
-    const corrupt = new Set<string>();
+    const faulty = new Set<string>();
+    // Each further tail of a failed volume would delay the repair by all its retries.
+    let mayRead = true;
     this.#tailScrub.beginAudit();
     const lost = await entriesWithLostTails(storage.bucket, entries, Scheduler.of(world), async (tail) => {
-      const isDue = this.#tailScrub.visit(tail.size) || this.#corruptTails.has(tail.key);
-      const fault = isDue ? await checkTail(storage.bucket, tail).catch(readFault) : undefined;
-      if (fault !== undefined) corrupt.add(tail.key);
-      return fault === undefined;
+      const isSuspect = this.#suspectTails.has(tail.key);
+      try {
+        if (mayRead && (this.#tailScrub.visit(tail.size) || isSuspect)) await checkTail(storage.bucket, tail);
+        else if (isSuspect) faulty.add(tail.key);
+      } catch (error) {
+        this.#suspectTails.add(tail.key);
+        // The first failure may be an outage. Before the second, the store has served a checkpoint and a listing.
+        const { kind } = isSuspect && error instanceof BucketError ? error : readFault(error);
+        mayRead = kind !== 'unavailable' && kind !== 'timeout';
+        faulty.add(tail.key);
+      }
+      return !faulty.has(tail.key);
     });
     this.#tailScrub.endAudit();
-    this.#corruptTails = corrupt;
+    this.#suspectTails = faulty;
     return lost;
   }
 
