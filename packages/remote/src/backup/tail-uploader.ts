@@ -119,6 +119,8 @@ export class TailUploader {
   #stamps: Stamps;
   /** It grows with each upload and shrinks after a failure, so that even a slow bucket gets a tail in each round. */
   #tailBytes = maxTailBytes;
+  /** For each log, the offset of the last oversized batch whose upload has timed out. */
+  readonly #stalledAt = new WeakMap<PartitionLog, number>();
   #onFinished: (() => void) | undefined;
 
   constructor(options: TailUploaderOptions) {
@@ -288,9 +290,11 @@ export class TailUploader {
     const deadline = startedAt + timeoutMs - stepTimeoutMs;
     // Segment uploads can take half of the copy quota, so a tail of this size needs up to a quarter of the timeout.
     const quotaBytes = (settings.current['remote.log.manager.copy.max.bytes.per.second'] * timeoutMs) / 8000;
-    const pending = new Set(smallestBacklogFirst(uploads));
+    const isStalled = ({ log, entry }: Upload): boolean => this.#stalledAt.get(log) === entry.endOffset;
+    const pending = new Set(smallestBacklogFirst(uploads).sort((a, b) => Number(isStalled(a)) - Number(isStalled(b))));
     while (world.clock.monotonic() < startedAt + timeoutMs / 2) {
-      const parts = await this.#readTail(pending, Math.min(this.#tailBytes, Math.ceil(quotaBytes)));
+      const maxBytes = Math.min(this.#tailBytes, Math.ceil(quotaBytes));
+      const parts = await this.#readTail(pending, maxBytes);
       if (parts.size === 0 || this.#task.isStopped) return;
       const key = tailKey(settings.nodeId, this.#stamps.next({ generation, offset: round }));
       const body = encodeTail(key, [...parts.values()]);
@@ -298,6 +302,8 @@ export class TailUploader {
         await bucket.put(key, body, { isThrottled: true, deadline });
       } catch (error) {
         if (!(error instanceof BucketError)) throw error;
+        for (const [{ log }, { baseOffset, batches }] of parts)
+          if (error.kind === 'timeout' && batches.byteLength > 2 * maxBytes) this.#stalledAt.set(log, baseOffset);
         this.#onTailsUnused();
         return onBucketError('tail', error);
       }

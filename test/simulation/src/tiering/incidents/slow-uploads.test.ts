@@ -62,3 +62,12 @@ test('a restore detects a live cluster after its first slow round', async () => 
   await site.until('the round ends', async () => (await listCheckpoints(site.bucket, last)).length > 0);
   await expect(site.restore(site.addCluster(), { promotes: true })).rejects.toThrow('a running cluster');
 });
+
+test('a batch that is too large for a round does not stop a larger backlog of small batches', async () => {
+  const site = await startThrottled({ partitions: 2, segmentBytes: 10_000_000 });
+  await produce(site, 'bulk', [0], 170_000);
+  await produce(site, 'bulk', Array<number>(40).fill(1), 5000);
+  await site.sleep(90_000);
+  const { partitions } = must(await verifyBackup(site.bucket, { acceptsPartial: true }));
+  expect(partitions.findLast(({ topic }) => topic === 'bulk')?.endOffset).toBe(40);
+});
