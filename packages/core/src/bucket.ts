@@ -9,6 +9,8 @@ import type { Chunks } from './chunks.ts';
  * bucket that `openBucket` returns has already retried by then.
  */
 export interface Bucket {
+  /** True while an upload waits for the copy quota. */
+  readonly isThrottling?: boolean;
   /**
    * Stores an object atomically and durably. After a failure, the complete object may exist or may appear later. An
    * error that the body's source throws is passed on unchanged.

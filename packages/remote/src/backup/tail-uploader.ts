@@ -291,7 +291,9 @@ export class TailUploader {
     // Segment uploads can take half of the copy quota, so a tail of this size needs up to a quarter of the timeout.
     const quotaBytes = (settings.current['remote.log.manager.copy.max.bytes.per.second'] * timeoutMs) / 8000;
     const isStalled = ({ log, entry }: Upload): boolean => this.#stalledAt.get(log) === entry.endOffset;
-    const pending = new Set(smallestBacklogFirst(uploads).sort((a, b) => Number(isStalled(a)) - Number(isStalled(b))));
+    // Only segment uploads free the disk, so they get a quota that is too low for both.
+    const due = bucket.isThrottling === true ? uploads.filter((one) => !hasSegmentLag(one, quotaBytes)) : uploads;
+    const pending = new Set(smallestBacklogFirst(due).sort((a, b) => Number(isStalled(a)) - Number(isStalled(b))));
     while (world.clock.monotonic() < startedAt + timeoutMs / 2) {
       const maxBytes = Math.min(this.#tailBytes, Math.ceil(quotaBytes));
       const parts = await this.#readTail(pending, maxBytes);
@@ -485,6 +487,13 @@ function smallestBacklogFirst(uploads: readonly Upload[]): Upload[] {
     .map((upload) => ({ upload, bytes: upload.log.tier.bytesFrom(upload.entry.endOffset) }))
     .sort((a, b) => a.bytes - b.bytes)
     .map(({ upload }) => upload);
+}
+
+/** Returns true if more than `maxBytes` of sealed segments wait behind the next one to upload. */
+function hasSegmentLag({ log, entry, rebuild }: Upload, maxBytes: number): boolean {
+  let bytes = 0;
+  const waiting = log.tier.sealedSegments(entry.pointer.endOffset).drop(1);
+  return rebuild === undefined && waiting.some(({ sizeInBytes }) => (bytes += sizeInBytes) > maxBytes);
 }
 
 /** Returns true if so many sealed segments wait for their upload that tails would only duplicate them. */

@@ -11,11 +11,16 @@ export class CopyQuota {
   readonly #tokens: TokenBucket;
   /** The last wait of each kind of upload. */
   readonly #queues = new Map<string, Promise<void>>();
+  #waiting = 0;
 
   constructor(world: Pick<World, 'clock' | 'timers'>, bytesPerSecond: () => number) {
     this.#world = world;
     this.#tokens = new TokenBucket({ burstMs, initialCreditMs: burstMs }, world.clock.monotonic());
     this.#bytesPerSecond = bytesPerSecond;
+  }
+
+  get isThrottling(): boolean {
+    return this.#waiting > 0;
   }
 
   /**
@@ -41,7 +46,9 @@ export class CopyQuota {
         const to = Math.min(part.byteLength, from + Math.ceil((rate * burstMs) / 1000));
         const wait = this.#take(to - from, rate, this.#queues.get(kind));
         this.#queues.set(kind, wait);
+        this.#waiting++;
         await wait;
+        this.#waiting--;
         yield part.slice(from, to);
         from = to;
       }

@@ -118,6 +118,10 @@ export class ReliableBucket implements Bucket {
     return this.#partialFailures.oldest;
   }
 
+  get isThrottling(): boolean {
+    return this.#quota.isThrottling;
+  }
+
   /** For a streamed body, the deadline applies to each part and excludes the time that a quota delays the source. */
   put(key: string, body: ObjectBody, { signal, isThrottled, deadline }: PutOptions = {}): Promise<void> {
     const paced = isThrottled === true ? this.#quota.throttle(body, kindOf({ operation: 'put', key })) : body;

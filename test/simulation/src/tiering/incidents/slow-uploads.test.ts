@@ -3,6 +3,7 @@ import { must } from '@tidelog/core';
 import { listCheckpoints, ReliableBucket, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test } from 'vitest';
 import { wrap } from '../../mutating.ts';
+import { leadersOf } from '../disaster.ts';
 import { startSingleNode } from './run-incidents.ts';
 import type { Site } from './site.ts';
 
@@ -70,4 +71,14 @@ test('a batch that is too large for a round does not stop a larger backlog of sm
   await site.sleep(90_000);
   const { partitions } = must(await verifyBackup(site.bucket, { acceptsPartial: true }));
   expect(partitions.findLast(({ topic }) => topic === 'bulk')?.endOffset).toBe(40);
+});
+
+test('segment uploads keep up with a produce rate of more than half of the quota', async () => {
+  const site = await startThrottled({ partitions: 12, segmentBytes: 20_000 });
+  for (let round = 1, start = site.now; round <= 120; round++) {
+    await produce(site, 'bulk', [...Array(12).keys()], 3000);
+    await site.sleep(start + 5000 * round - site.now);
+  }
+  const leaders = leadersOf(site.production).filter(({ topic }) => topic === 'bulk');
+  expect(Math.min(...leaders.map(({ log }) => log?.tier.remote?.endOffset ?? 0))).toBeGreaterThan(70);
 });
