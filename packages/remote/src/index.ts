@@ -39,7 +39,7 @@ export { bucketSettingsOf, checkBucket, openBucket, type BucketSettings } from '
 export { loadAhead } from './bucket/load-ahead.ts';
 export { readBody } from './bucket/object-body.ts';
 export { readCheckpoint, type Checkpoint, type CheckpointEntry, type EntryTransaction } from './format/checkpoint.ts';
-export { objectFault, readFault } from './format/copies.ts';
+export { bucketError, objectFault, readFault } from './format/copies.ts';
 export {
   checkpointsPrefix,
   copyKey,

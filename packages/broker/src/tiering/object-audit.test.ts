@@ -10,7 +10,7 @@ test('a failed audit is retried within a minute, so that the health report shows
   const [world, bucket] = [new TestWorld(), new MemoryBucket()];
   let reads = 0;
   bucket.intercept = ({ key }) => {
-    reads++;
+    if (key.endsWith('.copy')) reads++;
     throw new BucketError('unavailable', key, 'internal error');
   };
   const remoteCheckpoint = { sequence: 1, key: 'checkpoints/1', recoveryPoint: 0, uncleanElectionOffset: 0 };

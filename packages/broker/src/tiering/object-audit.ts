@@ -7,6 +7,7 @@ import { BucketError, PeriodicTask, RateLimitedLog, Scheduler, type Logger, type
 import type { PartitionLog } from '@tidelog/log';
 import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
 import {
+  bucketError,
   checkTail,
   copyKey,
   entriesWithLostTails,
@@ -48,6 +49,14 @@ const intervalsPerProbe = 4;
 const maxRetryMs = 60_000;
 const maxSuspects = 1024;
 
+/**
+ * Returns the error of a read if it counts against the object, and throws it otherwise. A first failure to respond may
+ * be an outage. Before a suspect fails again, the store has served a checkpoint and a listing.
+ */
+function faultOf(error: unknown, isSuspect: boolean): BucketError {
+  return isSuspect ? bucketError(error) : readFault(error);
+}
+
 export class ObjectAudit {
   readonly #deps: ObjectAuditDeps;
   readonly #log: RateLimitedLog;
@@ -60,6 +69,8 @@ export class ObjectAudit {
   #lacksCheckpoint = false;
   /** The keys of the segments in which a read has found a fault. Each audit reads them again. */
   readonly #suspects = new Set<string>();
+  /** False for the rest of an audit once a segment stays unavailable, because each further one would delay it. */
+  #mayScrub = true;
   readonly #scrub = new ScrubCursor();
   readonly #manifestScrub = new ScrubCursor();
   /** It can read more tails than a broker normally writes between two audits. */
@@ -161,6 +172,7 @@ export class ObjectAudit {
       (error: unknown) => this.#onTailsUnchecked(error),
     );
     const cleared = new Set(this.#suspects);
+    this.#mayScrub = true;
     this.#scrub.beginAudit();
     this.#manifestScrub.beginAudit();
     for (const ofTopic of Map.groupBy(replicas.all(), ({ topicId }) => topicId).values()) {
@@ -177,7 +189,7 @@ export class ObjectAudit {
     }
     this.#scrub.endAudit();
     this.#manifestScrub.endAudit();
-    for (const suspect of cleared) this.#suspects.delete(suspect);
+    if (this.#mayScrub) for (const suspect of cleared) this.#suspects.delete(suspect);
     this.#lostSegments = lost;
     return true;
   }
@@ -223,9 +235,7 @@ export class ObjectAudit {
         else if (isSuspect) faulty.add(tail.key);
       } catch (error) {
         this.#suspectTails.add(tail.key);
-        // The first failure may be an outage. Before the second, the store has served a checkpoint and a listing.
-        const { kind } = isSuspect && error instanceof BucketError ? error : readFault(error);
-        mayRead = kind !== 'unavailable' && kind !== 'timeout';
+        mayRead = !faultOf(error, isSuspect).isTransient;
         faulty.add(tail.key);
       }
       return !faulty.has(tail.key);
@@ -281,20 +291,24 @@ export class ObjectAudit {
       const { key, nextOffset } = segment;
       const isLocal = nextOffset > (replica.log?.localLogStartOffset ?? Infinity);
       const isScrubbed = (isLocal || replica.role === 'leader') && this.#scrub.visit(segment.dataBytes);
-      const readsAll = isScrubbed || this.#suspects.has(key);
+      const isSuspect = this.#suspects.has(key);
+      const readsAll = this.#mayScrub && (isScrubbed || isSuspect);
       if (!readsAll && (await sizeOf(key)) === objectSizeOf(segment)) continue;
       const fault = await readProducerSnapshot(bucket, segment)
         .then(async () => readsAll && (await Array.fromAsync(readSegment(bucket, segment), () => undefined)))
-        .catch(readFault);
-      if (!(fault instanceof BucketError) || (fault.isObjectFault && (await this.#uploadAgain(replica, segment)))) {
-        if (readsAll) this.#suspects.delete(key);
+        .catch((error: unknown) => {
+          this.#suspect(key);
+          return faultOf(error, isSuspect);
+        });
+      if (!(fault instanceof BucketError) || (fault.kind !== 'denied' && (await this.#uploadAgain(replica, segment)))) {
+        if (readsAll || fault !== false) this.#suspects.delete(key);
         continue;
       }
-      this.#suspect(key);
+      this.#mayScrub &&= !fault.isTransient;
       cleared.delete(key);
       this.#onLost(replica, fault);
-      // Only the broker that has read a corrupt object knows of it, whereas the leader notices a missing one too.
-      if (replica.role === 'leader' || fault.kind === 'corrupt') lost++;
+      // Only the broker that has read an object knows that it is unreadable, whereas the leader notices a missing one.
+      if (replica.role === 'leader' || fault.kind === 'corrupt' || fault.isTransient) lost++;
     }
     return lost;
   }
@@ -330,10 +344,10 @@ export class ObjectAudit {
     return true;
   }
 
-  #onLost(replica: Replica, { key, isObjectFault, message }: BucketError): number {
+  #onLost(replica: Replica, { key, kind, message }: BucketError): number {
     const { topic, partition, role } = replica;
     if (role !== 'leader') return 0;
-    if (isObjectFault) this.#deps.replaceRemoteLog(replica);
+    if (kind !== 'denied') this.#deps.replaceRemoteLog(replica);
     this.#log.write(
       'error',
       'lost',

@@ -8,7 +8,7 @@ export async function putWithCopy(bucket: Bucket, key: string, body: Chunks): Pr
 
 /**
  * Decodes whichever of an object and its copy is readable. If neither is, rejects with the error of the object. A
- * denial of the copy takes precedence over a lost object, because the content may still exist.
+ * denied or unavailable copy takes precedence over a lost object, because the content may still exist.
  */
 export async function readEitherCopy<T>(
   bucket: Bucket,
@@ -16,23 +16,29 @@ export async function readEitherCopy<T>(
   decode: (bytes: Buffer) => T,
   { prefersCopy = false } = {},
 ): Promise<T> {
-  const read = (one: string): Promise<T | BucketError> => bucket.get(one).then(decode).catch(readFault);
+  const read = (one: string): Promise<T | BucketError> => bucket.get(one).then(decode).catch(bucketError);
   const first = await read(prefersCopy ? copyKey(key) : key);
   if (!(first instanceof BucketError)) return first;
   const second = await read(prefersCopy ? key : copyKey(key));
   if (!(second instanceof BucketError)) return second;
   const [original, copy] = prefersCopy ? [second, first] : [first, second];
-  throw original.isObjectFault && !copy.isObjectFault ? copy : original;
+  throw copy.isTransient || (original.isObjectFault && !copy.isObjectFault) ? copy : original;
 }
 
-/** Returns false if the object or its copy is missing, corrupt or denied. A listing shows only the first of these. */
+/** Returns false if the object or its copy is unreadable for any reason. A listing shows only a missing one. */
 export async function hasIntactCopies(
   bucket: Bucket,
   key: string,
   format: { decode(key: string, bytes: Buffer): unknown },
 ): Promise<boolean> {
   const read = async (one: string): Promise<unknown> => format.decode(key, await bucket.get(one));
-  return !((await Promise.all([read(key), read(copyKey(key))]).catch(readFault)) instanceof BucketError);
+  return !((await Promise.all([read(key), read(copyKey(key))]).catch(bucketError)) instanceof BucketError);
+}
+
+/** Returns any failure of the store, and throws other errors. */
+export function bucketError(error: unknown): BucketError {
+  if (error instanceof BucketError) return error;
+  throw error;
 }
 
 /** Like `objectFault`, but also returns a denial. A store can deny a single object, such as an archived one. */

@@ -1,0 +1,69 @@
+/** The store lists an object but fails to return it, as after the loss of one of its volumes. */
+import { BucketError, must } from '@tidelog/core';
+import { verifyBackup } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { startSingleNode } from './run-incidents.ts';
+import type { Site } from './site.ts';
+
+test.each([
+  { name: 'a tail that is permanently unavailable', failures: Infinity, truncatedBytes: 0 },
+  { name: 'a corrupt tail that it has read just before an outage', failures: 5, truncatedBytes: 10 },
+])('the audit repairs $name', async ({ failures, truncatedBytes }) => {
+  const site = await startSingleNode({ 'remote.tail.interval.ms': '1000' });
+  const { bucket } = site;
+  await site.sleep(10_000);
+  for (const value of ['a', 'b', 'c']) {
+    await site.run('a record is sent', (kafka) => kafka.producer().send('results', { partition: 0, value }));
+    await site.awaitBackup();
+  }
+  const [first = '', second] = [...bucket.objects.keys()].filter((key) => key.startsWith('tails/')).slice(-3);
+  const content = must(bucket.objects.get(first));
+  bucket.objects.set(first, content.subarray(0, content.length - truncatedBytes));
+  let attempts = 0;
+  bucket.intercept = ({ key }) => {
+    if (key === second && attempts++ < failures) throw new BucketError('unavailable', key, 'internal error');
+  };
+  await site.sleep(80_000);
+  expect((await verifyBackup(bucket, {}))?.damage).toEqual([]);
+});
+
+/** Uploads four segments. The last object of one kind is then unavailable until it is written again. */
+async function siteWithUnavailable(kind: RegExp, { localBytes = -2 } = {}): Promise<Site> {
+  const site = await startSingleNode({ 'remote.tail.interval.ms': '1000' });
+  const config = { 'internal.segment.bytes': 5000, 'local.retention.bytes': localBytes };
+  await site.run('the records are sent', async (kafka) => {
+    await kafka.admin.createTopics({ bulk: { config } });
+    const producer = kafka.producer({ compression: 'none' });
+    for (const letter of 'abcde') await producer.send('bulk', { value: letter.repeat(3000) });
+  });
+  await site.sleep(40_000);
+  let failing = [...site.bucket.objects.keys()].findLast((key) => kind.test(key));
+  expect(failing).toBeDefined();
+  must(site.production.objectStore).beforeWrite.add(({ key }) => void (key === failing && (failing = undefined)));
+  site.bucket.intercept = ({ key }) => {
+    if (key === failing) throw new BucketError('unavailable', key, 'internal error');
+  };
+  return site;
+}
+
+test('the audit uploads a segment again that is permanently unavailable', async () => {
+  const site = await siteWithUnavailable(/\.segment$/);
+  await site.sleep(80_000);
+  expect((await verifyBackup(site.bucket))?.damage).toEqual([]);
+});
+
+test('the audit reports an unavailable segment that no replica has, until the store returns it again', async () => {
+  const site = await siteWithUnavailable(/\.segment$/, { localBytes: 1 });
+  const backup = must(site.production.nodes[0]?.node?.backup);
+  for (const waitMs of [40_000, 60_000]) {
+    await site.sleep(waitMs);
+    expect(backup.lostObjects).toBe(1);
+  }
+  site.bucket.intercept = undefined;
+  await site.until('the report ends', () => backup.lostObjects === 0);
+});
+
+test.each([/\.manifest$/, /^metadata\/[^.]*$/])('verify reads the copy if %s is unavailable', async (kind) => {
+  const site = await siteWithUnavailable(kind);
+  expect((await verifyBackup(site.bucket))?.damage).toEqual([]);
+});
