@@ -67,9 +67,12 @@ export class ObjectAudit {
   #lostSegments = 0;
   #partitionsWithGaps = 0;
   #lacksCheckpoint = false;
-  /** The keys of the segments in which a read has found a fault. Each audit reads them again. */
+  /** The keys of the segments and manifests in which a read has found a fault. Each audit reads them again. */
   readonly #suspects = new Set<string>();
-  /** False for the rest of an audit once a segment stays unavailable, because each further one would delay it. */
+  /**
+   * False for the rest of an audit once an object stays unavailable. Each further one would delay the audit, so it
+   * then reads only the segments that this broker can repair.
+   */
   #mayScrub = true;
   readonly #scrub = new ScrubCursor();
   readonly #manifestScrub = new ScrubCursor();
@@ -183,7 +186,7 @@ export class ObjectAudit {
         lost += await this.#auditSegments(replica, image, sizeOf, cleared).catch((error: unknown) => {
           // Any suspect may belong to the segments that were not reached.
           cleared.clear();
-          return this.#onLost(replica, readFault(error));
+          return this.#onLost(replica, this.#manifestFault(bucketError(error)));
         });
       }
     }
@@ -192,6 +195,15 @@ export class ObjectAudit {
     if (this.#mayScrub) for (const suspect of cleared) this.#suspects.delete(suspect);
     this.#lostSegments = lost;
     return true;
+  }
+
+  /** Like `faultOf`, for an error that has ended the audit of a partition. */
+  #manifestFault(error: BucketError): BucketError {
+    const kind = parseKey(error.key)?.kind;
+    if (!error.isTransient || kind === undefined || kind === 'segment') return readFault(error);
+    if (this.#suspect(error.key) && this.#mayScrub) throw error;
+    this.#mayScrub = false;
+    return error;
   }
 
   async #auditTails(key: string): Promise<void> {
@@ -292,13 +304,13 @@ export class ObjectAudit {
       const isLocal = nextOffset > (replica.log?.localLogStartOffset ?? Infinity);
       const isScrubbed = (isLocal || replica.role === 'leader') && this.#scrub.visit(segment.dataBytes);
       const isSuspect = this.#suspects.has(key);
-      const readsAll = this.#mayScrub && (isScrubbed || isSuspect);
+      const readsAll = (this.#mayScrub || isLocal) && (isScrubbed || isSuspect);
       if (!readsAll && (await sizeOf(key)) === objectSizeOf(segment)) continue;
       const fault = await readProducerSnapshot(bucket, segment)
         .then(async () => readsAll && (await Array.fromAsync(readSegment(bucket, segment), () => undefined)))
         .catch((error: unknown) => {
           this.#suspect(key);
-          return faultOf(error, isSuspect);
+          return faultOf(error, isSuspect || !this.#mayScrub);
         });
       if (!(fault instanceof BucketError) || (fault.kind !== 'denied' && (await this.#uploadAgain(replica, segment)))) {
         if (readsAll || fault !== false) this.#suspects.delete(key);

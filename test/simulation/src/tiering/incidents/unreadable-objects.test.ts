@@ -27,16 +27,20 @@ test.each([
   expect((await verifyBackup(bucket, {}))?.damage).toEqual([]);
 });
 
+async function uploadTopic(site: Site, topic: string, localBytes: number): Promise<void> {
+  const config = { 'internal.segment.bytes': 5000, 'local.retention.bytes': localBytes };
+  await site.run('the records are sent', async (kafka) => {
+    await kafka.admin.createTopics({ [topic]: { config } });
+    const producer = kafka.producer({ compression: 'none' });
+    for (const letter of 'abcde') await producer.send(topic, { value: letter.repeat(3000) });
+  });
+  await site.sleep(40_000);
+}
+
 /** Uploads four segments. The last object of one kind is then unavailable until it is written again. */
 async function siteWithUnavailable(kind: RegExp, { localBytes = -2 } = {}): Promise<Site> {
   const site = await startSingleNode({ 'remote.tail.interval.ms': '1000' });
-  const config = { 'internal.segment.bytes': 5000, 'local.retention.bytes': localBytes };
-  await site.run('the records are sent', async (kafka) => {
-    await kafka.admin.createTopics({ bulk: { config } });
-    const producer = kafka.producer({ compression: 'none' });
-    for (const letter of 'abcde') await producer.send('bulk', { value: letter.repeat(3000) });
-  });
-  await site.sleep(40_000);
+  await uploadTopic(site, 'bulk', localBytes);
   let failing = [...site.bucket.objects.keys()].findLast((key) => kind.test(key));
   expect(failing).toBeDefined();
   must(site.production.objectStore).beforeWrite.add(({ key }) => void (key === failing && (failing = undefined)));
@@ -66,4 +70,29 @@ test('the audit reports an unavailable segment that no replica has, until the st
 test.each([/\.manifest$/, /^metadata\/[^.]*$/])('verify reads the copy if %s is unavailable', async (kind) => {
   const site = await siteWithUnavailable(kind);
   expect((await verifyBackup(site.bucket))?.damage).toEqual([]);
+});
+
+test.each(['segment', 'manifest'])('an unavailable %s does not stop the repair of a later topic', async (kind) => {
+  const site = await startSingleNode({ 'remote.tail.interval.ms': '1000' });
+  const { bucket } = site;
+  await uploadTopic(site, 'a', 1);
+  const failing = [...bucket.objects.keys()].filter((key) => key.includes(`.${kind}`));
+  await uploadTopic(site, 'b', -2);
+  const node = must(site.production.nodes[0]);
+  // The restart empties the manifest cache.
+  if (kind === 'manifest') {
+    node.kill();
+    node.start();
+  }
+  bucket.intercept = ({ key }) => {
+    if (failing.includes(key)) throw new BucketError('unavailable', key, 'internal error');
+  };
+  const segment = must(
+    bucket.objects.get(must([...bucket.objects.keys()].findLast((key) => key.endsWith('.segment')))),
+  );
+  segment.fill(0, 200, 210);
+  await site.sleep(100_000);
+  expect(node.node?.backup?.lostObjects).toBeGreaterThan(0);
+  bucket.intercept = undefined;
+  expect((await verifyBackup(bucket))?.damage).toEqual([]);
 });
