@@ -3,8 +3,8 @@ import { BucketError, sleep, type Bucket, type Millis, type Scheduler, type Uuid
 import type { TopicImage } from '@tidelog/metadata';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
-import { readCheckpoint, type Checkpoint } from '../format/checkpoint.ts';
-import { objectFault } from '../format/copies.ts';
+import { readCheckpoint, readImageKey, type Checkpoint } from '../format/checkpoint.ts';
+import { bucketError, objectFault } from '../format/copies.ts';
 import { checkpointsPrefix, parseCheckpointKey, partitionId, type CheckpointName } from '../format/keys.ts';
 import { readMetadataObject, type MetadataObject } from '../format/metadata-object.ts';
 import { isTiered } from './core/partitions.ts';
@@ -67,7 +67,7 @@ export async function listCheckpoints(bucket: Bucket, after?: string): Promise<C
 
 /** Returns the first of the checkpoints that is neither missing nor corrupt. */
 export async function readFirstCheckpoint(
-  bucket: Bucket,
+  bucket: Pick<Bucket, 'get'>,
   names: Iterable<CheckpointName>,
   scheduler?: Scheduler,
 ): Promise<Checkpoint | undefined> {
@@ -242,16 +242,18 @@ export async function* deletedTopics(
     const next = newestFirst[index - 1];
     return next === undefined || next.dropsTopic || next.isRoot || next.sequence !== sequence + 1;
   });
-  const loads = loadAhead(candidates, concurrentImages, async ([index]) => {
-    const checkpoint = await readFirstCheckpoint(bucket, newestFirst.values().drop(index), scheduler);
-    const metadata =
-      checkpoint && (await readMetadataObject(bucket, checkpoint.imageKey, scheduler).catch(objectFault));
-    return checkpoint && metadata && !(metadata instanceof BucketError) ? { checkpoint, ...metadata } : undefined;
-  });
+  // A decoded image can take tens of MiB of heap, so only the downloads are concurrent.
+  const loads = loadAhead(candidates, concurrentImages, async ([index, { key }]) => ({
+    index,
+    cache: await prefetch(bucket, key),
+  }));
   let seen = existing && new Set(existing);
-  for await (const loaded of loads) {
-    if (loaded === undefined) continue;
-    const { checkpoint, image } = loaded;
+  for await (const { index, cache } of loads) {
+    const checkpoint = await readFirstCheckpoint(cache, newestFirst.values().drop(index), scheduler);
+    if (checkpoint === undefined) continue;
+    const metadata = await readMetadataObject(cache, checkpoint.imageKey, scheduler).catch(objectFault);
+    if (metadata instanceof BucketError) continue;
+    const { image } = metadata;
     seen ??= new Set(Array.from(image.topics, ({ id }) => id));
     for (const { id: topicId, name: topic } of image.topics) {
       const isTiered = checkpoint.partitions.has(partitionId({ topicId, partition: 0 }));
@@ -260,4 +262,16 @@ export async function* deletedTopics(
       yield { topic, topicId, lastSeenAt: checkpoint.time };
     }
   }
+}
+
+/** Downloads a checkpoint and its image into a cache of whole objects. The cache also repeats failures. */
+async function prefetch(bucket: Bucket, checkpointKey: string): Promise<Pick<Bucket, 'get'>> {
+  const responses = new Map<string, Promise<Buffer>>();
+  const get = (key: string): Promise<Buffer> => {
+    const response = responses.get(key) ?? bucket.get(key);
+    responses.set(key, response);
+    return response;
+  };
+  await readImageKey({ get }, checkpointKey).then(get).catch(bucketError);
+  return { get };
 }

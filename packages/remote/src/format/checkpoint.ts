@@ -215,13 +215,26 @@ export async function encodeCheckpoint(checkpoint: Checkpoint, scheduler?: Sched
 }
 
 /** Rejects with a BucketError. A running node passes its scheduler, so that decoding yields to the event loop. */
-export async function readCheckpoint(bucket: Bucket, key: string, scheduler?: Scheduler): Promise<Checkpoint> {
+export async function readCheckpoint(
+  bucket: Pick<Bucket, 'get'>,
+  key: string,
+  scheduler?: Scheduler,
+): Promise<Checkpoint> {
+  const { slices, ...fields } = await readEnvelope(bucket, key);
+  return { ...must(parseCheckpointKey(key)), ...fields, partitions: await decodeEntries(slices, scheduler) };
+}
+
+/** Returns the key of a checkpoint's metadata image without decoding the entries. */
+export async function readImageKey(bucket: Pick<Bucket, 'get'>, key: string): Promise<string> {
+  return (await readEnvelope(bucket, key)).imageKey;
+}
+
+function readEnvelope(bucket: Pick<Bucket, 'get'>, key: string) {
   const decode = (content: Buffer) => {
     const decoded = format.decode(key, content);
     if (decoded.key !== key) throw new BucketError('corrupt', key, `the object has the content of ${decoded.key}`);
     return decoded;
   };
   // The metadata names a checkpoint as soon as its copy is stored.
-  const { slices, ...fields } = await readEitherCopy(bucket, key, decode, { prefersCopy: true });
-  return { ...must(parseCheckpointKey(key)), ...fields, partitions: await decodeEntries(slices, scheduler) };
+  return readEitherCopy(bucket, key, decode, { prefersCopy: true });
 }

@@ -11,7 +11,7 @@ export async function putWithCopy(bucket: Bucket, key: string, body: Chunks): Pr
  * denied or unavailable copy takes precedence over a lost object, because the content may still exist.
  */
 export async function readEitherCopy<T>(
-  bucket: Bucket,
+  bucket: Pick<Bucket, 'get'>,
   key: string,
   decode: (bytes: Buffer) => T,
   { prefersCopy = false } = {},

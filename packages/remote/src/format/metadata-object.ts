@@ -42,7 +42,11 @@ export function hasIntactMetadataObject(bucket: Bucket, key: string): Promise<bo
   return hasIntactCopies(bucket, key, format);
 }
 
-export async function readMetadataObject(bucket: Bucket, key: string, scheduler?: Scheduler): Promise<MetadataObject> {
+export async function readMetadataObject(
+  bucket: Pick<Bucket, 'get'>,
+  key: string,
+  scheduler?: Scheduler,
+): Promise<MetadataObject> {
   const { clusterId, offset, epoch, records } = await readEitherCopy(bucket, key, (stored) =>
     format.decode(key, stored),
   );

@@ -1,8 +1,10 @@
 /** The operator restores long after the incident. */
 import { routeTo } from '@tidelog/client';
 import { must } from '@tidelog/core';
+import { MetadataDelta } from '@tidelog/metadata';
 import { RestoreTopic } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { deletedTopics, listCheckpoints } from '@tidelog/remote';
+import { expect, test, vi } from 'vitest';
 import { startSingleNode } from './run-incidents.ts';
 import { commandTimeouts } from './site.ts';
 
@@ -40,4 +42,16 @@ test('a long search for a deleted topic fails with advice before its request tim
     cluster.request(routeTo.controller, RestoreTopic, request, { ...commandTimeouts, retryOn: () => false }),
   );
   expect(errorMessage).toContain('add --at');
+});
+
+test('the search for a deleted topic does not decode metadata images ahead of its caller', async () => {
+  const site = await startSingleNode();
+  for (let index = 0; index < 5; index++) {
+    await site.run('a topic is created', ({ admin }) => admin.createTopics({ [`topic-${index}`]: {} }));
+    await site.awaitBackup();
+    await site.run('the topic is deleted', ({ admin }) => admin.deleteTopics([`topic-${index}`]));
+  }
+  using apply = vi.spyOn(MetadataDelta.prototype, 'apply');
+  await deletedTopics(site.bucket, await listCheckpoints(site.bucket), { existing: [] }).next();
+  expect(apply).toHaveBeenCalledTimes(1);
 });
