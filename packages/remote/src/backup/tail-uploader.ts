@@ -288,12 +288,18 @@ export class TailUploader {
     const startedAt = world.clock.monotonic();
     // The controller drops a late report, and with it the tails that this round has already uploaded.
     const deadline = startedAt + timeoutMs - stepTimeoutMs;
+    const quota = settings.current['remote.log.manager.copy.max.bytes.per.second'];
     // Segment uploads can take half of the copy quota, so a tail of this size needs up to a quarter of the timeout.
-    const quotaBytes = (settings.current['remote.log.manager.copy.max.bytes.per.second'] * timeoutMs) / 8000;
+    const quotaBytes = (quota * timeoutMs) / 8000;
     const isStalled = ({ log, entry }: Upload): boolean => this.#stalledAt.get(log) === entry.endOffset;
-    // Only segment uploads free the disk, so they get a quota that is too low for both.
-    const due = bucket.isThrottling === true ? uploads.filter((one) => !hasSegmentLag(one, quotaBytes)) : uploads;
-    const pending = new Set(smallestBacklogFirst(due).sort((a, b) => Number(isStalled(a)) - Number(isStalled(b))));
+    // Only segment uploads free the disk, so the tails of lagging partitions get at most a tenth of the quota.
+    let spareBytes = (quota * settings.current['remote.tail.interval.ms']) / 10_000;
+    const due = smallestBacklogFirst(uploads).filter((one) => {
+      if (bucket.isThrottling !== true || !hasSegmentLag(one, quotaBytes)) return true;
+      spareBytes -= one.log.tier.bytesFrom(one.entry.endOffset);
+      return spareBytes >= 0;
+    });
+    const pending = new Set(due.sort((a, b) => Number(isStalled(a)) - Number(isStalled(b))));
     while (world.clock.monotonic() < startedAt + timeoutMs / 2) {
       const maxBytes = Math.min(this.#tailBytes, Math.ceil(quotaBytes));
       const parts = await this.#readTail(pending, maxBytes);

@@ -82,3 +82,16 @@ test('segment uploads keep up with a produce rate of more than half of the quota
   const leaders = leadersOf(site.production).filter(({ topic }) => topic === 'bulk');
   expect(Math.min(...leaders.map(({ log }) => log?.tier.remote?.endOffset ?? 0))).toBeGreaterThan(70);
 });
+
+test('a low-volume topic keeps its tails while its segments wait behind the backlog of another topic', async () => {
+  const site = await startThrottled({ partitions: 12, segmentBytes: 50_000 });
+  const small = { config: { 'internal.segment.bytes': 10_000 } };
+  await site.run('the topic is created', ({ admin }) => admin.createTopics({ small }));
+  for (let round = 0; round < 30; round++) await produce(site, 'bulk', [...Array(12).keys()], 20_000);
+  for (let round = 0; round < 60; round++) {
+    await produce(site, 'small', [0], 1000);
+    await site.sleep(5000);
+  }
+  const { partitions } = must(await verifyBackup(site.bucket, { acceptsPartial: true }));
+  expect(partitions.find(({ topic }) => topic === 'small')?.endOffset).toBeGreaterThan(55);
+});
