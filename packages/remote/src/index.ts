@@ -30,6 +30,7 @@ export {
   type Damage,
   type StoredBackup,
 } from './backup/stored-backup.ts';
+export { findFault } from './backup/find-fault.ts';
 export { batchesFrom, entriesWithLostTails, readTails, type TailPiece } from './backup/tail-reader.ts';
 export type { TailSource } from './backup/tail-uploader.ts';
 export { verifyBackup, verifyCheckpoint, type Verification } from './backup/verify-backup.ts';
@@ -39,7 +40,7 @@ export { bucketSettingsOf, checkBucket, openBucket, type BucketSettings } from '
 export { loadAhead } from './bucket/load-ahead.ts';
 export { readBody } from './bucket/object-body.ts';
 export { readCheckpoint, type Checkpoint, type CheckpointEntry, type EntryTransaction } from './format/checkpoint.ts';
-export { bucketError, objectFault, readFault } from './format/copies.ts';
+export { objectFault } from './format/copies.ts';
 export {
   checkpointsPrefix,
   copyKey,

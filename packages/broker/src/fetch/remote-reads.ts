@@ -165,6 +165,7 @@ export class RemoteReads {
 
   #onFailure({ topic, partition }: Replica, error: BucketError): void {
     this.#deps.replicas.topicMetrics.of(topic).remoteFetchErrors++;
+    this.#deps.replicas.tiering?.onReadFailed(error);
     const fields = { topic, partition, error: error.message };
     if (!error.isObjectFault) {
       return this.#log.write(
@@ -174,7 +175,6 @@ export class RemoteReads {
         'cannot read from the object store; consumers of remote records wait',
       );
     }
-    this.#deps.replicas.tiering?.onReadFailed(error.key);
     this.#log.write('error', 'fault', fields, `an object in the bucket is missing or corrupt; ${this.#faultEffect()}`);
   }
 

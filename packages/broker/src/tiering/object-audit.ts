@@ -7,17 +7,16 @@ import { BucketError, PeriodicTask, RateLimitedLog, Scheduler, type Logger, type
 import type { PartitionLog } from '@tidelog/log';
 import { hasRemoteData, type MetadataImage } from '@tidelog/metadata';
 import {
-  bucketError,
   checkTail,
   copyKey,
   entriesWithLostTails,
+  findFault,
   listAll,
   objectFault,
   objectSizeOf,
   parseKey,
   partitionId,
   readCheckpoint,
-  readFault,
   readProducerSnapshot,
   readSegment,
   writeSegment,
@@ -49,14 +48,6 @@ const intervalsPerProbe = 4;
 const maxRetryMs = 60_000;
 const maxSuspects = 1024;
 
-/**
- * Returns the error of a read if it counts against the object, and throws it otherwise. A first failure to respond may
- * be an outage. Before a suspect fails again, the store has served a checkpoint and a listing.
- */
-function faultOf(error: unknown, isSuspect: boolean): BucketError {
-  return isSuspect ? bucketError(error) : readFault(error);
-}
-
 export class ObjectAudit {
   readonly #deps: ObjectAuditDeps;
   readonly #log: RateLimitedLog;
@@ -67,8 +58,10 @@ export class ObjectAudit {
   #lostSegments = 0;
   #partitionsWithGaps = 0;
   #lacksCheckpoint = false;
-  /** The keys of the segments and manifests in which a read has found a fault. Each audit reads them again. */
+  /** The keys of the segments in which a read has found a fault. Each audit reads them again. */
   readonly #suspects = new Set<string>();
+  /** The keys of the segments whose fetches have failed, perhaps in an outage. The next audit reads only their ends. */
+  readonly #failedFetches = new Set<string>();
   /**
    * False for the rest of an audit once an object stays unavailable. Each further one would delay the audit, so it
    * then reads only the segments that this broker can repair.
@@ -117,9 +110,11 @@ export class ObjectAudit {
     return this.#lacksCheckpoint;
   }
 
-  /** Starts an audit that repairs or reports a segment that a fetch has found missing or corrupt. */
-  onReadFailed(key: string): void {
-    if (parseKey(key)?.kind === 'segment' && this.#suspect(key)) this.#task.wake();
+  /** Has an audit check a segment that a fetch could not read. It starts at once if that is missing or corrupt. */
+  onReadFailed({ key, isObjectFault }: BucketError): void {
+    if (parseKey(key)?.kind !== 'segment') return;
+    if (isObjectFault && this.#suspect(key)) this.#task.wake();
+    else if (this.#failedFetches.size < maxSuspects) this.#failedFetches.add(key);
   }
 
   /** Returns true if the active segment must be sealed and uploaded, because a tail with its records is lost. */
@@ -183,27 +178,27 @@ export class ObjectAudit {
       const { image } = replicas;
       const sizeOf = this.#listing();
       for (const replica of ofTopic) {
-        lost += await this.#auditSegments(replica, image, sizeOf, cleared).catch((error: unknown) => {
-          // Any suspect may belong to the segments that were not reached.
-          cleared.clear();
-          return this.#onLost(replica, this.#manifestFault(bucketError(error)));
+        const fault = await this.#findFault(async () => {
+          lost += await this.#auditSegments(replica, image, sizeOf, cleared);
         });
+        if (fault === undefined) continue;
+        // Any suspect may belong to the segments that were not reached.
+        cleared.clear();
+        lost += this.#onLost(replica, fault);
+        this.#lostSegments ||= lost;
       }
     }
     this.#scrub.endAudit();
     this.#manifestScrub.endAudit();
     if (this.#mayScrub) for (const suspect of cleared) this.#suspects.delete(suspect);
+    this.#failedFetches.clear();
     this.#lostSegments = lost;
     return true;
   }
 
-  /** Like `faultOf`, for an error that has ended the audit of a partition. */
-  #manifestFault(error: BucketError): BucketError {
-    const kind = parseKey(error.key)?.kind;
-    if (!error.isTransient || kind === undefined || kind === 'segment') return readFault(error);
-    if (this.#suspect(error.key) && this.#mayScrub) throw error;
-    this.#mayScrub = false;
-    return error;
+  #findFault(read: () => Promise<unknown>): Promise<BucketError | undefined> {
+    const { storage, replicas } = this.#deps;
+    return findFault(storage.bucket, replicas.image.remoteCheckpoint?.key ?? '', read);
   }
 
   async #auditTails(key: string): Promise<void> {
@@ -242,14 +237,11 @@ export class ObjectAudit {
     this.#tailScrub.beginAudit();
     const lost = await entriesWithLostTails(storage.bucket, entries, Scheduler.of(world), async (tail) => {
       const isSuspect = this.#suspectTails.has(tail.key);
-      try {
-        if (mayRead && (this.#tailScrub.visit(tail.size) || isSuspect)) await checkTail(storage.bucket, tail);
-        else if (isSuspect) faulty.add(tail.key);
-      } catch (error) {
-        this.#suspectTails.add(tail.key);
-        mayRead = !faultOf(error, isSuspect).isTransient;
-        faulty.add(tail.key);
-      }
+      const isDue = mayRead && (this.#tailScrub.visit(tail.size) || isSuspect);
+      const fault = isDue ? await this.#findFault(() => checkTail(storage.bucket, tail)) : undefined;
+      mayRead &&= fault?.isTransient !== true;
+      if (fault !== undefined) this.#suspectTails.add(tail.key);
+      if (isDue ? fault !== undefined : isSuspect) faulty.add(tail.key);
       return !faulty.has(tail.key);
     });
     this.#tailScrub.endAudit();
@@ -303,24 +295,31 @@ export class ObjectAudit {
       const { key, nextOffset } = segment;
       const isLocal = nextOffset > (replica.log?.localLogStartOffset ?? Infinity);
       const isScrubbed = (isLocal || replica.role === 'leader') && this.#scrub.visit(segment.dataBytes);
-      const isSuspect = this.#suspects.has(key);
-      const readsAll = (this.#mayScrub || isLocal) && (isScrubbed || isSuspect);
-      if (!readsAll && (await sizeOf(key)) === objectSizeOf(segment)) continue;
-      const fault = await readProducerSnapshot(bucket, segment)
-        .then(async () => readsAll && (await Array.fromAsync(readSegment(bucket, segment), () => undefined)))
-        .catch((error: unknown) => {
-          this.#suspect(key);
-          return faultOf(error, isSuspect || !this.#mayScrub);
-        });
-      if (!(fault instanceof BucketError) || (fault.kind !== 'denied' && (await this.#uploadAgain(replica, segment)))) {
-        if (readsAll || fault !== false) this.#suspects.delete(key);
+      const mayRead = this.#mayScrub || isLocal;
+      const readsAll = mayRead && (isScrubbed || this.#suspects.has(key));
+      const isDue = readsAll || (mayRead && this.#failedFetches.has(key));
+      if (!isDue && (await sizeOf(key)) === objectSizeOf(segment)) continue;
+      const read = async (): Promise<void> => {
+        await readProducerSnapshot(bucket, segment);
+        if (readsAll) await Array.fromAsync(readSegment(bucket, segment), () => undefined);
+      };
+      let fault = await this.#findFault(read);
+      // Only the broker that has read an object knows that it is unreadable, whereas the leader notices a missing one.
+      const counts = replica.role === 'leader' || fault?.kind === 'corrupt' || fault?.isTransient === true;
+      if (fault !== undefined) {
+        // The repairs can take long, so the report does not wait for the end of the audit.
+        this.#lostSegments ||= Number(counts);
+        if (fault.kind !== 'denied' && (await this.#uploadAgain(replica, segment))) fault = await this.#findFault(read);
+      }
+      if (fault === undefined) {
+        if (readsAll) this.#suspects.delete(key);
         continue;
       }
+      this.#suspect(key);
       this.#mayScrub &&= !fault.isTransient;
       cleared.delete(key);
       this.#onLost(replica, fault);
-      // Only the broker that has read an object knows that it is unreadable, whereas the leader notices a missing one.
-      if (replica.role === 'leader' || fault.kind === 'corrupt' || fault.isTransient) lost++;
+      if (counts) lost++;
     }
     return lost;
   }

@@ -118,8 +118,8 @@ export class RemoteLogManager {
   }
 
   /** See `ObjectAudit.onReadFailed`. */
-  onReadFailed(key: string): void {
-    this.#audit.onReadFailed(key);
+  onReadFailed(error: BucketError): void {
+    this.#audit.onReadFailed(error);
   }
 
   /** Starts the periodic checks. */

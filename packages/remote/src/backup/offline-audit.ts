@@ -2,12 +2,12 @@
  * Checks the objects of offline partitions whose uploads are disabled. No leader audits them, and they do not stall the
  * recovery point, so `RecoveryPointAudit` does not either. It runs on the active controller.
  */
-import { BucketError, Scheduler, type PeriodicTask } from '@tidelog/core';
+import { Scheduler, type PeriodicTask } from '@tidelog/core';
 import { readCheckpoint } from '../format/checkpoint.ts';
-import { objectFault } from '../format/copies.ts';
 import { partitionId } from '../format/keys.ts';
 import { startAudit } from './backup-context.ts';
 import { isBackedUp, isTiered } from './core/partitions.ts';
+import { findFault } from './find-fault.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
 import { checkObjectsExist } from './verify-backup.ts';
 
@@ -46,8 +46,8 @@ export class OfflineAudit {
     if (!key || offline.size === 0) return (this.#hasLoss = false);
     const checkpoint = await readCheckpoint(bucket, key, scheduler);
     const partitions = new Map(checkpoint.partitions.entries().filter(([id]) => offline.has(id)));
-    const fault = await checkObjectsExist(bucket, { partitions }, scheduler).catch(objectFault);
-    if (fault instanceof BucketError) onBucketError('audit', fault);
+    const fault = await findFault(bucket, key, () => checkObjectsExist(bucket, { partitions }, scheduler));
+    if (fault !== undefined) onBucketError('audit', fault);
     this.#hasLoss = fault !== undefined || partitions.values().some(({ gaps }) => gaps.length > 0);
     return true;
   }

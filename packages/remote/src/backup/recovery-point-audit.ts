@@ -4,9 +4,9 @@
  */
 import { Scheduler, type Millis, type PeriodicTask } from '@tidelog/core';
 import type { Checkpoint } from '../format/checkpoint.ts';
-import { readFault } from '../format/copies.ts';
 import { checkTail } from '../format/tail.ts';
 import { startAudit } from './backup-context.ts';
+import { findFault } from './find-fault.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
 import { consistentAncestors, listCheckpoints, readLastBackup } from './stored-backup.ts';
 import { listTails } from './tail-reader.ts';
@@ -68,23 +68,22 @@ export class RecoveryPointAudit {
     const names = (await listCheckpoints(bucket)).filter(({ key }) => key <= newestKey);
     const deniedBefore = this.#deniedKey;
     this.#deniedKey = undefined;
-    try {
+    let recoveryPoint = lostRecoveryPoint;
+    const fault = await findFault(bucket, newestKey, async () => {
       const candidates = await consistentAncestors(bucket, names, scheduler);
       const backup = await readLastBackup(bucket, candidates.slice(-maxFallbacks), scheduler);
-      if (backup === undefined || backup.checkpoint.partitions.values().some(({ gaps }) => gaps.length > 0))
-        return lostRecoveryPoint;
+      if (backup === undefined || backup.checkpoint.partitions.values().some(({ gaps }) => gaps.length > 0)) return;
       await checkObjectsExist(bucket, backup.checkpoint, scheduler);
       // A sample cannot raise the recovery point, because it may omit the fault that another controller has found.
       await this.#readNextTails(backup.checkpoint, backup.checkpoint.time > reported ? Infinity : tailBytesPerAudit);
-      return backup.checkpoint.time;
-    } catch (error) {
-      const fault = readFault(error);
-      if (fault.kind === 'denied') this.#deniedKey = fault.key;
-      // The credentials may have expired. Only a retry that can list the checkpoints proves a fault of the object.
-      if (this.#deniedKey !== undefined && this.#deniedKey !== deniedBefore) throw fault;
-      onBucketError('audit', fault);
-      return lostRecoveryPoint;
-    }
+      recoveryPoint = backup.checkpoint.time;
+    });
+    if (fault === undefined) return recoveryPoint;
+    if (fault.kind === 'denied') this.#deniedKey = fault.key;
+    // The credentials may have expired. Only a retry that can list the checkpoints proves a fault of the object.
+    if (this.#deniedKey !== undefined && this.#deniedKey !== deniedBefore) throw fault;
+    onBucketError('audit', fault);
+    return lostRecoveryPoint;
   }
 
   /** Rejects with a BucketError if one of them is corrupt. No segment replaces the tails of this checkpoint. */

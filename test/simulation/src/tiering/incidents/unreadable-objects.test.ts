@@ -96,3 +96,10 @@ test.each(['segment', 'manifest'])('an unavailable %s does not stop the repair o
   bucket.intercept = undefined;
   expect((await verifyBackup(bucket))?.damage).toEqual([]);
 });
+
+test('the audit reports a segment that stays unavailable after it is uploaded again', async () => {
+  const site = await siteWithUnavailable(/\.segment$/);
+  must(site.production.objectStore).beforeWrite.clear();
+  await site.sleep(100_000);
+  expect(site.production.nodes[0]?.node?.backup?.lostObjects).toBe(1);
+});
