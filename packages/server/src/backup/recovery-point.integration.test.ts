@@ -289,3 +289,19 @@ test('the controller reports a lost segment of an offline topic whose uploads ar
   putBack();
   await eventually(() => cluster.node().backup?.lostObjects).toBe(0);
 });
+
+test.each([false, true])('the controller reports an unavailable segment (uploads disabled: %s)', async (isDisabled) => {
+  await using cluster = await startCluster();
+  const config = { 'remote.log.copy.disable': isDisabled, 'local.retention.bytes': -2 };
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, config);
+  await cluster.backedUp();
+  await cluster.stop(2);
+  const backup = must(cluster.node().backup);
+  const isReported = (): boolean => (isDisabled ? backup.lostObjects > 0 : must(backup.recoveryPointAgeMs()) > yearMs);
+  cluster.bucket.intercept = ({ key }) => {
+    if (key.endsWith('.segment')) throw new BucketError('unavailable', key, 'internal error');
+  };
+  await eventually(isReported).toBe(true);
+  cluster.bucket.intercept = undefined;
+  await eventually(isReported).toBe(false);
+});
