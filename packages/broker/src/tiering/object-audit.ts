@@ -58,10 +58,12 @@ export class ObjectAudit {
   #lostSegments = 0;
   #partitionsWithGaps = 0;
   #lacksCheckpoint = false;
-  /** The keys of the segments in which a read has found a fault. Each audit reads them again. */
+  /** The keys of the segments whose last read has failed or is unfinished. Each audit reads them again. */
   readonly #suspects = new Set<string>();
   /** The keys of the segments whose fetches have failed, perhaps in an outage. The next audit reads only their ends. */
-  readonly #failedFetches = new Set<string>();
+  #failedFetches = new Set<string>();
+  /** Those of the previous audit. If one fails again, only a part of the object may be unavailable. */
+  #earlierFailedFetches = new Set<string>();
   /**
    * False for the rest of an audit once an object stays unavailable. Each further one would delay the audit, so it
    * then reads only the segments that this broker can repair.
@@ -114,6 +116,7 @@ export class ObjectAudit {
   onReadFailed({ key, isObjectFault }: BucketError): void {
     if (parseKey(key)?.kind !== 'segment') return;
     if (isObjectFault && this.#suspect(key)) this.#task.wake();
+    else if (this.#earlierFailedFetches.has(key)) this.#suspect(key);
     else if (this.#failedFetches.size < maxSuspects) this.#failedFetches.add(key);
   }
 
@@ -191,7 +194,8 @@ export class ObjectAudit {
     this.#scrub.endAudit();
     this.#manifestScrub.endAudit();
     if (this.#mayScrub) for (const suspect of cleared) this.#suspects.delete(suspect);
-    this.#failedFetches.clear();
+    this.#earlierFailedFetches = this.#failedFetches;
+    this.#failedFetches = new Set();
     this.#lostSegments = lost;
     return true;
   }
@@ -238,9 +242,10 @@ export class ObjectAudit {
     const lost = await entriesWithLostTails(storage.bucket, entries, Scheduler.of(world), async (tail) => {
       const isSuspect = this.#suspectTails.has(tail.key);
       const isDue = mayRead && (this.#tailScrub.visit(tail.size) || isSuspect);
+      if (isDue) this.#suspectTails.add(tail.key);
       const fault = isDue ? await this.#findFault(() => checkTail(storage.bucket, tail)) : undefined;
       mayRead &&= fault?.isTransient !== true;
-      if (fault !== undefined) this.#suspectTails.add(tail.key);
+      if (isDue && fault === undefined) this.#suspectTails.delete(tail.key);
       if (isDue ? fault !== undefined : isSuspect) faulty.add(tail.key);
       return !faulty.has(tail.key);
     });
@@ -303,6 +308,8 @@ export class ObjectAudit {
         await readProducerSnapshot(bucket, segment);
         if (readsAll) await Array.fromAsync(readSegment(bucket, segment), () => undefined);
       };
+      // The cursor has passed this segment, so the next audit would skip it if an outage ends this one.
+      if (readsAll) this.#suspect(key);
       let fault = await this.#findFault(read);
       // Only the broker that has read an object knows that it is unreadable, whereas the leader notices a missing one.
       const counts = replica.role === 'leader' || fault?.kind === 'corrupt' || fault?.isTransient === true;

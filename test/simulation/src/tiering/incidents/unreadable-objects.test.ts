@@ -2,6 +2,8 @@
 import { BucketError, must } from '@tidelog/core';
 import { verifyBackup } from '@tidelog/remote';
 import { expect, test } from 'vitest';
+import { Application } from '../../workload/application.ts';
+import { readContent } from './records.ts';
 import { startSingleNode } from './run-incidents.ts';
 import type { Site } from './site.ts';
 
@@ -27,12 +29,12 @@ test.each([
   expect((await verifyBackup(bucket, {}))?.damage).toEqual([]);
 });
 
-async function uploadTopic(site: Site, topic: string, localBytes: number): Promise<void> {
+async function uploadTopic(site: Site, topic: string, localBytes: number, records = 5): Promise<void> {
   const config = { 'internal.segment.bytes': 5000, 'local.retention.bytes': localBytes };
   await site.run('the records are sent', async (kafka) => {
     await kafka.admin.createTopics({ [topic]: { config } });
     const producer = kafka.producer({ compression: 'none' });
-    for (const letter of 'abcde') await producer.send(topic, { value: letter.repeat(3000) });
+    for (let index = 0; index < records; index++) await producer.send(topic, { value: 'x'.repeat(3000) });
   });
   await site.sleep(40_000);
 }
@@ -102,4 +104,49 @@ test('the audit reports a segment that stays unavailable after it is uploaded ag
   must(site.production.objectStore).beforeWrite.clear();
   await site.sleep(100_000);
   expect(site.production.nodes[0]?.node?.backup?.lostObjects).toBe(1);
+});
+
+/** Uploads so many segments that the audits need several minutes to read them all. Returns the first one's key. */
+async function uploadLongTopic(site: Site, localBytes: number): Promise<string> {
+  await uploadTopic(site, 'bulk', localBytes, 200);
+  await site.sleep(60_000);
+  return must([...site.bucket.objects.keys()].find((key) => key.endsWith('.segment')));
+}
+
+test.each([
+  { part: 'all', lastPosition: Infinity, waitMs: 60_000 },
+  { part: 'only the records', lastPosition: 0, waitMs: 120_000 },
+])('the audit reports a segment if a consumer cannot fetch $part of it', async ({ lastPosition, waitMs }) => {
+  const site = await startSingleNode({ 'remote.tail.interval.ms': '1000' });
+  const failing = await uploadLongTopic(site, 1);
+  site.bucket.intercept = ({ key, range }) => {
+    if (key === failing && must(range).position <= lastPosition)
+      throw new BucketError('unavailable', key, 'internal error');
+  };
+  const application = new Application({ cluster: site.production, random: site.random, name: 'reader', number: 99 });
+  application.run(
+    async () => void (await readContent(application.kafka, ['bulk'])),
+    () => undefined,
+  );
+  await site.sleep(waitMs);
+  expect(site.production.nodes[0]?.node?.backup?.lostObjects).toBe(1);
+});
+
+test.each(['segment', 'tail'])('the audit repeats the read of a %s that an outage has interrupted', async (kind) => {
+  const site = await startSingleNode({ 'remote.tail.interval.ms': '1000' });
+  const store = must(site.production.objectStore);
+  await uploadLongTopic(site, -2);
+  site.bucket.intercept = ({ key, operation }) => {
+    if (operation !== 'get' || !key.includes(kind)) return;
+    must(site.bucket.objects.get(key)).fill(255, 20, 210);
+    store.faults.rejected.add(must(site.production.nodes[0]).id);
+    site.bucket.intercept = undefined;
+    throw new BucketError('unavailable', key, 'internal error');
+  };
+  await site.until('the outage starts', () => store.faults.rejected.size > 0);
+  await site.sleep(10_000);
+  expect(site.production.nodes[0]?.node?.backup?.lostObjects).toBe(0);
+  store.heal();
+  await site.sleep(20_000);
+  expect((await verifyBackup(site.bucket, { checksums: true }))?.damage).toEqual([]);
 });
