@@ -82,7 +82,7 @@ export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>>
  * each that has code other than tests must be listed.
  */
 export const folderLayers: Readonly<Record<string, readonly string[]>> = {
-  log: ['core', 'segment', 'memory', 'shared', 'partition', 'compaction', 'store', 'index.ts', 'testing'],
+  log: ['core', 'segment', 'memory', 'shared', 'partition', 'compaction', 'journal', 'store', 'index.ts', 'testing'],
   broker: [
     'cluster-view.ts',
     'leader-hints.ts',

@@ -5,7 +5,7 @@
  * It can decode Tidelog's metadata records (protobuf) but not Apache Kafka's. It decodes KIP-595 control records from
  * both systems, because their format is the same.
  */
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { createNodeWorld, metadataTopic, type Disk } from '@tidelog/core';
 import {
   dumpEpochs,
@@ -15,6 +15,7 @@ import {
   dumpSegment,
   dumpTimeIndex,
   dumpTransactionIndex,
+  listJournalFiles,
 } from '@tidelog/log';
 import { decodeRecord, MetadataRecordError } from '@tidelog/metadata';
 import { ProtocolError } from '@tidelog/protocol';
@@ -77,6 +78,7 @@ async function run(names: readonly string[], flags: Flags): Promise<void> {
   const dump: Dump = { disk: createNodeWorld().disk, flags, output: new LineOutput(), problems: [] };
   const files = filesOf(dump.disk, paths);
   if (files.length === 0) throw new Error(`no log files found in ${paths.join(', ')}: specify a partition directory`);
+  for (const directory of new Set(files.map((path) => resolve(path, '../..')))) warnOfJournal(dump.disk, directory);
   for (const path of files) {
     const before = dump.problems.length;
     if (flags.json !== true) dump.output.line(`Dumping ${path}`);
@@ -88,6 +90,14 @@ async function run(names: readonly string[], flags: Flags): Promise<void> {
     for (const problem of problems) console.error(`${path}: ${problem}`);
   }
   if (dump.problems.length > 0) process.exitCode = 1;
+}
+
+function warnOfJournal(disk: Disk, directory: string): void {
+  if (disk.stat(`${directory}/meta.properties`) === undefined || listJournalFiles(disk, directory).length === 0) return;
+  console.error(
+    `warning: ${directory} has a journal. If the machine has lost power, the segments lack their latest records ` +
+      'until the broker starts and replays it',
+  );
 }
 
 type Summary = Readonly<Record<string, number | string | undefined>>;

@@ -185,6 +185,7 @@ test.each(['kill', 'crash'] as const)('retrying the batch that spans the log sta
     expect(appendAcrossStart()).toBe('accepted');
     fixture.world.disk.capacityBytes = 0;
     await fixture.write();
+    await fixture.world.settle();
     expect(fixture.log().nextOffset).toBe(2);
     fixture.world.disk.capacityBytes = Infinity;
     const end = dieAfter(fixture, n);

@@ -197,9 +197,7 @@ export class LogSyncer {
   }
 
   async #syncSegment(segment: Segment): Promise<void> {
-    const { context } = this.#state;
     const { active } = this.#state.segments;
-    context.stats.syncs++;
     await segment.use('write', (file) => this.#sync(file));
     // Stop if the segment has left the log, because its paths may now belong to another segment or another log.
     if (!isPartOf(this.#state, segment)) return;

@@ -18,6 +18,7 @@ export interface LogStoreStats {
   writes: number;
   bytesWritten: number;
   syncs: number;
+  journalBytes: number;
   /** The number of segments whose indexes were rebuilt because they failed verification. */
   indexRebuilds: number;
 }

@@ -40,6 +40,7 @@ export function createContext(
       writes: 0,
       bytesWritten: 0,
       syncs: 0,
+      journalBytes: 0,
       indexRebuilds: 0,
     },
     deferred: new DeferredTaskQueue(world),

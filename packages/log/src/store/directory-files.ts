@@ -6,6 +6,8 @@ import { crc32c, DiskError, type Disk, type Logger } from '@tidelog/core';
 import type { AgingCheckpoint } from '../core/aging-time.ts';
 import { decodeCleanShutdown, decodeOffsets, decodeAging, encodeCleanShutdown } from '../core/checkpoint-text.ts';
 import { directoryFiles, parsePartitionDirectory } from '../core/segment-names.ts';
+import { listJournalFiles } from '../journal/journal-format.ts';
+import { replayJournal } from '../journal/journal-replay.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { isMissing } from '../segment/segment.ts';
 
@@ -37,7 +39,7 @@ export interface DirectoryState {
   readonly lacksRecoveryPoints: boolean;
 }
 
-/** Locks the directory and reads the state of the previous process. Throws LogOfflineError or DiskError. */
+/** Locks the directory, replays its journal and reads its checkpoints. Throws LogOfflineError or DiskError. */
 export async function openDirectory(disk: Disk, logger: Logger, path: string): Promise<DirectoryState> {
   disk.makeDirectory(path);
   const lockPath = `${path}/${directoryFiles.lock}`;
@@ -69,6 +71,11 @@ export async function openDirectory(disk: Disk, logger: Logger, path: string): P
     lacksRecoveryPoints: lacking.has(directoryFiles.recoveryPoints),
     agingTime: decodeAging(readIfExists(disk, `${path}/${directoryFiles.agingTime}`) ?? ''),
   };
+  if (marker === undefined) await replayJournal(disk, logger, path);
+  // A clean shutdown leaves no journal, so these files remain from an earlier copy of the directory.
+  else for (const stale of listJournalFiles(disk, path)) disk.remove(stale.path);
+  // A removed journal file must not return after a power failure, even if the previous process removed it.
+  await disk.syncDirectory(path);
   if (marker !== undefined) {
     disk.remove(markerPath);
     // Make the removal of the clean shutdown marker durable. If the marker reappeared after a power failure, the next

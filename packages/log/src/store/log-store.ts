@@ -16,6 +16,8 @@ import {
 import { LogCleaner } from '../compaction/log-cleaner.ts';
 import type { RetentionHold } from '../core/retention.ts';
 import { deletedDirectoryName, partitionDirectoryName, strayDirectoryName } from '../core/segment-names.ts';
+import { Journal } from '../journal/journal.ts';
+import { journalingDisk } from '../journal/journaling-disk.ts';
 import { LogSalvage, type LogBackup } from '../partition/log-salvage.ts';
 import { LogState } from '../partition/log-state.ts';
 import { PartitionLog } from '../partition/partition-log.ts';
@@ -68,6 +70,8 @@ export class LogStore {
   readonly #retentionJob: DirectoryJob;
   readonly #offsetCheckpointJob: DirectoryJob;
   readonly #segmentCheckpointJob: DirectoryJob;
+  /** The journal of each directory, by path. */
+  readonly #journals = new Map<string, Journal>();
   readonly #logs = new Map<string, OpenLog>();
   /** The additional copies of logs that were found in more than one directory. */
   #duplicates: readonly OpenLog[] = [];
@@ -78,13 +82,15 @@ export class LogStore {
   #closed = false;
 
   private constructor(options: LogStoreOptions) {
-    const { world, logger, config, metrics } = options;
+    const { logger, config, metrics } = options;
+    const { clock, timers, random, network, disk } = options.world;
+    const world = { clock, timers, random, network, disk: journalingDisk(disk, this.#journals) };
     this.#world = world;
     this.#logger = logger;
     this.#config = config;
     const paths = options.logDirs.map(({ path }) => path);
     this.aging = new AgingClock(options, paths);
-    this.#context = createContext(options, this.aging, () => this.logs());
+    this.#context = createContext({ ...options, world }, this.aging, () => this.logs());
     this.stats = this.#context.stats;
     const logs = (): Iterable<LogState> => statesOf(this.#logs.values());
     const rollIfOld = ({ name }: LogState, maxAgeMs: number): void => this.#logs.get(name)?.log.rollIfOld(maxAgeMs);
@@ -110,7 +116,10 @@ export class LogStore {
       logs: () => [...this.#remover.pendingLogs(), ...logs()].filter(({ hasDirectory }) => hasDirectory),
       aging: this.aging,
     });
-    for (const health of this.logDirs.all) health.saveCheckpoints = () => this.#checkpoints.save(health);
+    for (const health of directories) {
+      health.saveCheckpoints = () => this.#checkpoints.save(health);
+      this.#journals.set(health.path, new Journal(options.world, health, this.stats));
+    }
   }
 
   /** Opens every directory and log. A directory that fails is marked offline, and the others remain usable. */
@@ -296,8 +305,11 @@ export class LogStore {
    * it every log.flush.offset.checkpoint.interval.ms.
    */
   checkpointSegments(): Promise<void> {
-    // Sync one log at a time, to leave the disk to produce and fetch requests.
-    return this.#segmentCheckpointJob.run((health) => this.#checkpointSegments(health, 1));
+    return this.#segmentCheckpointJob.run(async (health) => {
+      // Sync one log at a time, to leave the disk to produce and fetch requests.
+      await this.#checkpointSegments(health, 1);
+      await this.#journals.get(health.path)?.tryCheckpoint();
+    });
   }
 
   /** Flushes and closes every log, and writes the clean shutdown marker in each directory that had no failure. */
@@ -436,6 +448,7 @@ export class LogStore {
     const isUnclean = logs.some((one) => one.state.status.hasFailed || duplicates.includes(one));
     try {
       await forEachConcurrently(logs, 8, ({ log }) => log.close());
+      await this.#journals.get(health.path)?.checkpoint();
       if ((await this.#checkpoints.trySave(health)) && !isUnclean)
         writeCleanMarker(this.#world.disk, health.path, brokerEpoch);
     } catch (error) {

@@ -15,7 +15,8 @@ export function exposeLogStore(metrics: Metrics, store: LogStore): void {
     tidelog_log_memory_read_bytes_total: ['Bytes served from the tail cache.', () => stats.bytesFromMemory],
     tidelog_log_writes_total: ['Number of vectored writes to segment files.', () => stats.writes],
     tidelog_log_written_bytes_total: ['Bytes written to segment files.', () => stats.bytesWritten],
-    tidelog_log_syncs_total: ['Number of fsync calls on segment files.', () => stats.syncs],
+    tidelog_log_syncs_total: ['Number of fsync calls on the journal and the segments of topics.', () => stats.syncs],
+    tidelog_log_journal_written_bytes_total: ['Bytes written to the journal.', () => stats.journalBytes],
     tidelog_log_index_rebuilds_total: [
       'Number of segments whose indexes were missing, stale or corrupt and have been rebuilt.',
       () => stats.indexRebuilds,

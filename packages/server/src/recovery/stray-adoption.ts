@@ -6,8 +6,9 @@
  * is never allocated, because otherwise a new producer could get the same ID and have its records treated as
  * duplicates.
  */
+import { dirname } from 'node:path';
 import { Chunks, silentLogger, type Disk, type TopicPartition, type World } from '@tidelog/core';
-import { dumpSegment, parseStrayDirectory, type PartitionLog } from '@tidelog/log';
+import { dumpSegment, listJournalFiles, parseStrayDirectory, type PartitionLog } from '@tidelog/log';
 import { buildEndTxnMarker, patchBatch, patchProducerId, type BatchHeader } from '@tidelog/protocol';
 import { readImage } from '../read-image.ts';
 import { StorageError } from '../storage.ts';
@@ -57,6 +58,8 @@ export async function adoptStray(node: OfflineNode, path: string, target: TopicP
   const segments = segmentsIn(world.disk, path);
   if (segments.length === 0) throw new StorageError(`${path} has no log segments`);
   return await withOfflineLogs(node, config.logDirs, async (store) => {
+    if (listJournalFiles(world.disk, dirname(path)).length > 0)
+      throw new StorageError(`${dirname(path)} has a journal with more records: start and stop its broker first`);
     const assigned = readImage(world.disk, silentLogger, { directory: metadataDirOf(config) }).topics.get(topic);
     const replicas = assigned?.partitions.get(partition)?.replicas ?? [];
     const log = store.get(topic, partition);

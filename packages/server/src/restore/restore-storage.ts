@@ -1,6 +1,6 @@
 /** Prepares the log directories of the node on which `tidelog restore` runs. */
 import { metadataTopic, metadataTopicId, type Disk } from '@tidelog/core';
-import { defaultLogConfig, ignoresCase, type LogStore } from '@tidelog/log';
+import { defaultLogConfig, ignoresCase, listJournalFiles, type LogStore } from '@tidelog/log';
 import { encodeRecord, type MetadataImage, type MetadataRecord } from '@tidelog/metadata';
 import { recoverMetadataLog, supportedKraftVersions } from '@tidelog/raft';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -46,6 +46,7 @@ export function checkTopicNames({ world: { disk }, config }: OfflineNode, image:
 export async function formatForRestore({ world, config }: OfflineNode, clusterId: string): Promise<void> {
   const { disk } = world;
   for (const path of directoriesOf(config).filter((one) => disk.stat(one) !== undefined)) {
+    for (const file of listJournalFiles(disk, path)) disk.remove(file.path);
     for (const log of logsIn(disk, path)) disk.removeDirectory(log);
     for (const name of disk.list(path)) {
       if (name === 'meta.properties' || name.endsWith('-checkpoint')) disk.remove(`${path}/${name}`);

@@ -16,6 +16,7 @@ const triggers = [
   /./,
   /\.cleaned$/,
   /\.swap$/,
+  /\.journal$/,
   /\.deleted$/,
   /index$|\.snapshot$/,
   /-checkpoint/,

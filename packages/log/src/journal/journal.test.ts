@@ -1,0 +1,230 @@
+import { must, type DiskErrorCode, type DiskOperation } from '@tidelog/core';
+import { describe, expect, test } from 'vitest';
+import { batch, LogFixture, readAll, type FixtureOptions } from '../testing/log-fixture.ts';
+import { listJournalFiles } from './journal-format.ts';
+
+const partitions = [0, 1, 2, 3];
+const segment = (partition: number): string => `/data/t-${partition}/${'0'.repeat(20)}.log`;
+const journalOf = ({ world }: LogFixture, directory = '/data') =>
+  listJournalFiles(world.disk, directory).map(({ path }) => path);
+const ends = (fixture: LogFixture): number[] => partitions.map((partition) => fixture.log(partition).logEndOffset);
+
+/** Appends one record to every log, and waits until they are synced. */
+async function produce(fixture: LogFixture, value = 'value'): Promise<void> {
+  const logs = partitions.map((partition) => fixture.log(partition));
+  for (const log of logs) fixture.append(log, batch([value]));
+  await fixture.write();
+  await fixture.world.run(Promise.all(logs.map((log) => log.flush())));
+}
+
+/** Returns logs with three records each, of which the last two are durable only in the journal. */
+async function journaled(options: FixtureOptions = {}): Promise<LogFixture> {
+  const config = { flushBeforeAck: true, ...options.config };
+  const fixture = await LogFixture.open({ seed: 1, syncsPerDirectory: true, ...options, config });
+  await fixture.world.disk.syncDirectory('/');
+  for (const value of ['first', 'second', 'third']) await produce(fixture, value);
+  expect(journalOf(fixture)).toHaveLength(1);
+  return fixture;
+}
+
+function fail({ world }: LogFixture, failing: DiskOperation, suffix: string, code: DiskErrorCode): void {
+  world.disk.fault = (operation, path) => (operation === failing && path.endsWith(suffix) ? code : undefined);
+}
+
+function recordSyncs({ world }: LogFixture): string[] {
+  const synced: string[] = [];
+  world.disk.fault = (operation, path) => void (operation === 'sync' && synced.push(path));
+  return synced;
+}
+
+describe('syncing', () => {
+  test('one sync per log directory makes all appends durable', async () => {
+    const fixture = await journaled({ directories: ['/data', '/other'] });
+    const synced = recordSyncs(fixture);
+    await produce(fixture);
+    expect(synced.toSorted()).toEqual([...journalOf(fixture), ...journalOf(fixture, '/other')]);
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([4, 4, 4, 4]);
+  });
+
+  test('large appends are synced in place, between journaled ones', async () => {
+    const fixture = await journaled();
+    const synced = recordSyncs(fixture);
+    await produce(fixture, 'x'.repeat(200_000));
+    expect(synced).toEqual(partitions.map(segment));
+    await produce(fixture);
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([5, 5, 5, 5]);
+  });
+
+  test.each(['EIO', 'ENOSPC'] as const)('a sync that fails with %s is not acknowledged', async (code) => {
+    const fixture = await journaled();
+    fail(fixture, 'sync', '.journal', code);
+    await expect(produce(fixture)).rejects.toThrow(code);
+    expect(fixture.events).not.toContain('appended 4');
+  });
+
+  test('a full disk falls back to syncing in place, and the journal resumes afterward', async () => {
+    const fixture = await journaled();
+    fail(fixture, 'write', '.journal', 'ENOSPC');
+    await produce(fixture);
+    await fixture.world.settle();
+    expect(journalOf(fixture)).toEqual([]);
+    fixture.world.disk.fault = undefined;
+    await produce(fixture);
+    expect(journalOf(fixture)).toHaveLength(1);
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([5, 5, 5, 5]);
+  });
+});
+
+describe('checkpoints', () => {
+  test('a clean shutdown leaves no journal', async () => {
+    const fixture = await journaled();
+    await fixture.world.run(fixture.store.close({ brokerEpoch: 1 }));
+    fixture.world.disk.crash(fixture.world.random);
+    expect(journalOf(fixture)).toEqual([]);
+    await fixture.openStore();
+    expect(ends(fixture)).toEqual([3, 3, 3, 3]);
+  });
+
+  test('a file is checkpointed when it is large for the free space', async () => {
+    const fixture = await journaled();
+    const [first] = journalOf(fixture);
+    fixture.world.disk.capacityBytes = 400_000;
+    await fixture.store.logDirs.refresh();
+    for (let i = 0; i < 5; i++) await produce(fixture, 'x'.repeat(10_000));
+    await fixture.world.settle();
+    expect(journalOf(fixture)).not.toContain(first);
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([8, 8, 8, 8]);
+  });
+
+  test('the journal is kept after a segment has failed to sync', async () => {
+    const fixture = await journaled();
+    fail(fixture, 'sync', segment(0), 'EIO');
+    await fixture.world.run(fixture.store.checkpointSegments());
+    fixture.world.disk.fault = undefined;
+    await fixture.world.run(fixture.store.close({ brokerEpoch: 1 }));
+    expect(journalOf(fixture)).toHaveLength(1);
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([3, 3, 3, 3]);
+  });
+
+  test('a truncation waits for a checkpoint that lacks file descriptors', async () => {
+    const fixture = await journaled();
+    fail(fixture, 'open', segment(1), 'EMFILE');
+    const truncated = fixture
+      .log()
+      .truncateTo(1)
+      .catch(() => undefined);
+    for (let i = 0; i < 5; i++) await fixture.world.settle();
+    fixture.world.disk.fault = undefined;
+    await fixture.world.advance(1000);
+    await fixture.world.run(truncated.then(() => fixture.log().flush()));
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([1, 3, 3, 3]);
+  });
+});
+
+describe('replay', () => {
+  test('truncated records do not return', async () => {
+    const fixture = await journaled();
+    await fixture.world.run(fixture.log().truncateTo(1));
+    await fixture.world.run(fixture.log().flush());
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([1, 3, 3, 3]);
+  });
+
+  test('a recreated log does not get the records of the deleted one', async () => {
+    const fixture = await journaled();
+    await fixture.world.run(fixture.store.delete('t', 0));
+    await produce(fixture, 'first');
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([1, 4, 4, 4]);
+  });
+
+  test('a torn group is ignored', async () => {
+    const fixture = await journaled();
+    const path = must(journalOf(fixture)[0]);
+    fixture.world.disk.flipBit(path, { position: must(fixture.world.disk.stat(path)).size - 1, bit: 0 });
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([2, 2, 2, 2]);
+  });
+
+  test('a power cut at any step of the replay loses nothing', async () => {
+    for (let step = 0, isReplayed = false; !isReplayed; step++) {
+      const fixture = await journaled({ seed: step });
+      let operations = 0;
+      fixture.world.disk.fault = () => (operations++ >= step ? 'EIO' : undefined);
+      fixture.world.disk.crash(fixture.world.random);
+      await fixture.openStore();
+      isReplayed = journalOf(fixture).length === 0;
+      fixture.world.disk.fault = undefined;
+      await fixture.crash(0.5);
+      await fixture.crash();
+      expect(ends(fixture)).toEqual([3, 3, 3, 3]);
+    }
+  });
+
+  test('a moved log directory is replayed', async () => {
+    const directories = ['/data'];
+    const fixture = await journaled({ directories });
+    fixture.world.disk.crash(fixture.world.random);
+    fixture.world.disk.rename('/data', (directories[0] = '/moved'));
+    await fixture.kill();
+    expect(ends(fixture)).toEqual([3, 3, 3, 3]);
+  });
+
+  test('segments that the operator has removed or replaced are not changed', async () => {
+    const fixture = await journaled();
+    const { disk } = fixture.world;
+    const replacement = batch(['other']).toBuffer();
+    disk.removeDirectory('/data/t-1');
+    disk.replaceFile(segment(2), replacement);
+    await fixture.kill();
+    expect(disk.stat('/data/t-1')).toBeUndefined();
+    expect(disk.readFile(segment(2))).toEqual(replacement);
+  });
+
+  test('a journal from an earlier copy of a cleanly stopped directory is discarded', async () => {
+    const fixture = await journaled();
+    const path = must(journalOf(fixture)[0]);
+    const stale = fixture.world.disk.readFile(path);
+    await fixture.world.run(fixture.log().truncateTo(1));
+    await fixture.world.run(fixture.store.close({ brokerEpoch: 1 }));
+    fixture.world.disk.replaceFile(path, stale);
+    await fixture.openStore();
+    await fixture.crash();
+    expect(ends(fixture)).toEqual([1, 3, 3, 3]);
+  });
+
+  test('a full disk does not prevent a start after a process crash', async () => {
+    const fixture = await journaled();
+    fail(fixture, 'write', '.log', 'ENOSPC');
+    await fixture.kill();
+    expect(ends(fixture)).toEqual([3, 3, 3, 3]);
+  });
+
+  test('truncations that race with syncs and checkpoints keep exactly the flushed records', async () => {
+    for (let seed = 0; seed < 40; seed++) {
+      const fixture = await journaled({ seed, config: { segmentBytes: 1000 } });
+      const { world } = fixture;
+      const work = async (partition: number): Promise<void> => {
+        const log = fixture.log(partition);
+        for (let i = 0; i < 25; i++) {
+          fixture.append(log, batch([`value ${i}`]));
+          for (let ticks = world.random.below(80); ticks > 0; ticks--) await Promise.resolve();
+          if (world.random.below(8) === 0) await log.truncateTo(Math.max(0, log.logEndOffset - 2));
+        }
+        await log.flush();
+      };
+      const contents = () =>
+        Array.fromAsync(partitions, async (one) => (await readAll(world, fixture.log(one))).bytes.toString('hex'));
+      await world.run(Promise.all(partitions.map(work)));
+      const flushed = await contents();
+      await fixture.crash(0.3);
+      expect(await contents(), `seed ${seed}`).toEqual(flushed);
+    }
+  });
+});
