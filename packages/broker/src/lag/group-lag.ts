@@ -8,7 +8,7 @@ import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
 import type { Logger, Millis, TopicPartition } from '@tidelog/core';
 import type { Replicas } from '../replication/replicas.ts';
 import { assignedMemberOf, type AssignedMember } from './assigned-members.ts';
-import { fetchEndOffsets } from './remote-end-offsets.ts';
+import { fetchEndOffsets, highWatermarks, leaderOf, partitionName, type EndOffsets } from './remote-end-offsets.ts';
 import { SkippedRecords, type SkippedTotal } from './skipped-records.ts';
 import { TimeLags, type CommittedPosition, type TimeLagsDeps } from './time-lags.ts';
 
@@ -54,9 +54,6 @@ interface GroupSnapshot {
   readonly commits: number;
 }
 
-/** High watermarks by topic and partition. A value is undefined if it is unknown. */
-type EndOffsets = Map<string, Map<number, number | undefined>>;
-
 const partitionsPerStep = 256;
 
 export class GroupLags {
@@ -92,36 +89,22 @@ export class GroupLags {
   *#endOffsets(partitions: Iterable<TopicPartition>): Generator<unknown, EndOffsets, undefined> {
     const { replicas, peers, nodeId } = this.#deps;
     const ends: EndOffsets = new Map();
-    const elsewhere: TopicPartition[] = [];
+    const elsewhere = new Map<string, TopicPartition>();
     let steps = 0;
     for (const one of partitions) {
       if (++steps % partitionsPerStep === 0) yield;
-      let ofTopic = ends.get(one.topic);
-      if (ofTopic === undefined) ends.set(one.topic, (ofTopic = new Map()));
-      if (ofTopic.has(one.partition)) continue;
-      ofTopic.set(one.partition, undefined);
-      const leader = this.#leaderOf(one);
+      const leader = leaderOf(replicas.image, one);
       if (leader < 0) continue;
       const replica = replicas.get(one.topic, one.partition);
       const isInSync = replica?.log !== undefined && replica.inSyncReplicas.includes(nodeId);
       if (isInSync && (leader !== nodeId || replica.core.isHighWatermarkCurrent)) {
-        ofTopic.set(one.partition, replica.highWatermark);
-      } else if (leader !== nodeId) elsewhere.push(one);
+        ends.set(partitionName(one), replica.highWatermark);
+      } else if (leader !== nodeId) elsewhere.set(partitionName(one), one);
     }
-    const onEnd = ({ topic, partition }: TopicPartition, end: number): void =>
-      void ends.get(topic)?.set(partition, end);
-    const byLeader = Map.groupBy(elsewhere, (one) => this.#leaderOf(one));
-    byLeader.delete(-1);
-    if (byLeader.size > 0) {
-      yield Promise.allSettled(
-        Array.from(byLeader, ([leader, led]) => fetchEndOffsets(peers.to(leader, 'lag'), led, onEnd)),
-      );
-    }
+    if (elsewhere.size === 0) return ends;
+    const fetching = fetchEndOffsets(replicas.image, (id) => peers.to(id, 'lag'), elsewhere.values(), highWatermarks);
+    yield fetching.then((fetched) => fetched.forEach((end, name) => ends.set(name, end)));
     return ends;
-  }
-
-  #leaderOf({ topic, partition }: TopicPartition): number {
-    return this.#deps.replicas.image.topics.get(topic)?.partitions.get(partition)?.leader ?? -1;
   }
 
   *#groups(): Generator<GroupSnapshot> {
@@ -153,9 +136,9 @@ export class GroupLags {
       const reader = new Map<number, AssignedMember>();
       for (const member of members) for (const one of member.partitions.get(topic) ?? []) reader.set(one, member);
       for (const [partition, { offset }] of committed) {
-        const end = ends.get(topic)?.get(partition);
+        const end = ends.get(partitionName({ topic, partition }));
         const lag = end === undefined ? undefined : Math.max(0, end - offset);
-        const leader = this.#leaderOf({ topic, partition });
+        const leader = leaderOf(replicas.image, { topic, partition });
         const position = { groupId, offsets: committed, topic, partition, offset, leader };
         if (lag === 0) this.#times.onCaughtUp(position);
         else if (lag !== undefined) lagging.push(position);

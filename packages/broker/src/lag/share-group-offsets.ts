@@ -4,7 +4,7 @@ import { must, type Millis, type TopicPartition, type Uuid } from '@tidelog/core
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replicas } from '../replication/replicas.ts';
-import { fetchEndOffsets, fetchEpochEndOffsets } from './remote-end-offsets.ts';
+import { epochEnds, fetchEndOffsets, highWatermarks, partitionName } from './remote-end-offsets.ts';
 
 export interface SharePartitionOffset extends TopicPartition {
   readonly topicId: Uuid;
@@ -37,6 +37,7 @@ const retryMs: Millis = 2000;
 
 export class ShareGroupOffsets {
   readonly #deps: ShareGroupOffsetsDeps;
+  readonly #connect = (leader: number): PeerConnection => this.#deps.peers.to(leader, 'share-lag');
 
   constructor(deps: ShareGroupOffsetsDeps) {
     this.#deps = deps;
@@ -65,15 +66,15 @@ export class ShareGroupOffsets {
       const current = replicas.image.topics.partition(topicId, partition)?.leaderEpoch ?? -1;
       return startOffset >= 0 && leaderEpoch < current ? { topic, partition, leaderEpoch } : [];
     });
-    const [ends, epochEnds] = await Promise.all([
+    const [ends, earlierEnds] = await Promise.all([
       this.endOffsets(keys),
-      this.#fetchFromLeaders(ofEarlierLeaders, fetchEpochEndOffsets),
+      fetchEndOffsets(replicas.image, this.#connect, ofEarlierLeaders, epochEnds),
     ]);
     const partitions = keys.map(({ topic, topicId, partition }, index) => {
       const { error, startOffset, leaderEpoch, deliveryCompleteCount } = must(summaries[index]);
-      const end = ends.get(nameOf({ topic, partition }));
+      const end = ends.get(partitionName({ topic, partition }));
       // No record of a later leader is finished, even if an unclean election has given it a finished offset.
-      const epochEnd = epochEnds.get(nameOf({ topic, partition })) ?? Infinity;
+      const epochEnd = earlierEnds.get(partitionName({ topic, partition })) ?? Infinity;
       const finished = Math.min(startOffset + deliveryCompleteCount, epochEnd);
       const lag = startOffset < 0 || end === undefined ? -1 : Math.max(0, end - finished);
       return { topic, topicId, partition, error, startOffset, leaderEpoch, lag };
@@ -83,27 +84,6 @@ export class ShareGroupOffsets {
 
   /** Returns high watermarks by partition name. Omits the partitions whose leader is not available. */
   endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, number>> {
-    return this.#fetchFromLeaders(partitions, fetchEndOffsets);
+    return fetchEndOffsets(this.#deps.replicas.image, this.#connect, partitions, highWatermarks);
   }
-
-  async #fetchFromLeaders<Partition extends TopicPartition>(
-    partitions: readonly Partition[],
-    fetch: (leader: PeerConnection, led: Partition[], onEnd: Parameters<typeof fetchEndOffsets>[2]) => Promise<void>,
-  ): Promise<ReadonlyMap<string, number>> {
-    const { replicas, peers } = this.#deps;
-    const { topics } = replicas.image;
-    const byLeader = Map.groupBy(
-      partitions,
-      ({ topic, partition }) => topics.get(topic)?.partitions.get(partition)?.leader ?? -1,
-    );
-    byLeader.delete(-1);
-    const ends = new Map<string, number>();
-    const onEnd = (partition: TopicPartition, end: number): void => void ends.set(nameOf(partition), end);
-    await Promise.allSettled(Array.from(byLeader, ([leader, led]) => fetch(peers.to(leader, 'share-lag'), led, onEnd)));
-    return ends;
-  }
-}
-
-function nameOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
 }
