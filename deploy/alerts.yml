@@ -316,7 +316,7 @@ groups:
           )
         labels: { severity: warning }
         annotations:
-          summary: 'Records of topic {{ $labels.topic }} were deleted before group {{ $labels.group }} had read them'
+          summary: 'Records of topic {{ $labels.topic }} were deleted before {{ with $labels.group }}group {{ . }}{{ else }}a consumer{{ end }} had read them'
           description: The broker log has the offsets. If the group needs every record, raise the retention.
           runbook_url: docs/troubleshooting.md#unread-records-deleted
       - alert: TidelogQueueStalled

@@ -53,6 +53,7 @@ export {
   type ProgressDelays,
   type RemoteReport,
   type SharePartitionReport,
+  type SkippedReport,
   type QueueReport,
   type UnattendedShareGroup,
   type WriteTestReport,

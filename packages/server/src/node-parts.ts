@@ -1,6 +1,5 @@
 /** The options of a node and the components that its roles share. */
 import type { Properties } from '@tidelog/config';
-import type { EventHistory } from '@tidelog/console';
 import type { Millis, Uuid, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import type { MetadataLoader, MetadataRecord } from '@tidelog/metadata';
@@ -9,6 +8,7 @@ import type { RaftNode } from '@tidelog/raft';
 import type { ReliableBucket, Manifests, NodeBackup, PrefixOwnership } from '@tidelog/remote';
 import type { ClientQuotas, NodeSecurity, Authorizer } from '@tidelog/security';
 import type { NodeConfig } from './config/node-config.ts';
+import type { EventLog } from './events/event-log.ts';
 import type { Traffic } from './links/counted-network.ts';
 import type { ServerLogger } from './logging.ts';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
@@ -63,7 +63,7 @@ export interface NodeParts extends NodeOptions {
   readonly ownership: PrefixOwnership | undefined;
   readonly raft: RaftNode;
   readonly loader: MetadataLoader;
-  readonly history: EventHistory;
+  readonly events: EventLog;
   readonly incarnationId: Uuid;
   readonly onControllerChange: (listener: () => void) => void;
   /** The memory budgets for requests, shared by all listeners. */

@@ -227,8 +227,7 @@ async function assemble(
   const directoryIdOf = (path: string): Uuid =>
     identities.find((identity) => identity.path === path)?.directoryId ?? '';
   const identity = { identities, realClusterId, directoryIdOf };
-  const { history } = events;
-  const shared = { ...options, ...identity, ...remote, history, config, security, store, connectionsFor, onStop };
+  const shared = { ...options, ...identity, ...remote, config, security, store, connectionsFor, onStop };
   const raft = await createQuorumMember(shared);
   onStop(() => raft.shutdown());
   const loader: MetadataLoader = new MetadataLoader({

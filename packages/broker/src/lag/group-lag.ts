@@ -9,7 +9,7 @@ import type { Logger, Millis, TopicPartition } from '@tidelog/core';
 import type { Replicas } from '../replication/replicas.ts';
 import { assignedMemberOf, type AssignedMember } from './assigned-members.ts';
 import { fetchEndOffsets, highWatermarks, leaderOf, partitionName, type EndOffsets } from './remote-end-offsets.ts';
-import { SkippedRecords, type SkippedTotal } from './skipped-records.ts';
+import { SkippedRecords } from './skipped-records.ts';
 import { TimeLags, type CommittedPosition, type TimeLagsDeps } from './time-lags.ts';
 
 /** The lag of a group on a partition for which it has committed an offset. */
@@ -34,8 +34,6 @@ export interface GroupLag {
   readonly protocol: string;
   readonly members: readonly AssignedMember[];
   readonly partitions: readonly PartitionLag[];
-  /** By topic. An entry remains after the group has resumed. */
-  readonly skipped: ReadonlyMap<string, SkippedTotal>;
   /** The number of offset commits since this broker became the coordinator, including those replayed on load. */
   readonly commits: number;
 }
@@ -59,12 +57,11 @@ const partitionsPerStep = 256;
 export class GroupLags {
   readonly #deps: GroupLagsDeps;
   readonly #times: TimeLags;
-  readonly #skipped: SkippedRecords;
 
   constructor(deps: GroupLagsDeps) {
     this.#deps = deps;
-    this.#skipped = new SkippedRecords(deps.world.clock, deps.logger);
-    this.#times = new TimeLags(deps, (position, offset) => this.#skipped.onLogStart(position, offset));
+    const skipped = new SkippedRecords(deps.logger);
+    this.#times = new TimeLags(deps, (position, offset) => skipped.onLogStart(position, offset));
   }
 
   *read(): Generator<unknown, readonly GroupLag[], undefined> {
@@ -129,10 +126,7 @@ export class GroupLags {
     const members =
       (group && core.typeOf(group).members(group))?.map((one) => assignedMemberOf(one, replicas.image)) ?? [];
     const partitions: PartitionLag[] = [];
-    const skipped = new Map<string, SkippedTotal>();
     for (const [topic, committed] of offsets) {
-      const total = this.#skipped.totalOf(committed);
-      if (total !== undefined) skipped.set(topic, total);
       const reader = new Map<number, AssignedMember>();
       for (const member of members) for (const one of member.partitions.get(topic) ?? []) reader.set(one, member);
       for (const [partition, { offset }] of committed) {
@@ -152,7 +146,6 @@ export class GroupLags {
       ...(group === undefined ? { epoch: 0, protocolType: '', protocol: '' } : core.typeOf(group).summarize(group)),
       members,
       partitions,
-      skipped,
       commits,
     };
   }

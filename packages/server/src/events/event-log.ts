@@ -2,7 +2,6 @@
 import { EventHistory } from '@tidelog/console';
 import {
   logEvent,
-  type Labels,
   type LogEvent,
   type LogFields,
   type Metrics,
@@ -11,6 +10,7 @@ import {
   type World,
 } from '@tidelog/core';
 import type { MetadataChange } from '@tidelog/metadata';
+import { maxReportedItems, type SkippedReport } from '@tidelog/operations';
 import type { LeaderChange } from '@tidelog/raft';
 import { LRUCache } from 'lru-cache';
 import type { ServerLogger } from '../logging.ts';
@@ -33,6 +33,8 @@ const windowMs: Millis = 10_000;
 const burstLimitOf = (event: LogEvent['event']): number => (event === 'admin-change' ? 1000 : 50);
 /** Clients choose the names of groups and topics. Beyond this many bursts, only the principal distinguishes them. */
 const maxBursts = 200;
+/** The time for which a loss of unread records remains a finding. */
+const skippedReportMs: Millis = 3_600_000;
 
 export class EventLog {
   readonly history = new EventHistory();
@@ -40,7 +42,7 @@ export class EventLog {
   readonly #nodeId: number;
   readonly #output: ServerLogger;
   readonly #bursts = new Map<string, Burst>();
-  readonly #skipped = new LRUCache<string, readonly [Labels, number]>({ max: 1000 });
+  readonly #skipped = new LRUCache<string, Omit<SkippedReport, 'agoMs'> & { readonly at: Millis }>({ max: 1000 });
   #windowEnd: Millis = -Infinity;
   #summaryTimer: Timer | undefined;
   #sequence = 0;
@@ -50,9 +52,18 @@ export class EventLog {
     this.#nodeId = nodeId;
     this.#world = world;
     this.#output = logger;
-    const help = 'Records that were deleted before the group consumed them.';
+    const help = 'Records that were deleted before they were consumed. The group is empty if a fetch revealed it.';
     const metric = { name: 'tidelog_group_skipped_records_total', help, labels: ['group', 'topic'] };
-    metrics.counterOf(metric, () => [...this.#skipped.values()]);
+    metrics.counterOf(metric, () =>
+      Array.from(this.#skipped.values(), ({ group, topic, records }) => [{ group, topic }, records] as const),
+    );
+  }
+
+  /** Returns the totals of the recent `records-skipped` events for the health report, newest first. */
+  recentlySkipped(): SkippedReport[] {
+    const now = this.#world.clock.monotonic();
+    const totals = Array.from(this.#skipped.values(), ({ at, ...total }) => ({ ...total, agoMs: now - at }));
+    return totals.filter(({ agoMs }) => agoMs < skippedReportMs).slice(0, maxReportedItems);
   }
 
   /** Returns a logger that sends events here, and all other lines to `others`. */
@@ -122,9 +133,11 @@ export class EventLog {
     logEvent(this.#output, event);
   }
 
-  #countSkipped({ group = '', topic = '', records }: LogEvent): void {
+  #countSkipped({ group = '', topic = '', records, clientId, host }: LogEvent): void {
     if (typeof records !== 'number') return;
     const key = `${topic} ${group}`;
-    this.#skipped.set(key, [{ group, topic }, (this.#skipped.get(key)?.[1] ?? 0) + records]);
+    const total = (this.#skipped.get(key)?.records ?? 0) + records;
+    const client = group === '' ? `${String(clientId).slice(0, 100)} at ${String(host)}` : undefined;
+    this.#skipped.set(key, { group, topic, client, records: total, at: this.#world.clock.monotonic() });
   }
 }

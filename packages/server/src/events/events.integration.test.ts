@@ -1,4 +1,5 @@
-import { Kafka } from '@tidelog/client';
+import { Kafka, routeTo } from '@tidelog/client';
+import { Fetch } from '@tidelog/protocol';
 import { createCluster, freePorts, type LogLine } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 
@@ -103,23 +104,36 @@ test('a restart without a controlled shutdown is reported as a failure only afte
   expect(messagesOf(lines, 'broker-down')).toEqual(['broker 1 is down']);
 });
 
-test('a fetch of deleted records is a warning, unless it starts at offset 0', async () => {
+test('a consumer that a deletion overtakes is reported once, and a seek to a deleted offset is not', async () => {
   const lines: LogLine[] = [];
+  const url = `http://127.0.0.1:${(await freePorts(1)).join()}`;
   await using cluster = await createCluster({
     topics: { orders: { partitions: 1 } },
+    settings: { 'http.listeners': url, 'health.stall.ms': '1200' },
     onLog: (line) => void lines.push(line),
   });
-  await using kafka = new Kafka(cluster.bootstrap);
+  await using kafka = new Kafka({ brokers: cluster.bootstrap, clientId: 'shop' });
   const producer = kafka.producer();
-  for (let n = 0; n < 6; n++) await producer.send('orders', { value: 'a' });
-  await kafka.admin.deleteRecords({ orders: { 0: 5 } });
-  await using consumer = kafka.consumer({ topics: ['orders'], from: 'earliest' });
-  const offsets = [0, 2];
-  await consumer.run(() => {
-    const offset = offsets.shift();
-    if (offset === undefined) consumer.stop();
-    else consumer.seek('orders', 0, offset);
-  });
-  const skipped = lines.find(({ fields }) => fields['event'] === 'records-skipped');
-  expect(skipped).toMatchObject({ level: 'warn', fields: { reason: 'The next 3 records have been deleted.' } });
+  for (let n = 0; n < 9; n++) await producer.send('orders', { value: 'a' });
+  const deleteAndFetch = async (logStartOffset: number, fetchOffset: number): Promise<void> => {
+    await kafka.admin.deleteRecords({ orders: { 0: logStartOffset } });
+    const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 }] }];
+    await kafka.cluster.requestOnce(
+      routeTo.leader('orders', 0),
+      Fetch,
+      { maxWaitMs: 0, minBytes: 0, topics },
+      { maxVersion: 12 },
+    );
+  };
+  await deleteAndFetch(3, 1); // Starts at a deleted offset.
+  await deleteAndFetch(3, 3);
+  await deleteAndFetch(3, 0); // Seeks back.
+  await deleteAndFetch(4, 3); // Misses one offset, which can be a transaction marker.
+  expect(messagesOf(lines, 'records-skipped')).toEqual([]);
+
+  await deleteAndFetch(8, 5);
+  await deleteAndFetch(8, 5);
+  const get = async (path: string): Promise<string> => await (await fetch(url + path)).text();
+  await expect.poll(() => get('/metrics'), inTime).toContain('skipped_records_total{group="",topic="orders"} 3\n');
+  await expect.poll(() => get('/readyz'), inTime).toContain('shop at 127.0.0.1, have missed 3 records of orders');
 });

@@ -18,7 +18,7 @@ export function startConsole(
   { listeners }: RunningBroker,
   { adminToken, unreadResponses, registry }: ConsoleOptions & { readonly registry: SchemaRegistryRole | undefined },
 ): void {
-  const { world, logger, config, history, killSignal } = parts;
+  const { world, logger, config, events, killSignal } = parts;
   const { settings, interBrokerListenerName: name } = config;
   const security = parts.security.outbound(name);
   const { host: bound = '', port } = listeners.get(name) ?? {};
@@ -45,7 +45,7 @@ export function startConsole(
     acls: () => parts.loader.image.acls,
     quotas: parts.quotas,
     unreadResponses,
-    history,
+    history: events.history,
     drained,
     remoteLogsOf,
     maxMemoryBytes: () => settings.current['admin.max.memory.bytes'],

@@ -8,6 +8,7 @@ import {
   type GroupReport,
   type HeldPartition,
   type NodeReport,
+  type SkippedReport,
   type TransactionReport,
 } from './node-report.ts';
 import { duration, someOf } from './phrases.ts';
@@ -43,7 +44,7 @@ export function clientFindings(examination: Examination): Finding[] {
     ...transactions.filter(({ openMs }) => openMs >= longMs).map(openTransactionFinding),
     ...[...orphans.values()].flatMap((held) => orphanFinding(held, examination)),
     ...reports.flatMap((report) => report.groups.flatMap((group) => groupFinding(group, report, blockages) ?? [])),
-    ...reports.flatMap(({ groups }) => groups.flatMap(skippedFindings)),
+    ...reports.flatMap(({ skipped = [] }) => skipped.map(skippedFinding)),
     ...throttleFindings(reports),
   ];
 }
@@ -138,11 +139,14 @@ function lagText({ lag, lagMs, lagging }: GroupReport): string {
   return `a lag of ${records}${lagMs === undefined ? '' : `. The oldest has waited for ${duration(lagMs)}`}`;
 }
 
-function skippedFindings({ groupId: group, skipped = [] }: GroupReport): Finding[] {
-  return skipped.map(({ topic, records, agoMs }) => {
-    const problem = `Group ${group} has missed ${counted(records, 'record')} of ${topic}, deleted before it read them`;
-    return finding('records-skipped', `${problem}. This was last detected ${duration(agoMs)} ago.`, { group });
-  });
+function skippedFinding({ group, client, topic, records, agoMs }: SkippedReport): Finding {
+  const subject = group === '' ? `Consumers, most recently ${client}, have` : `Group ${group} has`;
+  const problem = `${subject} missed ${counted(records, 'record')} of ${topic}, deleted before they were read`;
+  return finding(
+    'records-skipped',
+    `${problem}. This was last detected ${duration(agoMs)} ago.`,
+    group ? { group } : {},
+  );
 }
 
 /** The period in which a group's rebalances count as recent. */

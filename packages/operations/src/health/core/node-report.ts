@@ -47,6 +47,7 @@ export interface NodeReport {
   readonly certificates: readonly { readonly listener: string; readonly expiresInMs: number }[];
   /** The limits that are nearly or fully used. */
   readonly limits?: readonly LimitReport[] | undefined;
+  readonly skipped?: readonly SkippedReport[] | undefined;
   readonly recentLog: readonly LogEntry[];
   /** Absent if the node has no bucket. */
   readonly remote?: RemoteReport | undefined;
@@ -253,8 +254,16 @@ export interface GroupReport {
   readonly lagging: readonly LaggingPartition[];
   /** The assigned partitions that have no committed offset. */
   readonly uncommitted: readonly string[];
-  /** The topics of which records were recently deleted before the group had read them. */
-  readonly skipped?: readonly { readonly topic: string; readonly records: number; readonly agoMs: number }[];
+}
+
+/** The records of one topic that were deleted before they were consumed, since the node started. */
+export interface SkippedReport {
+  readonly topic: string;
+  /** Empty if fetches revealed the loss, because they have no group ID. `client` then names the latest consumer. */
+  readonly group: string;
+  readonly client?: string | undefined;
+  readonly records: number;
+  readonly agoMs: number;
 }
 
 interface LaggingPartition {
