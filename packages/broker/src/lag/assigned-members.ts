@@ -1,5 +1,6 @@
 /** A member of a group of any type, with its currently assigned partitions. */
 import type { MemberSummary } from '@tidelog/coordinator';
+import type { TopicPartition } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 
 export interface AssignedMember {
@@ -19,4 +20,12 @@ export function assignedMemberOf({ assigned, ...member }: MemberSummary, image: 
     if (topic !== undefined) partitions.set(topic, [...ofTopic.keys()]);
   }
   return { ...member, partitions };
+}
+
+export type AssignedPartition = TopicPartition & { readonly member: AssignedMember };
+
+export function assignedPartitions(members: readonly AssignedMember[]): AssignedPartition[] {
+  return members.flatMap((member) =>
+    [...member.partitions].flatMap(([topic, indexes]) => indexes.map((partition) => ({ topic, partition, member }))),
+  );
 }

@@ -7,7 +7,12 @@
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
 import type { Logger, Millis, TopicPartition } from '@tidelog/core';
 import type { Replicas } from '../replication/replicas.ts';
-import { assignedMemberOf, type AssignedMember } from './assigned-members.ts';
+import {
+  assignedMemberOf,
+  assignedPartitions,
+  type AssignedMember,
+  type AssignedPartition,
+} from './assigned-members.ts';
 import { fetchEndOffsets, highWatermarks, leaderOf, partitionName, type EndOffsets } from './remote-end-offsets.ts';
 import { SkippedRecords } from './skipped-records.ts';
 import { TimeLags, type CommittedPosition, type TimeLagsDeps } from './time-lags.ts';
@@ -34,6 +39,8 @@ export interface GroupLag {
   readonly protocol: string;
   readonly members: readonly AssignedMember[];
   readonly partitions: readonly PartitionLag[];
+  /** The assigned partitions without a committed offset, if their high watermark `end` is known and above 0. */
+  readonly uncommitted: readonly (AssignedPartition & { readonly end: number })[];
   /** The number of offset commits since this broker became the coordinator, including those replayed on load. */
   readonly commits: number;
 }
@@ -48,8 +55,6 @@ interface GroupSnapshot {
   readonly groupId: string;
   readonly group: Group | undefined;
   readonly core: GroupCore;
-  readonly offsets: GroupOffsets | undefined;
-  readonly commits: number;
 }
 
 const partitionsPerStep = 256;
@@ -66,7 +71,7 @@ export class GroupLags {
 
   *read(): Generator<unknown, readonly GroupLag[], undefined> {
     const groups = Array.from(this.#groups());
-    const ends = yield* this.#endOffsets(partitionsRead(groups));
+    const ends = yield* this.#endOffsets(this.#partitionsRead(groups));
     const lagging: CommittedPosition[] = [];
     const lags: GroupLag[] = [];
     for (const known of groups) {
@@ -106,25 +111,35 @@ export class GroupLags {
 
   *#groups(): Generator<GroupSnapshot> {
     for (const core of this.#deps.cores()) {
-      const { groups, offsets } = core;
-      for (const [groupId, group] of groups) {
-        // A share group commits no offsets. `ShareGroupOffsets` computes its lag.
-        if (group.kind === 'share') continue;
-        yield { groupId, group, core, offsets: offsets.ofGroup(groupId), commits: offsets.commitsOf(groupId) };
-      }
-      for (const [groupId, ofGroup] of offsets.groups()) {
-        if (groups.has(groupId) || !offsets.hasAny(groupId)) continue;
-        yield { groupId, group: undefined, core, offsets: ofGroup, commits: offsets.commitsOf(groupId) };
+      // A share group commits no offsets. `ShareGroupOffsets` computes its lag.
+      for (const [groupId, group] of core.groups) if (group.kind !== 'share') yield { groupId, group, core };
+      for (const [groupId] of core.offsets.groups()) {
+        if (!core.groups.has(groupId) && core.offsets.hasAny(groupId)) yield { groupId, group: undefined, core };
       }
     }
   }
 
+  *#partitionsRead(groups: readonly GroupSnapshot[]): Generator<TopicPartition> {
+    for (const snapshot of groups) {
+      yield* assignedPartitions(this.#membersOf(snapshot));
+      for (const [topic, partitions] of snapshot.core.offsets.ofGroup(snapshot.groupId) ?? [])
+        for (const partition of partitions.keys()) yield { topic, partition };
+    }
+  }
+
+  #membersOf({ group, core }: GroupSnapshot): AssignedMember[] {
+    const members = group === undefined ? [] : core.typeOf(group).members(group);
+    return members.map((one) => assignedMemberOf(one, this.#deps.replicas.image));
+  }
+
   /** Adds the positions that have unread records to `lagging`. */
   #lagOf(snapshot: GroupSnapshot, ends: EndOffsets, lagging: CommittedPosition[]): GroupLag {
-    const { groupId, group, core, offsets = new Map(), commits } = snapshot;
-    const { replicas } = this.#deps;
-    const members =
-      (group && core.typeOf(group).members(group))?.map((one) => assignedMemberOf(one, replicas.image)) ?? [];
+    const { groupId, group, core } = snapshot;
+    const offsets: GroupOffsets = core.offsets.ofGroup(groupId) ?? new Map();
+    const members = this.#membersOf(snapshot);
+    const uncommitted = assignedPartitions(members)
+      .filter(({ topic, partition }) => offsets.get(topic)?.has(partition) !== true)
+      .map((one) => ({ ...one, end: ends.get(partitionName(one)) ?? 0 }));
     const partitions: PartitionLag[] = [];
     for (const [topic, committed] of offsets) {
       const reader = new Map<number, AssignedMember>();
@@ -132,7 +147,7 @@ export class GroupLags {
       for (const [partition, { offset }] of committed) {
         const end = ends.get(partitionName({ topic, partition }));
         const lag = end === undefined ? undefined : Math.max(0, end - offset);
-        const leader = leaderOf(replicas.image, { topic, partition });
+        const leader = leaderOf(this.#deps.replicas.image, { topic, partition });
         const position = { groupId, offsets: committed, topic, partition, offset, leader };
         if (lag === 0) this.#times.onCaughtUp(position);
         else if (lag !== undefined) lagging.push(position);
@@ -146,13 +161,8 @@ export class GroupLags {
       ...(group === undefined ? { epoch: 0, protocolType: '', protocol: '' } : core.typeOf(group).summarize(group)),
       members,
       partitions,
-      commits,
+      uncommitted: uncommitted.filter(({ end }) => end > 0),
+      commits: core.offsets.commitsOf(groupId),
     };
-  }
-}
-
-function* partitionsRead(groups: readonly GroupSnapshot[]): Generator<TopicPartition> {
-  for (const { offsets = new Map() } of groups) {
-    for (const [topic, partitions] of offsets) for (const partition of partitions.keys()) yield { topic, partition };
   }
 }

@@ -282,6 +282,15 @@ const clientSituations: readonly Situation[] = [
     ],
   },
   {
+    name: 'a consumer that is stuck before its first commit',
+    inflict: async (cluster) => {
+      await createOrders(cluster);
+      await produce(cluster, 5);
+      await joinGroup(cluster);
+    },
+    expected: [is('group-without-commits', /billing has committed no offset of orders-0/, /may be stuck/)],
+  },
+  {
     name: 'a rebalance that waits for a member',
     inflict: async (cluster) => void (await joinGroup(cluster)).addMember().catch(ignore),
     expected: [is('group-rebalancing', /billing has been rebalancing .* waits for \S+ at 127.0.0.1/, /max.poll/)],

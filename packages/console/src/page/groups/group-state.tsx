@@ -13,6 +13,7 @@ const problems: Readonly<Record<string, string>> = {
   'dead-letters-failing': 'dead letters failing',
   'queue-without-workers': 'not consuming',
   'group-without-members': 'not consuming',
+  'group-without-commits': 'progress unknown',
 };
 
 /** Shows Kafka's group state and any finding about the group, because a `Stable` group can still be stuck. */

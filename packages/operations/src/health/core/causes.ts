@@ -299,6 +299,12 @@ export const causes = {
     advice: 'Start its consumers if the group is still in use.',
     isSensitive: true,
   },
+  'group-without-commits': {
+    severity: 'info',
+    summary: 'A group has not committed an assigned partition, so its progress is unknown',
+    advice: 'Its consumer may be stuck: check its log. This is normal if it never commits or waits for new records.',
+    isSensitive: true,
+  },
   'authentication-failed': {
     severity: 'info',
     summary: 'Clients recently failed to authenticate',

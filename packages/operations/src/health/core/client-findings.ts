@@ -43,7 +43,7 @@ export function clientFindings(examination: Examination): Finding[] {
   return [
     ...transactions.filter(({ openMs }) => openMs >= longMs).map(openTransactionFinding),
     ...[...orphans.values()].flatMap((held) => orphanFinding(held, examination)),
-    ...reports.flatMap((report) => report.groups.flatMap((group) => groupFinding(group, report, blockages) ?? [])),
+    ...reports.flatMap(({ groups, stallMs }) => groups.flatMap((one) => groupFinding(one, stallMs, blockages) ?? [])),
     ...reports.flatMap(({ skipped = [] }) => skipped.map(skippedFinding)),
     ...throttleFindings(reports),
   ];
@@ -81,11 +81,7 @@ function orphanFinding(held: readonly Blockage[], examination: Examination): Fin
   return [finding('open-transaction', `${problem}.`, { remedy })];
 }
 
-function groupFinding(
-  report: GroupReport,
-  { stallMs }: NodeReport,
-  blockages: readonly Blockage[],
-): Finding | undefined {
+function groupFinding(report: GroupReport, stallMs: number, blockages: readonly Blockage[]): Finding | undefined {
   const { groupId: group, members, rebalancingMs, awaited, recentRebalances, lagging, uncommitted } = report;
   if (rebalancingMs >= stallMs / 3) {
     const waiting = awaited.length === 0 ? '' : ` and waits for ${someOf(awaited)}`;
@@ -106,8 +102,8 @@ function groupFinding(
     return finding('group-without-members', `Group ${group} has no members and ${lagText(report)}.`, { group });
   }
   const blockage = blockages.find(({ partition, lastStableOffset }) => {
-    const offset = lagging.find((one) => one.partition === partition)?.offset;
-    if (offset === undefined) return uncommitted.includes(partition);
+    const offset = lagging.find((one) => one.partition === partition)?.offset ?? -1;
+    if (offset < 0) return uncommitted.includes(partition);
     return offset <= lastStableOffset && offset >= lastStableOffset - 1;
   });
   if (blockage !== undefined) {
@@ -116,15 +112,23 @@ function groupFinding(
     return finding('group-blocked', `${problem}, because ${transaction} is still open.`, { group });
   }
   const worst = stalled.find(({ member }) => member !== undefined) ?? stalled[0];
-  if (worst === undefined) return slowFinding(report);
+  if (worst === undefined) return slowFinding(report) ?? uncommittedFinding(report, stallMs);
   const { partition, offset, stalledMs, member, lag } = worst;
   const owner = member === undefined ? 'No member is assigned to it' : `It is assigned to ${member}`;
+  const position = offset < 0 ? 'committed no offset' : `been at offset ${offset}`;
   const problem =
-    `Group ${group} has been at offset ${offset} of ${partition} for ${duration(stalledMs)}, with a lag of ` +
+    `Group ${group} has ${position} of ${partition} for ${duration(stalledMs)}, with a lag of ` +
     `${counted(lag, 'record')}. ${owner}.`;
   if (member !== undefined) return finding('group-stalled', problem, { group });
   const remedy = 'Subscribe a consumer to the topic if the group still needs it.';
   return slowFinding(report) ?? { ...finding('group-stalled', problem, { group, remedy }), severity: 'info' };
+}
+
+/** This is only a note, because a consumer that is stuck at its first record looks like one that never commits. */
+function uncommittedFinding(report: GroupReport, stallMs: number): Finding | undefined {
+  const { groupId: group, uncommitted, uncommittedMs = 0 } = report;
+  const problem = `Group ${group} has committed no offset of ${someOf(uncommitted)} for ${duration(uncommittedMs)}.`;
+  return uncommittedMs < stallMs ? undefined : finding('group-without-commits', problem, { group });
 }
 
 function slowFinding(report: GroupReport): Finding | undefined {

@@ -252,8 +252,10 @@ export interface GroupReport {
   readonly recentRebalances: number;
   /** The partitions with lag, longest without progress first. */
   readonly lagging: readonly LaggingPartition[];
-  /** The assigned partitions that have no committed offset. */
+  /** The assigned partitions that have been written to, but have no committed offset. */
   readonly uncommitted: readonly string[];
+  /** The longest time for which one of them has been in that state. */
+  readonly uncommittedMs?: number;
 }
 
 /** The records of one topic that were deleted before they were consumed, since the node started. */
@@ -268,6 +270,7 @@ export interface SkippedReport {
 
 interface LaggingPartition {
   readonly partition: string;
+  /** -1 if none is committed. `lag` then counts the records since the assignment. */
   readonly offset: number;
   readonly lag: number;
   readonly stalledMs: number;

@@ -12,8 +12,24 @@ test.each([
   const observe = (now: number, change: object) => {
     unchanged.nextRound();
     const partitions = [waiting, { ...waiting, partition: 1, ...change }];
-    return laggingPartitions(partitions, 30_000, (key, value) => unchanged.observe(key, value, now))[0];
+    return laggingPartitions({ groupId: 'g', partitions, uncommitted: [] }, 30_000, unchanged, now)[0];
   };
   expect(observe(0, {})).toMatchObject({ stalledMs: 0, isMemberSlow: false });
   expect(observe(40_000, other)).toMatchObject({ partition: 't-0', stalledMs: 40_000, isMemberSlow });
+});
+
+test.each([
+  ['lags by its new records', 't', 105, [{ partition: 't-1', offset: -1, lag: 5, stalledMs: 40_000 }]],
+  ['does not lag by the records before its assignment', 't', 100, []],
+  ['does not lag if the group never commits its topic', 'other', 105, []],
+])('a partition without a committed offset %s', (_, committedTopic, lastEnd, expected) => {
+  const unchanged = new UnchangedSince();
+  const member = { memberId: 'm', clientId: 'c', clientHost: 'h', isAwaited: false, partitions: new Map() };
+  const partitions = [{ groupId: 'g', topic: committedTopic, partition: 0, offset: 7, lag: 0, lagMs: 0, member }];
+  const rounds = [100, lastEnd, lastEnd].map((end, round) => {
+    unchanged.nextRound();
+    const uncommitted = [{ topic: 't', partition: 1, member, end }];
+    return laggingPartitions({ groupId: 'g', partitions, uncommitted }, 30_000, unchanged, round * 40_000);
+  });
+  expect(rounds.at(-1)).toMatchObject(expected);
 });

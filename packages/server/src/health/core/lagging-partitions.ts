@@ -5,22 +5,34 @@
 import type { GroupLag } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
 import type { GroupReport } from '@tidelog/operations';
+import type { UnchangedSince } from './unchanged-since.ts';
 
 type Lagging = Omit<GroupReport['lagging'][number], 'member'> & Pick<GroupLag['partitions'][number], 'member'>;
 
-/** Returns the stalled partitions first, then those of slow members. See `UnchangedSince` for `unchangedMs`. */
+/**
+ * Returns the stalled partitions first, then those of slow members.
+ *
+ * A partition without a committed offset has the offset -1. It lags only if the group commits other partitions of the
+ * topic, and only by the records that have arrived since its assignment, because a consumer may start at the end.
+ */
 export function laggingPartitions(
-  partitions: GroupLag['partitions'],
+  { groupId, partitions, uncommitted }: Pick<GroupLag, 'groupId' | 'partitions' | 'uncommitted'>,
   stallMs: Millis,
-  unchangedMs: (key: string, value: unknown) => Millis,
+  unchanged: UnchangedSince,
+  now: Millis,
 ): Lagging[] {
+  const committedTopics = new Set(partitions.map(({ topic }) => topic));
+  const awaited = uncommitted.map(({ topic, partition, member, end }) => {
+    const start = unchanged.first(`start ${topic}-${partition} ${member.memberId}`, end);
+    return { topic, partition, member, offset: -1, lag: committedTopics.has(topic) ? end - start : 0, lagMs: 0 };
+  });
   const slowMembers = new Set<string | undefined>();
-  const observed = partitions.flatMap(({ groupId, topic, partition: index, lag = 0, lagMs = 0, offset, member }) => {
-    if (lag === 0) return [];
-    const partition = `${topic}-${index}`;
+  const observed = [...partitions, ...awaited].flatMap(({ lag = 0, lagMs = 0, offset, member, ...one }) => {
+    if (lag <= 0) return [];
+    const partition = `${one.topic}-${one.partition}`;
     // A consumer that has just joined is neither slow nor stalled, so a new owner restarts the measurements.
-    const laggingMs = unchangedMs(`lag ${partition} ${groupId}`, member?.memberId);
-    const stalledMs = unchangedMs(`offset ${partition} ${groupId}`, `${offset} ${member?.memberId}`);
+    const laggingMs = unchanged.observe(`lag ${partition} ${groupId}`, member?.memberId, now);
+    const stalledMs = unchanged.observe(`offset ${partition} ${groupId}`, `${offset} ${member?.memberId}`, now);
     // The records of a consumer that has just stopped also grow old, so use their age at its last commit.
     if (stalledMs < stallMs && Math.min(laggingMs, lagMs - stalledMs) >= stallMs) slowMembers.add(member?.memberId);
     return [{ partition, offset, lag, stalledMs, member }];

@@ -23,4 +23,11 @@ export class UnchangedSince {
     this.#current.set(key, seen);
     return now - seen.since;
   }
+
+  /** Returns the value from the first of the consecutive rounds that observed the key. */
+  first(key: string, value: number): number {
+    const seen = this.#previous.get(key) ?? { value, since: 0 };
+    this.#current.set(key, seen);
+    return seen.value as number;
+  }
 }
