@@ -30,9 +30,10 @@ export function withAudit({ world, logger, loader }: NodeParts, handlers: readon
     const { image } = loader;
     const { principal, remoteAddress, clientId, connectionId } = context;
     const response = (await handle(request as never, context)) as LogFields;
-    const { errors, isApplied } = outcomeOf(response);
+    const outcome = outcomeOf(response);
+    const { errors, isApplied } = outcome;
     if (api === OffsetCommit && isRepeatedCommit([connectionId, isApplied, request['groupId']].join())) return response;
-    const change = describeRequest(request, image, errors);
+    const change = describeRequest(request, image, outcome);
     const names = namesIn(change);
     logEvent(logger, {
       event: isApplied ? 'admin-change' : 'admin-change-failed',

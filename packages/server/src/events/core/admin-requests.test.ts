@@ -45,7 +45,7 @@ test('a described request has no bytes and no values of sensitive or unknown key
   const configs = ['ssl.key.password', 'mistyped', 'log.retention.ms'].map((name) => ({ name, value: '5' }));
   const request = { hmac: Buffer.from('secret'), resources: [{ resourceType: 4, configs }] };
   const shown = configs.map(({ name }, index) => ({ name, value: index < 2 ? '(hidden)' : '5' }));
-  expect(describeRequest(request, emptyMetadataImage, [])).toEqual({
+  expect(describeRequest(request, emptyMetadataImage, outcomeOf({}))).toEqual({
     resources: [{ resourceType: 'BROKER', configs: shown }],
   });
 });
@@ -53,11 +53,23 @@ test('a described request has no bytes and no values of sensitive or unknown key
 test('a request is applied if one of its items succeeded, whatever the top-level error code', () => {
   const failed = { name: 'a', partitions: [{ errorCode: ErrorCode.POLICY_VIOLATION }] };
   const errors = ['a: POLICY_VIOLATION'];
-  expect(outcomeOf({ errorCode: 0, topics: [failed] })).toEqual({ errors, isApplied: false });
-  expect(outcomeOf({ topics: [failed, { errorCode: 0 }] })).toEqual({ errors, isApplied: true });
+  expect(outcomeOf({ errorCode: 0, topics: [failed] })).toMatchObject({ errors, isApplied: false });
+  expect(outcomeOf({ topics: [failed, { errorCode: 0 }] })).toMatchObject({ errors, isApplied: true });
 });
 
 test('a rejected request is described without its configuration values', () => {
   const request = { resources: [{ resourceType: 4, configs: [{ name: 'remote.storage.url', value: 'a:hush@b' }] }] };
-  expect(JSON.stringify(describeRequest(request, emptyMetadataImage, ['INVALID_CONFIG']))).not.toContain('hush');
+  expect(
+    JSON.stringify(describeRequest(request, emptyMetadataImage, outcomeOf({ errorCode: ErrorCode.INVALID_CONFIG }))),
+  ).not.toContain('hush');
+});
+
+test('a partly rejected request is described with only the values that were applied', () => {
+  const names = ['applied', 'rejected', 'repeated', 'repeated'];
+  const errorCodes = [ErrorCode.NONE, ErrorCode.INVALID_CONFIG, ErrorCode.INVALID_CONFIG, ErrorCode.NONE];
+  const request = { topics: names.map((name) => ({ name, configs: [{ name: 'retention.ms', value: '5' }] })) };
+  const outcome = outcomeOf({ topics: names.map((name, index) => ({ name, errorCode: errorCodes[index] })) });
+  expect(describeRequest(request, emptyMetadataImage, outcome)).toMatchObject({
+    topics: ['5', '(hidden)', '(hidden)', '(hidden)'].map((value) => ({ configs: [{ value }] })),
+  });
 });

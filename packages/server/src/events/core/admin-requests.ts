@@ -20,6 +20,14 @@ import {
 } from '@tidelog/protocol';
 
 type Fields = Readonly<Record<string, unknown>>;
+type RequestItem = Partial<{ resourceType: number; topicId: string; name: string }>;
+
+interface Outcome {
+  readonly errors: readonly string[];
+  readonly isApplied: boolean;
+  /** By resource name, whether all of its results succeeded. */
+  readonly succeeded: ReadonlyMap<string | undefined, boolean>;
+}
 
 const unlessDryRun = ({ validateOnly }: Fields): boolean => validateOnly !== true;
 
@@ -61,32 +69,29 @@ const maxNames = 5;
 
 /**
  * Copies a request for the log, with names instead of codes and topic IDs. The protocol carries secrets only as bytes
- * and as configuration values, so the copy omits all bytes and hides the values of sensitive or unknown keys. With
- * `errors`, it hides every value, because a rejected value can be anything, such as a password under the wrong key.
+ * and as configuration values, so the copy omits all bytes and hides the values of sensitive or unknown keys. It also
+ * hides those of rejected resources, because a rejected value can be anything, such as a misplaced password.
  */
-export function describeRequest(request: Fields, { topics }: MetadataImage, errors: readonly string[]): Fields {
+export function describeRequest(request: Fields, { topics }: MetadataImage, outcome: Outcome): Fields {
   let remaining = maxListItems;
-  const copy = (value: unknown, parentType: number): unknown => {
+  const copy = (value: unknown, parentType: number, owner?: string): unknown => {
     if (typeof value !== 'object' || value === null) return value;
     if (Array.isArray(value)) {
       const items: unknown[] = [];
-      while (items.length < value.length && remaining-- > 0) items.push(copy(value[items.length], parentType));
+      while (items.length < value.length && remaining-- > 0) items.push(copy(value[items.length], parentType, owner));
       return items.length === value.length ? items : [...items, `... (${value.length - items.length} more)`];
     }
-    const {
-      resourceType = parentType,
-      topicId = zeroUuid,
-      name,
-    } = value as { resourceType?: number; topicId?: string; name?: string };
+    const { resourceType = parentType, topicId = zeroUuid, name } = value as RequestItem;
     const fields: Record<string, unknown> = {};
     for (const [key, field] of Object.entries(value)) {
       if (field instanceof Uint8Array || omittedFields.has(key)) continue;
       const codes = key === 'resourceType' && 'configs' in value ? ConfigResourceType : codeNames[key];
-      fields[key] = (codes && aclCodeName(codes, field as number)) ?? copy(field, resourceType);
+      fields[key] = (codes && aclCodeName(codes, field as number)) ?? copy(field, resourceType, nameOf(value));
     }
     if (topicId !== zeroUuid) fields['name'] = topics.getById(topicId)?.name ?? topicId;
     const isSetting = typeof fields['value'] === 'string' && resourceType !== ConfigResourceType.BROKER_LOGGER;
-    if (isSetting && (errors.length > 0 || isSecretKey(resourceType, name ?? ''))) fields['value'] = '(hidden)';
+    const isRejected = outcome.errors.length > 0 && outcome.succeeded.get(owner) !== true;
+    if (isSetting && (isRejected || isSecretKey(resourceType, name ?? ''))) fields['value'] = '(hidden)';
     return fields;
   };
   return copy(request, ConfigResourceType.TOPIC) as Fields;
@@ -104,20 +109,22 @@ function nameOf(item: unknown): string | undefined {
 }
 
 /** Returns a response's first error codes, and whether any item succeeded. Error messages could quote a secret. */
-export function outcomeOf(response: Fields): { readonly errors: readonly string[]; readonly isApplied: boolean } {
+export function outcomeOf(response: Fields): Outcome {
   const errors = new Set<string>();
+  const succeeded = new Map<string | undefined, boolean>();
   let isApplied = false;
   /** Returns true if the item or one of its children has an error code. Only the innermost codes prove a success. */
   const visit = (item: Fields, parentName?: string): boolean => {
-    const name = nameOf(item) || parentName;
+    const name = nameOf(item) ?? parentName;
     const children = Object.values(item).filter(Array.isArray).flat() as Fields[];
     const hasResults = children.filter((child) => visit(child, name)).length > 0;
     const { errorCode } = item;
     if (typeof errorCode !== 'number') return hasResults;
+    if (name !== undefined) succeeded.set(name, errorCode === ErrorCode.NONE && succeeded.get(name) !== false);
     if (errorCode === ErrorCode.NONE) isApplied ||= !hasResults;
     else if (errors.size < maxNames) errors.add(name ? `${name}: ${errorName(errorCode)}` : errorName(errorCode));
     return true;
   };
   visit(response);
-  return { errors: [...errors], isApplied };
+  return { errors: [...errors], isApplied, succeeded };
 }
