@@ -46,3 +46,19 @@ test('auto-creation uses a longer CreateTopics timeout than the requests that wa
   expect(await creation.ensure(spec)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   expect(timeouts).toEqual([30_000]);
 });
+
+test('a lack of brokers is a warning only after the cluster has had time to start', async () => {
+  let now = 0;
+  const warnedAt: Millis[] = [];
+  const topics = [{ name: 'early', errorCode: ErrorCode.INVALID_REPLICATION_FACTOR }];
+  const creation = new TopicCreation({
+    world: { ...createNodeWorld(), clock: { monotonic: () => now, wall: () => now } },
+    logger: { ...silentLogger, warn: () => warnedAt.push(now) },
+    controller: { send: () => Promise.resolve({ topics } as never) },
+    image: () => emptyMetadataImage,
+    waitMs: 60_000,
+  });
+  for (now of [1000, 61_000])
+    await creation.ensure({ name: 'early', numPartitions: 1, replicationFactor: 3, configs: [] });
+  expect(warnedAt).toEqual([61_000]);
+});

@@ -41,16 +41,20 @@ interface Pending {
 const timeoutMs: Millis = 30_000;
 /** Maximum number of topics in one CreateTopics request. */
 const topicsPerRequest = 100;
+/** For this long after a broker starts, the other brokers of its cluster may still be starting. */
+const startupMs: Millis = 60_000;
 
 export class TopicCreation {
   readonly #deps: TopicCreationDeps;
   readonly #log: RateLimitedLog;
+  readonly #startupEnd: Millis;
   readonly #pending = new Map<string, Pending>();
   /** Topics requested during the current event loop iteration. */
   #queued: TopicSpec[] = [];
 
   constructor(deps: TopicCreationDeps) {
     this.#deps = deps;
+    this.#startupEnd = deps.world.clock.monotonic() + startupMs;
     this.#log = new RateLimitedLog(deps.world, deps.logger);
   }
 
@@ -114,14 +118,16 @@ export class TopicCreation {
   }
 
   async #send(specs: readonly TopicSpec[]): Promise<ReadonlyMap<string, ErrorCode>> {
-    const { controller } = this.#deps;
+    const isStarting = this.#deps.world.clock.monotonic() < this.#startupEnd;
     const topics = specs.map(({ configs, ...spec }) => ({ ...spec, assignments: [], configs: [...configs] }));
     try {
-      const response = await controller.send(CreateTopics, { topics, timeoutMs }, { timeoutMs });
+      const response = await this.#deps.controller.send(CreateTopics, { topics, timeoutMs }, { timeoutMs });
       for (const { name, errorCode, errorMessage } of response.topics) {
         if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
         const fields = { topic: name, error: errorName(errorCode), reason: errorMessage };
-        this.#log.write('warn', 'rejected', fields, 'failed to create topic: the controller rejected the request');
+        const isEarly = isStarting && errorCode === ErrorCode.INVALID_REPLICATION_FACTOR;
+        if (isEarly) this.#log.write('info', 'early', fields, 'cannot create topic until more brokers have started');
+        else this.#log.write('warn', 'rejected', fields, 'failed to create topic: the controller rejected the request');
       }
       return new Map(response.topics.map(({ name, errorCode }) => [name, errorCode as ErrorCode]));
     } catch (error) {
