@@ -86,7 +86,8 @@ function spaceFinding(subject: string, directory: DirectoryReport, nodeId: numbe
   const users = `Topics use ${bytesText(usage.bytes)}. Largest: ${largest}.`;
   const option =
     usage.bytes > otherBytes
-      ? "Lowering a topic's retention.bytes or retention.ms frees space, but deletes records from every replica."
+      ? "Lowering a topic's retention.bytes or retention.ms deletes records from every replica. It frees only whole " +
+        'segments, so a small partition is freed entirely or not at all (docs/troubleshooting.md#disk-full).'
       : 'Most of the space is not used by topics, so check the other files first.';
   return finding(cause, `${problem} ${users}`, { nodeId, remedy: `${causes[cause].advice} ${option}` });
 }
