@@ -17,6 +17,8 @@ x-broker: &broker
   image: ${TIDELOG_IMAGE:-tidelog:local}
   restart: unless-stopped
   stop_grace_period: 35s
+  # As PID 1, Node.js would ignore a SIGTERM that arrives before it has run any JavaScript.
+  init: true
 
 x-settings: &settings
   CLUSTER_ID: ${CLUSTER_ID:-dGlkZWxvZy1jb21wb3NlLQ}
