@@ -137,24 +137,23 @@ export class GroupLags {
     const { groupId, group, core } = snapshot;
     const offsets: GroupOffsets = core.offsets.ofGroup(groupId) ?? new Map();
     const members = this.#membersOf(snapshot);
-    const uncommitted = assignedPartitions(members)
-      .filter(({ topic, partition }) => offsets.get(topic)?.has(partition) !== true)
-      .map((one) => ({ ...one, end: ends.get(partitionName(one)) ?? 0 }));
+    const assigned = new Map(assignedPartitions(members).map((one) => [partitionName(one), one]));
     const partitions: PartitionLag[] = [];
     for (const [topic, committed] of offsets) {
-      const reader = new Map<number, AssignedMember>();
-      for (const member of members) for (const one of member.partitions.get(topic) ?? []) reader.set(one, member);
       for (const [partition, { offset }] of committed) {
-        const end = ends.get(partitionName({ topic, partition }));
+        const name = partitionName({ topic, partition });
+        const end = ends.get(name);
         const lag = end === undefined ? undefined : Math.max(0, end - offset);
         const leader = leaderOf(this.#deps.replicas.image, { topic, partition });
         const position = { groupId, offsets: committed, topic, partition, offset, leader };
         if (lag === 0) this.#times.onCaughtUp(position);
         else if (lag !== undefined) lagging.push(position);
         const lagMs = lag === undefined || lag === 0 ? lag : this.#times.get(position);
-        partitions.push({ groupId, topic, partition, offset, lag, lagMs, member: reader.get(partition) });
+        partitions.push({ groupId, topic, partition, offset, lag, lagMs, member: assigned.get(name)?.member });
+        assigned.delete(name);
       }
     }
+    const uncommitted = Array.from(assigned, ([name, one]) => ({ ...one, end: ends.get(name) ?? 0 }));
     return {
       groupId,
       state: group?.state ?? 'Empty',

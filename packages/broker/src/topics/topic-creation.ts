@@ -103,37 +103,30 @@ export class TopicCreation {
   async #createQueued(): Promise<void> {
     const queued = this.#queued;
     this.#queued = [];
-    for (let at = 0; at < queued.length; at += topicsPerRequest) {
-      const specs = queued.slice(at, at + topicsPerRequest);
-      const errors = await this.#send(specs);
-      for (const { name } of specs) this.#onResult(name, errors.get(name) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
-    }
+    while (queued.length > 0) await this.#send(queued.splice(0, topicsPerRequest));
   }
 
-  #onResult(name: string, error: ErrorCode): void {
-    // If the topic exists on the controller, its waiters complete when it appears in the local image.
-    const exists = error === ErrorCode.NONE || error === ErrorCode.TOPIC_ALREADY_EXISTS;
-    if (!exists) this.#settle(name, error);
-    else if (this.#deps.image().topics.get(name) !== undefined) this.#settle(name, ErrorCode.NONE);
-  }
-
-  async #send(specs: readonly TopicSpec[]): Promise<ReadonlyMap<string, ErrorCode>> {
+  async #send(specs: readonly TopicSpec[]): Promise<void> {
     const isStarting = this.#deps.world.clock.monotonic() < this.#startupEnd;
     const topics = specs.map(({ configs, ...spec }) => ({ ...spec, assignments: [], configs: [...configs] }));
     try {
       const response = await this.#deps.controller.send(CreateTopics, { topics, timeoutMs }, { timeoutMs });
       for (const { name, errorCode, errorMessage } of response.topics) {
-        if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
+        if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) {
+          // If the topic exists on the controller, its waiters complete when it appears in the local image.
+          if (this.#deps.image().topics.get(name) !== undefined) this.#settle(name, ErrorCode.NONE);
+          continue;
+        }
+        this.#settle(name, errorCode as ErrorCode);
         const fields = { topic: name, error: errorName(errorCode), reason: errorMessage };
         const isEarly = isStarting && errorCode === ErrorCode.INVALID_REPLICATION_FACTOR;
         if (isEarly) this.#log.write('info', 'early', fields, 'cannot create topic until more brokers have started');
         else this.#log.write('warn', 'rejected', fields, 'failed to create topic: the controller rejected the request');
       }
-      return new Map(response.topics.map(({ name, errorCode }) => [name, errorCode as ErrorCode]));
     } catch (error) {
       const fields = { topic: specs[0]?.name, topics: specs.length, err: error };
       this.#log.write('warn', 'unreachable', fields, 'failed to create topic: the controller is unreachable');
-      return new Map(specs.map(({ name }) => [name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]));
+      for (const { name } of specs) this.#settle(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
   }
 

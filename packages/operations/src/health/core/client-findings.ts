@@ -146,11 +146,8 @@ function lagText({ lag, lagMs, lagging }: GroupReport): string {
 function skippedFinding({ group, client, topic, records, agoMs }: SkippedReport): Finding {
   const subject = group === '' ? `Consumers, most recently ${client}, have` : `Group ${group} has`;
   const problem = `${subject} missed ${counted(records, 'record')} of ${topic}, deleted before they were read`;
-  return finding(
-    'records-skipped',
-    `${problem}. This was last detected ${duration(agoMs)} ago.`,
-    group ? { group } : {},
-  );
+  const when = `This was last detected ${duration(agoMs)} ago.`;
+  return finding('records-skipped', `${problem}. ${when}`, group === '' ? {} : { group });
 }
 
 /** The period in which a group's rebalances count as recent. */

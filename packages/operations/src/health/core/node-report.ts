@@ -37,7 +37,7 @@ export interface NodeReport {
   readonly heldPartitions: readonly HeldPartition[];
   /** The groups that this broker coordinates and that have lag, lack a commit or are rebalancing. */
   readonly groups: readonly GroupReport[];
-  /** The share-partitions that this broker leads and that have acquired records or unwritten dead letters. */
+  /** The share-partitions that this broker leads and that cannot write their dead letters. */
   readonly sharePartitions?: readonly SharePartitionReport[] | undefined;
   /** The share groups that this broker coordinates and that have lag but no members. */
   readonly unattendedShareGroups?: readonly UnattendedShareGroup[] | undefined;
@@ -283,8 +283,6 @@ interface LaggingPartition {
 export interface SharePartitionReport {
   readonly groupId: string;
   readonly partition: string;
-  /** The number of records that members have locked. */
-  readonly acquired: number;
   /** The number of records that wait to be written to the dead-letter topic. */
   readonly archiving: number;
   /** The reason why dead letters cannot be written, and for how long that has been so. */
