@@ -112,6 +112,7 @@ export {
 } from './internal-topics.ts';
 export { findCaseVariant, isLegalTopicName, topicNameProblem } from './topic-name.ts';
 export { escapeForTerminals, escapeLinesForTerminals } from './terminal-escapes.ts';
+export { mapConcurrently } from './map-concurrently.ts';
 export { counted } from './counted.ts';
 export { PartitionMap } from './partition-map.ts';
 export type { TopicPartition } from './topic-partition.ts';

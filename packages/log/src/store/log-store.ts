@@ -5,6 +5,7 @@
 import {
   findCaseVariant,
   isLegalTopicName,
+  mapConcurrently,
   must,
   randomUuid,
   Scheduler,
@@ -428,7 +429,7 @@ export class LogStore {
   async #checkpointSegments(health: DirectoryHealth, concurrency: number): Promise<void> {
     const begun: FinishCheckpoint[] = [];
     const scheduler = Scheduler.of(this.#world);
-    await forEachConcurrently([...this.#logs.values()], concurrency, async ({ log, state }) => {
+    await mapConcurrently([...this.#logs.values()], concurrency, async ({ log, state }) => {
       if (this.#closed || state.directory !== health) return;
       const finish = await log.beginSegmentCheckpoint();
       if (finish !== undefined) begun.push(finish);
@@ -436,7 +437,7 @@ export class LogStore {
     });
     if (begun.length === 0 || this.#closed) return;
     await this.#checkpoints.write([health]);
-    await forEachConcurrently(begun, concurrency, (finish) => finish());
+    await mapConcurrently(begun, concurrency, (finish) => finish());
   }
 
   async #closeDirectory(health: DirectoryHealth, brokerEpoch: number): Promise<void> {
@@ -447,7 +448,7 @@ export class LogStore {
     // unresolved duplicate, which has no checkpoint entries.
     const isUnclean = logs.some((one) => one.state.status.hasFailed || duplicates.includes(one));
     try {
-      await forEachConcurrently(logs, 8, ({ log }) => log.close());
+      await mapConcurrently(logs, 8, ({ log }) => log.close());
       await this.#journals.get(health.path)?.checkpoint();
       if ((await this.#checkpoints.trySave(health)) && !isUnclean)
         writeCleanMarker(this.#world.disk, health.path, brokerEpoch);
@@ -459,16 +460,4 @@ export class LogStore {
 
 function* statesOf(logs: Iterable<OpenLog>): Generator<LogState, void, undefined> {
   for (const { state } of logs) yield state;
-}
-
-async function forEachConcurrently<T>(
-  items: readonly T[],
-  limit: number,
-  run: (item: T) => Promise<void>,
-): Promise<void> {
-  const next = items.values();
-  const worker = async (): Promise<void> => {
-    for (const item of next) await run(item);
-  };
-  await Promise.all(Array.from({ length: limit }, worker));
 }

@@ -1,5 +1,6 @@
 /** Builds the views of job queues (`kafka.queue()`). Reading them never creates a topic or changes a setting. */
 import { bytes, KafkaError, type Kafka, type Queue } from '@tidelog/client';
+import { mapConcurrently } from '@tidelog/core';
 import type { QueueSummary } from '../views/queues.ts';
 
 /** Monitoring must not wait for a leader election, so a status that takes longer than this is unknown. */
@@ -25,13 +26,7 @@ export async function readQueueNames(kafka: Kafka): Promise<Set<string>> {
 }
 
 export async function readQueues(kafka: Kafka, names: readonly string[]): Promise<QueueSummary[]> {
-  const queues: QueueSummary[] = [];
-  const next = names.entries();
-  const readNext = async (): Promise<void> => {
-    for (const [index, name] of next) queues[index] = await readQueue(kafka, name);
-  };
-  await Promise.all(Array.from({ length: concurrency }, readNext));
-  return queues;
+  return await mapConcurrently([...names], concurrency, (name) => readQueue(kafka, name));
 }
 
 async function readQueue(kafka: Kafka, name: string): Promise<QueueSummary> {
