@@ -5,7 +5,7 @@
  * the bucket.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
-import type { Logger, Millis, TopicPartition } from '@tidelog/core';
+import { logEvent, type Logger, type Millis, type TopicPartition } from '@tidelog/core';
 import type { Replicas } from '../replication/replicas.ts';
 import {
   assignedMemberOf,
@@ -14,7 +14,7 @@ import {
   type AssignedPartition,
 } from './assigned-members.ts';
 import { fetchEndOffsets, highWatermarks, leaderOf, partitionName, type EndOffsets } from './remote-end-offsets.ts';
-import { SkippedRecords } from './skipped-records.ts';
+import { skippedEvent } from './skipped-records.ts';
 import { TimeLags, type CommittedPosition, type TimeLagsDeps } from './time-lags.ts';
 
 /** The lag of a group on a partition for which it has committed an offset. */
@@ -62,11 +62,11 @@ const partitionsPerStep = 256;
 export class GroupLags {
   readonly #deps: GroupLagsDeps;
   readonly #times: TimeLags;
+  readonly #reportedUpTo = new WeakMap<CommittedPosition['offsets'], Map<number, number>>();
 
   constructor(deps: GroupLagsDeps) {
     this.#deps = deps;
-    const skipped = new SkippedRecords(deps.logger);
-    this.#times = new TimeLags(deps, (position, offset) => skipped.onLogStart(position, offset));
+    this.#times = new TimeLags(deps, (position, offset) => this.#onLogStart(position, offset));
   }
 
   *read(): Generator<unknown, readonly GroupLag[], undefined> {
@@ -107,6 +107,20 @@ export class GroupLags {
     const fetching = fetchEndOffsets(replicas.image, (id) => peers.to(id, 'lag'), elsewhere.values(), highWatermarks);
     yield fetching.then((fetched) => fetched.forEach((end, name) => ends.set(name, end)));
     return ends;
+  }
+
+  /** Reports the records between a group's committed offset and a higher log start offset, once each. */
+  #onLogStart(position: CommittedPosition, logStartOffset: number): void {
+    const { groupId, offsets, partition } = position;
+    // Read the offset again, because the group may have committed while the leader's response was in flight.
+    const committedOffset = offsets.get(partition)?.offset ?? -1;
+    // A consumer that has read everything can stay one offset below the end, which is then a transaction marker.
+    if (committedOffset < 0 || logStartOffset <= committedOffset + 1) return;
+    const reportedUpTo = this.#reportedUpTo.get(offsets) ?? new Map<number, number>();
+    const records = logStartOffset - Math.max(committedOffset, reportedUpTo.get(partition) ?? 0);
+    if (records <= 0) return;
+    this.#reportedUpTo.set(offsets, reportedUpTo.set(partition, logStartOffset));
+    logEvent(this.#deps.logger, { ...skippedEvent(groupId, position, records), committedOffset, logStartOffset });
   }
 
   *#groups(): Generator<GroupSnapshot> {
