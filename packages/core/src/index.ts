@@ -110,7 +110,7 @@ export {
   transactionTopic,
   type LogOptions,
 } from './internal-topics.ts';
-export { findCaseVariant, isLegalTopicName, topicNameProblem } from './topic-name.ts';
+export { isLegalTopicName, topicNameProblem } from './topic-name.ts';
 export { escapeForTerminals, escapeLinesForTerminals } from './terminal-escapes.ts';
 export { mapConcurrently } from './map-concurrently.ts';
 export { counted } from './counted.ts';

@@ -17,10 +17,3 @@ export function topicNameProblem(name: string): string | undefined {
 export function isLegalTopicName(name: string): boolean {
   return topicNameProblem(name) === undefined;
 }
-
-/** Returns one of `others` that differs from `name` only in case. Such names are one file on macOS and Windows. */
-export function findCaseVariant(name: string, others: Iterable<string>): string | undefined {
-  const lowerCase = name.toLowerCase();
-  for (const other of others) if (other !== name && other.toLowerCase() === lowerCase) return other;
-  return undefined;
-}

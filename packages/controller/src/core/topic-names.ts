@@ -2,7 +2,7 @@
  * Validates topic names and detects collisions. Metric names replace '.' with '_', so two topics whose names differ
  * only in those characters would share their metrics.
  */
-import { findCaseVariant, internalTopics, metadataTopic, topicNameProblem } from '@tidelog/core';
+import { internalTopics, metadataTopic, topicNameProblem } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { rejection, type MaybeRejection } from './rejection.ts';
@@ -21,7 +21,8 @@ function whyInvalid(name: string): string | undefined {
 /** Rejects a name that differs only in case from an existing, internal or `requested` topic. */
 export function checkCaseVariants(name: string, image: MetadataImage, requested: Iterable<string>): MaybeRejection {
   const existing = Array.from(image.topics, (topic) => topic.name);
-  const other = findCaseVariant(name, [metadataTopic, ...internalTopics, ...existing, ...requested]);
+  const names = [metadataTopic, ...internalTopics, ...existing, ...requested];
+  const other = names.find((one) => one !== name && one.toLowerCase() === name.toLowerCase());
   if (other === undefined) return undefined;
   const detail = `Topic '${name}' collides with topic '${other}', because the file system ignores case.`;
   return rejection(ErrorCode.INVALID_TOPIC_EXCEPTION, detail);

@@ -46,6 +46,11 @@ export class LogRemover {
     return this.#lastByPath.get(keyOf(directory, name)) ?? Promise.resolve();
   }
 
+  /** Returns true if a removed or moved log may still have this name in the directory. */
+  isFreeingName(directory: DirectoryHealth, name: string): boolean {
+    return this.#lastByPath.has(keyOf(directory, name));
+  }
+
   /** Renames the directory of a closed log. Resolves when that is durable. Rejects with LogOfflineError. */
   async move(state: LogState, path: string): Promise<void> {
     const { directory, formerDirectory, name } = state;

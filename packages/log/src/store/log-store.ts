@@ -3,7 +3,6 @@
  * deletes logs, writes the checkpoints and reports failed directories.
  */
 import {
-  findCaseVariant,
   isLegalTopicName,
   mapConcurrently,
   must,
@@ -74,6 +73,8 @@ export class LogStore {
   /** The journal of each directory, by path. */
   readonly #journals = new Map<string, Journal>();
   readonly #logs = new Map<string, OpenLog>();
+  /** The names in `#logs`, by their lowercase form. */
+  readonly #spellings = new Map<string, Set<string>>();
   /** The additional copies of logs that were found in more than one directory. */
   #duplicates: readonly OpenLog[] = [];
   #previousBrokerEpoch = -1;
@@ -182,12 +183,7 @@ export class LogStore {
     const known = this.#logs.get(name);
     if (known !== undefined) return this.#adopt(known, options);
     const health = this.logDirs.pick(options.directory ?? this.moves.takePreferred(name));
-    // The controller rejects such a name only if its own file system ignores case.
-    const variant = this.#ignoresCase ? findCaseVariant(name, this.#logs.keys()) : undefined;
-    if (variant !== undefined) {
-      const detail = `cannot store both ${name} and ${variant}: log.dirs is on a file system that ignores case`;
-      throw new LogOfflineError(detail, { path: health.path });
-    }
+    this.#checkCaseVariants(health, name);
     const state = new LogState({ topic, topicId, partition }, config, this.#context, health);
     this.#createFiles(state);
     state.configure(config);
@@ -258,7 +254,7 @@ export class LogStore {
     if (duplicates.length === 0 || chosen === undefined) return [];
     this.#duplicates = this.#duplicates.filter((one) => !duplicates.includes(one));
     const out = all.flatMap((one) => (one === chosen ? [] : (this.#detach(one, strayDirectoryName) ?? [])));
-    this.#logs.set(name, chosen);
+    this.#register(chosen);
     await Promise.all(out.map(({ durable }) => durable));
     return out.map(({ path }) => path);
   }
@@ -381,8 +377,44 @@ export class LogStore {
   }
 
   #add(open: OpenLog): void {
-    this.#logs.set(open.state.name, open);
+    this.#register(open);
     open.state.directory.logCount++;
+  }
+
+  #register(open: OpenLog): void {
+    const { name } = open.state;
+    const key = name.toLowerCase();
+    this.#logs.set(name, open);
+    this.#spellings.set(key, new Set(this.#spellings.get(key)).add(name));
+  }
+
+  #unregister(name: string): void {
+    const key = name.toLowerCase();
+    this.#logs.delete(name);
+    this.#spellings.get(key)?.delete(name);
+    if (this.#spellings.get(key)?.size === 0) this.#spellings.delete(key);
+  }
+
+  /**
+   * Throws LogOfflineError if a new log would share its directory with a log whose name differs only in case. The
+   * controller rejects such a name only if its own file system ignores case.
+   */
+  #checkCaseVariants(directory: DirectoryHealth, name: string): void {
+    const [variant] = this.#spellings.get(name.toLowerCase()) ?? [];
+    if (variant === undefined) return;
+    // A free path is not enough: the variant creates its directory in the background, and can move here later.
+    if (!this.#ignoresCase && !this.#isPathTaken(directory, name)) return;
+    const detail = `cannot store both ${name} and ${variant}: log.dirs is on a file system that ignores case`;
+    throw new LogOfflineError(detail, { path: directory.path });
+  }
+
+  #isPathTaken(directory: DirectoryHealth, name: string): boolean {
+    const path = `${directory.path}/${name}`;
+    try {
+      return !this.#remover.isFreeingName(directory, name) && this.#world.disk.stat(path) !== undefined;
+    } catch (error) {
+      throw asOffline(error, path);
+    }
   }
 
   /** Reconfigures an existing log. If the log lost its topic ID in a crash, it adopts the requested one. */
@@ -410,7 +442,7 @@ export class LogStore {
     const { log, state } = open;
     const { directory, name } = state;
     this.moves.onRemoved(state);
-    if (this.#logs.get(name) === open) this.#logs.delete(name);
+    if (this.#logs.get(name) === open) this.#unregister(name);
     directory.logCount--;
     log.abandon();
     const path = `${directory.path}/${renamed(state.identity, randomUuid(this.#world.random))}`;

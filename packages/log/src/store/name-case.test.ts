@@ -18,6 +18,26 @@ test('a file system that ignores case stores only the first log', async () => {
   fixture.world.disk.open('/data/.LOCK', 'write').close();
   await fixture.restart();
   expect(() => createVariant(fixture)).toThrow('cannot store both T-0 and t-0');
+  await fixture.world.run(fixture.store.delete('t', 0));
+  expect(createVariant(fixture).path).toBe('/data/T-0');
+});
+
+test('a log whose path leads to the directory of a variant is rejected', async () => {
+  const fixture = await LogFixture.open();
+  await fixture.put(fixture.log(), ['a']);
+  const { disk } = fixture.world;
+  const stat = disk.stat.bind(disk);
+  disk.stat = (path) => stat(path.toLowerCase());
+  expect(() => createVariant(fixture)).toThrow('cannot store both T-0 and t-0');
+});
+
+test('a case-sensitive file system recreates a variant whose old directory still exists', async () => {
+  const fixture = await LogFixture.open();
+  await fixture.put(fixture.log(), ['a']);
+  await fixture.put(createVariant(fixture), ['b']);
+  const deleted = fixture.store.delete('T', 0);
+  expect(createVariant(fixture).path).toBe('/data/T-0');
+  await fixture.world.run(deleted);
 });
 
 test('a new log creates its directory only after that of a deleted variant has been renamed', async () => {
