@@ -8,8 +8,6 @@ export type ConfigType = 'boolean' | 'int' | 'short' | 'long' | 'double' | 'list
 /** A parsed value. A long above 2^53, including Java's Long.MAX_VALUE, is clamped to Number.MAX_SAFE_INTEGER. */
 export type ConfigValue = boolean | number | string | readonly string[] | null;
 
-export type Importance = 'high' | 'medium' | 'low';
-
 /**
  * How a broker setting can be changed: only by a restart, dynamically per broker, or also as a cluster-wide default.
  */
@@ -31,7 +29,6 @@ export interface ConfigDefinition {
   /** The default as text. Null if the key is unset by default; undefined if the key is required. */
   readonly default: string | null | undefined;
   readonly validator: ConfigValidator | undefined;
-  readonly importance: Importance;
   readonly update: UpdateMode;
   readonly internal: boolean;
   /** True for passwords, whose values are redacted in all output. */

@@ -1,7 +1,6 @@
 /**
  * Builder functions for the configuration tables. For example, `long(60_000, { min: 0, doc: '...' })` specifies a key
- * whose parsed value is a number. By default a key has medium importance, is read-only and public, and accepts any
- * value.
+ * whose parsed value is a number. By default a key is read-only and public, and accepts any value.
  */
 import type {
   ConfigDefinition,
@@ -9,7 +8,6 @@ import type {
   ConfigType,
   ConfigValidator,
   ConfigValue,
-  Importance,
   UpdateMode,
 } from './config-definition.ts';
 import { formatValue } from './config-format.ts';
@@ -29,7 +27,6 @@ interface SpecOptions<Choice extends string = string> {
   readonly ignoreCase?: boolean;
   readonly nonEmpty?: boolean;
   readonly validator?: ConfigValidator;
-  readonly importance?: Importance;
   readonly update?: UpdateMode;
   readonly internal?: boolean;
   readonly synonyms?: readonly ConfigSynonym[];
@@ -56,7 +53,6 @@ function builder<T extends ConfigValue>(type: ConfigType) {
     type,
     default: value === undefined ? undefined : formatValue(type, value),
     validator: validatorOf(options),
-    importance: options.importance ?? 'medium',
     update: options.update ?? 'read-only',
     internal: options.internal ?? false,
     sensitive: type === 'password',

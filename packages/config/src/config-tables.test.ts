@@ -99,17 +99,12 @@ function compare(table: ConfigTable, expected: string[][]): void {
   expect(here.map((key) => key.name).sort()).toEqual(
     expected.map(([, name = '']) => name.replace(' *(internal)*', '')).sort(),
   );
-  for (const [, label = '', type, fallback = '', , importance] of expected) {
+  for (const [, label = '', type, fallback = ''] of expected) {
     const name = label.replace(' *(internal)*', '');
     const key = table.get(name);
     const absent = key?.default === null ? 'null' : '<required>';
     const text = key?.default === '' ? '""' : (key?.default ?? absent);
-    expect([name, key?.type.toUpperCase(), key?.importance, key?.internal]).toEqual([
-      name,
-      type,
-      importance,
-      label !== name,
-    ]);
+    expect([name, key?.type.toUpperCase(), key?.internal]).toEqual([name, type, label !== name]);
     // Kafka applies no backpressure by default.
     if (name === 'queued.max.request.bytes') continue;
     const plain = fallback.replace(/ \(.*\)$/, '').replace('2147483647.0', '2.147483647E9');

@@ -123,7 +123,6 @@ export const groupSpecs = {
   }),
   'streams.rack.aware.assignment.tags': list([], {
     synonyms: [synonym('group.streams.rack.aware.assignment.tags')],
-    importance: 'low',
     doc: 'Client tags used for rack-aware placement of standby tasks.',
   }),
   'streams.session.timeout.ms': int(45_000, {

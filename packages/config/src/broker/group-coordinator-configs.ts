@@ -11,7 +11,6 @@ export const groupCoordinatorConfigs = {
   }),
   'group.coordinator.background.threads': int(2, {
     min: 1,
-    importance: 'high',
     doc: 'Number of background threads. Ignored: Tidelog runs on a single event loop.',
   }),
   'group.coordinator.cached.buffer.max.bytes': int(1_048_588, {
@@ -25,7 +24,6 @@ export const groupCoordinatorConfigs = {
   }),
   'group.coordinator.threads': int(4, {
     min: 1,
-    importance: 'high',
     doc: 'Number of coordinator threads. Ignored: Tidelog runs on a single event loop.',
   }),
   'group.initial.rebalance.delay.ms': int(3000, {
@@ -39,48 +37,39 @@ export const groupCoordinatorConfigs = {
     doc: 'Minimum session timeout that a member of a classic group may request.',
   }),
   'offset.metadata.max.bytes': int(4096, {
-    importance: 'high',
     doc: 'Maximum size of the metadata string in an offset commit.',
   }),
   'offsets.commit.timeout.ms': int(5000, {
     min: 1,
-    importance: 'high',
     doc: 'Time an offset commit waits for replication before it fails.',
   }),
   'offsets.load.buffer.size': int(5_242_880, {
     min: 1,
-    importance: 'high',
     doc: 'Number of bytes per read when the coordinator loads group state.',
   }),
   'offsets.retention.check.interval.ms': long(600_000, {
     min: 1,
-    importance: 'high',
     doc: 'Interval between checks for expired offsets.',
   }),
   'offsets.retention.minutes': int(10_080, {
     min: 1,
-    importance: 'high',
     doc: 'Time for which committed offsets are retained after the last member has left the group.',
   }),
   'offsets.topic.compression.codec': int(0, {
     min: 0,
     max: 4,
-    importance: 'high',
     doc: 'Compression codec of __consumer_offsets: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
   }),
   'offsets.topic.num.partitions': int(50, {
     min: 1,
-    importance: 'high',
     doc: 'Partition count of __consumer_offsets.',
   }),
   'offsets.topic.replication.factor': short(3, {
     min: 1,
-    importance: 'high',
     doc: 'Replication factor of __consumer_offsets.',
   }),
   'offsets.topic.segment.bytes': int(104_857_600, {
     min: 1,
-    importance: 'high',
     doc: 'Segment size of __consumer_offsets.',
   }),
 };

@@ -6,16 +6,13 @@ import { boolean, className, double, doubleMax, int, list, long, longMax, string
 
 export const logConfigs = {
   'alter.config.policy.class.name': className(null, {
-    importance: 'low',
     doc: 'Java plugin that validates configuration changes. Not supported.',
   }),
   'auto.create.topics.enable': boolean(true, {
-    importance: 'high',
     doc: 'Whether a topic is created automatically when a client requests its metadata.',
   }),
   'cordoned.log.dirs': list([], { update: 'per-broker', doc: 'Log directories in which no new replicas are placed.' }),
   'create.topic.policy.class.name': className(null, {
-    importance: 'low',
     doc: 'Java plugin that validates topic creation. Not supported.',
   }),
   'log.cleanup.policy': list(['delete'], {
@@ -24,38 +21,31 @@ export const logConfigs = {
     doc: 'Default cleanup policy: "delete" removes old segments, and "compact" keeps the latest value per key.',
   }),
   'log.dir': list(['/tmp/kafka-logs'], {
-    importance: 'high',
     doc: 'Directory for partition data, used if log.dirs is not set.',
   }),
   'log.dir.failure.timeout.ms': long(30_000, {
     min: 1,
-    importance: 'low',
     doc: 'Time after which a broker that cannot report a failed log directory shuts down. Ignored.',
   }),
-  'log.dirs': list(null, { importance: 'high', doc: 'Directories for partition data.' }),
+  'log.dirs': list(null, { doc: 'Directories for partition data.' }),
   'log.flush.interval.messages': long(longMax, {
     min: 1,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Number of appended records after which a log is flushed to disk.',
   }),
   'log.flush.interval.ms': long(null, {
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Time after which appended records are flushed to disk.',
   }),
   'log.flush.offset.checkpoint.interval.ms': int(60_000, {
     min: 0,
-    importance: 'high',
     doc: 'Interval at which growing logs are synced and checkpointed, which limits what crash recovery reads.',
   }),
   'log.flush.scheduler.interval.ms': long(longMax, {
-    importance: 'high',
     doc: 'Interval between checks for logs that need to be flushed.',
   }),
   'log.flush.start.offset.checkpoint.interval.ms': int(60_000, {
     min: 0,
-    importance: 'high',
     doc: 'Interval at which log start offsets are checkpointed. Ignored.',
   }),
   'log.index.interval.bytes': int(4096, {
@@ -70,7 +60,6 @@ export const logConfigs = {
   }),
   'log.initial.task.delay.ms': long(30_000, {
     min: 0,
-    importance: 'low',
     internal: true,
     doc: 'Delay after startup before background log tasks begin.',
   }),
@@ -94,7 +83,6 @@ export const logConfigs = {
     doc: 'Whether segment files are preallocated. Ignored: files grow as they are written.',
   }),
   'log.retention.bytes': long(-1, {
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Partition size above which the oldest segments are deleted; -1 means no limit.',
   }),
@@ -102,58 +90,48 @@ export const logConfigs = {
     min: 1,
     doc: 'Interval between checks for segments that exceed the retention limits.',
   }),
-  'log.retention.hours': int(168, { importance: 'high', doc: 'Retention time of log segments, in hours.' }),
+  'log.retention.hours': int(168, { doc: 'Retention time of log segments, in hours.' }),
   'log.retention.minutes': int(null, {
-    importance: 'high',
     doc: 'Retention time of log segments, in minutes. Overrides log.retention.hours.',
   }),
   'log.retention.ms': long(null, {
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Retention time of log segments; -1 means no limit. Overrides the minutes and hours settings.',
   }),
   'log.roll.hours': int(168, {
     min: 1,
-    importance: 'high',
     doc: 'Age at which the active segment is rolled, in hours.',
   }),
   'log.roll.jitter.hours': int(0, {
     min: 0,
-    importance: 'high',
     doc: 'Maximum random jitter subtracted from the segment roll time, in hours.',
   }),
   'log.roll.jitter.ms': long(null, {
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Maximum random jitter subtracted from the segment roll time. Overrides log.roll.jitter.hours.',
   }),
   'log.roll.ms': long(null, {
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Age at which the active segment is rolled. Overrides log.roll.hours.',
   }),
   'log.segment.bytes': int(1_073_741_824, {
     min: 1_048_576,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Size at which the active segment is rolled.',
   }),
   'log.segment.delete.delay.ms': long(60_000, {
     min: 0,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Delay before the files of a deleted segment are removed from disk.',
   }),
   'min.insync.replicas': int(1, {
     min: 1,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Minimum number of in-sync replicas required to accept a write with acks=all.',
   }),
   'num.partitions': int(1, { min: 1, doc: 'Default partition count for new topics.' }),
   'num.recovery.threads.per.data.dir': int(2, {
     min: 1,
-    importance: 'high',
     doc: 'Number of logs per log directory that are recovered concurrently at startup.',
   }),
   'log.cleaner.backoff.ms': long(15_000, {

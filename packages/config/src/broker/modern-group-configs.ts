@@ -81,7 +81,6 @@ export const modernGroupConfigs = {
   'group.share.heartbeat.interval.ms': int(5000, { min: 1, doc: 'Heartbeat interval for members of share groups.' }),
   'group.share.initialize.retry.interval.ms': int(30_000, {
     min: 1,
-    importance: 'low',
     internal: true,
     doc: 'Interval at which the initialization of a share partition is retried.',
   }),
@@ -189,7 +188,6 @@ export const modernGroupConfigs = {
     doc: 'Ignored because Tidelog does not support warm-up tasks in streams groups.',
   }),
   'group.streams.rack.aware.assignment.tags': list([], {
-    importance: 'low',
     doc: 'Client tags used for rack-aware placement of standby tasks.',
   }),
   'group.streams.session.timeout.ms': int(45_000, {

@@ -22,7 +22,6 @@ export const oauthbearerConfigs = {
   'sasl.oauthbearer.assertion.claim.exp.seconds': int(300, {
     min: 0,
     max: 86_400,
-    importance: 'low',
     doc: 'Ignored: token retrieval with client assertions is not supported.',
   }),
   'sasl.oauthbearer.assertion.claim.iss': string(null, {
@@ -34,7 +33,6 @@ export const oauthbearerConfigs = {
   'sasl.oauthbearer.assertion.claim.nbf.seconds': int(60, {
     min: 0,
     max: 3600,
-    importance: 'low',
     doc: 'Ignored: token retrieval with client assertions is not supported.',
   }),
   'sasl.oauthbearer.assertion.claim.sub': string(null, {
@@ -57,27 +55,21 @@ export const oauthbearerConfigs = {
     doc: 'OAuth client secret used to retrieve tokens.',
   }),
   'sasl.oauthbearer.clock.skew.seconds': int(30, {
-    importance: 'low',
     doc: 'Allowed clock difference between the token issuer and the broker.',
   }),
   'sasl.oauthbearer.expected.audience': list([], {
-    importance: 'high',
     doc: "Accepted audiences. A token's aud claim must contain one of them.",
   }),
   'sasl.oauthbearer.expected.issuer': string(null, {
-    importance: 'high',
     doc: "Required value of a token's iss claim.",
   }),
   'sasl.oauthbearer.jwks.endpoint.refresh.ms': long(3_600_000, {
-    importance: 'low',
     doc: "Interval at which the issuer's JSON Web Key Set (JWKS) is reloaded.",
   }),
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': long(10_000, {
-    importance: 'low',
     doc: 'Maximum backoff between attempts to load the JWKS. Ignored.',
   }),
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': long(100, {
-    importance: 'low',
     doc: 'Initial backoff between attempts to load the JWKS. Ignored.',
   }),
   'sasl.oauthbearer.jwks.endpoint.url': string(null, {
@@ -93,11 +85,9 @@ export const oauthbearerConfigs = {
   ),
   'sasl.oauthbearer.scope': string(null, { doc: 'OAuth scope to request when retrieving tokens.' }),
   'sasl.oauthbearer.scope.claim.name': string('scope', {
-    importance: 'low',
     doc: "Name of the claim that holds a token's scope. Ignored.",
   }),
   'sasl.oauthbearer.sub.claim.name': string('sub', {
-    importance: 'low',
     doc: 'Name of the claim that holds the principal name.',
   }),
   'sasl.oauthbearer.token.endpoint.url': string(null, { doc: 'URL of the OAuth token endpoint.' }),

@@ -7,71 +7,57 @@ import { className, int, list, long, longMax, string } from '../config-spec.ts';
 export const quotaAndMetricConfigs = {
   'kafka.metrics.polling.interval.secs': int(10, {
     min: 1,
-    importance: 'low',
     doc: 'Polling interval of Java metrics reporters. Ignored.',
   }),
   'kafka.metrics.reporters': list([], {
-    importance: 'low',
     doc: 'Java metrics reporters. Ignored: metrics are served at /metrics.',
   }),
   'metric.reporters': list(['org.apache.kafka.common.metrics.JmxReporter'], {
-    importance: 'low',
     update: 'cluster-wide',
     doc: 'Java metrics reporters. Ignored: metrics are served at /metrics.',
   }),
-  'metrics.num.samples': int(2, { min: 1, importance: 'low', doc: 'Number of samples kept per metric. Ignored.' }),
+  'metrics.num.samples': int(2, { min: 1, doc: 'Number of samples kept per metric. Ignored.' }),
   'metrics.recording.level': string('INFO', {
-    importance: 'low',
     doc: 'Level of detail of the recorded metrics. Ignored.',
   }),
   'metrics.sample.window.ms': long(30_000, {
     min: 1,
-    importance: 'low',
     doc: 'Duration of one metric sample. Ignored.',
   }),
   'telemetry.max.bytes': int(1_048_576, {
     min: 1,
-    importance: 'low',
     doc: 'Maximum size of a telemetry payload pushed by a client.',
   }),
   'alter.log.dirs.replication.quota.window.num': int(11, {
     min: 1,
-    importance: 'low',
     doc: 'Number of sample windows for throttling replica moves between log directories.',
   }),
   'alter.log.dirs.replication.quota.window.size.seconds': int(1, {
     min: 1,
-    importance: 'low',
     doc: 'Duration of one sample window for throttling replica moves between log directories.',
   }),
   'client.quota.callback.class': className(null, {
-    importance: 'low',
     doc: 'Java plugin that computes client quotas. Not supported.',
   }),
   'controller.quota.window.num': int(11, {
     min: 1,
-    importance: 'low',
     doc: 'Number of sample windows for controller mutation quotas.',
   }),
   'controller.quota.window.size.seconds': int(1, {
     min: 1,
-    importance: 'low',
     doc: 'Duration of one sample window for controller mutation quotas.',
   }),
-  'quota.window.num': int(11, { min: 1, importance: 'low', doc: 'Number of sample windows for client quotas.' }),
+  'quota.window.num': int(11, { min: 1, doc: 'Number of sample windows for client quotas.' }),
   'quota.window.size.seconds': int(1, {
     min: 1,
-    importance: 'low',
     doc: 'Duration of one sample window for client quotas.',
   }),
   'replication.quota.window.num': int(11, {
     min: 1,
-    importance: 'low',
     doc: 'Number of sample windows for replication throttling.',
   }),
   'replication.quota.window.size.seconds': int(1, {
     min: 1,
-    importance: 'low',
     doc: 'Duration of one sample window for replication throttling.',
   }),
   'follower.replication.throttled.rate': long(longMax, {

@@ -6,7 +6,6 @@ import { boolean, int, long, string } from '../config-spec.ts';
 
 export const replicationConfigs = {
   'auto.leader.rebalance.enable': boolean(true, {
-    importance: 'high',
     doc: 'Whether leadership is periodically moved back to the preferred replicas.',
   }),
   'controller.socket.timeout.ms': int(30_000, { doc: 'Timeout for requests to the controller.' }),
@@ -24,12 +23,10 @@ export const replicationConfigs = {
   'inter.broker.listener.name': string(null, { doc: 'Name of the listener used for inter-broker traffic.' }),
   'leader.imbalance.check.interval.seconds': long(300, {
     min: 1,
-    importance: 'high',
     doc: 'Interval between checks for partitions that are not led by their preferred replica.',
   }),
   'num.replica.fetchers': int(1, {
     min: 1,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Number of fetcher threads per source broker. Ignored: one connection per leader is used.',
   }),
@@ -45,7 +42,6 @@ export const replicationConfigs = {
     doc: 'Maximum number of bytes per partition that a follower fetches in one request.',
   }),
   'replica.fetch.min.bytes': int(1, {
-    importance: 'high',
     doc: "Minimum number of bytes for which the leader waits before responding to a follower's fetch.",
   }),
   'replica.fetch.response.max.bytes': int(10_485_760, {
@@ -53,15 +49,12 @@ export const replicationConfigs = {
     doc: "Maximum total size of the response to a follower's fetch.",
   }),
   'replica.fetch.wait.max.ms': int(500, {
-    importance: 'high',
     doc: "Maximum time the leader waits for data before responding to a follower's fetch.",
   }),
   'replica.high.watermark.checkpoint.interval.ms': long(5000, {
-    importance: 'high',
     doc: 'Interval at which high watermarks are checkpointed.',
   }),
   'replica.lag.time.max.ms': long(30_000, {
-    importance: 'high',
     doc: 'Time after which a follower that has not caught up is removed from the ISR.',
   }),
   'replica.selector.class': string(null, {
@@ -69,11 +62,9 @@ export const replicationConfigs = {
     doc: 'Policy that selects the preferred read replica for a consumer.',
   }),
   'replica.socket.receive.buffer.bytes': int(65_536, {
-    importance: 'high',
     doc: "Socket buffer size. Ignored: the operating system's default is used.",
   }),
   'replica.socket.timeout.ms': int(30_000, {
-    importance: 'high',
     doc: "Network timeout for a follower's fetch. Ignored.",
   }),
   'security.inter.broker.protocol': string('PLAINTEXT', {
@@ -81,7 +72,6 @@ export const replicationConfigs = {
     doc: 'Security protocol for inter-broker traffic, used if inter.broker.listener.name is not set.',
   }),
   'unclean.leader.election.enable': boolean(false, {
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Whether a replica outside the ISR may be elected leader as a last resort. Can lose data.',
   }),

@@ -28,11 +28,9 @@ export const saslConfigs = {
   'sasl.login.callback.handler.class': className(null, { doc: 'Java class that handles JAAS callbacks. Ignored.' }),
   'sasl.login.class': className(null, { doc: 'Java class that obtains SASL credentials. Ignored.' }),
   'sasl.login.connect.timeout.ms': int(null, {
-    importance: 'low',
     doc: 'Timeout for connecting to the identity provider. Ignored.',
   }),
   'sasl.login.read.timeout.ms': int(null, {
-    importance: 'low',
     doc: 'Timeout for a response from the identity provider. Ignored.',
   }),
   'sasl.login.refresh.buffer.seconds': short(300, {
@@ -52,11 +50,9 @@ export const saslConfigs = {
     doc: 'Random jitter added to the credential refresh time. Ignored.',
   }),
   'sasl.login.retry.backoff.max.ms': long(10_000, {
-    importance: 'low',
     doc: 'Maximum backoff between requests to the identity provider. Ignored.',
   }),
   'sasl.login.retry.backoff.ms': long(100, {
-    importance: 'low',
     doc: 'Initial backoff between requests to the identity provider. Ignored.',
   }),
   'sasl.mechanism.inter.broker.protocol': string('GSSAPI', {
@@ -68,7 +64,6 @@ export const saslConfigs = {
   }),
   'delegation.token.expiry.check.interval.ms': long(3_600_000, {
     min: 1,
-    importance: 'low',
     doc: 'Interval at which expired delegation tokens are removed.',
   }),
   'delegation.token.expiry.time.ms': long(86_400_000, {

@@ -6,16 +6,14 @@ import { arrayMax, boolean, int, list, long, string } from '../config-spec.ts';
 
 export const serverConfigs = {
   'authorizer.class.name': string('', {
-    importance: 'low',
     doc: 'Authorizer that enforces ACLs. If empty, all requests are allowed.',
   }),
   'background.threads': int(10, {
     min: 1,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Number of background threads. Ignored: Tidelog runs on a single event loop.',
   }),
-  'broker.id': int(-1, { importance: 'high', doc: 'Legacy name of node.id. If both are set, they must be equal.' }),
+  'broker.id': int(-1, { doc: 'Legacy name of node.id. If both are set, they must be equal.' }),
   'broker.rack': string(null, {
     doc: 'Rack of this broker, used for replica placement and for fetching from the closest replica.',
   }),
@@ -34,7 +32,6 @@ export const serverConfigs = {
   }),
   'compression.type': string('producer', {
     oneOf: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Compression codec of stored batches. The value "producer" keeps the codec that the producer used.',
   }),
@@ -45,15 +42,13 @@ export const serverConfigs = {
     doc: 'Compression level used when the broker compresses with zstd.',
   }),
   'config.providers': list([], {
-    importance: 'low',
     doc: 'Config providers that resolve placeholders in the values of other settings.',
   }),
   'controlled.shutdown.enable': boolean(true, {
     doc: 'Whether a broker moves its partition leadership to other brokers before shutting down.',
   }),
-  'delete.topic.enable': boolean(true, { importance: 'high', doc: 'Whether topics can be deleted.' }),
+  'delete.topic.enable': boolean(true, { doc: 'Whether topics can be deleted.' }),
   'early.start.listeners': list(null, {
-    importance: 'high',
     doc: 'Listeners that open before the node is ready. Ignored.',
   }),
   'fetch.max.bytes': int(57_671_680, {
@@ -77,22 +72,18 @@ export const serverConfigs = {
   }),
   'message.max.bytes': int(1_048_588, {
     min: 0,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Maximum size of a record batch, after compression.',
   }),
   'num.io.threads': int(8, {
     min: 1,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Number of request handler threads. Ignored: Tidelog runs on a single event loop.',
   }),
   'num.replica.alter.log.dirs.threads': int(null, {
-    importance: 'high',
     doc: 'Number of threads that move replicas between log directories. Ignored.',
   }),
   'request.timeout.ms': int(30_000, {
-    importance: 'high',
     doc: 'Timeout for requests from this node to other nodes.',
   }),
   'socket.connection.setup.timeout.max.ms': long(30_000, {
@@ -100,12 +91,10 @@ export const serverConfigs = {
   }),
   'socket.connection.setup.timeout.ms': long(10_000, { doc: 'Initial connection setup timeout. Ignored.' }),
   'unstable.api.versions.enable': boolean(false, {
-    importance: 'high',
     internal: true,
     doc: 'Whether unstable API versions are advertised.',
   }),
   'unstable.feature.versions.enable': boolean(false, {
-    importance: 'high',
     internal: true,
     doc: 'Whether unstable feature levels are allowed.',
   }),

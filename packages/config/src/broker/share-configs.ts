@@ -85,13 +85,11 @@ export const shareConfigs = {
   }),
   'share.coordinator.cold.partition.snapshot.interval.ms': int(300_000, {
     min: 1,
-    importance: 'low',
     internal: true,
     doc: 'Interval at which snapshots of idle share partitions are written.',
   }),
   'share.coordinator.load.buffer.size': int(5_242_880, {
     min: 1,
-    importance: 'high',
     doc: 'Number of bytes per read when the coordinator loads share group state.',
   }),
   'share.coordinator.snapshot.update.records.per.snapshot': int(500, {
@@ -100,33 +98,27 @@ export const shareConfigs = {
     doc: 'Number of update records after which a snapshot is written. Large states take more.',
   }),
   'share.coordinator.state.topic.compression.codec': int(0, {
-    importance: 'high',
     doc: 'Compression codec of the share state topic: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
   }),
   'share.coordinator.state.topic.min.isr': short(2, {
     min: 1,
-    importance: 'high',
     doc: 'min.insync.replicas of the share state topic.',
   }),
   'share.coordinator.state.topic.num.partitions': int(50, {
     min: 1,
-    importance: 'high',
     doc: 'Partition count of the share state topic.',
   }),
   'share.coordinator.state.topic.prune.interval.ms': int(300_000, {
     min: 1,
-    importance: 'low',
     internal: true,
     doc: 'Interval at which obsolete records are pruned from the share state topic.',
   }),
   'share.coordinator.state.topic.replication.factor': short(3, {
     min: 1,
-    importance: 'high',
     doc: 'Replication factor of the share state topic.',
   }),
   'share.coordinator.state.topic.segment.bytes': int(104_857_600, {
     min: 1,
-    importance: 'high',
     doc: 'Segment size of the share state topic.',
   }),
   'share.coordinator.threads': int(1, {
@@ -135,7 +127,6 @@ export const shareConfigs = {
   }),
   'share.coordinator.write.timeout.ms': int(5000, {
     min: 1,
-    importance: 'high',
     doc: 'Time a write of share group state waits for replication before it fails.',
   }),
 };

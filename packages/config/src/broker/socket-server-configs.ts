@@ -6,21 +6,18 @@ import { int, intMax, list, long, string } from '../config-spec.ts';
 
 export const socketServerConfigs = {
   'advertised.listeners': list(null, {
-    importance: 'high',
     doc: 'Listener addresses advertised to clients, if they differ from listeners.',
   }),
   'connection.failed.authentication.delay.ms': int(100, {
     min: 0,
-    importance: 'low',
     doc: 'Delay before a connection that failed authentication is closed.',
   }),
   'connections.max.idle.ms': long(600_000, { doc: 'Time after which an idle connection is closed.' }),
   'listener.security.protocol.map': string(
     'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT',
-    { importance: 'low', doc: 'Security protocol of each listener, as a list of NAME:PROTOCOL.' },
+    { doc: 'Security protocol of each listener, as a list of NAME:PROTOCOL.' },
   ),
   listeners: list(['PLAINTEXT://:9092'], {
-    importance: 'high',
     doc: 'Addresses on which this node listens, as a list of NAME://host:port.',
   }),
   'max.connection.creation.rate': int(intMax, {
@@ -44,7 +41,6 @@ export const socketServerConfigs = {
   }),
   'num.network.threads': int(3, {
     min: 1,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Number of network threads. Ignored: Tidelog runs on a single event loop.',
   }),
@@ -53,7 +49,6 @@ export const socketServerConfigs = {
   }),
   'queued.max.requests': int(500, {
     min: 1,
-    importance: 'high',
     doc: 'Number of in-flight requests at which the broker stops reading. Ignored.',
   }),
   'socket.listen.backlog.size': int(50, {
@@ -61,17 +56,14 @@ export const socketServerConfigs = {
     doc: "Size of the TCP accept queue. Ignored: the operating system's default is used.",
   }),
   'socket.receive.buffer.bytes': int(102_400, {
-    importance: 'high',
     doc: "Socket buffer size. Ignored: the operating system's default is used.",
   }),
   'socket.request.max.bytes': int(104_857_600, {
     min: 1,
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Maximum size of a request.',
   }),
   'socket.send.buffer.bytes': int(102_400, {
-    importance: 'high',
     doc: "Socket buffer size. Ignored: the operating system's default is used.",
   }),
 };

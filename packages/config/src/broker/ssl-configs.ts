@@ -8,15 +8,12 @@ export const sslConfigs = {
     doc: 'Java plugin that derives the principal of a connection.',
   }),
   'security.providers': string(null, {
-    importance: 'low',
     doc: 'Java security provider. Ignored: Tidelog uses OpenSSL.',
   }),
   'ssl.allow.dn.changes': boolean(false, {
-    importance: 'low',
     doc: 'Whether a replacement certificate may have a different distinguished name.',
   }),
   'ssl.allow.san.changes': boolean(false, {
-    importance: 'low',
     doc: 'Whether a replacement certificate may omit subject alternative names of the current one.',
   }),
   'ssl.cipher.suites': list([], {
@@ -35,12 +32,10 @@ export const sslConfigs = {
   'ssl.endpoint.identification.algorithm': string('https', {
     oneOf: ['https', ''],
     ignoreCase: true,
-    importance: 'low',
     update: 'per-broker',
     doc: "Algorithm for verifying the server's host name. If empty, verification is disabled.",
   }),
   'ssl.engine.factory.class': className(null, {
-    importance: 'low',
     update: 'per-broker',
     doc: 'Java class that creates TLS engines. Not supported.',
   }),
@@ -66,7 +61,6 @@ export const sslConfigs = {
     doc: 'Format of the keystore file, such as PEM or PKCS12.',
   }),
   'ssl.principal.mapping.rules': string('DEFAULT', {
-    importance: 'low',
     doc: 'Rules that map the distinguished name of a client certificate to a principal.',
   }),
   'ssl.protocol': string('TLSv1.3', {
@@ -75,7 +69,6 @@ export const sslConfigs = {
   }),
   'ssl.provider': string(null, { update: 'per-broker', doc: 'Java security provider. Ignored: Tidelog uses OpenSSL.' }),
   'ssl.secure.random.implementation': string(null, {
-    importance: 'low',
     update: 'per-broker',
     doc: 'Java random number generator. Ignored: Tidelog uses OpenSSL.',
   }),

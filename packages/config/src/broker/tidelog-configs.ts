@@ -64,13 +64,11 @@ export const tidelogConfigs = {
     doc: 'Address (http:// or https://) for the schema registry. If empty, this broker does not serve it.',
   }),
   'log.flush.before.ack': boolean(false, {
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Whether records are synced to disk before they are acknowledged. A single node defaults to true.',
   }),
   'log.level': string('info', {
     oneOf: ['debug', 'info', 'warn', 'error'],
-    importance: 'low',
     doc: 'Minimum severity of the messages in the server log.',
   }),
   'replace.lost.replicas.after.ms': long(-1, {
@@ -89,7 +87,6 @@ export const tidelogConfigs = {
   }),
   'log.min.free.space': list(['1%', '1073741824'], {
     validator: { kind: 'diskSpace' },
-    importance: 'high',
     update: 'cluster-wide',
     doc: 'Free disk space (bytes or percent; the smallest applies) below which writes are rejected.',
   }),

@@ -9,7 +9,6 @@ const doc = 'Ignored: tiered storage is built in and has no equivalent of this s
 export const tieredStorageConfigs = {
   'remote.storage.url': string(null, {
     nonEmpty: true,
-    importance: 'high',
     doc: 'Bucket for tiered storage and backup, as s3://bucket/prefix or file:///path. Set it on every node.',
   }),
   'remote.storage.endpoint': string(null, {
@@ -48,7 +47,6 @@ export const tieredStorageConfigs = {
   }),
   'remote.gc.delay.ms': int(3_600_000, {
     min: 10,
-    importance: 'low',
     update: 'cluster-wide',
     doc: 'Time between garbage collections in the bucket. Objects also outlast remote.history.ms by this time.',
   }),
@@ -64,7 +62,6 @@ export const tieredStorageConfigs = {
   }),
   'remote.upload.check.interval.ms': long(1000, {
     min: 1,
-    importance: 'low',
     internal: true,
     doc: 'Interval at which a broker checks for segments to seal and upload.',
   }),
@@ -92,11 +89,10 @@ export const tieredStorageConfigs = {
   }),
   'remote.log.index.file.cache.total.size.bytes': long(1_073_741_824, {
     min: 1,
-    importance: 'low',
     update: 'cluster-wide',
     doc,
   }),
-  'remote.log.index.file.cache.ttl.ms': long(900_000, { min: -1, importance: 'low', internal: true, doc }),
+  'remote.log.index.file.cache.ttl.ms': long(900_000, { min: -1, internal: true, doc }),
   'remote.log.manager.copier.thread.pool.size': int(10, {
     min: 1,
     update: 'cluster-wide',
@@ -118,12 +114,12 @@ export const tieredStorageConfigs = {
   'remote.log.manager.fetch.quota.window.num': int(11, { min: 1, doc }),
   'remote.log.manager.fetch.quota.window.size.seconds': int(1, { min: 1, doc }),
   'remote.log.manager.follower.thread.pool.size': int(2, { min: 1, update: 'cluster-wide', doc }),
-  'remote.log.manager.task.interval.ms': long(30_000, { min: 1, importance: 'low', doc }),
-  'remote.log.manager.task.retry.backoff.max.ms': long(30_000, { min: 1, importance: 'low', internal: true, doc }),
-  'remote.log.manager.task.retry.backoff.ms': long(500, { min: 1, importance: 'low', internal: true, doc }),
-  'remote.log.manager.task.retry.jitter': double(0.2, { min: 0, max: 0.5, importance: 'low', internal: true, doc }),
+  'remote.log.manager.task.interval.ms': long(30_000, { min: 1, doc }),
+  'remote.log.manager.task.retry.backoff.max.ms': long(30_000, { min: 1, internal: true, doc }),
+  'remote.log.manager.task.retry.backoff.ms': long(500, { min: 1, internal: true, doc }),
+  'remote.log.manager.task.retry.jitter': double(0.2, { min: 0, max: 0.5, internal: true, doc }),
   'remote.log.manager.thread.pool.size': int(2, { min: 1, doc }),
-  'remote.log.metadata.custom.metadata.max.bytes': int(128, { min: 0, importance: 'low', doc }),
+  'remote.log.metadata.custom.metadata.max.bytes': int(128, { min: 0, doc }),
   'remote.log.metadata.manager.class.name': string(
     'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager',
     { nonEmpty: true, doc },

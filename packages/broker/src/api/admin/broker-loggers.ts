@@ -36,7 +36,6 @@ const definition: ConfigDefinition = {
   type: 'string',
   default: undefined,
   validator: undefined,
-  importance: 'low',
   update: 'per-broker',
   internal: false,
   sensitive: false,
