@@ -1,5 +1,6 @@
+import { raftListener } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, boolean, int16, int32, string, uint16, uuid } from '../schema/field.ts';
+import { array, boolean, int16, int32, string, uuid } from '../schema/field.ts';
 
 /** Adds a voter to the metadata quorum (KIP-853). */
 // v1  the leader can respond before the change is committed
@@ -13,11 +14,7 @@ export const AddRaftVoter = api('AddRaftVoter', {
     timeoutMs: int32(),
     voterId: int32(),
     voterDirectoryId: uuid(),
-    listeners: array({
-      name: string(),
-      host: string(),
-      port: uint16(),
-    }),
+    listeners: array(raftListener),
     ackWhenCommitted: boolean({ since: 1, default: true }),
   },
   response: {

@@ -1,6 +1,11 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, float64, int16, int32, string } from '../schema/field.ts';
 
+const entityPart = {
+  entityType: string(),
+  entityName: string({ nullable: true }),
+};
+
 /** Sets and removes client quotas (KIP-546). */
 // v1  uses the flexible encoding
 export const AlterClientQuotas = api('AlterClientQuotas', {
@@ -10,10 +15,7 @@ export const AlterClientQuotas = api('AlterClientQuotas', {
 
   request: {
     entries: array({
-      entity: array({
-        entityType: string(),
-        entityName: string({ nullable: true }),
-      }),
+      entity: array(entityPart),
       ops: array({
         key: string(),
         value: float64(),
@@ -27,10 +29,7 @@ export const AlterClientQuotas = api('AlterClientQuotas', {
     entries: array({
       errorCode: int16(),
       errorMessage: string({ nullable: true }),
-      entity: array({
-        entityType: string(),
-        entityName: string({ nullable: true }),
-      }),
+      entity: array(entityPart),
     }),
   },
 });

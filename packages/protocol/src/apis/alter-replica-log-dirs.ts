@@ -1,5 +1,6 @@
+import { partitionError } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, string } from '../schema/field.ts';
+import { array, int32, string } from '../schema/field.ts';
 
 /** Moves replicas between the log directories of a broker. */
 // v2  uses the flexible encoding
@@ -21,10 +22,7 @@ export const AlterReplicaLogDirs = api('AlterReplicaLogDirs', {
     throttleTimeMs: int32({ default: 0 }),
     results: array({
       topicName: string(),
-      partitions: array({
-        partitionIndex: int32(),
-        errorCode: int16(),
-      }),
+      partitions: array(partitionError),
     }),
   },
 });

@@ -1,3 +1,4 @@
+import { partitionError } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, uuid } from '../schema/field.ts';
 
@@ -27,10 +28,7 @@ export const AssignReplicasToDirs = api('AssignReplicasToDirs', {
       id: uuid(),
       topics: array({
         topicId: uuid(),
-        partitions: array({
-          partitionIndex: int32(),
-          errorCode: int16(),
-        }),
+        partitions: array(partitionError),
       }),
     }),
   },

@@ -1,5 +1,6 @@
+import { quorumEpochResponse, raftListener } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, string, uint16, uuid } from '../schema/field.ts';
+import { array, int32, string, uuid } from '../schema/field.ts';
 
 /** Sent by a newly elected leader of the metadata quorum to announce its epoch to the voters (KIP-595). */
 // v1  flexible encoding; adds the voter's directory ID and the leader's endpoints (KIP-853)
@@ -20,33 +21,7 @@ export const BeginQuorumEpoch = api('BeginQuorumEpoch', {
         leaderEpoch: int32(),
       }),
     }),
-    leaderEndpoints: array(
-      {
-        name: string(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1, ignorable: true },
-    ),
+    leaderEndpoints: array(raftListener, { since: 1, ignorable: true }),
   },
-  response: {
-    errorCode: int16(),
-    topics: array({
-      topicName: string(),
-      partitions: array({
-        partitionIndex: int32(),
-        errorCode: int16(),
-        leaderId: int32(),
-        leaderEpoch: int32(),
-      }),
-    }),
-    nodeEndpoints: array(
-      {
-        nodeId: int32(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1, tag: 0 },
-    ),
-  },
+  response: quorumEpochResponse,
 });

@@ -1,10 +1,6 @@
+import { groupHeartbeatResponse, topicIdPartitions } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, string, struct, uuid } from '../schema/field.ts';
-
-const topicPartitions = {
-  topicId: uuid(),
-  partitions: array(int32()),
-};
+import { array, int32, string } from '../schema/field.ts';
 
 /** Used by a consumer group member to join, stay alive, receive its assignment and leave (KIP-848). */
 // v1  adds regex subscriptions; the client generates its own member ID (KIP-1082)
@@ -23,26 +19,7 @@ export const ConsumerGroupHeartbeat = api('ConsumerGroupHeartbeat', {
     subscribedTopicNames: array(string(), { nullable: true, default: null }),
     subscribedTopicRegex: string({ since: 1, nullable: true, default: null }),
     serverAssignor: string({ nullable: true, default: null }),
-    topicPartitions: array(
-      {
-        topicId: uuid(),
-        partitions: array(int32()),
-      },
-      { nullable: true, default: null },
-    ),
+    topicPartitions: array(topicIdPartitions, { nullable: true, default: null }),
   },
-  response: {
-    throttleTimeMs: int32({ default: 0 }),
-    errorCode: int16(),
-    errorMessage: string({ nullable: true, default: null }),
-    memberId: string({ nullable: true, default: null }),
-    memberEpoch: int32(),
-    heartbeatIntervalMs: int32(),
-    assignment: struct(
-      {
-        topicPartitions: array(topicPartitions),
-      },
-      { nullable: true, default: null },
-    ),
-  },
+  response: groupHeartbeatResponse,
 });

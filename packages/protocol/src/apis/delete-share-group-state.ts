@@ -1,5 +1,6 @@
+import { shareStateResponse } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, string, uuid } from '../schema/field.ts';
+import { array, int32, string, uuid } from '../schema/field.ts';
 
 /** Deletes the persistent state of share partitions (KIP-932). */
 export const DeleteShareGroupState = api('DeleteShareGroupState', {
@@ -16,14 +17,5 @@ export const DeleteShareGroupState = api('DeleteShareGroupState', {
       }),
     }),
   },
-  response: {
-    results: array({
-      topicId: uuid(),
-      partitions: array({
-        partition: int32(),
-        errorCode: int16(),
-        errorMessage: string({ nullable: true, default: null }),
-      }),
-    }),
-  },
+  response: shareStateResponse,
 });

@@ -1,6 +1,11 @@
 import { api } from '../schema/api.ts';
 import { array, bytes, int16, int32, int64, string } from '../schema/field.ts';
 
+const principal = {
+  principalType: string(),
+  principalName: string(),
+};
+
 /** Lists delegation tokens by owner. */
 // v2  uses the flexible encoding
 // v3  reports the principal that requested the token (KIP-373)
@@ -10,13 +15,7 @@ export const DescribeDelegationToken = api('DescribeDelegationToken', {
   flexibleSince: 2,
 
   request: {
-    owners: array(
-      {
-        principalType: string(),
-        principalName: string(),
-      },
-      { nullable: true },
-    ),
+    owners: array(principal, { nullable: true }),
   },
   response: {
     errorCode: int16(),
@@ -30,10 +29,7 @@ export const DescribeDelegationToken = api('DescribeDelegationToken', {
       maxTimestamp: int64(),
       tokenId: string(),
       hmac: bytes(),
-      renewers: array({
-        principalType: string(),
-        principalName: string(),
-      }),
+      renewers: array(principal),
     }),
     throttleTimeMs: int32({ default: 0 }),
   },

@@ -1,3 +1,4 @@
+import { topicNamePartitions } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, string } from '../schema/field.ts';
 
@@ -12,13 +13,7 @@ export const DescribeLogDirs = api('DescribeLogDirs', {
   flexibleSince: 2,
 
   request: {
-    topics: array(
-      {
-        topic: string(),
-        partitions: array(int32()),
-      },
-      { nullable: true },
-    ),
+    topics: array(topicNamePartitions, { nullable: true }),
   },
   response: {
     throttleTimeMs: int32({ default: 0 }),

@@ -1,5 +1,6 @@
+import { raftListener } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, int64, string, uint16, uuid } from '../schema/field.ts';
+import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
 const replicaState = {
   replicaId: int32(),
@@ -44,11 +45,7 @@ export const DescribeQuorum = api('DescribeQuorum', {
     nodes: array(
       {
         nodeId: int32(),
-        listeners: array({
-          name: string(),
-          host: string(),
-          port: uint16(),
-        }),
+        listeners: array(raftListener),
       },
       { since: 2 },
     ),

@@ -1,6 +1,11 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, string, struct, uuid } from '../schema/field.ts';
 
+const cursor = {
+  topicName: string(),
+  partitionIndex: int32(),
+};
+
 /** Describes topic partitions with pagination, including their eligible leader replicas (KIP-966). */
 export const DescribeTopicPartitions = api('DescribeTopicPartitions', {
   key: 75,
@@ -12,13 +17,7 @@ export const DescribeTopicPartitions = api('DescribeTopicPartitions', {
       name: string(),
     }),
     responsePartitionLimit: int32({ default: 2000 }),
-    cursor: struct(
-      {
-        topicName: string(),
-        partitionIndex: int32(),
-      },
-      { nullable: true, default: null },
-    ),
+    cursor: struct(cursor, { nullable: true, default: null }),
   },
   response: {
     throttleTimeMs: int32({ default: 0 }),
@@ -40,12 +39,6 @@ export const DescribeTopicPartitions = api('DescribeTopicPartitions', {
       }),
       topicAuthorizedOperations: int32({ default: -2147483648 }),
     }),
-    nextCursor: struct(
-      {
-        topicName: string(),
-        partitionIndex: int32(),
-      },
-      { nullable: true, default: null },
-    ),
+    nextCursor: struct(cursor, { nullable: true, default: null }),
   },
 });

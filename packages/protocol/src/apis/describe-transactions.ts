@@ -1,3 +1,4 @@
+import { topicNamePartitions } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string } from '../schema/field.ts';
 
@@ -20,10 +21,7 @@ export const DescribeTransactions = api('DescribeTransactions', {
       transactionStartTimeMs: int64(),
       producerId: int64(),
       producerEpoch: int16(),
-      topics: array({
-        topic: string(),
-        partitions: array(int32()),
-      }),
+      topics: array(topicNamePartitions),
     }),
   },
 });

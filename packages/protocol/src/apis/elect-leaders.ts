@@ -1,3 +1,4 @@
+import { topicNamePartitions } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int8, string } from '../schema/field.ts';
 
@@ -11,13 +12,7 @@ export const ElectLeaders = api('ElectLeaders', {
 
   request: {
     electionType: int8({ since: 1 }),
-    topicPartitions: array(
-      {
-        topic: string(),
-        partitions: array(int32()),
-      },
-      { nullable: true },
-    ),
+    topicPartitions: array(topicNamePartitions, { nullable: true }),
     timeoutMs: int32({ default: 60000 }),
   },
   response: {

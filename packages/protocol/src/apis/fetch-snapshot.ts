@@ -1,5 +1,6 @@
+import { raftNodeEndpoint } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, int64, records, string, struct, uint16, uuid } from '../schema/field.ts';
+import { array, int16, int32, int64, records, string, struct, uuid } from '../schema/field.ts';
 
 /** Fetches a chunk of a metadata log snapshot (KIP-630). */
 // v1  adds the replica's directory ID and the leader's endpoints (KIP-853)
@@ -50,13 +51,6 @@ export const FetchSnapshot = api('FetchSnapshot', {
         unalignedRecords: records(),
       }),
     }),
-    nodeEndpoints: array(
-      {
-        nodeId: int32(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1, tag: 0 },
-    ),
+    nodeEndpoints: array(raftNodeEndpoint, { since: 1, tag: 0 }),
   },
 });

@@ -1,3 +1,4 @@
+import { brokerEndpoint } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
 
@@ -117,14 +118,6 @@ export const Fetch = api('Fetch', {
         compactionEnd: int64({ since: 12, default: 0, tag: 10_003 }),
       }),
     }),
-    nodeEndpoints: array(
-      {
-        nodeId: int32(),
-        host: string(),
-        port: int32(),
-        rack: string({ nullable: true, default: null }),
-      },
-      { since: 16, tag: 0 },
-    ),
+    nodeEndpoints: array(brokerEndpoint, { since: 16, tag: 0 }),
   },
 });

@@ -1,5 +1,6 @@
+import { shareStateResponse } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
+import { array, int32, int64, string, uuid } from '../schema/field.ts';
 
 /** Initializes the persistent state of share partitions (KIP-932). */
 export const InitializeShareGroupState = api('InitializeShareGroupState', {
@@ -18,14 +19,5 @@ export const InitializeShareGroupState = api('InitializeShareGroupState', {
       }),
     }),
   },
-  response: {
-    results: array({
-      topicId: uuid(),
-      partitions: array({
-        partition: int32(),
-        errorCode: int16(),
-        errorMessage: string({ nullable: true, default: null }),
-      }),
-    }),
-  },
+  response: shareStateResponse,
 });

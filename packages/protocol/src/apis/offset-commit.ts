@@ -1,5 +1,6 @@
+import { partitionError } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
+import { array, int32, int64, string, uuid } from '../schema/field.ts';
 
 /** Commits the consumed offsets of a group. */
 // v3   the response reports the throttle time
@@ -36,10 +37,7 @@ export const OffsetCommit = api('OffsetCommit', {
     topics: array({
       name: string({ until: 9 }),
       topicId: uuid({ since: 10 }),
-      partitions: array({
-        partitionIndex: int32(),
-        errorCode: int16(),
-      }),
+      partitions: array(partitionError),
     }),
   },
 });

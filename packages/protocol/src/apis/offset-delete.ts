@@ -1,3 +1,4 @@
+import { partitionError } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string } from '../schema/field.ts';
 
@@ -20,10 +21,7 @@ export const OffsetDelete = api('OffsetDelete', {
     throttleTimeMs: int32({ default: 0 }),
     topics: array({
       name: string(),
-      partitions: array({
-        partitionIndex: int32(),
-        errorCode: int16(),
-      }),
+      partitions: array(partitionError),
     }),
   },
 });

@@ -1,3 +1,4 @@
+import { brokerEndpoint } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, records, string, struct, uuid } from '../schema/field.ts';
 
@@ -58,14 +59,6 @@ export const Produce = api('Produce', {
       }),
     }),
     throttleTimeMs: int32({ default: 0 }),
-    nodeEndpoints: array(
-      {
-        nodeId: int32(),
-        host: string(),
-        port: int32(),
-        rack: string({ nullable: true, default: null }),
-      },
-      { since: 10, tag: 0 },
-    ),
+    nodeEndpoints: array(brokerEndpoint, { since: 10, tag: 0 }),
   },
 });

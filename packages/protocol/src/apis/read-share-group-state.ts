@@ -1,5 +1,6 @@
+import { shareStateBatch } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, int64, int8, string, uuid } from '../schema/field.ts';
+import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
 /** Reads the persistent state of share partitions (KIP-932). */
 export const ReadShareGroupState = api('ReadShareGroupState', {
@@ -30,12 +31,7 @@ export const ReadShareGroupState = api('ReadShareGroupState', {
         errorMessage: string({ nullable: true, default: null }),
         stateEpoch: int32(),
         startOffset: int64(),
-        stateBatches: array({
-          firstOffset: int64(),
-          lastOffset: int64(),
-          deliveryState: int8(),
-          deliveryCount: int16(),
-        }),
+        stateBatches: array(shareStateBatch),
         // The leader epoch of the state. This field is specific to Tidelog.
         leaderEpoch: int32({ default: 0, tag: 10_000 }),
       }),

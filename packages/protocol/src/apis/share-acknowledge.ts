@@ -1,5 +1,6 @@
+import { brokerEndpoint, shareAcknowledgements } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, boolean, int16, int32, int64, int8, string, struct, uuid } from '../schema/field.ts';
+import { array, boolean, int16, int32, string, struct, uuid } from '../schema/field.ts';
 
 /** Acknowledges acquired records of a share group (KIP-932). */
 // v2  can renew acquisition locks (KIP-1222)
@@ -13,19 +14,7 @@ export const ShareAcknowledge = api('ShareAcknowledge', {
     memberId: string({ nullable: true }),
     shareSessionEpoch: int32(),
     isRenewAck: boolean({ since: 2, default: false }),
-    topics: array({
-      topicId: uuid(),
-      partitions: array({
-        partitionIndex: int32(),
-        acknowledgementBatches: array({
-          firstOffset: int64(),
-          lastOffset: int64(),
-          acknowledgeTypes: array(int8()),
-          // True if the application never received the released records. This field is specific to Tidelog.
-          isUndelivered: boolean({ tag: 10_000 }),
-        }),
-      }),
-    }),
+    topics: array(shareAcknowledgements),
   },
   response: {
     throttleTimeMs: int32({ default: 0 }),
@@ -44,11 +33,6 @@ export const ShareAcknowledge = api('ShareAcknowledge', {
         }),
       }),
     }),
-    nodeEndpoints: array({
-      nodeId: int32(),
-      host: string(),
-      port: int32(),
-      rack: string({ nullable: true, default: null }),
-    }),
+    nodeEndpoints: array(brokerEndpoint),
   },
 });

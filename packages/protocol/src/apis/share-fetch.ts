@@ -1,3 +1,4 @@
+import { brokerEndpoint, shareAcknowledgements, topicIdPartitions } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
 
@@ -19,23 +20,8 @@ export const ShareFetch = api('ShareFetch', {
     batchSize: int32(),
     shareAcquireMode: int8({ since: 2, default: 0, ignorable: true }),
     isRenewAck: boolean({ since: 2, default: false }),
-    topics: array({
-      topicId: uuid(),
-      partitions: array({
-        partitionIndex: int32(),
-        acknowledgementBatches: array({
-          firstOffset: int64(),
-          lastOffset: int64(),
-          acknowledgeTypes: array(int8()),
-          // True if the application never received the released records. This field is specific to Tidelog.
-          isUndelivered: boolean({ tag: 10_000 }),
-        }),
-      }),
-    }),
-    forgottenTopicsData: array({
-      topicId: uuid(),
-      partitions: array(int32()),
-    }),
+    topics: array(shareAcknowledgements),
+    forgottenTopicsData: array(topicIdPartitions),
   },
   response: {
     throttleTimeMs: int32({ default: 0 }),
@@ -62,11 +48,6 @@ export const ShareFetch = api('ShareFetch', {
         }),
       }),
     }),
-    nodeEndpoints: array({
-      nodeId: int32(),
-      host: string(),
-      port: int32(),
-      rack: string({ nullable: true, default: null }),
-    }),
+    nodeEndpoints: array(brokerEndpoint),
   },
 });

@@ -1,10 +1,6 @@
+import { groupHeartbeatResponse } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, string, struct, uuid } from '../schema/field.ts';
-
-const topicPartitions = {
-  topicId: uuid(),
-  partitions: array(int32()),
-};
+import { array, int32, string } from '../schema/field.ts';
 
 /** Used by a share group member to join, stay alive, receive its assignment and leave (KIP-932). */
 export const ShareGroupHeartbeat = api('ShareGroupHeartbeat', {
@@ -19,18 +15,5 @@ export const ShareGroupHeartbeat = api('ShareGroupHeartbeat', {
     rackId: string({ nullable: true, default: null }),
     subscribedTopicNames: array(string(), { nullable: true, default: null }),
   },
-  response: {
-    throttleTimeMs: int32({ default: 0 }),
-    errorCode: int16(),
-    errorMessage: string({ nullable: true, default: null }),
-    memberId: string({ nullable: true, default: null }),
-    memberEpoch: int32(),
-    heartbeatIntervalMs: int32(),
-    assignment: struct(
-      {
-        topicPartitions: array(topicPartitions),
-      },
-      { nullable: true, default: null },
-    ),
-  },
+  response: groupHeartbeatResponse,
 });

@@ -1,3 +1,4 @@
+import { partitionError } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
@@ -36,10 +37,7 @@ export const TxnOffsetCommit = api('TxnOffsetCommit', {
     topics: array({
       name: string({ until: 5 }),
       topicId: uuid({ since: 6 }),
-      partitions: array({
-        partitionIndex: int32(),
-        errorCode: int16(),
-      }),
+      partitions: array(partitionError),
     }),
   },
 });

@@ -1,5 +1,6 @@
+import { raftListener } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, string, struct, uint16, uuid } from '../schema/field.ts';
+import { array, int16, int32, string, struct, uuid } from '../schema/field.ts';
 
 /** Sent by a voter to update its endpoints and supported kraft.version range (KIP-853). */
 export const UpdateRaftVoter = api('UpdateRaftVoter', {
@@ -12,11 +13,7 @@ export const UpdateRaftVoter = api('UpdateRaftVoter', {
     currentLeaderEpoch: int32(),
     voterId: int32(),
     voterDirectoryId: uuid(),
-    listeners: array({
-      name: string(),
-      host: string(),
-      port: uint16(),
-    }),
+    listeners: array(raftListener),
     kRaftVersionFeature: struct({
       minSupportedVersion: int16(),
       maxSupportedVersion: int16(),

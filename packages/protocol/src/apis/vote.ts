@@ -1,5 +1,6 @@
+import { raftNodeEndpoint } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, boolean, int16, int32, int64, string, uint16, uuid } from '../schema/field.ts';
+import { array, boolean, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
 /** Requests a vote or pre-vote from a voter of the metadata quorum (KIP-595). */
 // v1  adds directory IDs, which distinguish a voter with a replaced disk (KIP-853)
@@ -38,13 +39,6 @@ export const Vote = api('Vote', {
         voteGranted: boolean(),
       }),
     }),
-    nodeEndpoints: array(
-      {
-        nodeId: int32(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1, tag: 0 },
-    ),
+    nodeEndpoints: array(raftNodeEndpoint, { since: 1, tag: 0 }),
   },
 });

@@ -1,5 +1,6 @@
+import { shareStateBatch, shareStateResponse } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
-import { array, int16, int32, int64, int8, string, uuid } from '../schema/field.ts';
+import { array, int32, int64, string, uuid } from '../schema/field.ts';
 
 /** Writes the persistent state of share partitions (KIP-932). */
 // v1  adds the number of records whose delivery is complete (KIP-1226)
@@ -18,23 +19,9 @@ export const WriteShareGroupState = api('WriteShareGroupState', {
         leaderEpoch: int32(),
         startOffset: int64(),
         deliveryCompleteCount: int32({ since: 1, default: -1, ignorable: true }),
-        stateBatches: array({
-          firstOffset: int64(),
-          lastOffset: int64(),
-          deliveryState: int8(),
-          deliveryCount: int16(),
-        }),
+        stateBatches: array(shareStateBatch),
       }),
     }),
   },
-  response: {
-    results: array({
-      topicId: uuid(),
-      partitions: array({
-        partition: int32(),
-        errorCode: int16(),
-        errorMessage: string({ nullable: true, default: null }),
-      }),
-    }),
-  },
+  response: shareStateResponse,
 });

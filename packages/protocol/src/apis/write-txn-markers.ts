@@ -1,3 +1,4 @@
+import { partitionError } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, int8, string } from '../schema/field.ts';
 
@@ -27,10 +28,7 @@ export const WriteTxnMarkers = api('WriteTxnMarkers', {
       producerId: int64(),
       topics: array({
         name: string(),
-        partitions: array({
-          partitionIndex: int32(),
-          errorCode: int16(),
-        }),
+        partitions: array(partitionError),
       }),
     }),
   },

@@ -6,15 +6,14 @@
  * Kafka uses all 64 bits of `metadataHash`, and Tidelog uses 53. A hash written by Kafka is clamped to the safe integer
  * range when decoded, so it never matches Tidelog's hash. The only effect is one extra recomputation of the assignment.
  */
+import { groupKey, memberKey, topicIdPartitions } from '../common-structs.ts';
 import { array, bytes, int32, int64, int8, string, struct, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
 export const ConsumerGroupMetadataKey = data('ConsumerGroupMetadataKey', {
   recordType: 3,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-  },
+  fields: groupKey,
 });
 
 export const ConsumerGroupMetadataValue = data('ConsumerGroupMetadataValue', {
@@ -34,9 +33,7 @@ export const ConsumerGroupMetadataValue = data('ConsumerGroupMetadataValue', {
 export const ConsumerGroupPartitionMetadataKey = data('ConsumerGroupPartitionMetadataKey', {
   recordType: 4,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-  },
+  fields: groupKey,
 });
 
 export const ConsumerGroupPartitionMetadataValue = data('ConsumerGroupPartitionMetadataValue', {
@@ -59,10 +56,7 @@ export const ConsumerGroupPartitionMetadataValue = data('ConsumerGroupPartitionM
 export const ConsumerGroupMemberMetadataKey = data('ConsumerGroupMemberMetadataKey', {
   recordType: 5,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-    memberId: string(),
-  },
+  fields: memberKey,
 });
 
 export const ConsumerGroupMemberMetadataValue = data('ConsumerGroupMemberMetadataValue', {
@@ -94,9 +88,7 @@ export const ConsumerGroupMemberMetadataValue = data('ConsumerGroupMemberMetadat
 export const ConsumerGroupTargetAssignmentMetadataKey = data('ConsumerGroupTargetAssignmentMetadataKey', {
   recordType: 6,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-  },
+  fields: groupKey,
 });
 
 export const ConsumerGroupTargetAssignmentMetadataValue = data('ConsumerGroupTargetAssignmentMetadataValue', {
@@ -112,10 +104,7 @@ export const ConsumerGroupTargetAssignmentMetadataValue = data('ConsumerGroupTar
 export const ConsumerGroupTargetAssignmentMemberKey = data('ConsumerGroupTargetAssignmentMemberKey', {
   recordType: 7,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-    memberId: string(),
-  },
+  fields: memberKey,
 });
 
 export const ConsumerGroupTargetAssignmentMemberValue = data('ConsumerGroupTargetAssignmentMemberValue', {
@@ -123,20 +112,14 @@ export const ConsumerGroupTargetAssignmentMemberValue = data('ConsumerGroupTarge
   versions: [0, 0],
   flexibleSince: 0,
   fields: {
-    topicPartitions: array({
-      topicId: uuid(),
-      partitions: array(int32()),
-    }),
+    topicPartitions: array(topicIdPartitions),
   },
 });
 
 export const ConsumerGroupCurrentMemberAssignmentKey = data('ConsumerGroupCurrentMemberAssignmentKey', {
   recordType: 8,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-    memberId: string(),
-  },
+  fields: memberKey,
 });
 
 const topicPartitions = {

@@ -3,6 +3,7 @@
  * The group coordinator normally passes them between consumers as opaque bytes. It decodes them only to check whether a
  * group still subscribes to a topic, and to convert a classic group to the `consumer` protocol.
  */
+import { topicNamePartitions } from '../common-structs.ts';
 import { array, bytes, int32, string } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
@@ -12,13 +13,7 @@ export const ConsumerProtocolSubscription = data('ConsumerProtocolSubscription',
   fields: {
     topics: array(string()),
     userData: bytes({ nullable: true, default: null }),
-    ownedPartitions: array(
-      {
-        topic: string(),
-        partitions: array(int32()),
-      },
-      { since: 1, ignorable: true },
-    ),
+    ownedPartitions: array(topicNamePartitions, { since: 1, ignorable: true }),
     generationId: int32({ since: 2, default: -1, ignorable: true }),
     rackId: string({ since: 3, nullable: true, default: null, ignorable: true }),
   },
@@ -28,10 +23,7 @@ export const ConsumerProtocolSubscription = data('ConsumerProtocolSubscription',
 export const ConsumerProtocolAssignment = data('ConsumerProtocolAssignment', {
   versions: [0, 3],
   fields: {
-    assignedPartitions: array({
-      topic: string(),
-      partitions: array(int32()),
-    }),
+    assignedPartitions: array(topicNamePartitions),
     userData: bytes({ nullable: true, default: null }),
   },
 });

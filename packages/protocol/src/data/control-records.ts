@@ -2,7 +2,8 @@
  * The values of the metadata log's control records, which mark leader changes, snapshot boundaries and voter sets
  * (KIP-595, KIP-630, KIP-853). records/control-records.ts encodes their keys and the transaction markers.
  */
-import { array, int16, int32, int64, string, struct, uint16, uuid } from '../schema/field.ts';
+import { raftListener } from '../common-structs.ts';
+import { array, int16, int32, int64, struct, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
 const voter = {
@@ -60,11 +61,7 @@ export const VotersRecord = data('VotersRecord', {
     voters: array({
       voterId: int32(),
       voterDirectoryId: uuid(),
-      endpoints: array({
-        name: string(),
-        host: string(),
-        port: uint16(),
-      }),
+      endpoints: array(raftListener),
       kRaftVersionFeature: struct({
         minSupportedVersion: int16(),
         maxSupportedVersion: int16(),

@@ -5,14 +5,16 @@
 import { int32, int64, string, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
+const offsetKey = {
+  group: string(),
+  topic: string(),
+  partition: int32(),
+};
+
 export const OffsetCommitKey = data('OffsetCommitKey', {
   recordType: 1,
   versions: [0, 0],
-  fields: {
-    group: string(),
-    topic: string(),
-    partition: int32(),
-  },
+  fields: offsetKey,
 });
 
 export const OffsetCommitValue = data('OffsetCommitValue', {
@@ -33,11 +35,7 @@ export const OffsetCommitValue = data('OffsetCommitValue', {
 export const LegacyOffsetCommitKey = data('LegacyOffsetCommitKey', {
   recordType: 0,
   versions: [0, 0],
-  fields: {
-    group: string(),
-    topic: string(),
-    partition: int32(),
-  },
+  fields: offsetKey,
 });
 
 export const LegacyOffsetCommitValue = data('LegacyOffsetCommitValue', {

@@ -3,15 +3,14 @@
  * that have state in the share coordinator. A key starts with its record type and a value with an int16 version. A null
  * value is a tombstone.
  */
+import { groupKey, memberKey, topicIdPartitions } from '../common-structs.ts';
 import { array, int32, int64, int8, string, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
 export const ShareGroupMetadataKey = data('ShareGroupMetadataKey', {
   recordType: 11,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-  },
+  fields: groupKey,
 });
 
 export const ShareGroupMetadataValue = data('ShareGroupMetadataValue', {
@@ -27,10 +26,7 @@ export const ShareGroupMetadataValue = data('ShareGroupMetadataValue', {
 export const ShareGroupMemberMetadataKey = data('ShareGroupMemberMetadataKey', {
   recordType: 10,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-    memberId: string(),
-  },
+  fields: memberKey,
 });
 
 export const ShareGroupMemberMetadataValue = data('ShareGroupMemberMetadataValue', {
@@ -48,9 +44,7 @@ export const ShareGroupMemberMetadataValue = data('ShareGroupMemberMetadataValue
 export const ShareGroupTargetAssignmentMetadataKey = data('ShareGroupTargetAssignmentMetadataKey', {
   recordType: 12,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-  },
+  fields: groupKey,
 });
 
 export const ShareGroupTargetAssignmentMetadataValue = data('ShareGroupTargetAssignmentMetadataValue', {
@@ -66,10 +60,7 @@ export const ShareGroupTargetAssignmentMetadataValue = data('ShareGroupTargetAss
 export const ShareGroupTargetAssignmentMemberKey = data('ShareGroupTargetAssignmentMemberKey', {
   recordType: 13,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-    memberId: string(),
-  },
+  fields: memberKey,
 });
 
 export const ShareGroupTargetAssignmentMemberValue = data('ShareGroupTargetAssignmentMemberValue', {
@@ -77,26 +68,15 @@ export const ShareGroupTargetAssignmentMemberValue = data('ShareGroupTargetAssig
   versions: [0, 0],
   flexibleSince: 0,
   fields: {
-    topicPartitions: array({
-      topicId: uuid(),
-      partitions: array(int32()),
-    }),
+    topicPartitions: array(topicIdPartitions),
   },
 });
 
 export const ShareGroupCurrentMemberAssignmentKey = data('ShareGroupCurrentMemberAssignmentKey', {
   recordType: 14,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-    memberId: string(),
-  },
+  fields: memberKey,
 });
-
-const topicPartitions = {
-  topicId: uuid(),
-  partitions: array(int32()),
-};
 
 export const ShareGroupCurrentMemberAssignmentValue = data('ShareGroupCurrentMemberAssignmentValue', {
   recordType: 14,
@@ -106,16 +86,14 @@ export const ShareGroupCurrentMemberAssignmentValue = data('ShareGroupCurrentMem
     memberEpoch: int32(),
     previousMemberEpoch: int32(),
     state: int8(),
-    assignedPartitions: array(topicPartitions),
+    assignedPartitions: array(topicIdPartitions),
   },
 });
 
 export const ShareGroupStatePartitionMetadataKey = data('ShareGroupStatePartitionMetadataKey', {
   recordType: 15,
   versions: [0, 0],
-  fields: {
-    groupId: string(),
-  },
+  fields: groupKey,
 });
 
 const topicPartitionsInfo = {
