@@ -80,21 +80,6 @@ test('without an error handler, the error is uncaught and the task ends', async 
   expect(time.pendingTimers).toBe(0);
 });
 
-test('finish runs the task until it is idle', async () => {
-  const delays = [0, 0, 100];
-  const { time, starts, task } = recorded(() => ({ delayMs: delays.shift()! }));
-  await Promise.all([task.finish(1000), time.advance(10)]);
-  expect(starts).toEqual([1, 2, 3]);
-  expect(time.pendingTimers).toBe(0);
-});
-
-test('finish stops a task that is still busy at the timeout', async () => {
-  const { time, task } = recorded(() => ({ delayMs: 0 }));
-  await Promise.all([task.finish(20), time.advance(20)]);
-  expect(task.isStopped).toBe(true);
-  expect(time.pendingTimers).toBe(0);
-});
-
 test('startIfIdle restarts an idle task, and does not affect a run that is scheduled or in progress', async () => {
   const { time, starts, task } = recorded((world) => sleep(world, 10).then(() => ({ delayMs: Infinity })));
   for (const stepMs of [30, 25, 145, 100]) {

@@ -25,7 +25,6 @@ export class PeriodicTask {
   #isStopped = false;
   /** The delay that `start()` or `wake()` requested during the current run. */
   #requestedMs: Millis = Infinity;
-  #onIdle: (() => void) | undefined;
 
   constructor({ timers }: Pick<World, 'timers'>, options: PeriodicTaskOptions) {
     this.#timers = timers;
@@ -59,19 +58,6 @@ export class PeriodicTask {
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
-    this.#onIdle?.();
-  }
-
-  /** Runs the task until a run is followed by a delay or `timeoutMs` has passed, and then stops it. */
-  async finish(timeoutMs: Millis): Promise<void> {
-    if (this.#isStopped) return;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timeout = this.#timers.after(timeoutMs, resolve);
-    this.#onIdle = resolve;
-    this.wake();
-    await promise;
-    timeout.cancel();
-    this.stop();
   }
 
   #schedule(delayMs: Millis): void {
@@ -108,7 +94,6 @@ export class PeriodicTask {
     const delayMs = Math.min(this.#requestedMs, next?.delayMs ?? this.#options.intervalMs);
     this.#isRunning = false;
     this.#requestedMs = Infinity;
-    if (delayMs > 0) this.#onIdle?.();
     this.#schedule(delayMs);
   }
 }

@@ -134,13 +134,12 @@ test('a snapshot replaces the image, and publishers receive the difference', () 
   expect([loader.image.epoch, loader.image.topics.size]).toEqual([9, 2]);
 });
 
-test('an invalid record is logged, counted and skipped, and the rest of its batch is applied', () => {
+test('an invalid record is logged and skipped, and the rest of its batch is applied', () => {
   const errors: string[] = [];
   const logger: Logger = { ...silentLogger, error: (fields) => errors.push(String(fields['error'])) };
   const { loader, lines } = loaderWith({ logger });
   loader.onCommitted(batch(0, { type: 'removeTopic', topicId: ids[1] ?? '' }, topic(0), Buffer.from([0xff])));
   expect(lines).toEqual(['a@2 +t0']);
-  expect(loader.replayErrors).toBe(2);
   expect(errors.map((error) => error.split(':')[0])).toEqual(['ReplayError', 'MetadataRecordError']);
 });
 
@@ -154,8 +153,10 @@ test('a record that requires a newer version halts the loader after the previous
   expect(required).toEqual([expect.stringMatching(/metadata.version 1000 .*Upgrade Tidelog/)]);
 });
 
-test('an exception in one publisher is counted and does not affect the other publishers', () => {
-  const loader = new MetadataLoader({ logger: silentLogger });
+test('an exception in one publisher is logged and does not affect the other publishers', () => {
+  const failed: unknown[] = [];
+  const logger: Logger = { ...silentLogger, error: (fields) => failed.push(fields['publisher']) };
+  const loader = new MetadataLoader({ logger });
   const lines: string[] = [];
   const bad: MetadataPublisher = {
     name: 'bad',
@@ -167,7 +168,8 @@ test('an exception in one publisher is counted and does not affect the other pub
   loader.addPublisher(recorder('good', lines));
   loader.onCommitted(batch(0, topic(0)));
   loader.onCommitted(batch(1, topic(1)));
-  expect([lines, loader.publishErrors]).toEqual([['good@0 +t0', 'good@1 +t1'], 2]);
+  expect(lines).toEqual(['good@0 +t0', 'good@1 +t1']);
+  expect(failed).toEqual(['bad', 'bad']);
 });
 
 test('a snapshot contains the last complete image and excludes an open transaction', () => {

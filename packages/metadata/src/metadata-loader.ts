@@ -79,8 +79,6 @@ export class MetadataLoader {
   #earlierTimestamp = -1;
   #publishing = false;
   #halted: MetadataRecordError | undefined;
-  #replayErrors = 0;
-  #publishErrors = 0;
 
   constructor(options: MetadataLoaderOptions) {
     this.#options = options;
@@ -113,16 +111,6 @@ export class MetadataLoader {
   /** The append time of the last batch from before the latest leader epoch, or -1 if no such batch was read. */
   get earlierTimestamp(): number {
     return this.#earlierTimestamp;
-  }
-
-  /** The number of records that could not be decoded or replayed since startup. */
-  get replayErrors(): number {
-    return this.#replayErrors;
-  }
-
-  /** The number of exceptions that publishers have thrown since startup. */
-  get publishErrors(): number {
-    return this.#publishErrors;
   }
 
   /** Adds a publisher. If publishing has started, it receives the full image before this method returns. */
@@ -205,7 +193,6 @@ export class MetadataLoader {
       }
     } catch (error) {
       if (error instanceof MetadataRecordError && error.code === 'upgradeRequired') return this.#halt(error, at.offset);
-      this.#replayErrors++;
       this.#options.logger.error(
         { error, offset: at.offset, epoch: at.epoch },
         'skipped a metadata record that could not be decoded or replayed',
@@ -220,7 +207,6 @@ export class MetadataLoader {
         { offset: at.offset },
         'a metadata transaction began while another was open; discarding the open transaction',
       );
-      this.#replayErrors++;
       this.#delta = new MetadataDelta(this.#image);
     } else if (at.offset > this.#batchStart) {
       this.#completed(this.#delta.apply({ offset: at.offset - 1, epoch: at.epoch }));
@@ -275,7 +261,6 @@ export class MetadataLoader {
     try {
       publisher.onMetadata(image, delta);
     } catch (error) {
-      this.#publishErrors++;
       const where = { error, publisher: publisher.name, offset: image.offset };
       this.#options.logger.error(where, 'a metadata publisher threw an exception');
     }

@@ -14,7 +14,7 @@ import { DiskError, Scheduler, type Steps, type World } from '@tidelog/core';
 import { batchesOf } from '@tidelog/protocol';
 import type { ReadOutcome } from '@tidelog/log';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
-import type { CommittedBatch, LeaderChange, RaftListener, SnapshotDue, SnapshotReader } from './raft-listener.ts';
+import type { CommittedBatch, LeaderChange, RaftListener, SnapshotReader } from './raft-listener.ts';
 import { committedBatch } from './storage/batch-codec.ts';
 import type { MetadataLog } from './storage/metadata-log.ts';
 import type { SnapshotStore } from './storage/snapshot-store.ts';
@@ -103,8 +103,8 @@ export class Delivery {
     this.pump();
   }
 
-  onSnapshotDue(due: SnapshotDue): void {
-    for (const { listener } of this.#subscriptions) listener.onSnapshotDue?.(due);
+  onSnapshotDue(): void {
+    for (const { listener } of this.#subscriptions) listener.onSnapshotDue?.();
   }
 
   /** Delivers committed batches to all listeners until they have caught up or it is time to yield to the event loop. */

@@ -111,8 +111,7 @@ export class EffectPerformer {
     const { payload, baseOffset, lastOffset, epoch } = batch;
     if (payload.kind !== 'values') return;
     const records = payload.values.map((value, i) => ({ offset: baseOffset + i, value }));
-    const { sizeInBytes, timestamp: appendTimestamp } = appended;
-    delivery.remember({ baseOffset, lastOffset, epoch, appendTimestamp, sizeInBytes, records });
+    delivery.remember({ baseOffset, lastOffset, epoch, appendTimestamp: appended.timestamp, records });
   }
 
   async #restartLog(id: OffsetAndEpoch): Promise<void> {

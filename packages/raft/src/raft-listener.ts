@@ -23,7 +23,7 @@ export interface RaftListener {
   /** Called when the leader or the leader epoch changes. */
   onLeaderChange(change: LeaderChange): void;
   /** Called when the size or age threshold for a snapshot is reached. The listener should call `createSnapshot`. */
-  onSnapshotDue?(reason: SnapshotDue): void;
+  onSnapshotDue?(): void;
 }
 
 export interface CommittedBatch {
@@ -32,7 +32,6 @@ export interface CommittedBatch {
   readonly epoch: number;
   /** The append time on the leader's clock, in milliseconds since the Unix epoch. */
   readonly appendTimestamp: number;
-  readonly sizeInBytes: number;
   readonly records: readonly CommittedRecord[];
 }
 
@@ -48,11 +47,6 @@ export interface LeaderChange {
   readonly isLeader: boolean;
 }
 
-export interface SnapshotDue {
-  readonly reason: 'size' | 'age';
-  readonly committedBytes: number;
-}
-
 /** A snapshot whose checksums have been verified. */
 export interface SnapshotReader {
   /** The end offset of the snapshot (exclusive). */
@@ -60,7 +54,6 @@ export interface SnapshotReader {
   /** The epoch of the last record in the snapshot. */
   readonly epoch: number;
   readonly lastContainedLogTimestamp: number;
-  readonly sizeInBytes: number;
   /** Iterates over the values of the data records. */
   records(): Iterable<Buffer>;
 }

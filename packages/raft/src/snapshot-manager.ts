@@ -71,7 +71,7 @@ export class SnapshotManager {
     const byAge = config.maxSnapshotIntervalMs > 0 && now - this.#snapshotAt >= config.maxSnapshotIntervalMs;
     if (!bySize && !byAge) return;
     this.#isRequested = true;
-    delivery.onSnapshotDue({ reason: bySize ? 'size' : 'age', committedBytes: this.#bytesSinceSnapshot });
+    delivery.onSnapshotDue();
   }
 
   /**

@@ -13,14 +13,12 @@ function exitOnClosedPipe(error: NodeJS.ErrnoException): void {
 }
 
 export class LineOutput {
-  readonly #stream: NodeJS.WriteStream;
   #pending = '';
   /** Buffered output that precedes `#pending`. Used only when the output contains binary data. */
   #bytes: Buffer[] = [];
 
-  constructor(stream: NodeJS.WriteStream = process.stdout) {
-    this.#stream = stream;
-    stream.off('error', exitOnClosedPipe).on('error', exitOnClosedPipe);
+  constructor() {
+    process.stdout.off('error', exitOnClosedPipe).on('error', exitOnClosedPipe);
   }
 
   /** Appends a line, with its control characters escaped. */
@@ -44,6 +42,6 @@ export class LineOutput {
     const text = isText ? this.#pending : Buffer.concat([...this.#bytes, Buffer.from(this.#pending)]);
     this.#bytes = [];
     this.#pending = '';
-    if (!this.#stream.write(text)) await once(this.#stream, 'drain');
+    if (!process.stdout.write(text)) await once(process.stdout, 'drain');
   }
 }

@@ -20,12 +20,12 @@ export class PhaseProgress implements Disposable {
     error: (_: LogFields, message: string) => this.#status.printAbove(`Error: ${message}`),
   };
 
-  report(title: string, done: number, total: number, format: (amount: number) => string = String): void {
+  report(title: string, done: number, total: number): void {
     const isDone = done >= total;
     const { isTTY } = process.stderr;
     if (!isDone && performance.now() - this.#shownAt < (isTTY ? redrawMs : lineIntervalMs)) return;
     this.#shownAt = performance.now();
-    const text = `${title}: ${format(done)} of ${format(total)}`;
+    const text = `${title}: ${done} of ${total}`;
     if (isTTY && !isDone) return this.#status.show(text);
     this.#status.clear();
     this.#status.printAbove(text);

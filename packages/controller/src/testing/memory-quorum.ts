@@ -97,7 +97,7 @@ export class MemoryQuorum {
   }
 
   requestSnapshot(): void {
-    for (const { listener } of this.#listeners) listener.onSnapshotDue?.({ reason: 'size', committedBytes: 1 });
+    for (const { listener } of this.#listeners) listener.onSnapshotDue?.();
   }
 
   #deliver(entry: { readonly listener: RaftListener; delivered: number }): void {
@@ -113,7 +113,7 @@ export class MemoryQuorum {
     const baseOffset = this.endOffset;
     const lastOffset = baseOffset + Math.max(1, values.length) - 1;
     const records = values.map((value, i) => ({ offset: baseOffset + i, value }));
-    this.#batches.push({ baseOffset, lastOffset, epoch: this.#epoch, appendTimestamp: 0, sizeInBytes: 0, records });
+    this.#batches.push({ baseOffset, lastOffset, epoch: this.#epoch, appendTimestamp: 0, records });
     return { baseOffset, lastOffset };
   }
 

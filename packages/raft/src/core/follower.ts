@@ -138,9 +138,9 @@ export function pauseFetching(member: Member, role: Follower): void {
 /** Handles a request that failed or timed out: backs off, and counts failed fetches to the leader. */
 export function onLeaderUnreachable(member: Member, call: InFlightRequest): void {
   pause(member, call);
-  const { role, now } = member;
+  const { role } = member;
   if (role.role !== 'follower' || call.to.nodeId !== role.leader.nodeId || call.request.kind !== 'fetch') return;
-  if (role.failures++ === 0) role.failingSince = now;
+  role.failures++;
   if (role.failures >= maxFetchFailures && !role.isLeaderLost) markLeaderLost(member, role);
 }
 

@@ -28,9 +28,8 @@ export interface Follower {
   fetchDeadline: number;
   /** True once a fetch from this leader has succeeded. The follower then rejects pre-votes. */
   hasFetched: boolean;
-  /** The number of consecutive failed fetches. `failingSince` is the time of the first one. */
+  /** The number of consecutive failed fetches. */
   failures: number;
-  failingSince: number;
   /** True if the leader resigned or is unreachable. The follower then grants pre-votes and starts an election early. */
   isLeaderLost: boolean;
   /** The leader's high watermark from the last fetch in which the logs matched, or -1 before the first such fetch. */

@@ -60,7 +60,6 @@ export function becomeFollower(
     fetchDeadline: now + config.fetchTimeoutMs,
     hasFetched: false,
     failures: 0,
-    failingSince: now,
     isLeaderLost: false,
     leaderHighWatermark: -1,
     snapshot: undefined,

@@ -69,7 +69,6 @@ export function committedBatch(bytes: Chunks, header: BatchHeader): CommittedBat
     lastOffset: header.lastOffset,
     epoch: header.partitionLeaderEpoch,
     appendTimestamp: header.maxTimestamp,
-    sizeInBytes: header.sizeInBytes,
     records,
   };
 }

@@ -63,13 +63,12 @@ export function snapshotReader(
   file: Buffer,
   path: string,
   { offset, epoch }: OffsetAndEpoch,
-  { lastContainedLogTimestamp, sizeInBytes }: SnapshotContent,
+  { lastContainedLogTimestamp }: SnapshotContent,
 ): SnapshotReader {
   return {
     offset,
     epoch,
     lastContainedLogTimestamp,
-    sizeInBytes,
     *records() {
       for (const { header, bytes } of snapshotBatches(file, path)) {
         if (header.isControl) continue;
