@@ -217,3 +217,9 @@ export class ProtocolError extends Error {
 
 /** Thrown when a message holds a value that its wire type cannot represent. */
 export class EncodeError extends ProtocolError {}
+
+/** The error fields of a response, or of one of its items. */
+export interface Rejection {
+  readonly errorCode: ErrorCode;
+  readonly errorMessage: string;
+}

@@ -8,7 +8,15 @@ export {
   authorizedBits,
   type AclOperation,
 } from './acl-codes.ts';
-export { EncodeError, ErrorCode, errorName, isRetriable, ProtocolError, type ErrorName } from './errors.ts';
+export {
+  EncodeError,
+  ErrorCode,
+  errorName,
+  isRetriable,
+  ProtocolError,
+  type ErrorName,
+  type Rejection,
+} from './errors.ts';
 export {
   api,
   type Api,
@@ -20,7 +28,7 @@ export {
 } from './schema/api.ts';
 export type { VersionRange } from './schema/plan.ts';
 export { embeddedAssignment, embeddedSubscription } from './consumer-protocol-codec.ts';
-export { checkNameLength, type NameError } from './name-limits.ts';
+export { checkNameLength } from './name-limits.ts';
 export { arrayBytesPerElement, maxStringBytes } from './schema/reader.ts';
 export { nextSessionEpoch, SessionEpoch } from './session-epoch.ts';
 export * from './schema/field.ts';

@@ -5,7 +5,7 @@
  *
  * A name is measured in UTF-8 after decoding, because invalid bytes grow when they are encoded again.
  */
-import { ErrorCode } from './errors.ts';
+import { ErrorCode, type Rejection } from './errors.ts';
 
 const maxIdBytes = 1024;
 /** A principal can be the distinguished name of a certificate. */
@@ -34,13 +34,8 @@ const limits = {
 
 export type NameKind = keyof typeof limits;
 
-export interface NameError {
-  readonly errorCode: ErrorCode;
-  readonly errorMessage: string;
-}
-
 /** Returns the error for the first name that is too long, or undefined if there is none. */
-export function checkNameLength(kind: NameKind, names: string | null | readonly string[]): NameError | undefined {
+export function checkNameLength(kind: NameKind, names: string | null | readonly string[]): Rejection | undefined {
   if (typeof names !== 'string') {
     const tooLong = names?.find((name) => isTooLong(kind, name));
     return tooLong === undefined ? undefined : checkNameLength(kind, tooLong);

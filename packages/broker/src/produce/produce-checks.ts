@@ -1,7 +1,7 @@
 /** The checks that a Produce request must pass before its batches reach a replica, in the order in which they run. */
 import { isInternalTopic, isProtectedTopic } from '@tidelog/core';
 import type { RequestContext } from '@tidelog/net';
-import { ErrorCode } from '@tidelog/protocol';
+import { ErrorCode, type BatchError } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import { admitTransaction, type ProduceAdmission } from './produce-admission.ts';
 import type { CheckedTopic, PartitionAppend, Pausable, ProduceDeps, ProduceState } from './produce-state.ts';
@@ -115,13 +115,8 @@ export function findReplica(deps: ProduceDeps, batch: PartitionAppend, context: 
   return deps.replicas.get(topic.name, index) ?? deps.replicas.errorOf(topic.name, index);
 }
 
-interface Problem {
-  readonly error: ErrorCode;
-  readonly detail: string;
-}
-
 /** Checks that the partition has exactly one complete batch with magic 2 and a codec that the API version allows. */
-export function checkBatchFormat({ records, header }: PartitionAppend, version: number): Problem | undefined {
+export function checkBatchFormat({ records, header }: PartitionAppend, version: number): BatchError | undefined {
   if (records === null || header === undefined) return invalid('the partition data contains no record batch');
   if (header.magic !== 2) return invalid(`the record batch has magic ${header.magic}, but only magic 2 is supported`);
   if (header.sizeInBytes > records.byteLength) return invalid('the record batch is truncated');
@@ -132,6 +127,6 @@ export function checkBatchFormat({ records, header }: PartitionAppend, version: 
   return undefined;
 }
 
-function invalid(detail: string): Problem {
+function invalid(detail: string): BatchError {
   return { error: ErrorCode.INVALID_RECORD, detail };
 }

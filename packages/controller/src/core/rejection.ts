@@ -1,10 +1,5 @@
 /** The error that the controller returns when it rejects a request. */
-import type { ErrorCode } from '@tidelog/protocol';
-
-export interface Rejection {
-  readonly errorCode: ErrorCode;
-  readonly errorMessage: string;
-}
+import type { ErrorCode, Rejection } from '@tidelog/protocol';
 
 /** The result of validating a request or one of its items: the error, or undefined if it is valid. */
 export type MaybeRejection = Rejection | undefined;

@@ -17,9 +17,9 @@ import {
   type MetadataImage,
   type MetadataRecord,
 } from '@tidelog/metadata';
-import { ErrorCode } from '@tidelog/protocol';
+import { ErrorCode, type Rejection } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
-import { rejection, type MaybeRejection, type Rejection } from './rejection.ts';
+import { rejection, type MaybeRejection } from './rejection.ts';
 
 export const tieringKey = 'remote.storage.enable';
 const deleteOnDisableKey = 'remote.log.delete.on.disable';

@@ -4,7 +4,7 @@
  * footer.
  */
 import { Chunks } from '@tidelog/core';
-import { batchHeaderLength, readBatchHeader, recordsOf, verifyCrc, type BatchHeader } from '@tidelog/protocol';
+import { batchHeaderLength, readBatchHeader, recordsOf, verifyCrc, type BatchSlice } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { VoterSet } from '../core/voter-set.ts';
 import type { SnapshotReader } from '../raft-listener.ts';
@@ -20,12 +20,6 @@ export interface SnapshotContent {
   readonly voters: VoterSet | undefined;
   readonly kraftVersion: number;
   readonly sizeInBytes: number;
-}
-
-interface SnapshotBatch {
-  readonly header: BatchHeader;
-  readonly bytes: Chunks;
-  readonly position: number;
 }
 
 /** Verifies the content of a file and returns its control data. Throws a SnapshotError if it is corrupt. */
@@ -78,7 +72,7 @@ export function snapshotReader(
   };
 }
 
-function* snapshotBatches(file: Buffer, path: string): Generator<SnapshotBatch> {
+function* snapshotBatches(file: Buffer, path: string): Generator<BatchSlice> {
   for (let position = 0; position < file.length;) {
     const rest = file.subarray(position);
     const truncated = (): Error => new SnapshotError(`${path} is truncated in the batch at byte ${position}`);

@@ -3,21 +3,16 @@
  * Without an authorizer the response is SECURITY_DISABLED, which tools that copy ACLs expect.
  */
 import type { AclImage } from '@tidelog/metadata';
-import { ErrorCode, lazyList, type DescribeAcls, type ResponseInputOf } from '@tidelog/protocol';
+import { ErrorCode, lazyList, type DescribeAcls, type Rejection, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource, type AuthorizationContext, type Authorizer, type Operation } from './authorizer.ts';
 import { aclMatcher, type AclFilter } from './core/acl-filter.ts';
-
-export interface AclRejection {
-  readonly errorCode: ErrorCode;
-  readonly errorMessage: string;
-}
 
 /** Returns the error for an ACL request if authorization is disabled or the principal is denied, else undefined. */
 export function rejectAclRequest(
   authorizer: Authorizer,
   context: AuthorizationContext,
   operation: Operation,
-): AclRejection | undefined {
+): Rejection | undefined {
   if (authorizer.allowsAll) {
     const errorMessage = 'No Authorizer is configured: set authorizer.class.name on brokers and controllers.';
     return { errorCode: ErrorCode.SECURITY_DISABLED, errorMessage };
@@ -58,7 +53,7 @@ export function describeAclsResponse(
   return { errorCode: ErrorCode.NONE, errorMessage: null, resources };
 }
 
-export const unknownFilter: AclRejection = {
+export const unknownFilter: Rejection = {
   errorCode: ErrorCode.INVALID_REQUEST,
   errorMessage: 'The ACL filter has an unknown resource type, pattern type, operation or permission type.',
 };

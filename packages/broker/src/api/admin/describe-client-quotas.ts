@@ -4,7 +4,7 @@
  */
 import type { MetadataImage, QuotaEntity } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
-import { DescribeClientQuotas, ErrorCode, type RequestOf } from '@tidelog/protocol';
+import { DescribeClientQuotas, ErrorCode, type Rejection, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';
 
 export interface DescribeClientQuotasDeps {
@@ -42,11 +42,6 @@ export const describeClientQuotas = handler(
 function matches(entity: readonly QuotaEntity[], { entityType, matchType, match }: Component): boolean {
   const part = entity.find((one) => one.entityType === entityType);
   return part !== undefined && (matchType === matchTypes.any || part.entityName === match);
-}
-
-interface Rejection {
-  readonly errorCode: ErrorCode;
-  readonly errorMessage: string;
 }
 
 function rejectionOf(components: readonly Component[]): Rejection | undefined {

@@ -5,7 +5,7 @@ import { DescribeAcls, DescribeUserScramCredentials, ErrorCode } from '@tidelog/
 import { clusterResource, describeAclsResponse, type Authorizer } from '@tidelog/security';
 import { firstOfEach } from '../../requests/duplicate-items.ts';
 
-interface DescribeAclsDeps {
+interface DescribeSecurityDeps {
   readonly image: () => MetadataImage;
   readonly authorizer: Authorizer;
 }
@@ -16,15 +16,10 @@ interface DescribeAclsDeps {
 export const describeAcls = handler(
   DescribeAcls,
   [1, 3],
-  ({ image, authorizer }: DescribeAclsDeps, request, context) =>
+  ({ image, authorizer }: DescribeSecurityDeps, request, context) =>
     describeAclsResponse({ authorizer, acls: () => image().acls.values() }, request, context),
   { large: true },
 );
-
-interface DescribeScramDeps {
-  readonly image: () => MetadataImage;
-  readonly authorizer: Authorizer;
-}
 
 interface Info {
   readonly mechanism: number;
@@ -40,7 +35,7 @@ const rejected = {
 export const describeUserScramCredentials = handler(
   DescribeUserScramCredentials,
   [0, 0],
-  ({ image, authorizer }: DescribeScramDeps, { users }, context) => {
+  ({ image, authorizer }: DescribeSecurityDeps, { users }, context) => {
     if (!authorizer.authorize(context, 'DESCRIBE', clusterResource)) {
       const errorMessage = `${context.principal} does not have DESCRIBE permission on the cluster.`;
       return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage, results: [] };

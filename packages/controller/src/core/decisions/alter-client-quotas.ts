@@ -7,13 +7,14 @@ import {
   checkNameLength,
   ErrorCode,
   type AlterClientQuotas,
+  type Rejection,
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { duplicatesOf, hasDuplicates, mapEach } from '../lists.ts';
 import { quotaBytes } from '../metadata-limits.ts';
-import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
+import { rejection, type MaybeRejection } from '../rejection.ts';
 
 export type AlterClientQuotasRequest = RequestOf<typeof AlterClientQuotas>;
 type Entry = AlterClientQuotasRequest['entries'][number];

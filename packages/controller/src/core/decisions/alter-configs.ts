@@ -8,6 +8,7 @@ import {
   ErrorCode,
   type AlterConfigs,
   type IncrementalAlterConfigs,
+  type Rejection,
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
@@ -16,7 +17,7 @@ import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { duplicatesOf, mapEach } from '../lists.ts';
 import { checkListElements } from '../metadata-limits.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
-import { rejection, type Rejection } from '../rejection.ts';
+import { rejection } from '../rejection.ts';
 import { minInSyncReplicas, minInSyncReplicasKey } from '../topic-settings.ts';
 
 export type AlterConfigsResponse = ResponseInputOf<typeof AlterConfigs>;

@@ -6,13 +6,19 @@
  *    [1 2 3] to [1 2 4]:  replicas 1 2 4 3, adding 4, removing 3   ── 4 in sync ──▶   replicas 1 2 4
  */
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
-import { ErrorCode, type AlterPartitionReassignments, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import {
+  ErrorCode,
+  type AlterPartitionReassignments,
+  type Rejection,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
 import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { mapEach, without } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
 import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
-import { rejection, type Rejection } from '../rejection.ts';
+import { rejection } from '../rejection.ts';
 import { checkReplicationPolicy } from '../topic-policy.ts';
 import { uncleanElectionEnabled } from '../topic-settings.ts';
 

@@ -13,7 +13,7 @@ import {
   type PartitionImage,
 } from '@tidelog/metadata';
 import { type AlterPartition, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { checkBrokerEpoch } from '../broker-epoch.ts';
+import { checkBrokerEpoch, type BrokerIdentity } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { planChange } from '../partition-changes.ts';
@@ -24,12 +24,6 @@ type PartitionData = TopicData['partitions'][number];
 
 export type AlterPartitionResponse = ResponseInputOf<typeof AlterPartition>;
 type PartitionResult = AlterPartitionResponse['topics'][number]['partitions'][number];
-
-/** A member of the proposed ISR. `brokerEpoch` is -1 if the request version has no broker epochs. */
-interface Member {
-  readonly brokerId: number;
-  readonly brokerEpoch: number;
-}
 
 export function decideAlterPartition(
   context: DecisionContext,
@@ -90,7 +84,8 @@ function alterPartition(context: DecisionContext, alteration: Alteration, record
   return succeeded(proposal, after);
 }
 
-function membersOf({ newIsr, newIsrWithEpochs }: PartitionData): readonly Member[] {
+/** Returns the members of the proposed ISR. `brokerEpoch` is -1 if the request version has no broker epochs. */
+function membersOf({ newIsr, newIsrWithEpochs }: PartitionData): readonly BrokerIdentity[] {
   return newIsrWithEpochs.length > 0 ? newIsrWithEpochs : newIsr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
 }
 
@@ -105,7 +100,7 @@ function checkEpochs(partition: PartitionImage, proposal: PartitionData, brokerI
 function checkMembers(
   { image }: DecisionContext,
   partition: PartitionImage,
-  members: readonly Member[],
+  members: readonly BrokerIdentity[],
   { leaderRecoveryState }: PartitionData,
 ): ErrorCode | undefined {
   const ids = members.map(({ brokerId }) => brokerId);
@@ -116,7 +111,7 @@ function checkMembers(
   if (leaderRecoveryState === RECOVERING) {
     if (ids.length > 1 || partition.leaderRecoveryState === RECOVERED) return ErrorCode.INVALID_REQUEST;
   }
-  const isEligible = ({ brokerId, brokerEpoch }: Member): boolean => {
+  const isEligible = ({ brokerId, brokerEpoch }: BrokerIdentity): boolean => {
     const broker = image.cluster.broker(brokerId);
     if (broker === undefined || !image.cluster.isActive(brokerId)) return false;
     // Check the log directory too, because the leader may not know yet that the follower's directory has failed.

@@ -8,6 +8,7 @@ import {
   checkNameLength,
   ErrorCode,
   type AlterUserScramCredentials,
+  type Rejection,
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
@@ -15,7 +16,7 @@ import { credentialOf, scramHashes, scramMechanisms, storedIterations } from '@t
 import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { mapEach } from '../lists.ts';
 import { credentialBytes } from '../metadata-limits.ts';
-import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
+import { rejection, type MaybeRejection } from '../rejection.ts';
 
 export type AlterUserScramCredentialsRequest = RequestOf<typeof AlterUserScramCredentials>;
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number];

@@ -4,14 +4,20 @@
  */
 import { isInternalTopic } from '@tidelog/core';
 import type { MetadataRecord, PartitionRecord, TopicImage } from '@tidelog/metadata';
-import { ErrorCode, type CreatePartitions, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import {
+  ErrorCode,
+  type CreatePartitions,
+  type Rejection,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
 import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { checkQueuePartitions } from '../job-queue-rules.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
 import { maxPartitionsPerRequest } from '../metadata-limits.ts';
 import { newPartitionRecord } from '../new-partition.ts';
-import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
+import { rejection, type MaybeRejection } from '../rejection.ts';
 import { checkPartitionPolicy } from '../topic-policy.ts';
 import { noneActive, placePartitions } from './create-topics.ts';
 

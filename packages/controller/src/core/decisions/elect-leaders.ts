@@ -9,11 +9,11 @@ import {
   type PartitionImage,
   type TopicImage,
 } from '@tidelog/metadata';
-import { ErrorCode, type ElectLeaders, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import { ErrorCode, type ElectLeaders, type Rejection, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { DecisionContext, SteppedDecision } from '../decision.ts';
 import { noLeader, type Election } from '../partition-change.ts';
 import { defaultDirectory, planChange, topicsOf } from '../partition-changes.ts';
-import { rejection, type Rejection } from '../rejection.ts';
+import { rejection } from '../rejection.ts';
 
 export type ElectLeadersResponse = ResponseInputOf<typeof ElectLeaders>;
 type PartitionResult = ElectLeadersResponse['replicaElectionResults'][number]['partitionResult'][number];

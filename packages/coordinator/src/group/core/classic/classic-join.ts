@@ -4,7 +4,7 @@
  * Responses are delayed until the join phase ends.
  */
 import { unpooledCopy } from '@tidelog/core';
-import { checkNameLength, ErrorCode, type JoinGroup, type NameError, type RequestOf } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode, type JoinGroup, type Rejection, type RequestOf } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import { memberEvent } from '../group-events.ts';
 import type { GroupHost } from '../group-host.ts';
@@ -272,7 +272,7 @@ export class ClassicJoin {
 }
 
 /** Checks every name that the group stores from this request. */
-export function checkJoinNames({ request, client }: JoinInput): NameError | undefined {
+export function checkJoinNames({ request, client }: JoinInput): Rejection | undefined {
   const protocolNames = request.protocols.map(({ name }) => name);
   return (
     checkNameLength('member ID', request.memberId) ??

@@ -2,7 +2,7 @@
  * Handles ConsumerGroupHeartbeat (KIP-848). A member joins with epoch 0 and leaves with epoch -1, or with -2 if it is a
  * static member that will rejoin. A heartbeat that changes nothing writes no records.
  */
-import { checkNameLength, ErrorCode, type NameError } from '@tidelog/protocol';
+import { checkNameLength, ErrorCode, type Rejection } from '@tidelog/protocol';
 import { memberEvent } from '../group-events.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { ConsumerHeartbeatInput, ConsumerHeartbeatRequest } from '../group-inputs.ts';
@@ -16,7 +16,7 @@ import type { ConsumerGroup } from './consumer-group.ts';
 import { newMember, staticLeaveEpoch, type ConsumerMember } from './consumer-member.ts';
 import type { ConsumerMembers } from './consumer-members.ts';
 
-export interface Rejection {
+export interface HeartbeatError {
   readonly error: ErrorCode;
   readonly message: string;
 }
@@ -103,7 +103,7 @@ export class ConsumerHeartbeat {
   }
 
   /** Validates the request and returns the member's state before this heartbeat, or a new member if it is joining. */
-  #member(group: ConsumerGroup, input: ConsumerHeartbeatInput, ctx: GroupContext): ConsumerMember | Rejection {
+  #member(group: ConsumerGroup, input: ConsumerHeartbeatInput, ctx: GroupContext): ConsumerMember | HeartbeatError {
     const { request, uuid } = input;
     const { memberEpoch, instanceId } = request;
     const memberId = request.memberId === '' ? uuid : request.memberId;
@@ -121,7 +121,7 @@ export class ConsumerHeartbeat {
     group: ConsumerGroup,
     { request, memberId, instanceId }: { request: ConsumerHeartbeatRequest; memberId: string; instanceId: string },
     ctx: GroupContext,
-  ): ConsumerMember | Rejection {
+  ): ConsumerMember | HeartbeatError {
     const former = group.members.get(group.staticMembers.get(instanceId) ?? '');
     if (request.memberEpoch !== joinEpoch) {
       if (former === undefined)
@@ -161,7 +161,7 @@ export class ConsumerHeartbeat {
   }
 }
 
-function rejection(error: ErrorCode, message: string): Rejection {
+function rejection(error: ErrorCode, message: string): HeartbeatError {
   return { error, message };
 }
 
@@ -169,7 +169,7 @@ function rejection(error: ErrorCode, message: string): Rejection {
 function epochRejection(
   member: ConsumerMember,
   { memberEpoch, topicPartitions }: ConsumerHeartbeatRequest,
-): Rejection | undefined {
+): HeartbeatError | undefined {
   if (memberEpoch === member.memberEpoch || memberEpoch === joinEpoch) return undefined;
   const isRetry =
     memberEpoch < member.memberEpoch &&
@@ -218,10 +218,10 @@ function withRequest(member: ConsumerMember, { request, client }: ConsumerHeartb
 }
 
 /** Validates the request's fields without checking any group state. Returns undefined if the request is valid. */
-export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost): Rejection | undefined {
+export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost): HeartbeatError | undefined {
   const { request, apiVersion } = input;
   const { memberEpoch, memberId, instanceId, rebalanceTimeoutMs, topicPartitions } = request;
-  const invalid = (message: string): Rejection => rejection(ErrorCode.INVALID_REQUEST, message);
+  const invalid = (message: string): HeartbeatError => rejection(ErrorCode.INVALID_REQUEST, message);
   const tooLong = checkNames(input);
   if (tooLong !== undefined) return rejection(tooLong.errorCode, tooLong.errorMessage);
   if (instanceId === '') return invalid('InstanceId must not be empty.');
@@ -253,7 +253,7 @@ export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost)
 }
 
 /** Checks every name that the group stores from this request. */
-function checkNames({ request, client }: ConsumerHeartbeatInput): NameError | undefined {
+function checkNames({ request, client }: ConsumerHeartbeatInput): Rejection | undefined {
   return (
     checkNameLength('member ID', request.memberId) ??
     checkNameLength('group instance ID', request.instanceId) ??
