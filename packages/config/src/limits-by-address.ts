@@ -1,16 +1,13 @@
 /** Parses `max.connections.per.ip.overrides`, both for validation on the controller and for use on brokers. */
 import { ConfigError } from './config-value.ts';
+import { splitList } from './node/endpoints.ts';
 
 export const overridesKey = 'max.connections.per.ip.overrides';
 
 /** Parses a list such as `10.0.0.7:100,::1:5` into connection limits by normalized IP address. */
 export function limitsByAddress(text: string): ReadonlyMap<string, number> {
-  const entries = text
-    .split(',')
-    .map((entry) => entry.trim())
-    .filter((entry) => entry !== '');
   return new Map(
-    entries.map((entry) => {
+    splitList(text).map((entry) => {
       const [, address = '', count] = /^(.*):(\d+)$/.exec(entry) ?? [];
       if (isAddress(address)) return [normalizeAddress(address), Number(count)];
       throw new ConfigError(

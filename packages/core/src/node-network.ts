@@ -23,6 +23,7 @@ import { bindHostOf } from './loopback.ts';
 import { isolatedLookup } from './node-lookup.ts';
 import { handleOf } from './node-stream-handle.ts';
 import { nodeTls, TlsAcceptor, writeLargeBuffersSeparately, type Handshake } from './node-tls.ts';
+import { unpooledCopy } from './unpooled-copy.ts';
 import type {
   ConnectOptions,
   ListenOptions,
@@ -152,17 +153,10 @@ class ReadInPlace implements OnReadOpts {
 
   readonly callback = (length: number, from: Uint8Array): boolean => {
     const read = Buffer.from(from.buffer, from.byteOffset, length);
-    this.socket?.onData(from === sharedReadBuffer ? copyOf(read) : read);
+    this.socket?.onData(from === sharedReadBuffer ? unpooledCopy(read) : read);
     // Node.js starts reading even if the socket was paused before it connected. Returning false stops it again.
     return this.socket?.isPaused !== true;
   };
-}
-
-/** Copies the bytes into an unpooled buffer, so that retaining the copy does not retain other memory. */
-function copyOf(bytes: Buffer): Buffer {
-  const copy = Buffer.allocUnsafeSlow(bytes.length);
-  copy.set(bytes);
-  return copy;
 }
 
 /**

@@ -8,7 +8,6 @@
 import { nativeLibrary } from '@tidelog/core';
 import type * as lz4 from 'lz4-napi';
 import { writeLz4Frame } from './lz4-frame-writer.ts';
-import { readLz4Frame } from './lz4-frame.ts';
 
 const native = nativeLibrary('lz4-napi', import.meta.url) as () => typeof lz4 | undefined;
 
@@ -18,12 +17,4 @@ export function lz4Compress(bytes: Buffer): Buffer {
 
 export async function lz4CompressAsync(bytes: Buffer): Promise<Buffer> {
   return native()?.compressFrame(bytes) ?? writeLz4Frame(bytes);
-}
-
-export function lz4Decompress(bytes: Buffer, maxOutputLength: number): Buffer {
-  return readLz4Frame(bytes, maxOutputLength);
-}
-
-export async function lz4DecompressAsync(bytes: Buffer, maxOutputLength: number): Promise<Buffer> {
-  return readLz4Frame(bytes, maxOutputLength);
 }

@@ -7,7 +7,7 @@ import type { Chunks, Stepped } from '@tidelog/core';
 import { unreachable } from '@tidelog/core';
 import type { Codec } from './codec.ts';
 import { gunzip, gunzipAsync, gunzipInSteps, gunzipMemberInSteps, gzip, gzipAsync } from './compression-gzip.ts';
-import { lz4Compress, lz4CompressAsync, lz4Decompress, lz4DecompressAsync } from './compression-lz4.ts';
+import { lz4Compress, lz4CompressAsync } from './compression-lz4.ts';
 import {
   snappyCompress,
   snappyCompressAsync,
@@ -22,7 +22,7 @@ import {
   zstdDecompressAsync,
   zstdDecompressInSteps,
 } from './compression-zstd.ts';
-import { readLz4FrameInSteps } from './lz4-frame.ts';
+import { readLz4Frame, readLz4FrameInSteps } from './lz4-frame.ts';
 
 /** Compresses synchronously. `level` is codec-specific (`compression.gzip.level`, `compression.zstd.level`). */
 export function compress(codec: Codec, input: Buffer | Chunks, level?: number): Buffer {
@@ -73,7 +73,7 @@ export function decompress(codec: Codec, input: Buffer | Chunks, maxOutputLength
     case 'snappy':
       return snappyDecompress(bytes, maxOutputLength);
     case 'lz4':
-      return lz4Decompress(bytes, maxOutputLength);
+      return readLz4Frame(bytes, maxOutputLength);
     case 'zstd':
       return Buffer.from(zstdDecompress(bytes, maxOutputLength));
     default:
@@ -92,7 +92,7 @@ export async function decompressAsync(codec: Codec, input: Buffer | Chunks, maxO
     case 'snappy':
       return snappyDecompressAsync(bytes, maxOutputLength);
     case 'lz4':
-      return lz4DecompressAsync(bytes, maxOutputLength);
+      return readLz4Frame(bytes, maxOutputLength);
     case 'zstd':
       return zstdDecompressAsync(bytes, maxOutputLength);
     default:

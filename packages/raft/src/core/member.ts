@@ -249,7 +249,7 @@ export class Member {
   #persist(): void {
     const { epoch: leaderEpoch, isAuthoritative, isFreshVoter } = this;
     const leaderId = persistedLeader(this);
-    const voted = votedIn(this);
+    const voted = voteOf(this);
     const before = this.#persisted;
     const isSameVote = before.leaderEpoch === leaderEpoch && sameVote(before.voted, voted);
     const hasCaughtUp = before.isFresh === true && !isFreshVoter;
@@ -288,7 +288,7 @@ function persistedLeader({ role, local }: Member): number {
   return -1;
 }
 
-function votedIn({ role, local }: Member): ReplicaKey | undefined {
+export function voteOf({ role, local }: Member): ReplicaKey | undefined {
   if (role.role === 'candidate' || role.role === 'leader' || role.role === 'resigned') return local;
   return role.voted;
 }

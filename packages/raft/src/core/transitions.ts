@@ -20,7 +20,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { canRunForElection } from './eligibility.ts';
 import { addProgress } from './leader-progress.ts';
 import type { ControlRecord } from './log-batch.ts';
-import type { Member } from './member.ts';
+import { voteOf, type Member } from './member.ts';
 import { onQuorumReached } from './quorum-wait.ts';
 import type { Endpoint, PeerAddress, ReplicaKey } from './replica-key.ts';
 import type { Follower, Leader, RoleState } from './states.ts';
@@ -195,9 +195,4 @@ function become(member: Member, next: RoleState): void {
     const detail = 'the leader resigned before the voter change was committed; the change may still take effect';
     member.respond(change.token, { ...info, kind: change.kind, detail });
   }
-}
-
-function voteOf({ role, local }: Member): ReplicaKey | undefined {
-  if (role.role === 'candidate' || role.role === 'leader' || role.role === 'resigned') return local;
-  return role.voted;
 }

@@ -38,14 +38,8 @@ export function describeAclsResponse(
   if (rejected !== undefined) return { ...rejected, resources: [] };
   const matches = aclMatcher(filter);
   if (matches === undefined) return { ...unknownFilter, resources: [] };
-  const byPattern = new Map<string, AclImage[]>();
-  for (const acl of acls()) {
-    if (!matches(acl)) continue;
-    const pattern = `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`;
-    const known = byPattern.get(pattern);
-    if (known === undefined) byPattern.set(pattern, [acl]);
-    else known.push(acl);
-  }
+  const matching = [...acls()].filter(matches);
+  const byPattern = Map.groupBy(matching, (acl) => `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`);
   const resources = lazyList([...byPattern.values()], (entries) => {
     const { resourceType = 0, resourceName = '', patternType = 0 } = entries[0] ?? {};
     return { resourceType, resourceName, patternType, acls: entries };

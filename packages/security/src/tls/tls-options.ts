@@ -1,6 +1,6 @@
 /** Converts the `ssl.*` settings to Node's TLS options for servers and clients. */
 import type { ConnectionOptions, SecureVersion, TlsOptions } from 'node:tls';
-import { ConfigError, type BrokerKey } from '@tidelog/config';
+import { ConfigError, splitList, type BrokerKey } from '@tidelog/config';
 import { nodeTls } from '@tidelog/core';
 import type { Stores } from './key-stores.ts';
 import type { SslSettings } from './ssl-settings.ts';
@@ -38,7 +38,7 @@ function defaultCiphers(): string[] {
 }
 
 function algorithms(ssl: SslSettings): Pick<TlsOptions, 'minVersion' | 'maxVersion' | 'ciphers'> {
-  const enabled = listOf(ssl, 'ssl.enabled.protocols');
+  const enabled = splitList(ssl.of('ssl.enabled.protocols'));
   const unsupported = enabled.filter((version) => !versions.some((safe) => safe === version));
   if (unsupported.length > 0)
     reject(
@@ -46,7 +46,7 @@ function algorithms(ssl: SslSettings): Pick<TlsOptions, 'minVersion' | 'maxVersi
       'ssl.enabled.protocols',
       `includes ${unsupported.join(', ')}, but only TLSv1.2 and TLSv1.3 are supported`,
     );
-  const suites = listOf(ssl, 'ssl.cipher.suites').map(openSslName);
+  const suites = splitList(ssl.of('ssl.cipher.suites')).map(openSslName);
   const known = nodeTls().getCiphers();
   const unknown = suites.filter((suite) => !known.includes(suite.toLowerCase()));
   if (unknown.length > 0)
@@ -67,14 +67,6 @@ function algorithms(ssl: SslSettings): Pick<TlsOptions, 'minVersion' | 'maxVersi
 }
 
 const isOf = (version: SecureVersion) => (cipher: string) => cipher.startsWith('TLS_') === (version === 'TLSv1.3');
-
-function listOf(ssl: SslSettings, key: BrokerKey): string[] {
-  return ssl
-    .of(key)
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '');
-}
 
 function reject(ssl: SslSettings, key: BrokerKey, why: string): never {
   const name = ssl.nameOf(key);

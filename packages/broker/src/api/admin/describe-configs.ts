@@ -117,6 +117,11 @@ function toConfigEntry(config: EffectiveConfig, request: Request, resourceType: 
 
 type Failure = readonly [ErrorCode, string];
 
+function denied(type: 'TOPIC' | 'GROUP' | 'CLUSTER'): Failure {
+  const message = `Describing this configuration requires DESCRIBE_CONFIGS permission on the ${type.toLowerCase()}.`;
+  return [ErrorCode[`${type}_AUTHORIZATION_FAILED`], message];
+}
+
 function lookUp(
   deps: DescribeConfigsDeps,
   { resourceType, resourceName }: Resource,
@@ -131,22 +136,14 @@ function lookUp(
     authorizer.allowsAll || authorizer.authorize(context, 'DESCRIBE_CONFIGS', clusterResource);
   switch (resourceType) {
     case ConfigResourceType.TOPIC:
-      if (!allowed('TOPIC'))
-        return [
-          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-          'Describing this configuration requires DESCRIBE_CONFIGS permission on the topic.',
-        ];
+      if (!allowed('TOPIC')) return denied('TOPIC');
       if (!isLegalTopicName(resourceName)) return [ErrorCode.INVALID_TOPIC_EXCEPTION, 'The topic name is invalid.'];
       if (image.topics.get(resourceName) === undefined) {
         return [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${resourceName} does not exist.`];
       }
       return effectiveTopicConfig(configContext, resourceName);
     case ConfigResourceType.BROKER:
-      if (!allowedOnCluster())
-        return [
-          ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-          'Describing this configuration requires DESCRIBE_CONFIGS permission on the cluster.',
-        ];
+      if (!allowedOnCluster()) return denied('CLUSTER');
       if (resourceName === '') return clusterDefaults(effectiveBrokerConfig(configContext));
       if (resourceName === String(nodeId)) return effectiveBrokerConfig(configContext);
       return [
@@ -155,26 +152,14 @@ function lookUp(
           'that broker.',
       ];
     case ConfigResourceType.BROKER_LOGGER:
-      if (!allowedOnCluster())
-        return [
-          ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-          'Describing this configuration requires DESCRIBE_CONFIGS permission on the cluster.',
-        ];
+      if (!allowedOnCluster()) return denied('CLUSTER');
       return describeLoggers(deps, resourceName);
     case ConfigResourceType.GROUP:
-      if (!allowed('GROUP'))
-        return [
-          ErrorCode.GROUP_AUTHORIZATION_FAILED,
-          'Describing this configuration requires DESCRIBE_CONFIGS permission on the group.',
-        ];
+      if (!allowed('GROUP')) return denied('GROUP');
       if (resourceName === '') return [ErrorCode.INVALID_REQUEST, 'The group name must not be empty.'];
       return effectiveGroupConfig(configContext, resourceName);
     case ConfigResourceType.CLIENT_METRICS:
-      if (!allowedOnCluster())
-        return [
-          ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-          'Describing this configuration requires DESCRIBE_CONFIGS permission on the cluster.',
-        ];
+      if (!allowedOnCluster()) return denied('CLUSTER');
       return effectiveClientMetricsConfig(configContext, resourceName);
     default:
       return [ErrorCode.INVALID_REQUEST, `Unsupported config resource type ${resourceType}.`];
