@@ -3,7 +3,7 @@ import type { BrokerView, ClusterView, Finding, LogDirectory, QuorumView } from 
 import type { JSX } from 'preact';
 import { bytesText, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { DiskBar } from '../components/disk-bar.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
@@ -43,18 +43,14 @@ export function Brokers(): JSX.Element {
         ) : (
           <Loaded resource={quorum}>{(data) => <Quorum quorum={data} />}</Loaded>
         )}
-        <footer>
-          <Command text="quorum describe" />
-        </footer>
+        <CommandFooter text="quorum describe" />
       </section>
       <section class="part">
         <h2>Log directories</h2>
         <Loaded resource={directories}>
           {(data) => <Directories directories={data} brokers={cluster?.brokers} />}
         </Loaded>
-        <footer>
-          <Command text="log-dirs" />
-        </footer>
+        <CommandFooter text="log-dirs" />
       </section>
       <RemoteStorageTable storage={cluster?.remoteStorage} isStale={problem !== undefined} />
     </>

@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { bytesText, countOf } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
@@ -31,9 +31,7 @@ export function Reassignments(): JSX.Element {
       <Loaded resource={reassignments}>
         {(data) => (data.length === 0 ? <Empty title="No partition is being reassigned." /> : <Progress all={data} />)}
       </Loaded>
-      <footer>
-        <Command text="reassign list" />
-      </footer>
+      <CommandFooter text="reassign list" />
     </>
   );
 }

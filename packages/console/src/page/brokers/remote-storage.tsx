@@ -3,7 +3,7 @@ import type { RemoteStorageSummary, RemoteStorageView } from '@tidelog/operation
 import type { JSX } from 'preact';
 import { bytesText, clockText, durationText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { State, type Tone } from '../components/state.tsx';
 
 interface Props {
@@ -92,9 +92,7 @@ export function RemoteStorageTable({ storage, isStale }: Props): JSX.Element | n
           })}
         </tbody>
       </table>
-      <footer>
-        <Command text="remote status" />
-      </footer>
+      <CommandFooter text="remote status" />
     </section>
   );
 }

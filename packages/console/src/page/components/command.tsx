@@ -1,7 +1,7 @@
 /** Shows the equivalent `tidelog` command for a view or action. Clicking it copies the command. */
 import type { ClusterView } from '@tidelog/operations/views';
 import { Check, Copy } from 'lucide-preact';
-import type { JSX } from 'preact';
+import type { ComponentProps, JSX } from 'preact';
 import { addressText } from '../../core/format.ts';
 import { useResource } from '../data/use-resource.ts';
 import { useCopy } from './use-copy.ts';
@@ -18,6 +18,15 @@ export function Command({ text: command, pipe = '' }: { text: string; pipe?: str
         {isCopied ? 'copied' : 'copy'}
       </span>
     </button>
+  );
+}
+
+/** Ends a view with its equivalent command. */
+export function CommandFooter(props: ComponentProps<typeof Command>): JSX.Element {
+  return (
+    <footer>
+      <Command {...props} />
+    </footer>
   );
 }
 

@@ -7,7 +7,7 @@ import { shellWord } from '../../core/shell-word.ts';
 import { fetchJson } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
-import { Command } from './command.tsx';
+import { Command, CommandFooter } from './command.tsx';
 import { Loaded } from './loaded.tsx';
 import { ProblemNote } from './problem-note.tsx';
 
@@ -68,9 +68,7 @@ export function SettingsTable({ path, option }: SettingsProps): JSX.Element {
                 </button>
               </p>
             )}
-            <footer>
-              <Command text={`configs describe ${option}`} />
-            </footer>
+            <CommandFooter text={`configs describe ${option}`} />
           </>
         );
       }}

@@ -3,7 +3,7 @@ import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { countOf, durationText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { useResource } from '../data/use-resource.ts';
@@ -37,9 +37,7 @@ export function Groups(): JSX.Element {
             <>
               <p class="verdict before">{verdictOn(data)}</p>
               <GroupTable groups={data} title="Consumer group" />
-              <footer>
-                <Command text="groups list" />
-              </footer>
+              <CommandFooter text="groups list" />
             </>
           );
         }}

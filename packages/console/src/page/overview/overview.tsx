@@ -5,7 +5,7 @@ import type { EventPage } from '../../api/events.ts';
 import { addressText, bytesText, countOf, countText, rateText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { RemoteStorageCard } from '../brokers/remote-storage.tsx';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { DiskBar } from '../components/disk-bar.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
@@ -41,9 +41,7 @@ export function Overview(): JSX.Element {
             <LatestEvents />
             <SlowestGroups isPartial={isIncomplete(data)} />
           </section>
-          <footer>
-            <Command text="cluster describe" />
-          </footer>
+          <CommandFooter text="cluster describe" />
         </>
       )}
     </Loaded>

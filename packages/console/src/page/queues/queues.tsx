@@ -3,7 +3,7 @@ import type { GroupSummary, QueueSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { figureText, oldestDueText, queueState, verdictOnQueues } from '../../core/queue-text.ts';
 import { linkTo, type Route } from '../app/route.ts';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
@@ -38,9 +38,7 @@ function QueueList(): JSX.Element {
           </>
         )}
       </Loaded>
-      <footer>
-        <Command text="queues list" />
-      </footer>
+      <CommandFooter text="queues list" />
     </>
   );
 }

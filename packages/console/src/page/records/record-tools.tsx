@@ -3,6 +3,7 @@ import type { TopicView } from '@tidelog/operations/views';
 import type { ComponentChildren, JSX } from 'preact';
 import { replaceQuery, type QueryChange, type Route } from '../app/route.ts';
 import { DebouncedInput } from '../components/debounced-input.tsx';
+import { Switch } from '../components/switch.tsx';
 import { starts, type RecordFilter } from './record-filter.ts';
 
 interface RecordToolsProps {
@@ -62,26 +63,5 @@ export function RecordTools({ topic, route, choice, children }: RecordToolsProps
         />
       </div>
     </div>
-  );
-}
-
-interface SwitchProps {
-  readonly label: string;
-  readonly isOn: boolean;
-  /** Receives the value of the URL parameter. */
-  readonly onChange: (value: 'on' | undefined) => void;
-}
-
-function Switch({ label, isOn, onChange }: SwitchProps): JSX.Element {
-  return (
-    <label class="switch">
-      <input
-        type="checkbox"
-        role="switch"
-        checked={isOn}
-        onChange={({ currentTarget }) => onChange(currentTarget.checked ? 'on' : undefined)}
-      />
-      {label}
-    </label>
   );
 }

@@ -7,7 +7,7 @@ import type { RecordPage, RecordView } from '../../api/records.ts';
 import { countOf } from '../../core/format.ts';
 import { recordLine } from '../../core/record-export.ts';
 import { goTo, replaceQuery, type Route } from '../app/route.ts';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Skeleton } from '../components/loaded.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
@@ -85,9 +85,7 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
           </button>
         )}
       </div>
-      <footer>
-        <Command text={commandOf(topic.name, choice)} pipe={pipeOf(choice)} />
-      </footer>
+      <CommandFooter text={commandOf(topic.name, choice)} pipe={pipeOf(choice)} />
     </>
   );
 }

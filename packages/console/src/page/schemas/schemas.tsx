@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { SubjectPage } from '../../api/schemas.ts';
 import { countText } from '../../core/format.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -71,9 +71,7 @@ function Subjects({ query }: { query: { search?: string; topic?: string; id?: st
               </tbody>
             </table>
             {more > 0 && <p class="quiet after">{countText(more)} more not shown: use the search.</p>}
-            <footer>
-              <Command text="schemas list" />
-            </footer>
+            <CommandFooter text="schemas list" />
           </>
         );
       }}

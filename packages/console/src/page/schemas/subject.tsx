@@ -6,7 +6,7 @@ import type { SubjectView } from '../../api/schemas.ts';
 import { schemaText } from '../../core/schema-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { pathOf } from '../data/api-client.ts';
@@ -65,9 +65,7 @@ export function Subject({ route, name }: { route: Route; name: string }): JSX.El
             ) : (
               <Difference view={view} base={base} />
             )}
-            <footer>
-              <Command text={`schemas get ${shellWord(name)} ${view.version}`} />
-            </footer>
+            <CommandFooter text={`schemas get ${shellWord(name)} ${view.version}`} />
           </>
         )}
       </Loaded>

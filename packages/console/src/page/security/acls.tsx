@@ -6,7 +6,7 @@ import { aclCommand } from '../../core/security-commands.ts';
 import { aclResourceTypes, operationsByResource } from '../../core/security-names.ts';
 import { replaceQuery, type Route } from '../app/route.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -47,9 +47,7 @@ export function Acls({ route }: { route: Route }): JSX.Element {
           );
         }}
       </Loaded>
-      <footer>
-        <Command text="acls list" />
-      </footer>
+      <CommandFooter text="acls list" />
     </>
   );
 }

@@ -5,7 +5,7 @@ import { bytesText, countText } from '../../core/format.ts';
 import { entityOptions, quotaCommand } from '../../core/security-commands.ts';
 import type { Route } from '../app/route.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { FilteredList } from '../components/filtered-list.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -49,9 +49,7 @@ export function Quotas({ route }: { route: Route }): JSX.Element {
           )
         }
       </Loaded>
-      <footer>
-        <Command text="quotas list" />
-      </footer>
+      <CommandFooter text="quotas list" />
     </>
   );
 }

@@ -6,7 +6,7 @@ import { scramMechanisms } from '../../core/security-names.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { linkTo, type Route } from '../app/route.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { FilteredList } from '../components/filtered-list.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -30,9 +30,7 @@ export function Users({ route }: { route: Route }): JSX.Element {
           )
         }
       </Loaded>
-      <footer>
-        <Command text="users list" />
-      </footer>
+      <CommandFooter text="users list" />
     </>
   );
 }

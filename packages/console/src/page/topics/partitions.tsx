@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { bytesText, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
-import { Command } from '../components/command.tsx';
+import { Command, CommandFooter } from '../components/command.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { State } from '../components/state.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';
@@ -45,9 +45,7 @@ export function Partitions({ topic }: { topic: TopicView }): JSX.Element {
           ))}
         </tbody>
       </table>
-      <footer>
-        <Command text={`topics describe ${topic.name}`} />
-      </footer>
+      <CommandFooter text={`topics describe ${topic.name}`} />
     </>
   );
 }

@@ -6,6 +6,7 @@ import { replaceQuery, type Route } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { Switch } from '../components/switch.tsx';
 import { useResource } from '../data/use-resource.ts';
 import { NewTopicForm } from './new-topic-form.tsx';
 import { TopicTable, type TopicRow } from './topic-table.tsx';
@@ -69,15 +70,11 @@ export function Topics({ route }: { route: Route }): JSX.Element {
 
 function InternalSwitch({ route }: { route: Route }): JSX.Element {
   return (
-    <label class="switch">
-      <input
-        type="checkbox"
-        role="switch"
-        checked={route.query.has('internal')}
-        onChange={({ currentTarget }) => replaceQuery(route, { internal: currentTarget.checked ? 'on' : undefined })}
-      />
-      Show internal topics
-    </label>
+    <Switch
+      label="Show internal topics"
+      isOn={route.query.has('internal')}
+      onChange={(internal) => replaceQuery(route, { internal })}
+    />
   );
 }
 

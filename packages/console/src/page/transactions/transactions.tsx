@@ -5,7 +5,7 @@ import { countOf, countText, durationText } from '../../core/format.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { linkTo } from '../app/route.ts';
 import { ActionDialog } from '../components/action-dialog.tsx';
-import { Command } from '../components/command.tsx';
+import { CommandFooter } from '../components/command.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State, type Tone } from '../components/state.tsx';
 import { pathOf } from '../data/api-client.ts';
@@ -31,9 +31,7 @@ export function Transactions(): JSX.Element {
           </>
         )}
       </Loaded>
-      <footer>
-        <Command text="transactions list" />
-      </footer>
+      <CommandFooter text="transactions list" />
     </>
   );
 }
