@@ -2,6 +2,7 @@
  * The typed settings of one node. The key tables in broker/ are their only declaration: to add a setting, add a table
  * entry and read `settings.current['its.key']` where it applies.
  */
+import { sameList } from '@tidelog/core';
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
 import type { ConfigTexts, DynamicConfigs } from './config-resource.ts';
 import { brokerDefinition, valuesOf, type BrokerKey, type BrokerSettings } from './config-tables.ts';
@@ -44,7 +45,7 @@ export class Settings {
   /** Applies the dynamic configuration of this node and of all brokers. Does nothing if neither has changed. */
   update(configs: DynamicConfigs): void {
     const dynamic = [configs.broker(this.nodeId), configs.clusterDefault()].filter(({ size }) => size > 0);
-    if (dynamic.length === this.#dynamic.length && dynamic.every((texts, i) => texts === this.#dynamic[i])) return;
+    if (sameList(dynamic, this.#dynamic)) return;
     this.#dynamic = dynamic;
     this.#current = this.overriddenBy(dynamic);
     for (const listener of this.#listeners) listener();

@@ -15,6 +15,7 @@ export {
 } from './bucket.ts';
 export { bytesText } from './bytes-text.ts';
 export { Chunks } from './chunks.ts';
+export { getOrCreate, sameList, sumOf } from './collections.ts';
 export type { Core } from './core.ts';
 export { crc32c, crc32cOf } from './crc32c.ts';
 export { DeadlineQueue, type DeadlineEntry } from './deadline-queue.ts';

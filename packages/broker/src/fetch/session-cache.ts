@@ -5,7 +5,7 @@
  * A new session can evict one that has been idle for two minutes, or one that is older than two minutes and has lower
  * priority. Followers have priority over consumers, and larger sessions over smaller ones.
  */
-import type { Millis, Random } from '@tidelog/core';
+import { sumOf, type Millis, type Random } from '@tidelog/core';
 import { FetchSession, type SessionOptions } from './fetch-session.ts';
 
 export const sessionEvictionMs: Millis = 120_000;
@@ -44,9 +44,7 @@ export class SessionCache {
 
   /** The total number of partitions in all sessions. */
   get partitions(): number {
-    let sum = 0;
-    for (const session of this.#sessions.values()) sum += session.size;
-    return sum;
+    return sumOf(this.#sessions.values(), (session) => session.size);
   }
 
   /** Returns the number of sessions in use. An abandoned session stays in the cache until its slot is needed. */

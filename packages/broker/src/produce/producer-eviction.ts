@@ -4,7 +4,7 @@
  * each replica decides on its own, and the log contents do not change.
  */
 import type { Settings } from '@tidelog/config';
-import { monitoredLimit, Scheduler, type Counter, type Logger, type Metrics, type World } from '@tidelog/core';
+import { monitoredLimit, Scheduler, sumOf, type Counter, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProducerLimit, type LogStore, type PartitionLog } from '@tidelog/log';
 
 export interface ProducerEvictionDeps {
@@ -54,8 +54,6 @@ export class ProducerEviction {
   }
 
   #count(): number {
-    let count = 0;
-    for (const { log } of this.#deps.replicas.all()) count += log?.producerCount ?? 0;
-    return count;
+    return sumOf(this.#deps.replicas.all(), ({ log }) => log?.producerCount ?? 0);
   }
 }

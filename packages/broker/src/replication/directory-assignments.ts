@@ -3,7 +3,7 @@
  * directory failure moves leadership for the right partitions. Assignments are batched and retried until the controller
  * accepts them.
  */
-import type { Logger, Uuid, World } from '@tidelog/core';
+import { getOrCreate, type Logger, type Uuid, type World } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
 import { BatchSender, type ControllerChannel } from '@tidelog/net';
 import { AssignReplicasToDirs, ErrorCode, errorName } from '@tidelog/protocol';
@@ -93,10 +93,8 @@ function groupByDirectory(assignments: readonly DirectoryAssignment[]): {
 }[] {
   const directories = new Map<Uuid, Map<Uuid, { partitionIndex: number }[]>>();
   for (const { directoryId, topicId, partition } of assignments) {
-    const topics = directories.get(directoryId) ?? new Map<Uuid, { partitionIndex: number }[]>();
-    directories.set(directoryId, topics);
-    const partitions = topics.get(topicId) ?? [];
-    topics.set(topicId, partitions);
+    const topics = getOrCreate(directories, directoryId, () => new Map());
+    const partitions = getOrCreate(topics, topicId, () => []);
     partitions.push({ partitionIndex: partition });
   }
   return [...directories].map(([id, topics]) => ({

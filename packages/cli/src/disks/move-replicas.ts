@@ -1,7 +1,7 @@
 /** Moves replicas between the log directories of one broker (KIP-113), and waits for the moves to finish. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionName, type Admin, type LogDirDescription } from '@tidelog/client';
-import { bytesText, isSamePath } from '@tidelog/core';
+import { bytesText, isSamePath, sumOf } from '@tidelog/core';
 import { cordonedKey } from '../drain/cordon.ts';
 import type { PlannedMove } from './core/evacuation-plan.ts';
 
@@ -78,10 +78,7 @@ async function awaitMoves(
         return path === undefined ? hasOffline : path !== move.path;
       });
     }
-    const left = active.reduce(
-      (sum, name) => sum + (current.get(name)?.bytes ?? 0) - (future.get(name)?.bytes ?? 0),
-      0,
-    );
+    const left = sumOf(active, (name) => (current.get(name)?.bytes ?? 0) - (future.get(name)?.bytes ?? 0));
     onProgress(
       `Waiting for ${active.length} of ${moves.length} replicas: ${bytesText(Math.max(0, left))} left to copy`,
     );

@@ -2,7 +2,7 @@
  * Runs an admin operation on many items (topics, partitions, groups, brokers). It sends one request per broker, retries
  * only the items that failed with a transient error, and keeps a result or an error for every item.
  */
-import { brandErrorClasses } from '@tidelog/core';
+import { brandErrorClasses, getOrCreate } from '@tidelog/core';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isTransient } from '../cluster/core/error-codes.ts';
@@ -180,8 +180,7 @@ class Attempt<Item, T> {
         continue;
       }
       const key = target.kind === 'broker' ? target.nodeId : target.kind;
-      const request = requests.get(key) ?? { target, items: [] };
-      requests.set(key, request);
+      const request = getOrCreate(requests, key, () => ({ target, items: [] }));
       request.items.push(item);
     }
     await Promise.all(Array.from(requests.values(), (one) => this.#send(one.target, one.items, options)));

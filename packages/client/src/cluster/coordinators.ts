@@ -1,4 +1,5 @@
 /** Looks up group and transaction coordinators and caches each until it is invalidated. */
+import { getOrCreate } from '@tidelog/core';
 import type { FindCoordinator, ResponseOf } from '@tidelog/protocol';
 import { throwIfError, KafkaError } from '../kafka-error.ts';
 import type { CoordinatorType } from './target.ts';
@@ -39,11 +40,7 @@ export class Coordinators {
     const id = idOf(kind, key);
     const known = this.#known.get(id);
     if (known !== undefined) return known;
-    let pending = this.#pending.get(id);
-    if (pending === undefined) {
-      pending = this.#find(kind, key);
-      this.#pending.set(id, pending);
-    }
+    const pending = getOrCreate(this.#pending, id, () => this.#find(kind, key));
     const isCurrent = (): boolean => this.#pending.get(id) === pending;
     try {
       const found = await pending;

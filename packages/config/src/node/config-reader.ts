@@ -5,6 +5,7 @@
  * An unknown key is not an error, because other Kafka distributions and Kubernetes set variables of their own. It
  * causes a warning that suggests the closest known key.
  */
+import { getOrCreate } from '@tidelog/core';
 import type { ConfigValue } from '../config-definition.ts';
 import { brokerDefinition, configDefinitions, type BrokerKey, type BrokerSettings } from '../config-tables.ts';
 import { ConfigError } from '../config-value.ts';
@@ -61,8 +62,7 @@ export class ConfigReader {
   }
 
   #value(key: string): ConfigValue {
-    let value = this.#values.get(key);
-    if (value === undefined) this.#values.set(key, (value = parsed(key, this.texts.get(key))));
+    const value = getOrCreate(this.#values, key, () => parsed(key, this.texts.get(key)));
     if (value instanceof ConfigError) throw value;
     return value;
   }

@@ -1,6 +1,6 @@
 /** Runs the health model for the console. It examines every broker as `tidelog doctor` does. */
 import { Kafka, parseBrokers } from '@tidelog/client';
-import { addressText, silentLogger, type Millis, type World } from '@tidelog/core';
+import { addressText, getOrCreate, silentLogger, type Millis, type World } from '@tidelog/core';
 import type { ConnectionSecurity } from '@tidelog/net';
 import {
   diagnose,
@@ -72,9 +72,7 @@ export class ClusterHealth {
 
   #clientOf(address: Address): Kafka {
     const brokers = addressText(address);
-    const client = this.#clients.get(brokers) ?? this.#createClient(brokers);
-    this.#clients.set(brokers, client);
-    return client;
+    return getOrCreate(this.#clients, brokers, () => this.#createClient(brokers));
   }
 
   #createClient(brokers: string): Kafka {

@@ -3,7 +3,7 @@
  * While the console is not in use, samples are taken less often, so that the charts have a history when it is opened.
  */
 import { partitionName, type Cluster, type Kafka } from '@tidelog/client';
-import { PeriodicTask, type NextRun, type TopicPartition } from '@tidelog/core';
+import { getOrCreate, PeriodicTask, type NextRun, type TopicPartition } from '@tidelog/core';
 import {
   allVisible,
   partitionsOfTopic,
@@ -111,8 +111,7 @@ export class Traffic {
         sum.recordsRead += rate.recordsRead;
         sum.bytesRead += rate.bytesRead;
         if (rate.records === 0) continue;
-        let recent = seen.get(name);
-        if (recent === undefined) seen.set(name, (recent = Array.from(this.#rates, () => 0)));
+        const recent = getOrCreate(seen, name, () => Array.from(this.#rates, () => 0));
         recent[at] = rate.records;
       }
       return sum;
@@ -189,11 +188,7 @@ export class Traffic {
     if (before === undefined) return;
     const seconds = (now.time - before.time) / 1000;
     const topics = new Map<string, Rate>();
-    const rateOf = (topic: string): Rate => {
-      const rate = topics.get(topic) ?? { ...noRate };
-      topics.set(topic, rate);
-      return rate;
-    };
+    const rateOf = (topic: string): Rate => getOrCreate(topics, topic, () => ({ ...noRate }));
     for (const partition of partitions) {
       const name = partitionName(partition);
       const written = growth(before.ends, now.ends, name);

@@ -6,10 +6,6 @@ export function without<T>(list: readonly T[], excluded: readonly T[]): readonly
   return excluded.length === 0 ? list : list.filter((element) => !excluded.includes(element));
 }
 
-export function sameList<T>(a: readonly T[], b: readonly T[]): boolean {
-  return a === b || (a.length === b.length && a.every((element, at) => element === b[at]));
-}
-
 /** Returns true if two duplicate-free lists have the same elements in any order. */
 export function sameMembers<T>(a: readonly T[], b: readonly T[]): boolean {
   return a === b || (a.length === b.length && a.every((element) => b.includes(element)));

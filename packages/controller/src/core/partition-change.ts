@@ -7,9 +7,9 @@
  *
  * The leader epoch is bumped when the leader changes or a replica is removed. Every record bumps the partition epoch.
  */
-import { assert, type Uuid } from '@tidelog/core';
+import { assert, sameList, type Uuid } from '@tidelog/core';
 import { DirectoryId, LeaderRecoveryState, type PartitionChangeRecord, type PartitionImage } from '@tidelog/metadata';
-import { sameList, sameMembers, without } from './lists.ts';
+import { sameMembers, without } from './lists.ts';
 
 /**
  * The type of leader election.

@@ -2,7 +2,7 @@
  * Validates topic names and detects collisions. Metric names replace '.' with '_', so two topics whose names differ
  * only in those characters would share their metrics.
  */
-import { internalTopics, metadataTopic, topicNameProblem } from '@tidelog/core';
+import { getOrCreate, internalTopics, metadataTopic, topicNameProblem } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { rejection, type MaybeRejection } from './rejection.ts';
@@ -47,10 +47,7 @@ export class TopicCollisions {
 
   add(name: string): void {
     if (!canCollide(name)) return;
-    const key = normalized(name);
-    const names = this.#names.get(key);
-    if (names === undefined) this.#names.set(key, new Set([name]));
-    else names.add(name);
+    getOrCreate(this.#names, normalized(name), () => new Set()).add(name);
   }
 
   remove(name: string): void {

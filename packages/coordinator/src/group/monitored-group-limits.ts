@@ -1,6 +1,6 @@
 /** Creates the limits that the group coordinator's shards share, with their metrics and log messages. */
 import type { Settings, StateKind } from '@tidelog/config';
-import { monitoredLimit, type StateLimit } from '@tidelog/core';
+import { monitoredLimit, sumOf, type StateLimit } from '@tidelog/core';
 import type { GroupCore } from './core/group-core.ts';
 import { groupBytes, type GroupLimits } from './core/group-limits.ts';
 import type { Group } from './core/group-host.ts';
@@ -12,9 +12,9 @@ export function monitoredGroupLimits(
   cores: () => Iterable<GroupCore>,
 ): GroupLimits {
   const limit = (kind: StateKind, bytesOf: (core: GroupCore) => number): StateLimit =>
-    monitoredLimit(deps, { ...settings.stateLimit(kind), measure: () => sum(cores(), bytesOf) });
+    monitoredLimit(deps, { ...settings.stateLimit(kind), measure: () => sumOf(cores(), bytesOf) });
   const perGroup = (bytesOf: (group: Group, type: GroupType) => number) => (core: GroupCore) =>
-    sum(core.groups.values(), (group) => bytesOf(group, core.typeOf(group)));
+    sumOf(core.groups.values(), (group) => bytesOf(group, core.typeOf(group)));
   return {
     groups: limit(
       'groups',
@@ -26,10 +26,4 @@ export function monitoredGroupLimits(
     ),
     offsets: limit('committed_offsets', ({ offsets }) => offsets.bytes),
   };
-}
-
-function sum<Item>(items: Iterable<Item>, valueOf: (item: Item) => number): number {
-  let total = 0;
-  for (const item of items) total += valueOf(item);
-  return total;
 }

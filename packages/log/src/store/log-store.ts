@@ -3,6 +3,7 @@
  * deletes logs, writes the checkpoints and reports failed directories.
  */
 import {
+  getOrCreate,
   isLegalTopicName,
   mapConcurrently,
   must,
@@ -383,9 +384,8 @@ export class LogStore {
 
   #register(open: OpenLog): void {
     const { name } = open.state;
-    const key = name.toLowerCase();
     this.#logs.set(name, open);
-    this.#spellings.set(key, new Set(this.#spellings.get(key)).add(name));
+    getOrCreate(this.#spellings, name.toLowerCase(), () => new Set()).add(name);
   }
 
   #unregister(name: string): void {

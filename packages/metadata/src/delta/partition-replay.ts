@@ -2,7 +2,7 @@
  * Applies partition records. Every change bumps the partition epoch. A change that sets the leader also bumps the
  * leader epoch, even if the leader stays the same.
  */
-import { zeroUuid, type Uuid } from '@tidelog/core';
+import { sameList, zeroUuid, type Uuid } from '@tidelog/core';
 import type { BrokerImage } from '../image/cluster-image.ts';
 import { sameRemotePointer } from '../image/remote-pointer.ts';
 import type { PartitionImage } from '../image/topics-image.ts';
@@ -105,10 +105,6 @@ export function samePartition(a: PartitionImage, b: PartitionImage): boolean {
       sameList(a.addingReplicas, b.addingReplicas) &&
       sameList(a.removingReplicas, b.removingReplicas))
   );
-}
-
-function sameList<T>(a: readonly T[], b: readonly T[]): boolean {
-  return a.length === b.length && a.every((item, index) => item === b[index]);
 }
 
 /** Returns exactly one directory per replica, filling missing entries with UNASSIGNED. */

@@ -207,8 +207,5 @@ export class TopicsDelta {
 }
 
 function hasElr(topic: TopicImage): boolean {
-  for (const partition of topic.partitions.values()) {
-    if (partition.elr.length > 0 || partition.lastKnownElr.length > 0) return true;
-  }
-  return false;
+  return topic.partitions.values().some(({ elr, lastKnownElr }) => elr.length > 0 || lastKnownElr.length > 0);
 }

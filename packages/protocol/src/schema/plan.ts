@@ -5,7 +5,7 @@
  * Planning also rejects invalid schemas: a name that is not an identifier, a duplicate tag, or a tagged field in a
  * non-flexible version.
  */
-import { assert, zeroUuid, Chunks } from '@tidelog/core';
+import { assert, Chunks, sumOf, zeroUuid } from '@tidelog/core';
 import type { Field, Fields, Kind } from './field.ts';
 
 export interface ValuePlan {
@@ -187,9 +187,7 @@ function structSize(struct: StructPlan): number {
 }
 
 function structWeight(struct: StructPlan): number {
-  let weight = 0;
-  for (const field of struct.fields) weight += allocates(field) ? field.weight : 8;
-  return weight;
+  return sumOf(struct.fields, (field) => (allocates(field) ? field.weight : 8));
 }
 
 /** Returns true if decoding always allocates a value for the field, even when the sender omits it. */

@@ -2,6 +2,7 @@
  * Handles AlterReplicaLogDirs v1-2, which starts moving replicas to other log directories of this broker (KIP-113).
  * DescribeLogDirs shows the progress.
  */
+import { getOrCreate } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { AlterReplicaLogDirs, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -26,8 +27,7 @@ async function handleAlterReplicaLogDirs(
   const pathsByTopic = new Map<string, Map<number, string>>();
   for (const { path, topics } of dirs) {
     for (const { name, partitions } of topics) {
-      const paths = pathsByTopic.get(name) ?? new Map<number, string>();
-      pathsByTopic.set(name, paths);
+      const paths = getOrCreate(pathsByTopic, name, () => new Map());
       for (const partition of partitions) paths.set(partition, path);
     }
   }

@@ -12,7 +12,7 @@ import {
   type ConfigType,
   type EffectiveConfig,
 } from '@tidelog/config';
-import { isLegalTopicName } from '@tidelog/core';
+import { getOrCreate, isLegalTopicName } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeConfigs, ErrorCode, lazyList, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -67,8 +67,7 @@ function distinctResources(resources: readonly Resource[]): readonly Resource[] 
   for (const resource of resources) {
     const { resourceType, resourceName, configurationKeys: keys } = resource;
     const id = `${resourceType}:${resourceName}`;
-    const entry = merged.get(id) ?? { first: resource, keys: new Set<string>() };
-    merged.set(id, entry);
+    const entry = getOrCreate(merged, id, () => ({ first: resource, keys: new Set<string>() }));
     if (keys === null || keys.length === 0) entry.keys = null;
     else for (const key of keys) entry.keys?.add(key);
   }

@@ -1,5 +1,5 @@
 /** Handles DescribeLogDirs v1-5: the partitions, size and status of each log directory (KIP-113, KIP-827). */
-import { metadataTopicId } from '@tidelog/core';
+import { getOrCreate, metadataTopicId } from '@tidelog/core';
 import type { DirectoryStatus, FutureLog, LogStore } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeLogDirs, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -32,10 +32,8 @@ function handleDescribeLogDirs(deps: DescribeLogDirsDeps, request: Request, cont
   const byDirectory = new Map<string, Map<string, Partition[]>>();
   const add = (log: Omit<FutureLog, 'offsetLag'>, fields: Pick<Partition, 'offsetLag' | 'isFutureKey'>): void => {
     if (!isRequested(log.topic, log.partition)) return;
-    const topics = byDirectory.get(log.directoryId) ?? new Map<string, Partition[]>();
-    byDirectory.set(log.directoryId, topics);
-    const partitions = topics.get(log.topic) ?? [];
-    topics.set(log.topic, partitions);
+    const topics = getOrCreate(byDirectory, log.directoryId, () => new Map());
+    const partitions = getOrCreate(topics, log.topic, () => []);
     partitions.push({ partitionIndex: log.partition, partitionSize: log.sizeInBytes, ...fields });
   };
   for (const log of deps.store.logs()) {

@@ -8,7 +8,7 @@
  * if they reach the coordinator and get COORDINATOR_LOAD_IN_PROGRESS.
  */
 import { isCoordinatorKey, shareVersionOf } from '@tidelog/coordinator';
-import { coordinatorPartition, sleep, type Millis, type World } from '@tidelog/core';
+import { coordinatorPartition, getOrCreate, sleep, type Millis, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
@@ -60,11 +60,8 @@ const loadPollMs: Millis = 5;
 export const findCoordinator = handler(FindCoordinator, [0, 6], async (deps: FindCoordinatorDeps, request, context) => {
   const keys = context.apiVersion >= 4 ? [...new Set(request.coordinatorKeys)] : [request.key];
   const loading = new Map<number, Promise<boolean>>();
-  const isServed = (partition: number): Promise<boolean> => {
-    const known = loading.get(partition) ?? awaitLocalCoordinator(deps, request.keyType, partition);
-    loading.set(partition, known);
-    return known;
-  };
+  const isServed = (partition: number): Promise<boolean> =>
+    getOrCreate(loading, partition, () => awaitLocalCoordinator(deps, request.keyType, partition));
   const found = await mapInSteps(context, keys, (key) =>
     find(deps, { key, keyType: request.keyType, isServed }, context),
   );

@@ -1,3 +1,5 @@
+import { getOrCreate, sumOf } from '@tidelog/core';
+
 /** Partition numbers by topic name, in ascending order. Topics without partitions are omitted. */
 export type Assignment = ReadonlyMap<string, readonly number[]>;
 
@@ -6,11 +8,7 @@ export const emptyAssignment: Assignment = new Map();
 /** Builds an assignment from topic-partition pairs in any order, ignoring duplicates. */
 export function assignmentOf(pairs: Iterable<readonly [topic: string, partition: number]>): Assignment {
   const topics = new Map<string, Set<number>>();
-  for (const [topic, partition] of pairs) {
-    const partitions = topics.get(topic);
-    if (partitions === undefined) topics.set(topic, new Set([partition]));
-    else partitions.add(partition);
-  }
+  for (const [topic, partition] of pairs) getOrCreate(topics, topic, () => new Set()).add(partition);
   return new Map(Array.from(topics, ([topic, partitions]) => [topic, [...partitions].sort((a, b) => a - b)]));
 }
 
@@ -19,9 +17,7 @@ export function* pairsOf(assignment: Assignment): Generator<[topic: string, part
 }
 
 export function sizeOf(assignment: Assignment): number {
-  let size = 0;
-  for (const partitions of assignment.values()) size += partitions.length;
-  return size;
+  return sumOf(assignment.values(), (partitions) => partitions.length);
 }
 
 /** Returns the partitions in `all` that are not in `others`. */

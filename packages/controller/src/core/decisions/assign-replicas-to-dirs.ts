@@ -9,7 +9,7 @@
  * - While a partition has no leader and another replica still has its data, an empty replica is recorded as EMPTY, so
  *   that no automatic election picks it. Its broker reports the real directory again after each partition change.
  */
-import type { Uuid } from '@tidelog/core';
+import { sameList, type Uuid } from '@tidelog/core';
 import {
   DirectoryId,
   hasDirectory,
@@ -22,7 +22,7 @@ import { type AssignReplicasToDirs, ErrorCode, type RequestOf, type ResponseInpu
 import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { isReservedDirectory } from '../directories.ts';
-import { sameList, without } from '../lists.ts';
+import { without } from '../lists.ts';
 import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
 

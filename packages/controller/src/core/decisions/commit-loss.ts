@@ -2,12 +2,11 @@
  * Applies CommitLoss. A replica whose log is about to lose records wins an unclean election, even if it already leads.
  * Followers, consumers, the backup and the schema registry then treat the loss like that of any unclean election.
  */
-import { zeroUuid } from '@tidelog/core';
+import { sameList, zeroUuid } from '@tidelog/core';
 import { LeaderRecoveryState, type MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type CommitLoss, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
-import { sameList } from '../lists.ts';
 import { noLeader } from '../partition-change.ts';
 
 const reject = (errorCode: number) => ({ records: [], response: { errorCode } });

@@ -2,6 +2,7 @@
  * Applies ElectLeaders (KIP-183, KIP-460), which runs preferred or unclean leader elections. If the request covers all
  * partitions, the response lists only those that needed an election.
  */
+import { getOrCreate } from '@tidelog/core';
 import {
   DirectoryId,
   type MetadataRecord,
@@ -38,8 +39,7 @@ export function* decideElectLeaders(
     yield;
     const outcome = electLeader(context, { topic, partitionId, election });
     if (isForAll && 'errorCode' in outcome && outcome.errorCode === ErrorCode.ELECTION_NOT_NEEDED) continue;
-    const of = results.get(topic) ?? [];
-    results.set(topic, of);
+    const of = getOrCreate(results, topic, () => []);
     if ('errorCode' in outcome) of.push({ partitionId, ...outcome });
     else {
       records.push(...outcome);

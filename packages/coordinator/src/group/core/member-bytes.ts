@@ -1,5 +1,5 @@
 /** Estimates the memory of group members, for `group_members` in `max.state.bytes`. */
-import { textBytes } from '@tidelog/core';
+import { sumOf, textBytes } from '@tidelog/core';
 import type { ClassicProtocol } from './classic/classic-group.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
 
@@ -36,7 +36,5 @@ export function assignmentBytes(assignment: Buffer): number {
 }
 
 export function textsBytes(texts: readonly (string | null)[]): number {
-  let bytes = 0;
-  for (const text of texts) bytes += textBytes(text);
-  return bytes;
+  return sumOf(texts, textBytes);
 }

@@ -1,6 +1,7 @@
 /** The immutable state of a consumer group member (KIP-848): its subscription and its current assignment. */
+import { sameList } from '@tidelog/core';
 import { nothingAssigned, type AssignedPartitions } from '../modern/assignment.ts';
-import { joinEpoch, MemberState, sameNames, type ModernMember } from '../modern/modern-member.ts';
+import { joinEpoch, MemberState, type ModernMember } from '../modern/modern-member.ts';
 
 /** The additional metadata of a consumer group member that uses the classic protocol. */
 interface ClassicMemberMetadata {
@@ -81,6 +82,6 @@ export function sameSubscription(a: MemberSubscription, b: MemberSubscription): 
     a.rebalanceTimeoutMs === b.rebalanceTimeoutMs &&
     a.serverAssignor === b.serverAssignor &&
     a.classic === b.classic &&
-    sameNames(a.subscribedTopicNames, b.subscribedTopicNames)
+    sameList(a.subscribedTopicNames, b.subscribedTopicNames)
   );
 }

@@ -6,7 +6,7 @@
  * shares may be impossible, so partitions move from the most to the least loaded members until no single move improves
  * the balance.
  */
-import type { Uuid } from '@tidelog/core';
+import { getOrCreate, type Uuid } from '@tidelog/core';
 import type { AssignorInput, AssignorMember, AssignorTopic, TargetAssignment } from './assignor-types.ts';
 
 interface Load {
@@ -62,8 +62,7 @@ function keep(
     for (const [topicId, partitions] of load.member.previous) {
       const topic = topics.get(topicId);
       if (topic === undefined || !load.member.topics.has(topicId)) continue;
-      const others = taken.get(topicId) ?? new Set();
-      taken.set(topicId, others);
+      const others = getOrCreate(taken, topicId, () => new Set());
       for (const partition of partitions) {
         if (partition >= topic.partitionCount || others.has(partition)) continue;
         if (load.count === share) {
@@ -108,11 +107,7 @@ function fillByTopic(loads: readonly Load[], free: readonly Free[]): void {
   const subscribers = new Map<Uuid, Load[]>();
   for (const { topic } of free) {
     const { topicId } = topic;
-    if (!subscribers.has(topicId))
-      subscribers.set(
-        topicId,
-        loads.filter(({ member }) => member.topics.has(topicId)),
-      );
+    getOrCreate(subscribers, topicId, () => loads.filter(({ member }) => member.topics.has(topicId)));
   }
   const count = ({ topic }: Free): number => subscribers.get(topic.topicId)?.length ?? 0;
   for (const { topic, partition } of [...free].sort((a, b) => count(a) - count(b))) {
@@ -159,8 +154,7 @@ function move(from: Load, to: Load, topicId: Uuid): void {
 }
 
 function give(load: Load, topicId: Uuid, partition: number): void {
-  let partitions = load.partitions.get(topicId);
-  if (partitions === undefined) load.partitions.set(topicId, (partitions = new Set()));
+  const partitions = getOrCreate(load.partitions, topicId, () => new Set());
   partitions.add(partition);
   load.count++;
 }

@@ -2,7 +2,7 @@
  * Immutable partition assignments, keyed by topic ID. A member's current assignment also records the member epoch at
  * which each partition was assigned.
  */
-import type { Uuid } from '@tidelog/core';
+import { getOrCreate, type Uuid } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 
 /** Partition indexes by topic ID. It never contains an empty set. */
@@ -77,9 +77,7 @@ export class PartitionsBuilder {
   readonly #topics = new Map<Uuid, Map<number, number>>();
 
   add(topicId: Uuid, partition: number, epoch: number): void {
-    let topic = this.#topics.get(topicId);
-    if (topic === undefined) this.#topics.set(topicId, (topic = new Map()));
-    topic.set(partition, epoch);
+    getOrCreate(this.#topics, topicId, () => new Map()).set(partition, epoch);
   }
 
   get isEmpty(): boolean {

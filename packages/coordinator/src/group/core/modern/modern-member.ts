@@ -16,7 +16,3 @@ export interface ModernMember {
   readonly memberEpoch: number;
   readonly previousMemberEpoch: number;
 }
-
-export function sameNames(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((name, i) => name === b[i]);
-}

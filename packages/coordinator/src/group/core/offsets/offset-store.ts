@@ -118,8 +118,7 @@ export class OffsetStore {
   }
 
   hasPending(groupId: string): boolean {
-    for (const groups of this.#pending.values()) if (groups.has(groupId)) return true;
-    return false;
+    return this.#pending.values().some((groups) => groups.has(groupId));
   }
 
   /** Returns the group's pending offsets by topic and partition, with one map per open transaction. */

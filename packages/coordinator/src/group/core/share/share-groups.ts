@@ -1,5 +1,5 @@
 /** Creates, replays, describes and deletes the share groups of one `__consumer_offsets` partition. */
-import { assert, must } from '@tidelog/core';
+import { assert, getOrCreate, must } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, type ResponseInputOf, type ShareGroupDescribe } from '@tidelog/protocol';
 import type { GroupHost } from '../group-host.ts';
@@ -124,11 +124,7 @@ function shareProtocol(host: GroupHost): ModernProtocol<ShareGroup> {
 function assignableTopics(group: ShareGroup, image: MetadataImage): AssignableTopic[] {
   const subscribers = new Map<string, string[]>();
   for (const { memberId, subscribedTopicNames } of group.members.values()) {
-    for (const name of subscribedTopicNames) {
-      const members = subscribers.get(name) ?? [];
-      subscribers.set(name, members);
-      members.push(memberId);
-    }
+    for (const name of subscribedTopicNames) getOrCreate(subscribers, name, () => []).push(memberId);
   }
   return [...group.partitions.initialized].flatMap(([topicId, partitions]) => {
     const topic = image.topics.getById(topicId);

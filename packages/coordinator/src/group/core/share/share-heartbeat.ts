@@ -2,7 +2,7 @@
  * Handles ShareGroupHeartbeat (KIP-932) and the members' sessions. A member joins with epoch 0 and leaves with -1.
  * A heartbeat that changes nothing writes no records.
  */
-import { must, type Millis } from '@tidelog/core';
+import { must, sameList, type Millis } from '@tidelog/core';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { memberEvent } from '../group-events.ts';
 import type { GroupHost } from '../group-host.ts';
@@ -15,7 +15,7 @@ import {
   type ConsumerHeartbeatResponse,
 } from '../modern/heartbeat-responses.ts';
 import { MemberSessions } from '../modern/member-sessions.ts';
-import { joinEpoch, leaveEpoch, MemberState, sameNames } from '../modern/modern-member.ts';
+import { joinEpoch, leaveEpoch, MemberState } from '../modern/modern-member.ts';
 import type { ShareGroup } from './share-group.ts';
 import type { ShareGroups } from './share-groups.ts';
 import type { ShareHeartbeatInput } from './share-inputs.ts';
@@ -126,7 +126,7 @@ export class ShareHeartbeat {
       request.subscribedTopicNames === null
         ? must(before).subscribedTopicNames
         : [...new Set(request.subscribedTopicNames)].sort();
-    const changed = before === undefined || !sameNames(names, before.subscribedTopicNames);
+    const changed = before === undefined || !sameList(names, before.subscribedTopicNames);
     if (
       changed ||
       rackId !== before.rackId ||

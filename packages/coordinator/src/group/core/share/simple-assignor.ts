@@ -3,7 +3,7 @@
  * partition has a member, every member has a partition, and the members' partition counts differ by at most one.
  * Subject to that, members keep their previous partitions.
  */
-import type { Uuid } from '@tidelog/core';
+import { getOrCreate, type Uuid } from '@tidelog/core';
 import { noAssignment, type Assignment } from '../modern/assignment.ts';
 
 export const simpleAssignorName = 'simple';
@@ -32,8 +32,7 @@ export function assignSimple(
   const targets = new Map<string, Target>();
   for (const pool of Map.groupBy(topics, ({ subscribers }) => JSON.stringify(subscribers)).values()) {
     for (const [memberId, partitions] of assignPool(pool, previous)) {
-      const target: Target = targets.get(memberId) ?? new Map();
-      targets.set(memberId, target);
+      const target = getOrCreate(targets, memberId, () => new Map());
       for (const { topicId, index } of partitions) target.set(topicId, (target.get(topicId) ?? new Set()).add(index));
     }
   }
