@@ -60,7 +60,7 @@ export {
   type NodeAddress,
   type NodeSettings,
 } from './node/local-cluster.ts';
-export { defaultMaxConnections, memoryLimitKey, memoryScale } from './node/memory-budgets.ts';
+export { memoryLimitKey, memoryScale } from './node/memory-budgets.ts';
 export { collectProperties, type Properties } from './node/properties.ts';
 export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';

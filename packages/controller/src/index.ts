@@ -1,7 +1,7 @@
 /** The KRaft controller, which manages the cluster metadata. */
 export { Controller } from './controller.ts';
 export { quorumHandlers } from './api/quorum.ts';
-export { planRecovery, type Recovery, type RecoveryPlan } from './core/recovery-plan.ts';
+export { planRecovery, type RecoveryPlan } from './core/recovery-plan.ts';
 export { planRestore, type RestorePlan } from './core/restore-plan.ts';
 export { baseFeatures, managedFeatures } from './core/supported-features.ts';
 export { decideRestoreTopic } from './core/decisions/restore-topic.ts';

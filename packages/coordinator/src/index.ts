@@ -8,7 +8,6 @@ export { heartbeatError, type ConsumerHeartbeatResponse } from './group/core/mod
 export { GroupCore } from './group/core/group-core.ts';
 export type { Group } from './group/core/group-host.ts';
 export type { CommitTopic, FetchGroup, FetchInput, GroupInput } from './group/core/group-inputs.ts';
-export type { GroupRecord } from './group/core/group-records.ts';
 export { groupTimingsOf } from './group/core/group-settings.ts';
 export type { MemberSummary } from './group/core/group-type.ts';
 export { undescribedGroup, type DescribedGroup } from './group/core/group-views.ts';
@@ -27,7 +26,7 @@ export { Re2TopicPatterns } from './group/topic-patterns.ts';
 export { compilePattern, type Pattern } from './pattern.ts';
 export { OffsetRewind, type RestoredEnds, type Rewind } from './restore/core/rewind.ts';
 export { Timeline } from './runtime/core/timeline.ts';
-export { StepContext, type Requester, type TransactionalProducer } from './runtime/core/step-context.ts';
+export { StepContext, type TransactionalProducer } from './runtime/core/step-context.ts';
 export type { LeadershipListener } from './runtime/leadership-listener.ts';
 export type { CommittedAppend } from './runtime/local-replicas.ts';
 export { loadBatch } from './runtime/shard-loader.ts';

@@ -20,7 +20,7 @@ export type { Core } from './core.ts';
 export { crc32c, crc32cOf } from './crc32c.ts';
 export { DeadlineQueue, type DeadlineEntry } from './deadline-queue.ts';
 export { Deadlines, type Deadline } from './deadlines.ts';
-export { Driver, type DriverOptions } from './driver.ts';
+export { Driver } from './driver.ts';
 export { brandErrorClasses } from './error-brands.ts';
 export { eventDefinitions, logEvent, type LogEvent } from './events.ts';
 export { silentLogger, type LogFields, type Logger, type LogLevel } from './logger.ts';
@@ -86,18 +86,18 @@ export {
   type Reading,
 } from './metrics.ts';
 export { NodeClock, NodeRandom, NodeTimers } from './node-timers.ts';
-export { realTime, type RealTime, type RealTimer } from './node-real-time.ts';
+export { realTime, type RealTimer } from './node-real-time.ts';
 export { isolateAllLookups, isolatedLookup } from './node-lookup.ts';
 export { NodeNetwork, type OpenStream } from './node-network.ts';
 export { createNodeWorld } from './node-world.ts';
 export { NodeDisk } from './node-disk.ts';
 export { nodeTls, writeLargeBuffersSeparately } from './node-tls.ts';
-export { MemoryDisk, type DiskOperation, type MemoryDiskOptions } from './testing/memory-disk.ts';
+export { MemoryDisk, type DiskOperation } from './testing/memory-disk.ts';
 export { modelSeeds } from './testing/model-seeds.ts';
 export { testCa, testClient, testNode, testRenewedNode } from './testing/certificates.ts';
 export { maxPassesPerTurn, TurnCallbacks } from './turn-callbacks.ts';
 export { WindowedRate, type Windows } from './windowed-rate.ts';
-export { coordinatorPartition, javaStringHash } from './java-hash.ts';
+export { coordinatorPartition } from './java-hash.ts';
 export {
   internalTopics,
   isInternalTopic,

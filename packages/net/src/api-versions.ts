@@ -21,7 +21,7 @@ import {
 } from '@tidelog/protocol';
 import { bind, handler, type BoundHandler, type VersionRange } from './handler.ts';
 
-export interface FeatureRange {
+interface FeatureRange {
   readonly name: string;
   readonly minVersion: number;
   readonly maxVersion: number;

@@ -5,25 +5,23 @@ export {
   type BoundHandler,
   type Handle,
   type Handler,
-  type HandlerOptions,
   type NoResponse,
   type Reply,
   type VersionRange,
 } from './handler.ts';
 export type { RequestContext } from './request-context.ts';
-export { Dispatcher, type DispatcherOptions } from './dispatcher.ts';
-export type { ClientThrottle, ThrottledClient } from './client-throttle.ts';
+export { Dispatcher } from './dispatcher.ts';
 export { ConnectionLimiter, type ConnectionLimits } from './connection-limiter.ts';
 export { RejectedRequestError } from './rejected-request-error.ts';
-export type { AdvertisedFeatures, FeatureRange } from './api-versions.ts';
+export type { AdvertisedFeatures } from './api-versions.ts';
 export { KafkaListener, type KafkaListenerOptions } from './kafka-listener.ts';
 export type { ListenerTls } from './tls/transport-handshake.ts';
 export { NetworkBudgets } from './network-budgets.ts';
 export { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 export type { ConnectionSecurity } from './connection-security.ts';
-export { Connection, requestFor, type ConnectionOptions, type RequestFor, type SendOptions } from './connection.ts';
-export type { ExpectedPeers, PeerVersions, SupportedVersions } from './peer-link.ts';
-export { Connections, type ConnectionsOptions, type Endpoint } from './connections.ts';
+export { Connection, requestFor, type RequestFor } from './connection.ts';
+export type { ExpectedPeers } from './peer-link.ts';
+export { Connections, type Endpoint } from './connections.ts';
 export { NetworkError, type NetworkErrorCode } from './network-error.ts';
 export type { ClientMechanism, ServerAddress } from './sasl/mechanism.ts';
 export type { ListenerSasl } from './sasl/server-authenticator.ts';

@@ -20,21 +20,18 @@ export {
 export {
   api,
   type Api,
-  type ApiDeclaration,
   type RequestInputOf,
   type RequestOf,
   type ResponseInputOf,
   type ResponseOf,
 } from './schema/api.ts';
-export type { VersionRange } from './schema/plan.ts';
 export { embeddedAssignment, embeddedSubscription } from './consumer-protocol-codec.ts';
 export { checkNameLength } from './name-limits.ts';
 export { arrayBytesPerElement, maxStringBytes } from './schema/reader.ts';
 export { nextSessionEpoch, SessionEpoch } from './session-epoch.ts';
 export * from './schema/field.ts';
 export { lazyList } from './schema/lazy-list.ts';
-export { data, Message, type Decoded, type DecodeLimits, type EncodeOf, type ValueOf } from './schema/message.ts';
-export type { MessageDeclaration } from './schema/plan.ts';
+export { data, Message, type Decoded, type EncodeOf, type ValueOf } from './schema/message.ts';
 export * from './messages.ts';
 export { AcceptLoss, CommitLoss } from './apis/accept-loss.ts';
 export { AlterRemotePointers } from './apis/alter-remote-pointers.ts';
@@ -48,13 +45,7 @@ export { ProbeBroker } from './apis/probe-broker.ts';
 export type { ProgressReport } from './apis/broker-heartbeat.ts';
 export { apiByKey, apis } from './apis/all.ts';
 export { unsupportedApis } from './apis/unsupported-apis.ts';
-export {
-  attributeBits,
-  batchHeaderLength,
-  BatchHeader,
-  readBatchHeader,
-  type TimestampType,
-} from './records/batch-header.ts';
+export { attributeBits, batchHeaderLength, BatchHeader, readBatchHeader } from './records/batch-header.ts';
 export { batchesOf, type BatchSlice } from './records/batches-of.ts';
 export {
   buildBatch,
@@ -68,56 +59,34 @@ export {
 export { codecId, codecOf, type Codec } from './records/codec.ts';
 export { compress, compressAsync, decompress, decompressAsync, decompressInSteps } from './records/compression.ts';
 export { isTooLarge } from './records/compression-errors.ts';
-export { readControlMessage, type QuorumMessage, type QuorumRecordName } from './records/control-messages.ts';
+export { readControlMessage } from './records/control-messages.ts';
 export {
   buildControlBatch,
   buildEndTxnMarker,
-  controlRecordKey,
-  ControlRecordType,
   readControlRecord,
   readEndTxnMarker,
-  type ControlBatchInput,
-  type ControlRecordInput,
-  type ControlRecordKey,
   type ControlRecordName,
-  type EndTxnMarkerInput,
 } from './records/control-records.ts';
-export {
-  patchBatch,
-  patchProducerId,
-  patchTimestamps,
-  shiftTimestamps,
-  verifyCrc,
-  type BatchAssignment,
-  type BatchTimestamps,
-} from './records/patch-batch.ts';
+export { patchBatch, patchProducerId, patchTimestamps, shiftTimestamps, verifyCrc } from './records/patch-batch.ts';
 export { RecordCursor } from './records/record-cursor.ts';
 export { readVarlong, sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './records/varint.ts';
 export { VisibleBatches } from './records/visible-batches.ts';
-export { writeBatchHeader, type BatchHeaderInput } from './records/write-header.ts';
+export { writeBatchHeader } from './records/write-header.ts';
 export {
   BatchRecord,
   defaultMaxRecordsBytes,
   recordCursor,
   recordsOf,
   recordsPayload,
-  type ReadOptions,
   type Record,
   type RecordHeader,
 } from './records/records-of.ts';
-export {
-  validateClientFrame,
-  validateClientHeader,
-  type BatchError,
-  type HeaderLimits,
-} from './records/validate-header.ts';
+export { validateClientFrame, validateClientHeader, type BatchError } from './records/validate-header.ts';
 export {
   validateRecords,
   validateRecordsInSteps,
   validateRecordsUpTo,
-  type RecordError,
   type Decompressed,
   type RecordErrors,
-  type TimestampWindow,
   type ValidationOptions,
 } from './records/validate-records.ts';

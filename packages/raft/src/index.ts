@@ -1,7 +1,7 @@
 export type { RaftHandler, RaftHandlers } from './handlers.ts';
 export { BatchTooLargeError, NotLeaderError } from './not-leader-error.ts';
 export { defaultRaftConfig, type RaftConfig } from './raft-config.ts';
-export type { CommittedBatch, CommittedRecord, LeaderChange, RaftListener, SnapshotReader } from './raft-listener.ts';
+export type { CommittedBatch, LeaderChange, RaftListener, SnapshotReader } from './raft-listener.ts';
 export type { Endpoint } from './core/replica-key.ts';
 export { supportedKraftVersions, type Voter as QuorumVoter } from './core/voter-set.ts';
 export { RaftCore } from './core/raft-core.ts';

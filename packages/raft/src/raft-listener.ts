@@ -35,7 +35,7 @@ export interface CommittedBatch {
   readonly records: readonly CommittedRecord[];
 }
 
-export interface CommittedRecord {
+interface CommittedRecord {
   readonly offset: number;
   readonly value: Buffer;
 }

@@ -1,4 +1,4 @@
-export type { Permissions, RegistryRequest, RegistryResponse } from './messages.ts';
+export type { RegistryRequest, RegistryResponse } from './messages.ts';
 export type { RegistryRecord, RegistryStore } from './registry-store.ts';
 export { maxRequestBytes } from './core/limits.ts';
 export { SchemaRegistryApi } from './schema-registry-api.ts';

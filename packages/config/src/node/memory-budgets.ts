@@ -31,7 +31,7 @@ export function memoryScale(texts: Properties): number {
 }
 
 /** Returns the number of connections that fit into the node's memory. */
-export function defaultMaxConnections(texts: Properties): number {
+function defaultMaxConnections(texts: Properties): number {
   const memoryBytes = Math.max(Number(texts.get(memoryLimitKey)), fullBudgetsBytes * minScale);
   const hasKeyStore = [...texts].some(([key, text]) => /ssl\.keystore\.(location|key)$/.test(key) && text !== '');
   const connections = Math.floor(memoryBytes / (hasKeyStore ? tlsConnectionBytes : connectionBytes));

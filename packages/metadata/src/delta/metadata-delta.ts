@@ -29,7 +29,7 @@ import { ReplayError } from './replay-error.ts';
 import { TopicsDelta } from './topics-delta.ts';
 
 /** The changed keys with their new values. The value of a deleted key is undefined. */
-export type Changes<K, V> = ReadonlyMap<K, V | undefined>;
+type Changes<K, V> = ReadonlyMap<K, V | undefined>;
 
 export interface MetadataChanges {
   readonly topics: TopicsDelta;

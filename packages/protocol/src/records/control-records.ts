@@ -7,7 +7,7 @@
  */
 import { buildBatch } from './batch-builder.ts';
 
-export const ControlRecordType = {
+const ControlRecordType = {
   ABORT: 0,
   COMMIT: 1,
   LEADER_CHANGE: 2,
@@ -71,7 +71,7 @@ export function buildEndTxnMarker(input: EndTxnMarkerInput): Buffer {
   });
 }
 
-export interface ControlRecordInput {
+interface ControlRecordInput {
   readonly type: ControlRecordName;
   readonly value: Uint8Array;
 }
@@ -96,7 +96,7 @@ export function buildControlBatch(input: ControlBatchInput): Buffer {
 }
 
 /** Encodes the key for a control record type. */
-export function controlRecordKey(name: ControlRecordName): Buffer {
+function controlRecordKey(name: ControlRecordName): Buffer {
   const key = Buffer.alloc(4);
   key.writeInt16BE(ControlRecordType[name], 2);
   return key;

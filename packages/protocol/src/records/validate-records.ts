@@ -17,7 +17,7 @@ import { newRecordWalk, walkRecords, walkRecordsInSteps, type RecordWalk } from 
 import { minTimestamp, validateCounts, validateTimestamps } from './validate-header.ts';
 import { readVarint } from './varint.ts';
 
-export interface RecordError {
+interface RecordError {
   readonly batchIndex: number;
   readonly message: string;
 }
@@ -56,7 +56,7 @@ export interface ValidationOptions {
   readonly decompressed?: Decompressed | undefined;
 }
 
-export interface TimestampWindow {
+interface TimestampWindow {
   readonly earliest: number;
   readonly latest: number;
 }
