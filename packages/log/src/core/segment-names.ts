@@ -29,17 +29,24 @@ export const epochFileName = 'leader-epoch-checkpoint';
 export const partitionMetadataFileName = 'partition.metadata';
 
 /**
- * Returns the name of the empty file that marks a log whose older records may be only in remote storage. Such a log
- * starts at its checkpointed log start offset, even if that is below its first segment.
+ * The empty files `<kind>.<number>` in a log's directory:
+ *
+ * - `remote-log`: older records may be only in this incarnation of the remote log. The log starts at its checkpointed
+ *   log start offset, even if that is below its first segment.
+ * - `local-start`: the first segment begins at or below this offset.
+ * - `compaction-end`: see `PartitionLog.compactionEnd`.
  */
-export function remoteMarkerName(incarnation: number): string {
-  return `remote-log.${incarnation}`;
+export const markerKinds = ['remote-log', 'local-start', 'compaction-end'] as const;
+type MarkerKind = (typeof markerKinds)[number];
+
+export function markerName(kind: MarkerKind, value: number): string {
+  return `${kind}.${value}`;
 }
 
-/** Returns the incarnation of the remote log that a marker file names, or undefined for any other file. */
-export function parseRemoteMarker(name: string): number | undefined {
-  const match = /^remote-log\.(\d{1,10})$/.exec(name);
-  return match === null ? undefined : Number(match[1]);
+/** Returns undefined for any other file. */
+export function parseMarker(kind: MarkerKind, name: string): number | undefined {
+  const match = /^([a-z-]+)\.(\d{1,16})$/.exec(name);
+  return match?.[1] === kind ? Number(match[2]) : undefined;
 }
 
 /** Pads an offset to 20 digits, such as `00000000000000012345`, so that file names sort numerically. */
@@ -111,16 +118,6 @@ export function isDeletedDirectory(name: string): boolean {
   return /\.[0-9a-zA-Z_-]+-delete$/.test(name);
 }
 
-/** Returns the name of the empty file that states that the log's first segment begins at or below the offset. */
-export function startMarkerName(offset: number): string {
-  return `local-start.${offset}`;
-}
-
-export function parseStartMarker(name: string): number | undefined {
-  const match = /^local-start\.(\d{1,16})$/.exec(name);
-  return match === null ? undefined : Number(match[1]);
-}
-
 /** Returns the name of the empty file that marks a log from which segment files have disappeared. */
 export function lostSegmentMarkerName({ from, to }: LostRange): string {
   return `lost-segment.${from}-${to}`;
@@ -129,16 +126,6 @@ export function lostSegmentMarkerName({ from, to }: LostRange): string {
 export function parseLostSegmentMarker(name: string): LostRange | undefined {
   const match = /^lost-segment\.(\d{1,16})-(\d{1,16})$/.exec(name);
   return match === null ? undefined : { from: Number(match[1]), to: Number(match[2]) };
-}
-
-/** Returns the name of the empty file that records `PartitionLog.compactionEnd`. */
-export function compactionMarkerName(offset: number): string {
-  return `compaction-end.${offset}`;
-}
-
-export function parseCompactionMarker(name: string): number | undefined {
-  const match = /^compaction-end\.(\d{1,16})$/.exec(name);
-  return match === null ? undefined : Number(match[1]);
 }
 
 /**

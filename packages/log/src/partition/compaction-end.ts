@@ -1,5 +1,5 @@
 /** Owns `PartitionLog.compactionEnd` and its marker file. */
-import { compactionMarkerName, parseCompactionMarker } from '../core/segment-names.ts';
+import { markerName, parseMarker } from '../core/segment-names.ts';
 import { renameIfExists, type LogFiles } from './segment-files.ts';
 import type { TierState } from './tier-state.ts';
 
@@ -21,7 +21,7 @@ export class CompactionEnd {
 
   /** Reads the marker file from the names in the log's directory at startup. */
   load(names: readonly string[]): void {
-    [this.#marked] = names.flatMap((name) => parseCompactionMarker(name) ?? []);
+    [this.#marked] = names.flatMap((name) => parseMarker('compaction-end', name) ?? []);
     this.#offset = this.#marked ?? 0;
   }
 
@@ -42,7 +42,7 @@ export class CompactionEnd {
 
   async #mark(offset: number): Promise<void> {
     const former = this.#marked;
-    const pathOf = (end: number): string => `${this.#log.path}/${compactionMarkerName(end)}`;
+    const pathOf = (end: number): string => `${this.#log.path}/${markerName('compaction-end', end)}`;
     if (offset === former) return;
     if (former === undefined || !(await renameIfExists(this.#log, pathOf(former), pathOf(offset))))
       await this.#log.files.creationOf(pathOf(offset))();

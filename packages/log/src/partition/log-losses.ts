@@ -7,12 +7,7 @@ import type { LogConfig } from '../core/log-config.ts';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { LogSegments } from '../core/log-segments.ts';
 import type { Loss, LostRange } from '../core/loss.ts';
-import {
-  lostSegmentMarkerName,
-  parseLostSegmentMarker,
-  parseStartMarker,
-  startMarkerName,
-} from '../core/segment-names.ts';
+import { lostSegmentMarkerName, parseLostSegmentMarker, parseMarker, markerName } from '../core/segment-names.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { CompactionEnd } from './compaction-end.ts';
 import type { LogStatus } from './log-status.ts';
@@ -65,10 +60,10 @@ export class LogLosses {
   /** Reads the marker files from the names in the log's directory at startup. TierState must have read its own. */
   load(names: readonly string[], logStartOffset: number): void {
     this.#isLoading = true;
-    const starts = names.flatMap((name) => parseStartMarker(name) ?? []).sort((a, b) => a - b);
+    const starts = names.flatMap((name) => parseMarker('local-start', name) ?? []).sort((a, b) => a - b);
     this.#markedStart = starts.pop();
     // A failed removal can leave two start markers.
-    for (const offset of starts) removeMarker(this.#log, startMarkerName(offset));
+    for (const offset of starts) removeMarker(this.#log, markerName('local-start', offset));
     // Retention moves the start marker first, and removes the markers of expired losses last.
     const deletedEnd = Math.max(logStartOffset, this.#log.tier.marker === undefined ? (this.#markedStart ?? 0) - 1 : 0);
     this.#missing = names.flatMap((name) => parseLostSegmentMarker(name) ?? []);
@@ -155,7 +150,7 @@ export class LogLosses {
     // Raft compares the start of its log with its snapshots.
     if (options.isRaftLog) return;
     const former = offset === this.#markedStart ? undefined : this.#markedStart;
-    const pathOf = (start: number): string => `${path}/${startMarkerName(start)}`;
+    const pathOf = (start: number): string => `${path}/${markerName('local-start', start)}`;
     this.#markedStart = offset;
     if (offset !== undefined) {
       files.attempt(async () => {
@@ -169,7 +164,7 @@ export class LogLosses {
         }
       });
     }
-    if (former !== undefined) removeMarker(this.#log, startMarkerName(former));
+    if (former !== undefined) removeMarker(this.#log, markerName('local-start', former));
   }
 
   /** Records the loss in a file, because the next cleaning can hide the gap. */

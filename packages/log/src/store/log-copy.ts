@@ -7,11 +7,10 @@ import { DiskError, type DiskFile } from '@tidelog/core';
 import {
   isDownloadMarker,
   epochFileName,
-  parseCompactionMarker,
+  markerKinds,
   parseFileName,
   parseLostSegmentMarker,
-  parseRemoteMarker,
-  parseStartMarker,
+  parseMarker,
   partitionMetadataFileName,
   suffixes,
 } from '../core/segment-names.ts';
@@ -181,8 +180,8 @@ function nameOf({ path }: Segment): string {
 /** Returns true for the files that belong to a log besides its segments, such as indexes and producer snapshots. */
 function isCompanionFile(name: string): boolean {
   if (name === epochFileName || name === partitionMetadataFileName || isDownloadMarker(name)) return true;
-  const markers = [parseRemoteMarker, parseStartMarker, parseLostSegmentMarker, parseCompactionMarker];
-  if (markers.some((parse) => parse(name) !== undefined)) return true;
+  const markers = [parseLostSegmentMarker(name), ...markerKinds.map((kind) => parseMarker(kind, name))];
+  if (markers.some((value) => value !== undefined)) return true;
   const suffix = parseFileName(name)?.suffix;
   return suffix !== undefined && suffix !== suffixes.log && !suffix.endsWith(suffixes.deleted);
 }
