@@ -8,13 +8,9 @@ import { Scheduler, sleep, type World } from '@tidelog/core';
 import type { ReadOutcome } from '@tidelog/log';
 import { batchesOf, readControlRecord, recordCursor, recordsOf, type BatchSlice } from '@tidelog/protocol';
 import type { LocalReplica } from './local-replicas.ts';
-import type { LoadedRecord } from './core/shard-core.ts';
+import type { ShardCore } from './core/shard-core.ts';
 
-/** The part of `ShardCore` that the loader needs. */
-export interface Loadable {
-  load(record: LoadedRecord): void;
-  loadMarker(marker: { readonly producerId: number; readonly isCommit: boolean }): void;
-}
+export type Loadable = Pick<ShardCore<never, never>, 'load' | 'loadMarker'>;
 
 export interface LoadOptions {
   readonly world: World;
