@@ -105,7 +105,7 @@ export class LogSalvage {
     return this;
   }
 
-  /** Writes the new segments of the closed log, for `completeSalvage`. A failure or crash leaves the log unchanged. */
+  /** Writes the new segments of the closed log, for `completeSalvage`. It can be repeated after a failure or crash. */
   async commit({ unless }: { readonly unless: () => boolean }): Promise<void> {
     const { path, directory, identity, context } = this.#state;
     const { disk, random } = context.world;
@@ -120,6 +120,7 @@ export class LogSalvage {
       await file.sync();
       sizes.set(baseOffset, position + bytes.byteLength);
     };
+    for (const segment of this.#redundantSegments()) if (!unless()) await disk.removeAsync(segment.path);
     await disk.makeDirectoryAsync(staging);
     try {
       for await (const [base, bytes] of joined(this.#pass())) if (!unchanged.has(base)) await append(base, bytes);
@@ -130,6 +131,17 @@ export class LogSalvage {
     } finally {
       await disk.removeDirectoryAsync(staging);
     }
+  }
+
+  /**
+   * Returns the segments that an intact backup replaces in a compacted log that lacks only its oldest ones. Two copies
+   * could fill the disk that the operator has just freed. Deleting them in order only widens the existing hole.
+   */
+  #redundantSegments(): readonly Segment[] {
+    const { config, segments } = this.#state;
+    const lacksOnlyOldest = Math.max(...this.#holes.map(({ to }) => to)) === segments.first.baseOffset;
+    if (!config.keepsWholeLog || !lacksOnlyOldest || this.#backup?.lostObjects.length !== 0) return [];
+    return segments.all.slice(0, Math.max(0, segments.floorIndex(this.#backup.endOffset)));
   }
 
   async *#pass(): AsyncGenerator<Output> {

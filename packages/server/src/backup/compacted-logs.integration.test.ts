@@ -657,11 +657,11 @@ test('a transaction coordinator that had not finished its copy does not reuse pr
 test('restarts during a download do not keep adding stray directories', async () => {
   await using cluster = await start([2]);
   await uploadSegments(cluster, 'a=0', 'b=0', 'c=0');
-  const { path } = logOn(cluster, 2);
+  const { path } = must(logOn(cluster, 2).segments()[1]);
   const { bucket } = cluster;
   const last = cluster.keys('segment').filter((key) => bucket.objects.get(key)?.includes('c=0'));
   await cluster.stop(2);
-  cluster.disk(2).remove(`${path}/00000000000000000000.log`);
+  cluster.disk(2).remove(path);
   bucket.intercept = ({ key }) => {
     if (last.includes(key) && cluster.strayRecords(2) > 0) throw new BucketError('denied', key, 'no access');
   };

@@ -77,6 +77,21 @@ test.for(['delete', 'compact'])(
   },
 );
 
+test.for([false, true])(
+  'a repair of the oldest segment keeps a second copy only if an object is lost: %s',
+  async (isLost) => {
+    await using cluster = await startBackedUp({ ...keptOnDisk, 'cleanup.policy': 'compact' });
+    const { path } = must(logOf(cluster).segments()[0]);
+    await cluster.stop(1);
+    cluster.disk(1).remove(path);
+    if (isLost) for (const key of cluster.keys('tail')) cluster.bucket.objects.delete(key);
+    await cluster.start();
+    await eventually(() => logOf(cluster).losses).toEqual([]);
+    if (!isLost) expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+    await eventually(() => cluster.strayRecords(1)).toBe(isLost ? 10 : 0);
+  },
+);
+
 test.for(['stop', 'kill'] as const)(
   'a log with a hole and newer records stops and uploads nothing: %s',
   async (how) => {

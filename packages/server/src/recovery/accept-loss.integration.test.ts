@@ -178,6 +178,27 @@ describe('with a backup', () => {
     expect(logOf(cluster).logEndOffset).toBe(25);
   });
 
+  test('a repair of the oldest segment frees the backed-up segments first, and can be repeated', async () => {
+    await using cluster = await start({ ...config, 'cleanup.policy': 'compact', 'min.compaction.lag.ms': 3_600_000 });
+    denyAccess(cluster);
+    await cluster.produce('orders', numbers(14, 24));
+    await restartWith(cluster, 0, remove);
+    cluster.bucket.intercept = undefined;
+    await eventually(() => cluster.acceptLoss('orders', 0, { isDryRun: true })).toMatchObject({ losses: [] });
+    const disk = cluster.disk(1);
+    const rename = disk.rename.bind(disk);
+    disk.rename = (from, to) => {
+      if (to.endsWith('salvaged')) throw new DiskError('EIO', from);
+      rename(from, to);
+    };
+    await expect(cluster.acceptLoss('orders')).rejects.toThrow('EIO');
+    disk.rename = rename;
+    cluster.kill();
+    await cluster.start();
+    await eventually(() => cluster.acceptLoss('orders')).toMatchObject({ losses: [] });
+    expect([await cluster.consume('orders'), cluster.strayRecords(1)]).toEqual([numbers(0, 24), 4]);
+  });
+
   test('a deleted key stays deleted although only the backup has its tombstone', async () => {
     await using cluster = await BackedUpCluster.start(new MemoryBucket(), 1, { 'log.cleaner.backoff.ms': 3_600_000 });
     const compacted = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': 0, 'delete.retention.ms': 0 };
