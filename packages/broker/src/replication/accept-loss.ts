@@ -33,14 +33,14 @@ export const acceptLoss = handler(AcceptLoss, [0, 0], async (deps: Deps, request
   }
 });
 
-async function accept(deps: Deps, { topic, partition, validateOnly, copies }: RequestOf<typeof AcceptLoss>) {
+async function accept(deps: Deps, { topic, partition, validateOnly, takesOver, copies }: RequestOf<typeof AcceptLoss>) {
   const { world, logger, store, controller, replicas } = deps;
   const [replica, log] = [replicas.get(topic, partition), store.get(topic, partition)];
   if (replica === undefined || log?.topicId !== replica.topicId)
     throw new ProtocolError(replicas.errorOf(topic, partition), 'the broker has no log of this partition');
   const { topicId, directoryId } = log;
   const { localId: brokerId, leaderEpoch } = replica;
-  const { backup, objects, report } = await planRepair(deps, replica, log);
+  const { backup, objects, report } = await planRepair(deps, replica, log, { takesOver });
   checkNoCopy(report.losses, copies);
   if (validateOnly || report.repair === '') return report;
 
@@ -49,7 +49,7 @@ async function accept(deps: Deps, { topic, partition, validateOnly, copies }: Re
     const { errorCode } = await controller
       .send(CommitLoss, { ...request, directoryId: directory, objects })
       .catch(() => ({ errorCode: ErrorCode.NETWORK_EXCEPTION }));
-    const problem = 'the controller has not confirmed that this replica is the last copy';
+    const problem = 'the controller has not confirmed the last copy (docs/troubleshooting.md#accepting-a-loss)';
     if (errorCode !== ErrorCode.NONE) throw new ProtocolError(errorCode as ErrorCode, problem);
   };
   if (report.repair === 'skip') await commit(zeroUuid);
@@ -67,11 +67,11 @@ async function accept(deps: Deps, { topic, partition, validateOnly, copies }: Re
   return report;
 }
 
-async function planRepair({ store, replicas }: Deps, replica: Replica, log: PartitionLog) {
+async function planRepair({ store, replicas }: Deps, replica: Replica, log: PartitionLog, { takesOver = false }) {
   const local = await store.inspect(log);
   const isDamaged = local.losses.length > 0 || replica.isDamaged;
   const leader = replicas.image.topics.partition(log.topicId, log.partition)?.leader;
-  const mayLead = leader === replica.localId || (leader === -1 && isDamaged);
+  const mayLead = leader === replica.localId || (isDamaged && (leader === -1 || takesOver));
   const backup = mayLead && log.config.remoteStorageEnable ? await replicas.tiering?.inspect(log) : undefined;
   const isSalvaged = mayLead && (backup?.download === 'stop' || (isDamaged && backup?.download !== 'restart'));
   const { intact, losses, abortedTransactions } = isSalvaged && backup ? await store.inspect(log, backup) : local;
@@ -82,9 +82,10 @@ async function planRepair({ store, replicas }: Deps, replica: Replica, log: Part
   );
   const lost = objects.flatMap(({ from, to, isAccepted }) => (isAccepted ? [] : { from, to }));
   const report = isSalvaged
-    ? { repair: 'salvage', intact, losses: [...lost, ...losses], abortedTransactions }
-    : { repair: lost.length > 0 ? 'skip' : '', intact, losses: lost, abortedTransactions: [] };
-  return { backup, objects, report };
+    ? { repair: 'salvage', losses: [...lost, ...losses], abortedTransactions }
+    : { repair: lost.length > 0 ? 'skip' : '', losses: lost, abortedTransactions: [] };
+  const lastEpoch = log.epochAt((local.intact.at(-1)?.to ?? 0) - 1);
+  return { backup, objects, report: { ...report, intact: local.intact, lastEpoch } };
 }
 
 function checkNoCopy(losses: readonly LostRange[], copies: RequestOf<typeof AcceptLoss>['copies']): void {

@@ -23,7 +23,8 @@ export interface AcceptedLoss extends Pick<Report, 'losses' | 'abortedTransactio
 const requestTimeoutMs = 24 * 3_600_000;
 
 /**
- * Repairs the leader, or the longest corrupt replica of a partition without a leader.
+ * Repairs the leader, or the longest corrupt replica of a partition without a leader. If another corrupt replica has the
+ * same records and some of the lost ones, that replica becomes the leader and is repaired instead.
  *
  * @throws {KafkaError} `INVALID_REQUEST` if nothing is lost or another replica has the records, or
  *   `REPLICA_NOT_AVAILABLE` if a replica cannot be checked.
@@ -37,7 +38,7 @@ export async function acceptLoss(
   const { brokers, topics } = await readCurrentMetadata(cluster);
   const state = topics.find(({ name }) => name === topic)?.partitions[partition];
   if (state === undefined) throw brokerError(action, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-  const send = async (brokerId: number, request: Pick<RequestOf<typeof AcceptLoss>, 'validateOnly' | 'copies'>) => {
+  const send = async (brokerId: number, request: Partial<RequestOf<typeof AcceptLoss>> = {}) => {
     if (!brokers.some(({ nodeId }) => nodeId === brokerId)) {
       const problem = `broker ${brokerId} is down and may have the records. Start it, or use --force`;
       throw brokerError(action, ErrorCode.REPLICA_NOT_AVAILABLE, problem);
@@ -45,7 +46,7 @@ export async function acceptLoss(
     const report = await cluster.requestOnce(
       routeTo.broker(brokerId),
       AcceptLoss,
-      { topic, partition, ...request },
+      { topic, partition, validateOnly: true, copies: [], ...request },
       { requestTimeoutMs },
     );
     throwIfError(`${action} on broker ${brokerId}`, report.errorCode, report.errorMessage);
@@ -53,17 +54,31 @@ export async function acceptLoss(
   };
 
   const followers = state.replicas.filter((id) => id !== state.leaderId);
-  const checks = followers.map((id) => send(id, { validateOnly: true, copies: [] }));
+  const checks = followers.map((id) => send(id));
   const reports = (await Promise.all(isForced ? checks.map((check) => check.catch(() => [])) : checks)).flat();
   const [longest] = reports.filter(({ repair }) => repair !== '').sort((a, b) => endOf(b) - endOf(a));
-  const target = state.leaderId >= 0 ? state.leaderId : longest?.brokerId;
+  let target = state.leaderId >= 0 ? state.leaderId : longest?.brokerId;
+  let best = target === undefined || reports.length === 0 ? undefined : await send(target);
+  for (const other of reports) {
+    if (best === undefined || !hasLostLess(other, best)) continue;
+    const plan = await send(other.brokerId, { takesOver: true });
+    if (plan.repair === 'salvage') [best, target] = [plan, plan.brokerId];
+  }
   const others = isForced ? [] : reports.filter(({ brokerId }) => brokerId !== target);
   const copies = others.flatMap(({ brokerId, intact }) => intact.map((range) => ({ ...range, brokerId })));
-  const report = target === undefined ? undefined : await send(target, { validateOnly: isDryRun, copies });
+  const request = { validateOnly: isDryRun, takesOver: target !== state.leaderId, copies };
+  const report = target === undefined ? undefined : await send(target, request);
   if (report === undefined || report.repair === '')
     throw brokerError(action, ErrorCode.INVALID_REQUEST, 'found no lost records that need to be accepted');
   const { brokerId, repair, losses, abortedTransactions } = report;
   return { brokerId, repair: repair as AcceptedLoss['repair'], losses, abortedTransactions };
+}
+
+/** Logs that end in the same leader epoch have the same records at their common offsets (KIP-101). */
+function hasLostLess({ intact, lastEpoch }: Report, than: Report): boolean {
+  if (than.repair !== 'salvage' || lastEpoch < 0 || lastEpoch !== than.lastEpoch) return false;
+  const hasAll = than.intact.every((kept) => intact.some(({ from, to }) => from <= kept.from && kept.to <= to));
+  return hasAll && than.losses.some((lost) => intact.some(({ from, to }) => from < lost.to && lost.from < to));
 }
 
 function endOf({ intact }: Report): number {

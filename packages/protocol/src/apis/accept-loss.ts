@@ -12,6 +12,8 @@ export const AcceptLoss = api('AcceptLoss', {
     topic: string(),
     partition: int32(),
     validateOnly: boolean(),
+    // Lets a follower with a hole or corrupt batches become the leader and repair its own log.
+    takesOver: boolean({ default: false }),
     // The offsets that other replicas have. The request fails if a lost offset is among them.
     copies: array({ brokerId: int32(), from: int64(), to: int64() }),
   },
@@ -22,6 +24,8 @@ export const AcceptLoss = api('AcceptLoss', {
     repair: string({ default: '' }),
     // The offsets that the replica has on disk.
     intact: array({ from: int64(), to: int64() }),
+    // The leader epoch of the last intact offset, or -1 if it is unknown.
+    lastEpoch: int32({ default: -1 }),
     losses: array({ from: int64(), to: int64() }),
     abortedTransactions: array({ producerId: int64(), firstOffset: int64() }),
   },

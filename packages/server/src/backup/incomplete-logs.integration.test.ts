@@ -288,7 +288,7 @@ test.each(holes)('a follower without tiering replicates its lost segment again: 
   expect(cluster.strayRecords(2)).toBe(index === 0 ? 0 : 10);
 });
 
-test('a follower with a hole keeps its log while the leader has a hole too', async () => {
+test('a follower with a hole keeps its log, and is repaired if the leader has lost more', async () => {
   await using cluster = await startUntiered('compact');
   await cluster.produce('orders', numbers(0, 14));
   const oldest = must(cluster.node(2).store.get('orders', 0)?.segments()[0]);
@@ -304,10 +304,11 @@ test('a follower with a hole keeps its log while the leader has a hole too', asy
   await eventually(() => cluster.partition('orders')?.directories[1]).toBe(DirectoryId.DEGRADED);
   stuck.mockClear();
   await eventually(() => stuck.mock.calls.length).toBeGreaterThan(1);
-  await expect(cluster.acceptLoss('orders')).rejects.toThrow('broker 2 still has the offsets 4 to 7');
-  await cluster.acceptLoss('orders', 0, { isForced: true });
+  await expect(cluster.acceptLoss('orders')).rejects.toThrow('INELIGIBLE_REPLICA');
+  await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'min.insync.replicas': 2 });
+  await eventually(() => cluster.acceptLoss('orders')).toMatchObject({ brokerId: 2, losses: [{ from: 0, to: 4 }] });
   await eventually(() => cluster.partition('orders')?.isr).toHaveLength(2);
-  expect([await cluster.consume('orders'), cluster.strayRecords(2)]).toEqual([numbers(8, 14), 0]);
+  expect([await cluster.consume('orders'), cluster.strayRecords(1)]).toEqual([numbers(4, 14), 0]);
 });
 
 test.each(holes)('a sole in-sync replica without tiering does not skip a hole: %o', async ({ index, policy }) => {

@@ -2,12 +2,13 @@
  * Applies CommitLoss. A replica whose log is about to lose records wins an unclean election, even if it already leads.
  * Followers, consumers, the backup and the schema registry then treat the loss like that of any unclean election.
  */
-import { sameList, zeroUuid } from '@tidelog/core';
+import { must, sameList, zeroUuid } from '@tidelog/core';
 import { LeaderRecoveryState, type MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type CommitLoss, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { noLeader } from '../partition-change.ts';
+import { minInSyncReplicas } from '../topic-settings.ts';
 
 const reject = (errorCode: number) => ({ records: [], response: { errorCode } });
 
@@ -30,7 +31,10 @@ export function decideCommitLoss(
   const records: MetadataRecord[] = request.objects.length === 0 ? [] : [{ type: 'acceptedLoss', topicId, objects }];
   if (directoryId !== zeroUuid) {
     const isLastCopy = partition.leader === noLeader || sameList(partition.isr, [brokerId]);
-    if (!isLastCopy || !image.cluster.isActive(brokerId)) return reject(ErrorCode.INELIGIBLE_REPLICA);
+    // A follower may replace only a leader that cannot have committed records since their logs were compared.
+    const { name } = must(image.topics.getById(topicId));
+    const mayTakeOver = partition.isr.length === 1 && minInSyncReplicas(context, name) > 1;
+    if (!(isLastCopy || mayTakeOver) || !image.cluster.isActive(brokerId)) return reject(ErrorCode.INELIGIBLE_REPLICA);
     records.push({
       type: 'partitionChange',
       topicId,
