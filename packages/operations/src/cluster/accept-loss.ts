@@ -23,8 +23,8 @@ export interface AcceptedLoss extends Pick<Report, 'losses' | 'abortedTransactio
 const requestTimeoutMs = 24 * 3_600_000;
 
 /**
- * Repairs the leader, or the longest corrupt replica of a partition without a leader. If another corrupt replica has the
- * same records and some of the lost ones, that replica becomes the leader and is repaired instead.
+ * Repairs the leader, or the longest corrupt replica of a partition without a leader. If another corrupt replica has
+ * the same records and some of the lost ones, that replica becomes the leader and is repaired instead.
  *
  * @throws {KafkaError} `INVALID_REQUEST` if nothing is lost or another replica has the records, or
  *   `REPLICA_NOT_AVAILABLE` if a replica cannot be checked.
