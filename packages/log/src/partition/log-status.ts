@@ -130,8 +130,10 @@ export class LogStatus {
     this.#hasLostSegments = true;
   }
 
-  onRestarted(): void {
+  /** A log with a hole is marked as corrupt only to have it replaced, which its restart has done. */
+  onRestarted({ hadHole = false }: { readonly hadHole?: boolean } = {}): void {
     assert(!this.#isClosed, 'cannot restart a closed log');
+    if (hadHole) this.#corruption = undefined;
     this.#hasLostSegments = false;
   }
 }

@@ -348,6 +348,31 @@ test.each(holes)('a tiered log with a hole hands over to an eligible leader repl
   expect(await cluster.consume('orders')).toEqual(numbers(0, 15));
 });
 
+test('a leader that has reported its hole is healthy after the download', async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2);
+  cluster.voters = [1];
+  await cluster.start();
+  const config = { ...keptOnDisk, 'cleanup.policy': 'compact', 'min.insync.replicas': 2 };
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[1, 2]], config } });
+  await cluster.produce('orders', numbers(0, 14));
+  await cluster.backedUp();
+  for (const id of [2, 1]) {
+    const { path } = must(cluster.node(id).store.get('orders', 0)?.segments()[0]);
+    await cluster.stop(id);
+    cluster.disk(id).remove(path);
+  }
+  cluster.bucket.intercept = ({ key }) => Promise.reject(new BucketError('denied', key, 'no access'));
+  await cluster.start(1);
+  await eventually(() => cluster.partition('orders')?.leader).toBe(1);
+  logOf(cluster).reportLoss();
+  await cluster.start(2);
+  cluster.bucket.intercept = undefined;
+  await eventually(() => cluster.partition('orders')?.isr).toHaveLength(2);
+  await eventually(() => cluster.partition('orders')?.directories.includes(DirectoryId.DEGRADED)).toBe(false);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
+  expect([logOf(cluster).corruption, cluster.strayRecords(1), cluster.strayRecords(2)]).toEqual([undefined, 0, 0]);
+});
+
 test('the only replica of a partition without tiering skips its lost segment and reports it', async () => {
   await using cluster = await start({ ...keptOnDisk, 'remote.storage.enable': 'false' });
   await cluster.produce('orders', numbers(0, 14));
