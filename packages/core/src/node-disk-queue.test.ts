@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { DiskQueues } from './node-disk-queue.ts';
+import { realTime } from './node-real-time.ts';
 import type { DiskPriority } from './world.ts';
 
 function poolOf(threads: number, directories: readonly string[]) {
@@ -13,7 +13,7 @@ function poolOf(threads: number, directories: readonly string[]) {
     for (let i = 0; i < 100; i++) queues.submit(path, priority, (finish) => started.push(finish));
     return started;
   };
-  return { disks, latencies, flood };
+  return { queues, disks, latencies, flood };
 }
 
 test('each hung disk leaves half of the free threads to the others and to the metadata log', () => {
@@ -42,12 +42,58 @@ test.each([1, 4, 16])('with %i threads, every operation runs and is measured, ev
   expect([disks[0]?.pendingOperations(), disks[0]?.oldestOperationMs()]).toEqual([0, 0]);
 });
 
-test('a congested disk runs one low-priority read at a time, but one pause is not congestion', async () => {
+/** Stops the clock. Returns a function that runs event loop iterations of the given duration, each with its timers. */
+function manualEventLoop(): (iterations: number, eachMs: number) => void {
+  let now = 0;
+  const due: (() => void)[] = [];
+  const clock = vi.spyOn(realTime, 'monotonic').mockImplementation(() => now);
+  const timers = vi.spyOn(realTime, 'after').mockImplementation((_, callback) => {
+    due.push(callback);
+    return { cancel: () => undefined, unref: () => undefined };
+  });
+  onTestFinished(() => [clock, timers].forEach((spy) => spy.mockRestore()));
+  return (iterations, eachMs) => {
+    for (let i = 0; i < iterations; i++) {
+      now += eachMs;
+      for (const callback of due.splice(0)) callback();
+    }
+  };
+}
+
+test('a congested disk runs one low-priority read at a time, but one pause is not congestion', () => {
+  const run = manualEventLoop();
   const reads = poolOf(16, ['/a']).flood('/a/old.log', 'low');
-  await sleep(250);
-  for (const finish of reads.splice(0)) finish();
-  expect(reads).toHaveLength(4);
-  await sleep(250);
-  for (const finish of reads.splice(0)) finish();
-  expect(reads).toHaveLength(1);
+  for (const expected of [4, 1]) {
+    run(5, 50);
+    for (const finish of reads.splice(0)) finish();
+    expect(reads).toHaveLength(expected);
+  }
+});
+
+test.each([
+  { cause: 'a busy event loop', iterations: 1, eachMs: 1000, concurrency: 4, maxStallMs: 0 },
+  { cause: 'a slow disk', iterations: 20, eachMs: 50, concurrency: 1, maxStallMs: Infinity },
+])('operations that take a second are attributed to their cause: $cause', ({ iterations, eachMs, ...expected }) => {
+  const run = manualEventLoop();
+  const { queues, flood } = poolOf(16, ['/a']);
+  const reads = flood('/a/old.log', 'low');
+  for (let round = 0; round < 10; round++) {
+    run(iterations, eachMs);
+    for (const finish of reads.splice(0)) finish();
+  }
+  expect([reads.length, queues.maxStallMs('/a')]).toEqual([expected.concurrency, expected.maxStallMs]);
+});
+
+test('one hung operation is a stall even if a queue of others completes promptly', () => {
+  const run = manualEventLoop();
+  const { queues, flood } = poolOf(4, ['/a']);
+  const writes = flood('/a/new.log');
+  const stallAfterOneSecond = ({ hung }: { hung: number }): number => {
+    for (let round = 0; round < 20; round++) {
+      run(1, 50);
+      for (const finish of writes.splice(hung)) finish();
+    }
+    return queues.maxStallMs('/a');
+  };
+  expect([0, 1, 1].map((hung) => stallAfterOneSecond({ hung }))).toEqual([0, 800, 1800]);
 });

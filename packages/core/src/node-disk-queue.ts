@@ -7,6 +7,10 @@
  *
  * A congested disk runs one low-priority operation at a time. Appends can wait for the file system's journal, and the
  * journal waits behind every read that is already in the device's queue.
+ *
+ * The clock cannot show that an operation is slow, because its completion also waits for the event loop. Each queue
+ * therefore counts the periodic checks that an operation outlasts. The event loop delivers completions between any two
+ * checks, however late they are. No checks run while the disk is idle.
  */
 import { resolve, sep } from 'node:path';
 import { realTime } from './node-real-time.ts';
@@ -15,8 +19,11 @@ import type { DiskPriority, IsolatedDisk, Millis } from './world.ts';
 /** Starts an operation in the thread pool. It must call `finish` exactly once and must not throw. */
 type Start = (finish: () => void) => void;
 
-/** An operation that takes `latencyMs` is slow. Two within `holdMs` mark their disk as congested for `holdMs`. */
-const congestion = { latencyMs: 200, holdMs: 10_000 } as const;
+const checkIntervalMs: Millis = 50;
+/** An operation that outlasts this many checks is slow. */
+const slowChecks = 4;
+/** Two slow operations within this time mark their disk as congested for the same time. */
+const congestionMs: Millis = 10_000;
 
 interface Waiting {
   readonly start: Start;
@@ -28,8 +35,12 @@ interface Queue {
   readonly onCompleted: (latencyMs: Millis) => void;
   readonly waiting: Record<DiskPriority, Waiting[]>;
   /** The operations that hold a thread, oldest first. */
-  readonly running: Set<{ readonly since: Millis }>;
+  readonly running: Set<{ readonly since: Millis; checks: number }>;
   runningLow: number;
+  /** The consecutive checks that found running operations, but no slow one. Undefined while no checks run. */
+  promptChecks?: number | undefined;
+  /** The latest time at which `isKeepingUp` was true. */
+  keptUpAt: Millis;
   slowAt: Millis;
   congestedUntil: Millis;
 }
@@ -62,12 +73,23 @@ export class DiskQueues {
     };
   }
 
+  /** See `Disk.maxStallMs`. */
+  maxStallMs(path: string): Millis {
+    const queue = this.#queueOf(path);
+    return isKeepingUp(queue) ? 0 : realTime.monotonic() - queue.keptUpAt;
+  }
+
   /** Starts an operation when its disk may use a thread. */
   submit(path: string, priority: DiskPriority, start: Start): void {
-    const prefix = prefixOf(path);
-    const queue = this.#queues.find((one) => prefix.startsWith(one.prefix)) ?? this.#elsewhere;
+    const queue = this.#queueOf(path);
     queue.waiting[priority].push({ start, ordinal: this.#nextOrdinal++ });
+    if (queue.promptChecks === undefined) scheduleCheck(queue, 0);
     this.#startWaiting(queue);
+  }
+
+  #queueOf(path: string): Queue {
+    const prefix = prefixOf(path);
+    return this.#queues.find((one) => prefix.startsWith(one.prefix)) ?? this.#elsewhere;
   }
 
   /** A disk may always run one operation, so the completions of its own operations suffice to drain its queue. */
@@ -81,7 +103,7 @@ export class DiskQueues {
       const isLow = low !== undefined && low.ordinal < (waiting.normal[0]?.ordinal ?? Infinity);
       const next = (isLow ? waiting.low : waiting.normal).shift();
       if (next === undefined) return;
-      const operation = { since: realTime.monotonic() };
+      const operation = { since: realTime.monotonic(), checks: 0 };
       running.add(operation);
       queue.runningLow += Number(isLow);
       this.#running++;
@@ -90,7 +112,7 @@ export class DiskQueues {
         queue.runningLow -= Number(isLow);
         this.#running--;
         const now = realTime.monotonic();
-        if (now - operation.since >= congestion.latencyMs) onSlowOperation(queue, operation.since, now);
+        if (operation.checks >= slowChecks) onSlowOperation(queue, operation.since, now);
         queue.onCompleted(now - operation.since);
         this.#startWaiting(queue);
       });
@@ -98,10 +120,29 @@ export class DiskQueues {
   }
 }
 
-/** Overlapping operations count as one, because a pause of the event loop delays all of them on a healthy disk. */
+function scheduleCheck(queue: Queue, promptChecks: number): void {
+  queue.promptChecks = promptChecks;
+  realTime.after(checkIntervalMs, () => check(queue)).unref();
+}
+
+function check(queue: Queue): void {
+  const { running, promptChecks = 0 } = queue;
+  if (isKeepingUp(queue)) queue.keptUpAt = realTime.monotonic();
+  for (const operation of running) operation.checks++;
+  const [oldest] = running;
+  if (oldest === undefined) queue.promptChecks = undefined;
+  else scheduleCheck(queue, oldest.checks < slowChecks ? promptChecks + 1 : 0);
+}
+
+/** True if the disk has been busy for longer than a slow operation takes, and none was slow. */
+function isKeepingUp({ promptChecks = 0 }: Queue): boolean {
+  return promptChecks > slowChecks;
+}
+
+/** Overlapping operations count as one, because a single pause of the device delays all of them. */
 function onSlowOperation(queue: Queue, since: Millis, now: Millis): void {
   if (since < queue.slowAt) return;
-  if (since - queue.slowAt < congestion.holdMs) queue.congestedUntil = now + congestion.holdMs;
+  if (since - queue.slowAt < congestionMs) queue.congestedUntil = now + congestionMs;
   queue.slowAt = now;
 }
 
@@ -112,6 +153,7 @@ function newQueue(prefix: string, onCompleted: Queue['onCompleted']): Queue {
     waiting: { normal: [], low: [] },
     running: new Set(),
     runningLow: 0,
+    keptUpAt: -Infinity,
     slowAt: -Infinity,
     congestedUntil: 0,
   };

@@ -245,6 +245,10 @@ export class NodeDisk implements Disk {
     return sharedQueues.isolate(directory, onCompleted);
   }
 
+  maxStallMs(path: string): Millis {
+    return sharedQueues?.maxStallMs(path) ?? Infinity;
+  }
+
   #modeFor(path: string): number {
     return this.#privateDirectories.has(resolve(dirname(path))) ? privateMode : 0o666;
   }

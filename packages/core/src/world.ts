@@ -108,6 +108,12 @@ export interface Disk {
    * cannot delay other directories if they hang. `onCompleted` receives the duration of each.
    */
   isolate?(directory: string, onCompleted: (latencyMs: Millis) => void): IsolatedDisk;
+  /**
+   * Returns the longest part of a current wait that the disk of `path` can have caused: the time since it was last
+   * completing a queue of operations promptly, or Infinity if it never was. Until then, the caller waited for the event
+   * loop or for other operations.
+   */
+  maxStallMs?(path: string): Millis;
 }
 
 /** The asynchronous operations in a directory that was passed to `Disk.isolate`. */

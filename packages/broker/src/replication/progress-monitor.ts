@@ -20,12 +20,14 @@ export interface ProgressMonitorDeps extends ReplicasDeps {
   readonly image: () => MetadataImage;
 }
 
-/** The delays that a progress check found, in milliseconds. Each map omits what has no delay. */
+/** The delays that a progress check found, in milliseconds. A missing entry means no delay. */
 export interface ProgressDelays {
   /** For each replica, the age of its oldest append that waits for the disk. */
   readonly writes: ReadonlyMap<Replica, Backlog>;
   /** For each log directory, by path, the time for which the same read has been its oldest one in flight. */
   readonly reads: ReadonlyMap<string, Backlog>;
+  /** For each online log directory, by path, the part of those two delays that its disk can have caused. */
+  readonly disks: ReadonlyMap<string, { readonly writeMs: Millis; readonly readMs: Millis }>;
   /** For each leader replica, the age of its oldest record at or above the high watermark. */
   readonly commits: ReadonlyMap<Replica, Backlog>;
   /** For each leader replica, the time for which an ISR member has not sent its first fetch of the leader epoch. */
@@ -41,6 +43,7 @@ const checksPerTimeout = 8;
 const noDelays = () => ({
   writes: new Map<Replica, Backlog>(),
   reads: new Map<string, Backlog>(),
+  disks: new Map<string, { writeMs: Millis; readMs: Millis }>(),
   commits: new Map<Replica, Backlog>(),
   firstFetches: new Map<Replica, Backlog>(),
   inactiveLeaders: new Map<Replica, Backlog>(),
@@ -109,13 +112,13 @@ export class ProgressMonitor {
     this.#summary.addDiskDelay(this.#descriptors.exhaustedMs(check));
     const previous = this.#delays;
     this.#delays = noDelays();
-    this.#checkReads(previous.reads, check);
     for (const replica of replicas) {
       this.#checkWrites(replica, previous.writes, check);
       this.#checkRole(replica, previous.inactiveLeaders, check);
       this.#checkCommits(replica, previous, check);
       this.#checkFollowers(replica, check);
     }
+    this.#checkDisks(previous.reads, check);
     const { responses } = this.#delays;
     for (const fetcher of fetchers.all()) {
       const { leaderId } = fetcher;
@@ -149,21 +152,24 @@ export class ProgressMonitor {
 
   #checkWrites(replica: Replica, before: ReadonlyMap<Replica, Backlog>, check: ProgressCheck): void {
     const stored = replica.role === 'offline' ? undefined : waitingOffsetOf(replica);
-    if (stored === undefined) return;
-    const backlog = before.get(replica) ?? new Backlog();
-    this.#delays.writes.set(replica, backlog);
-    backlog.sample(stored, replica.nextOffset, check);
-    this.#summary.addDiskDelay(backlog.ageMs);
+    if (stored !== undefined) carryOver(replica, before, this.#delays.writes).sample(stored, replica.nextOffset, check);
   }
 
-  /** A coordinator or queue that waits for a read appends nothing, so no waiting append shows the fault. */
-  #checkReads(before: ReadonlyMap<string, Backlog>, check: ProgressCheck): void {
-    for (const { path, reads, offline } of this.#deps.store.logDirs.all) {
-      if (reads.oldest === undefined || offline !== undefined) continue;
-      const backlog = before.get(path) ?? new Backlog();
-      this.#delays.reads.set(path, backlog);
-      backlog.sample(reads.oldest, reads.oldest + 1, check);
-      this.#summary.addDiskDelay(backlog.ageMs);
+  /** Reads count too, because a coordinator or queue that waits for a read appends nothing. */
+  #checkDisks(before: ReadonlyMap<string, Backlog>, check: ProgressCheck): void {
+    const { store, world } = this.#deps;
+    const delays = this.#delays;
+    for (const { path, directoryId, reads, offline } of store.logDirs.all) {
+      if (offline !== undefined) continue;
+      const { oldest } = reads;
+      if (oldest !== undefined) carryOver(path, before, delays.reads).sample(oldest, oldest + 1, check);
+      const readMs = delays.reads.get(path)?.ageMs ?? 0;
+      let writeMs = 0;
+      for (const [{ log }, { ageMs }] of delays.writes)
+        if (log?.directoryId === directoryId) writeMs = Math.max(writeMs, ageMs);
+      const maxStallMs = world.disk.maxStallMs?.(path) ?? Infinity;
+      for (const waitedMs of [readMs, writeMs]) this.#summary.addDiskDelay(waitedMs, maxStallMs);
+      delays.disks.set(path, { writeMs: Math.min(writeMs, maxStallMs), readMs: Math.min(readMs, maxStallMs) });
     }
   }
 
@@ -172,25 +178,18 @@ export class ProgressMonitor {
     const { role, leaderId, localId, topicId, partition } = replica;
     const isActive = replica.core.mayServe({ leaderOnly: true }) || (role === 'follower' && leaderId >= 0);
     if (isActive || this.#deps.image().topics.partition(topicId, partition)?.leader !== localId) return;
-    const backlog = before.get(replica) ?? new Backlog();
-    this.#delays.inactiveLeaders.set(replica, backlog);
-    backlog.sample(0, 1, check);
+    carryOver(replica, before, this.#delays.inactiveLeaders).sample(0, 1, check);
   }
 
   #checkCommits(replica: Replica, before: ProgressDelays, check: ProgressCheck): void {
     const { leader } = replica.core;
     if (leader === undefined) return;
-    if (replica.highWatermark < replica.nextOffset) {
-      const backlog = before.commits.get(replica) ?? new Backlog();
-      this.#delays.commits.set(replica, backlog);
-      backlog.sample(replica.highWatermark, replica.nextOffset, check);
-    }
-    if (leader.inSync.committed.some((id) => leader.followers.get(id)?.logEndOffset === -1)) {
-      const backlog = before.firstFetches.get(replica) ?? new Backlog();
-      this.#delays.firstFetches.set(replica, backlog);
-      // A new leader epoch restarts the measurement.
-      backlog.sample(replica.leaderEpoch, replica.leaderEpoch + 1, check);
-    }
+    const { highWatermark, nextOffset, leaderEpoch } = replica;
+    if (highWatermark < nextOffset)
+      carryOver(replica, before.commits, this.#delays.commits).sample(highWatermark, nextOffset, check);
+    // A new leader epoch restarts the measurement.
+    if (leader.inSync.committed.some((id) => leader.followers.get(id)?.logEndOffset === -1))
+      carryOver(replica, before.firstFetches, this.#delays.firstFetches).sample(leaderEpoch, leaderEpoch + 1, check);
   }
 
   #checkFollowers(replica: Replica, check: ProgressCheck): void {
@@ -229,6 +228,13 @@ export class ProgressMonitor {
       logger.warn({ leader }, `broker ${leader} is not responding to replica fetches (self.healing.timeout.ms)`);
     }
   }
+}
+
+/** Adds the key's backlog from the previous check, or a new one, to the current check, and returns it. */
+function carryOver<Key>(key: Key, previous: ReadonlyMap<Key, Backlog>, current: Map<Key, Backlog>): Backlog {
+  const backlog = previous.get(key) ?? new Backlog();
+  current.set(key, backlog);
+  return backlog;
 }
 
 /** Returns the first offset whose append is waiting for a write or a required sync, or undefined if none is. */

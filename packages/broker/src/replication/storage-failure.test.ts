@@ -133,6 +133,21 @@ test('a broker reports a stalled disk while a sync hangs', async () => {
   expect(reportsStalledDisk(1)).toBe(false);
 });
 
+test('an append that waits while the disk completes other work makes the broker slow, but is no stall', async () => {
+  await start(1, { log: { flushBeforeAck: true } });
+  const broker = cluster.broker(1);
+  const sync = Promise.withResolvers<void>();
+  broker.world.disk.syncsWaitFor = sync.promise;
+  broker.world.disk.maxStallMs = () => 0;
+  const produced = produce(broker, { topicId });
+  await until(() => broker.replicas.get('events', 0)?.logEndOffset === 1, 'the record to be written');
+  expect(reportsStalledDisk(1)).toBe(false);
+  const { report, delays } = broker.replicas.progress;
+  expect([report.slowBrokers, ...delays.disks.values()]).toEqual([[1], { writeMs: 0, readMs: 0 }]);
+  sync.resolve();
+  await produced;
+});
+
 test('an idle broker reports that it has run out of file descriptors', async () => {
   await start(2);
   const { disk } = cluster.broker(1).world;

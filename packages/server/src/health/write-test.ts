@@ -28,7 +28,7 @@ export class WriteTest {
   }
 
   get report(): WriteTestReport {
-    return { ...this.#latest, pendingMs: this.#running === undefined ? 0 : this.#ageMs };
+    return { ...this.#latest, pendingMs: this.#running === undefined ? 0 : this.#diskMs };
   }
 
   /** Starts a test if one is due, and resolves when it completes or is `waitMs` old. */
@@ -44,16 +44,21 @@ export class WriteTest {
     return Math.round(this.#world.clock.monotonic() - this.#startedAt);
   }
 
+  /** The part of the test's age that the disk can have caused. */
+  get #diskMs(): Millis {
+    return Math.round(Math.min(this.#ageMs, this.#world.disk.maxStallMs?.(this.#path) ?? Infinity));
+  }
+
   async #write(): Promise<void> {
     this.#startedAt = this.#world.clock.monotonic();
     try {
       await this.#world.disk.replaceFileAsync(this.#path, content);
-      this.#latest = { latencyMs: this.#ageMs };
+      this.#latest = { latencyMs: this.#diskMs };
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       // The system's message distinguishes errors that share a code, such as EROFS and EACCES.
       const { message } = error.cause instanceof Error ? error.cause : error;
-      this.#latest = { latencyMs: this.#ageMs, error: { code: error.code, message } };
+      this.#latest = { latencyMs: this.#diskMs, error: { code: error.code, message } };
     }
   }
 }

@@ -59,9 +59,13 @@ export class ProgressSummary {
     this.#stalls = { count: this.#isRecent(this.#stalls.latestAt) ? this.#stalls.count + 1 : 1, latestAt: time.now };
   }
 
-  /** Adds the time for which an append or a read has waited for the disk, or for which no file could be opened. */
-  addDiskDelay(delayMs: Millis): void {
-    this.#noteDelay(this.#localId, delayMs);
+  /**
+   * Adds the time for which an append or a read has waited, or for which no file could be opened. The whole wait makes
+   * this broker slow, but only the part that the disk can have caused is a fault (see `Disk.maxStallMs`).
+   */
+  addDiskDelay(waitedMs: Millis, maxStallMs: Millis = Infinity): void {
+    this.#noteDelay(this.#localId, waitedMs);
+    const delayMs = Math.min(waitedMs, maxStallMs);
     const { now, timeoutMs } = this.#time;
     if (delayMs < longDelay * timeoutMs) return;
     const firstAt = this.#isRecent(this.#longDelays.latestAt) ? this.#longDelays.firstAt : now;
