@@ -34,6 +34,7 @@ export function journalingDisk(disk: Disk, journals: ReadonlyMap<string, Journal
     readFileAsync: (path, maxBytes) => disk.readFileAsync(path, maxBytes),
     syncDirectory: (path) => disk.syncDirectory(path),
     freeBytesAsync: (path) => disk.freeBytesAsync(path),
+    maxStallMs: (path) => disk.maxStallMs?.(path) ?? Infinity,
     lock: (path) => disk.lock(path),
     unlock: (path) => disk.unlock(path),
   };

@@ -106,7 +106,7 @@ test.each(['sync', 'writeAsync'] as const)('a segment checkpoint ends while each
   const log = await fill(fixture, fixture.log(), 12);
   isSlow = true;
   // A slow write switches the directory to asynchronous writes.
-  if (call === 'writeAsync') world.disk.fault = (operation) => void (operation === 'write' && (world.now += 21));
+  if (call === 'writeAsync') world.disk.fault = (operation) => void (operation === 'write' && (world.now += 500));
   for (let i = 0; i < 30; i++) {
     fixture.append(log, batch(['x'], { ...producer, baseSequence: log.nextOffset }));
     if (i === 3) void fixture.store.checkpointSegments();

@@ -195,10 +195,11 @@ export class LogWriter implements DeferredTask {
         this.#fail(run, error, written);
         return;
       }
+      const isSlow = directory.onSyncWrite(start, clock.monotonic(), run.bytes);
       this.#runs.shift();
       this.#finish(run);
       written.push(run.segment);
-      if (directory.recordWriteLatency(clock.monotonic() - start, run.bytes)) {
+      if (isSlow) {
         context.logger.info({ directory: directory.path }, 'a disk write stalled; switching to asynchronous writes');
         break;
       }
@@ -221,32 +222,28 @@ export class LogWriter implements DeferredTask {
   }
 
   async #writeAsync(): Promise<void> {
-    const { context, directory } = this.#state;
-    const { clock } = context.world;
-    while (this.#runs.length > 0 && this.#paused === undefined) {
-      // Dequeue these appends before writing them, so that appends accepted in the meantime go into a separate write.
-      const run = must(this.#runs.shift());
-      const start = clock.monotonic();
-      try {
-        this.#prepare(run);
-        await run.segment.use('write', async (file) => {
-          if (run.segment.needsTrim) await trim(run.segment, file);
-          await file.writeAsync(run.pieces, run.position);
-        });
-      } catch (error) {
-        return this.#fail(run, error, []);
-      }
-      if (this.#state.status.isClosed) break;
+    const { context, directory, status } = this.#state;
+    const { clock, disk } = context.world;
+    // Dequeue these appends before writing them, so that appends accepted in the meantime go into a separate write.
+    const run = must(this.#runs.shift());
+    const start = clock.monotonic();
+    try {
+      this.#prepare(run);
+      await run.segment.use('write', async (file) => {
+        if (run.segment.needsTrim) await trim(run.segment, file);
+        await file.writeAsync(run.pieces, run.position);
+      });
+    } catch (error) {
+      return this.#fail(run, error, []);
+    }
+    if (directory.onAsyncWrite(start, clock.monotonic(), disk))
+      context.logger.info({ directory: directory.path }, 'switching back to synchronous writes');
+    if (!status.isClosed) {
       this.#finish(run);
       this.#events.written([run.segment]);
-      if (directory.recordWriteLatency(clock.monotonic() - start, run.bytes)) {
-        context.logger.info(
-          { directory: directory.path },
-          'disk latency has recovered; switching back to synchronous writes',
-        );
-      }
     }
     this.#writing = false;
+    this.runDeferred();
   }
 
   #prepare(run: Run): void {
@@ -260,7 +257,7 @@ export class LogWriter implements DeferredTask {
   }
 
   #finish(run: Run): void {
-    const { context, config, tailCache } = this.#state;
+    const { context, config, directory, tailCache } = this.#state;
     for (const append of run.appends) {
       for (const batch of append.batches) run.segment.onWritten(batch, config.indexIntervalBytes);
       for (const ended of append.ended) if (ended.aborted) run.segment.transactions.add(ended);
@@ -271,6 +268,7 @@ export class LogWriter implements DeferredTask {
     if (run.position === 0) this.#events.created();
     run.segment.modifiedAt = context.aging.timestampOf(context.world.clock.wall());
     this.#release(run.bytes);
+    directory.freeSpace.onWritten(run.bytes);
     context.stats.writes++;
     context.stats.bytesWritten += run.bytes;
   }

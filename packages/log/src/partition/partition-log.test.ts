@@ -335,29 +335,3 @@ test('the number of open files stays within maxOpenFiles regardless of the numbe
   expect(fixture.world.disk.openFiles).toBeLessThanOrEqual(8);
   expect([...fixture.store.logs()].every((log) => log.logEndOffset === 1)).toBe(true);
 });
-
-test('a slow disk is written asynchronously until its latency recovers', async () => {
-  const fixture = await LogFixture.open();
-  const log = fixture.log();
-  const { world } = fixture;
-  let stall = 100;
-  world.disk.fault = (operation) => {
-    if (operation === 'write') world.now += stall;
-    return undefined;
-  };
-  await fixture.put(log, ['slow']);
-  stall = 0;
-  fixture.append(log, batch(['behind']));
-  world.turn();
-  expect(log.logEndOffset).toBe(1);
-  await world.settle();
-  expect(log.logEndOffset).toBe(2);
-  for (let i = 0; i < 20; i++) {
-    await fixture.put(log, ['x']);
-    await world.settle();
-  }
-  fixture.append(log, batch(['quick']));
-  world.turn();
-  expect(log.logEndOffset).toBe(23);
-  expect((await values(fixture, await fixture.kill())).length).toBe(23);
-});

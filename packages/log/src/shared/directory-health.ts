@@ -1,5 +1,5 @@
 /** The state that the logs in one directory share: whether the disk is online, and whether writes are synchronous. */
-import type { DiskError, Millis, Uuid } from '@tidelog/core';
+import type { Disk, DiskError, Millis, Uuid } from '@tidelog/core';
 import type { CheckpointEntry } from '../core/checkpoint-text.ts';
 import type { FreeSpaceMonitor } from './free-space-monitor.ts';
 import { LogOfflineError } from './log-offline-error.ts';
@@ -13,10 +13,15 @@ export interface LogDirectory {
   readonly explicitOnly?: boolean;
 }
 
-/** A synchronous write that takes longer than this switches the directory to asynchronous writes. */
+/** A synchronous write that takes longer than this has stalled, on the disk or because the process was descheduled. */
 const slowWriteMs: Millis = 20;
-/** The number of consecutive fast asynchronous writes after which the directory returns to synchronous writes. */
-const quickWritesToRecover = 16;
+/**
+ * A stall adds `factor` times its duration to a debt that time pays off, so the debt grows only while stalls take more
+ * than a quarter of the time. `maxMs` limits the effect of a suspended process.
+ */
+const debt = { factor: 4, toleratedMs: 600, maxMs: 30_000 } as const;
+/** The shortest stall that exceeds the tolerated debt by itself. */
+const longStallMs: Millis = debt.toleratedMs / (debt.factor - 1);
 /**
  * A large write gets extra time in proportion to its size, so that a disk that writes 200 MB/s does not count as slow.
  */
@@ -27,7 +32,7 @@ const maxConcurrentLookups = 8;
 /**
  * The health of one log directory: whether it is online, and whether it is slow.
  *
- *   fast ──a synchronous write takes longer than slowWriteMs──▶ slow ──16 fast asynchronous writes──▶ fast
+ *   fast ──stalled writes exceed the tolerated debt──▶ slow ──a write ends after the debt is paid──▶ fast
  *   either ──a disk error other than resource exhaustion──▶ offline (until the broker restarts)
  */
 export class DirectoryHealth {
@@ -64,7 +69,7 @@ export class DirectoryHealth {
   saveCheckpoints: (() => Promise<void>) | undefined;
   #offline: LogOfflineError | undefined;
   #slow = false;
-  #quickWrites = 0;
+  #debtPaidAt: Millis = 0;
   #pendingBytes = 0;
 
   constructor({ path, directoryId, explicitOnly = false }: LogDirectory, freeSpace: FreeSpaceMonitor) {
@@ -102,20 +107,20 @@ export class DirectoryHealth {
     this.onOffline?.(error);
   }
 
-  /**
-   * Records the duration of a write. Returns true if the directory switched between synchronous and asynchronous
-   * writes.
-   */
-  recordWriteLatency(tookMs: Millis, bytes: number): boolean {
-    this.freeSpace.onWritten(bytes);
-    const limitMs = slowWriteMs + bytes / slowBytesPerMs;
-    if (!this.#slow) {
-      this.#slow = tookMs > limitMs;
-      this.#quickWrites = 0;
-      return this.#slow;
-    }
-    this.#quickWrites = tookMs > limitMs / 2 ? 0 : this.#quickWrites + 1;
-    if (this.#quickWrites >= quickWritesToRecover) this.#slow = false;
+  /** Records a synchronous write. Returns true if the directory switched to asynchronous writes. */
+  onSyncWrite(start: Millis, now: Millis, bytes: number): boolean {
+    if (now - start <= slowWriteMs + bytes / slowBytesPerMs) return false;
+    this.#debtPaidAt = Math.min(Math.max(this.#debtPaidAt, start) + debt.factor * (now - start), now + debt.maxMs);
+    this.#slow = this.#debtPaidAt - now > debt.toleratedMs;
+    return this.#slow;
+  }
+
+  /** Records an asynchronous write, which can prolong that mode but never start it. Returns true if the mode ended. */
+  onAsyncWrite(start: Millis, now: Millis, disk: Disk): boolean {
+    if (!this.#slow) return false;
+    const stallMs = Math.min(now - start, disk.maxStallMs?.(this.path) ?? Infinity, debt.maxMs);
+    if (stallMs > longStallMs) this.#debtPaidAt = Math.max(this.#debtPaidAt, now + stallMs);
+    this.#slow = now < this.#debtPaidAt;
     return !this.#slow;
   }
 }

@@ -2,7 +2,7 @@
  * Exports the log store's I/O counters and the state of its log directories. The read counters show whether consumers
  * are served from the tail cache or from disk.
  */
-import type { Labels, Metrics } from '@tidelog/core';
+import type { Metrics } from '@tidelog/core';
 import type { DirectoryStatus, LogStore } from '@tidelog/log';
 
 export function exposeLogStore(metrics: Metrics, store: LogStore): void {
@@ -40,34 +40,29 @@ export function exposeLogStore(metrics: Metrics, store: LogStore): void {
 }
 
 function exposeDirectories(metrics: Metrics, store: LogStore): void {
-  const byPath = (read: (directory: DirectoryStatus) => number) => (): (readonly [Labels, number])[] =>
-    store.directories().flatMap((one) => (one.offline ? [] : [[{ path: one.path }, read(one)]]));
-  const labels = ['path'];
-  const size = {
-    name: 'tidelog_log_directory_size_bytes',
-    help: 'Total size of the disk that holds the log directory, in bytes.',
-    labels,
-  };
-  const free = {
-    name: 'tidelog_log_directory_free_bytes',
-    help: 'Free space available to the broker in the log directory, in bytes.',
-    labels,
-  };
-  metrics.gaugeOf(
-    size,
-    byPath(({ totalBytes }) => totalBytes),
+  const expose = (name: string, help: string, read: (directory: DirectoryStatus) => number): void =>
+    metrics.gaugeOf({ name, help, labels: ['path'] }, () =>
+      store.directories().flatMap((one) => (one.offline ? [] : [[{ path: one.path }, read(one)] as const])),
+    );
+  expose(
+    'tidelog_log_directory_size_bytes',
+    'Total size of the disk that holds the log directory, in bytes.',
+    ({ totalBytes }) => totalBytes,
   );
-  metrics.gaugeOf(
-    free,
-    byPath(({ usableBytes }) => usableBytes),
+  expose(
+    'tidelog_log_directory_free_bytes',
+    'Free space available to the broker in the log directory, in bytes.',
+    ({ usableBytes }) => usableBytes,
   );
-  metrics.gaugeOf(
-    {
-      name: 'tidelog_log_directory_nearly_full',
-      help: '1 if free disk space is below log.min.free.space and produce requests are rejected, otherwise 0.',
-      labels,
-    },
-    byPath(({ freeSpace }) => (freeSpace === 'normal' ? 0 : 1)),
+  expose(
+    'tidelog_log_directory_nearly_full',
+    '1 if free disk space is below log.min.free.space and produce requests are rejected, otherwise 0.',
+    ({ freeSpace }) => (freeSpace === 'normal' ? 0 : 1),
+  );
+  expose(
+    'tidelog_log_directory_async_writes',
+    '1 if appends use the thread pool because writes have stalled, otherwise 0.',
+    ({ path }) => Number(store.logDirs.all.some((one) => one.path === path && one.slow)),
   );
   metrics.gaugeOf(
     {

@@ -50,7 +50,7 @@ export const fullDiskOfNewLeader: Fault = stagedFault('full disk on a new leader
   const volume = volumeOf(follower);
   const isWriting = (): boolean => (replicaOf(follower)?.nextOffset ?? -1) > endOf(follower);
   // Slow down the disk, which makes the log switch to asynchronous writes.
-  Object.assign(volume.faults, { slowness: 300, delayMs: 4000 });
+  Object.assign(volume.faults, { slowness: 1000, delayMs: 4000 });
   yield isWriting;
   stage.leader.kill();
   yield () => replicaOf(follower)?.role === 'leader';
