@@ -407,9 +407,9 @@ export const dashboards: readonly Dashboard[] = [
       },
       {
         title: 'Event loop lag (p99)',
-        unit: 's',
-        description: 'Event loop lag delays every request on the node. The resolution is 10 ms.',
-        queries: { '{{instance}}': 'nodejs_eventloop_lag_p99_seconds' },
+        unit: 'ms',
+        description: 'Event loop lag delays every request on the broker. It is sampled twice per second.',
+        queries: { '{{instance}}': 'tidelog_event_loop_lag_ms{quantile="0.99"}' },
       },
       {
         title: 'Open files',

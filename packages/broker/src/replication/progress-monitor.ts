@@ -3,7 +3,7 @@
  * remove followers that block commits, and updates the report that heartbeats carry to the controller (see
  * docs/design/replication.md#self-healing).
  */
-import { Backlog, logEvent, PeriodicTask, type Counter, type Millis } from '@tidelog/core';
+import { Backlog, logEvent, PeriodicTask, type Counter, type Histogram, type Millis } from '@tidelog/core';
 import { Demotion, type MetadataImage } from '@tidelog/metadata';
 import type { ProgressReport } from '@tidelog/protocol';
 import type { FollowerStanding, ProgressCheck } from './core/partition-events.ts';
@@ -15,7 +15,7 @@ import type { Replica } from './replica.ts';
 import type { ReplicasDeps } from './replication-deps.ts';
 
 export interface ProgressMonitorDeps extends ReplicasDeps {
-  readonly replicas: Iterable<Replica>;
+  readonly replicas: Iterable<Replica> & { get(topicId: string, partition: number): Replica | undefined };
   readonly fetchers: ReplicaFetchers;
   readonly image: () => MetadataImage;
 }
@@ -56,7 +56,10 @@ export class ProgressMonitor {
   readonly #probes: RecoveryProbes;
   readonly #descriptors: DescriptorCheck;
   readonly #removals: Counter;
+  readonly #eventLoopLag: Histogram;
   readonly #summary: ProgressSummary;
+  /** The replicas that have changed since the previous check, or that it did not find idle. */
+  readonly #active = new Set<Replica>();
   /** Advances by one interval per check, so that a stall of this process does not count against other brokers. */
   #now: Millis = 0;
   /** The monotonic time at which the next check is due. */
@@ -73,6 +76,8 @@ export class ProgressMonitor {
       name: 'tidelog_healing_follower_removals_total',
       help: 'Followers that this broker removed from an ISR early because they blocked commits.',
     });
+    const help = "Delay of the broker's periodic progress checks in milliseconds.";
+    this.#eventLoopLag = deps.metrics.histogram({ name: 'tidelog_event_loop_lag_ms', help });
     deps.metrics.gaugeOf(
       {
         name: 'tidelog_oldest_uncommitted_write_seconds',
@@ -101,22 +106,30 @@ export class ProgressMonitor {
     return this.#delays;
   }
 
+  /** Includes the replica in the checks until it is idle again. */
+  onActivity(replica: Replica): void {
+    this.#active.add(replica);
+  }
+
   check(): void {
-    const { world, settings, replicas, fetchers, image, onProgressChanged } = this.#deps;
+    const { world, settings, replicas, fetchers, image, mayLead, onProgressChanged } = this.#deps;
     const { 'self.healing.enable': isEnabled, 'self.healing.timeout.ms': timeoutMs } = settings.current;
     this.#now += this.#intervalMs;
     const check = { now: this.#now, timeoutMs, isEnabled, standingOf: (id: number) => this.#standingOf(id) };
     const startedAt = world.clock.monotonic();
     this.#summary.begin(check, { eventLoopDelayMs: startedAt - this.#dueAt });
+    this.#eventLoopLag.observe(Math.max(0, startedAt - this.#dueAt));
     this.#dueAt = startedAt + this.#intervalMs;
     this.#summary.addDiskDelay(this.#descriptors.exhaustedMs(check));
     const previous = this.#delays;
     this.#delays = noDelays();
-    for (const replica of replicas) {
+    // A process stall suspends all leaders without notifying them.
+    for (const replica of mayLead?.() === false ? replicas : this.#active) {
       this.#checkWrites(replica, previous.writes, check);
       this.#checkRole(replica, previous.inactiveLeaders, check);
       this.#checkCommits(replica, previous, check);
       this.#checkFollowers(replica, check);
+      if (this.#isIdle(replica)) this.#active.delete(replica);
     }
     this.#checkDisks(previous.reads, check);
     const { responses } = this.#delays;
@@ -150,6 +163,12 @@ export class ProgressMonitor {
     return this.#deps.settings.current['self.healing.timeout.ms'] / checksPerTimeout;
   }
 
+  #isIdle(replica: Replica): boolean {
+    const { writes, commits, inactiveLeaders } = this.#delays;
+    const isDelayed = writes.has(replica) || commits.has(replica) || inactiveLeaders.has(replica);
+    return !isDelayed && replica.core.leader?.isIdle !== false;
+  }
+
   #checkWrites(replica: Replica, before: ReadonlyMap<Replica, Backlog>, check: ProgressCheck): void {
     const stored = replica.role === 'offline' ? undefined : waitingOffsetOf(replica);
     if (stored !== undefined) carryOver(replica, before, this.#delays.writes).sample(stored, replica.nextOffset, check);
@@ -178,6 +197,8 @@ export class ProgressMonitor {
     const { role, leaderId, localId, topicId, partition } = replica;
     const isActive = replica.core.mayServe({ leaderOnly: true }) || (role === 'follower' && leaderId >= 0);
     if (isActive || this.#deps.image().topics.partition(topicId, partition)?.leader !== localId) return;
+    // A replica that was replaced can still receive events, such as a late response.
+    if (this.#deps.replicas.get(topicId, partition) !== replica) return;
     carryOver(replica, before, this.#delays.inactiveLeaders).sample(0, 1, check);
   }
 

@@ -1,4 +1,4 @@
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { must, silentLogger } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
 import { DeleteRecords, ErrorCode } from '@tidelog/protocol';
@@ -131,6 +131,24 @@ test('a broker reports a stalled disk while a sync hangs', async () => {
   disk.resolve();
   await produced;
   expect(reportsStalledDisk(1)).toBe(false);
+});
+
+test('progress checks skip an idle follower until it fetches records', async () => {
+  await start(2, { log: { flushBeforeAck: true } });
+  await produce(cluster.broker(1), { topicId });
+  const { replicas, world } = cluster.broker(2);
+  const follower = must(replicas.get('events', 0));
+  await until(() => follower.highWatermark === 1, 'the follower to become idle');
+  replicas.progress.check();
+  using visits = vi.spyOn(follower.core, 'mayServe');
+  replicas.progress.check();
+  expect(visits).not.toHaveBeenCalled();
+  const sync = Promise.withResolvers<void>();
+  world.disk.syncsWaitFor = sync.promise;
+  await produce(cluster.broker(1), { topicId, acks: 1 });
+  await until(() => follower.logEndOffset === 2, 'the record to be written');
+  expect(reportsStalledDisk(2)).toBe(true);
+  sync.resolve();
 });
 
 test('an append that waits while the disk completes other work makes the broker slow, but is no stall', async () => {

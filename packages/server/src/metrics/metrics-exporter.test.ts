@@ -38,6 +38,7 @@ test('counters, gauges and histograms are rendered in the Prometheus text format
   expect(text).toContain('# TYPE wait_ms summary\nwait_ms{request="Fetch",quantile="0.50"} 1.');
   expect(text).toContain('wait_ms_sum{request="Fetch"} 1.5\nwait_ms_count{request="Fetch"} 1\n');
   expect(text).toContain('process_cpu_seconds_total');
+  expect(text).not.toContain('nodejs_eventloop_lag');
 });
 
 test('a callback gauge is read again on every scrape', async () => {

@@ -67,7 +67,10 @@ export class MetricsExporter {
   static async open(metrics: MetricsRegistry, world: Time, limit = noScrapeLimit): Promise<MetricsExporter> {
     const { default: prometheus } = await import('prom-client');
     const register = new prometheus.Registry();
-    prometheus.collectDefaultMetrics({ register });
+    // The event loop sampler would wake an idle process 100 times per second, and has no option that disables it.
+    prometheus.collectDefaultMetrics({ register, eventLoopMonitoringPrecision: 3_600_000 });
+    for (const { name } of register.getMetricsAsArray())
+      if (name.startsWith('nodejs_eventloop_lag')) register.removeSingleMetric(name);
     return new MetricsExporter(metrics, world, register, limit);
   }
 
