@@ -41,6 +41,14 @@ export class PartitionMap<Value extends object> {
     this.#values.clear();
   }
 
+  ofTopic(topic: string): Iterable<Value> {
+    return this.#byTopic.get(topic)?.values() ?? [];
+  }
+
+  [Symbol.iterator](): Iterator<Value> {
+    return this.#values.values();
+  }
+
   values(): Iterable<Value> {
     return this.#values;
   }

@@ -3,7 +3,15 @@
  * remove followers that block commits, and updates the report that heartbeats carry to the controller (see
  * docs/design/replication.md#self-healing).
  */
-import { Backlog, logEvent, PeriodicTask, type Counter, type Histogram, type Millis } from '@tidelog/core';
+import {
+  Backlog,
+  logEvent,
+  PeriodicTask,
+  type Counter,
+  type Histogram,
+  type Millis,
+  type PartitionMap,
+} from '@tidelog/core';
 import { Demotion, type MetadataImage } from '@tidelog/metadata';
 import type { ProgressReport } from '@tidelog/protocol';
 import type { FollowerStanding, ProgressCheck } from './core/partition-events.ts';
@@ -15,7 +23,7 @@ import type { Replica } from './replica.ts';
 import type { ReplicasDeps } from './replication-deps.ts';
 
 export interface ProgressMonitorDeps extends ReplicasDeps {
-  readonly replicas: Iterable<Replica> & { get(topicId: string, partition: number): Replica | undefined };
+  readonly replicas: PartitionMap<Replica>;
   readonly fetchers: ReplicaFetchers;
   readonly image: () => MetadataImage;
 }
