@@ -178,8 +178,10 @@ export class ProgressMonitor {
   }
 
   #checkWrites(replica: Replica, before: ReadonlyMap<Replica, Backlog>, check: ProgressCheck): void {
-    const stored = replica.role === 'offline' ? undefined : waitingOffsetOf(replica);
-    if (stored !== undefined) carryOver(replica, before, this.#delays.writes).sample(stored, replica.nextOffset, check);
+    const { log, role } = replica;
+    if (log === undefined || role === 'offline') return;
+    const stored = log.config.flushBeforeAck ? log.recoveryPoint : log.logEndOffset;
+    if (stored < log.nextOffset) carryOver(replica, before, this.#delays.writes).sample(stored, log.nextOffset, check);
   }
 
   /** Reads count too, because a coordinator or queue that waits for a read appends nothing. */
@@ -242,15 +244,12 @@ export class ProgressMonitor {
     const { logger, settings } = this.#deps;
     if (this.#report.diskStalled && !before.diskStalled) {
       const timeoutMs = settings.current['self.healing.timeout.ms'];
-      const stalled = <Key>(delays: ReadonlyMap<Key, Backlog>): Key[] =>
-        [...delays].flatMap(([key, { ageMs }]) => (ageMs >= timeoutMs / 2 ? [key] : [])).slice(0, 10);
-      const partitions = stalled(this.#delays.writes).map(({ topic, partition }) => `${topic}-${partition}`);
-      const logDirs = stalled(this.#delays.reads);
-      if (partitions.length > 0)
-        logger.error({ partitions }, 'the disk is not completing writes (self.healing.timeout.ms)');
-      else if (logDirs.length > 0)
-        logger.error({ logDirs }, 'the disk is not completing reads (self.healing.timeout.ms)');
-      else logger.error({}, 'out of file descriptors. Raise the open file limit (ulimit -n)');
+      const stalled = [...this.#delays.disks].filter(([, one]) => Math.max(one.writeMs, one.readMs) >= timeoutMs / 2);
+      for (const [directory, { writeMs, readMs }] of stalled) {
+        const operations = writeMs >= readMs ? 'writes' : 'reads';
+        logger.error({ directory }, `the disk is not completing ${operations} (self.healing.timeout.ms)`);
+      }
+      if (stalled.length === 0) logger.error({}, 'out of file descriptors. Raise the open file limit (ulimit -n)');
     }
     for (const leader of this.#report.unresponsiveLeaders) {
       if (before.unresponsiveLeaders.includes(leader)) continue;
@@ -264,11 +263,4 @@ function carryOver<Key>(key: Key, previous: ReadonlyMap<Key, Backlog>, current: 
   const backlog = previous.get(key) ?? new Backlog();
   current.set(key, backlog);
   return backlog;
-}
-
-/** Returns the first offset whose append is waiting for a write or a required sync, or undefined if none is. */
-function waitingOffsetOf({ log }: Replica): number | undefined {
-  if (log === undefined) return undefined;
-  const stored = log.config.flushBeforeAck ? log.recoveryPoint : log.logEndOffset;
-  return stored < log.nextOffset ? stored : undefined;
 }
