@@ -29,34 +29,24 @@ export interface ProgressMonitorDeps extends ReplicasDeps {
 }
 
 /** The delays that a progress check found, in milliseconds. A missing entry means no delay. */
-export interface ProgressDelays {
+class ProgressDelays {
   /** For each replica, the age of its oldest append that waits for the disk. */
-  readonly writes: ReadonlyMap<Replica, Backlog>;
+  readonly writes: Map<Replica, Backlog> = new Map();
   /** For each log directory, by path, the time for which the same read has been its oldest one in flight. */
-  readonly reads: ReadonlyMap<string, Backlog>;
+  readonly reads: Map<string, Backlog> = new Map();
   /** For each online log directory, by path, the part of those two delays that its disk can have caused. */
-  readonly disks: ReadonlyMap<string, { readonly writeMs: Millis; readonly readMs: Millis }>;
+  readonly disks: Map<string, { readonly writeMs: Millis; readonly readMs: Millis }> = new Map();
   /** For each leader replica, the age of its oldest record at or above the high watermark. */
-  readonly commits: ReadonlyMap<Replica, Backlog>;
+  readonly commits: Map<Replica, Backlog> = new Map();
   /** For each leader replica, the time for which an ISR member has not sent its first fetch of the leader epoch. */
-  readonly firstFetches: ReadonlyMap<Replica, Backlog>;
+  readonly firstFetches: Map<Replica, Backlog> = new Map();
   /** For each replica that the metadata names as the leader, the time for which it has not acted as the leader. */
-  readonly inactiveLeaders: ReadonlyMap<Replica, Backlog>;
+  readonly inactiveLeaders: Map<Replica, Backlog> = new Map();
   /** For each leader, by broker ID, the time by which its Fetch response is overdue. */
-  readonly responses: ReadonlyMap<number, Millis>;
+  readonly responses: Map<number, Millis> = new Map();
 }
 
 const checksPerTimeout = 8;
-
-const noDelays = () => ({
-  writes: new Map<Replica, Backlog>(),
-  reads: new Map<string, Backlog>(),
-  disks: new Map<string, { writeMs: Millis; readMs: Millis }>(),
-  commits: new Map<Replica, Backlog>(),
-  firstFetches: new Map<Replica, Backlog>(),
-  inactiveLeaders: new Map<Replica, Backlog>(),
-  responses: new Map<number, Millis>(),
-});
 
 export class ProgressMonitor {
   readonly #deps: ProgressMonitorDeps;
@@ -72,7 +62,7 @@ export class ProgressMonitor {
   #now: Millis = 0;
   /** The monotonic time at which the next check is due. */
   #dueAt: Millis;
-  #delays = noDelays();
+  #delays = new ProgressDelays();
   #report = emptyProgressReport;
 
   constructor(deps: ProgressMonitorDeps) {
@@ -130,7 +120,7 @@ export class ProgressMonitor {
     this.#dueAt = startedAt + this.#intervalMs;
     this.#summary.addDiskDelay(this.#descriptors.exhaustedMs(check));
     const previous = this.#delays;
-    this.#delays = noDelays();
+    this.#delays = new ProgressDelays();
     // A process stall suspends all leaders without notifying them.
     for (const replica of mayLead?.() === false ? replicas : this.#active) {
       this.#checkWrites(replica, previous.writes, check);
