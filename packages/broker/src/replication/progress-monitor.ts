@@ -121,16 +121,17 @@ export class ProgressMonitor {
     this.#summary.addDiskDelay(this.#descriptors.exhaustedMs(check));
     const previous = this.#delays;
     this.#delays = new ProgressDelays();
+    const { writes, commits, inactiveLeaders, responses } = this.#delays;
     // A process stall suspends all leaders without notifying them.
     for (const replica of mayLead?.() === false ? replicas : this.#active) {
       this.#checkWrites(replica, previous.writes, check);
       this.#checkRole(replica, previous.inactiveLeaders, check);
       this.#checkCommits(replica, previous, check);
       this.#checkFollowers(replica, check);
-      if (this.#isIdle(replica)) this.#active.delete(replica);
+      const isDelayed = writes.has(replica) || commits.has(replica) || inactiveLeaders.has(replica);
+      if (!isDelayed && replica.core.leader?.isIdle !== false) this.#active.delete(replica);
     }
     this.#checkDisks(previous.reads, check);
-    const { responses } = this.#delays;
     for (const fetcher of fetchers.all()) {
       const { leaderId } = fetcher;
       const delayMs = fetcher.responseDelayMs(check);
@@ -159,12 +160,6 @@ export class ProgressMonitor {
 
   get #intervalMs(): Millis {
     return this.#deps.settings.current['self.healing.timeout.ms'] / checksPerTimeout;
-  }
-
-  #isIdle(replica: Replica): boolean {
-    const { writes, commits, inactiveLeaders } = this.#delays;
-    const isDelayed = writes.has(replica) || commits.has(replica) || inactiveLeaders.has(replica);
-    return !isDelayed && replica.core.leader?.isIdle !== false;
   }
 
   #checkWrites(replica: Replica, before: ReadonlyMap<Replica, Backlog>, check: ProgressCheck): void {
