@@ -76,3 +76,16 @@ test('xxHash32 matches the reference test vectors', () => {
   const vector = 'Nobody inspects the spammish repetition'; // terminology: allow
   expect(xxhash32(Buffer.from(vector))).toBe(0xe2293b2f);
 });
+
+test('copies overlapping matches of every distance and length, also near the end of the output', () => {
+  for (let distance = 1; distance <= 12; distance++) {
+    const pattern = Array.from({ length: distance }, (_, i) => i + 1);
+    for (let match = 4; match <= 270; match++) {
+      const token = (distance << 4) | Math.min(15, match - 4);
+      const last = Buffer.alloc((match + distance) % 15, 99);
+      const block = [token, ...pattern, distance, 0, ...(match < 19 ? [] : [match - 19]), last.length << 4, ...last];
+      const expected = Buffer.concat([Buffer.alloc(distance + match, Buffer.from(pattern)), last]);
+      expect(readLz4Frame(frameOf(block), 1000).toString('hex')).toBe(expected.toString('hex'));
+    }
+  }
+});

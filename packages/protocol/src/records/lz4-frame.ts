@@ -30,10 +30,10 @@ const minLastLiterals = 5;
 const matchStartMargin = 12;
 /** Enough for 4 GiB in blocks of the smallest standard size. Tiny blocks would cost far more than their content. */
 const maxBlocks = 65_536;
-/** Above this length, a native copy is faster than a byte loop. */
-const nativeCopy = 40;
-/** Above this length, repeated native copies are faster than a byte loop, even if the first ones are short. */
-const longMatch = 512;
+/** From this length on, native copies are faster than a loop. */
+const nativeCopy = 256;
+/** Above this length, a native fill is faster than a byte loop. */
+const nativeFill = 40;
 
 interface Block {
   readonly start: number;
@@ -167,6 +167,10 @@ interface OutputWindow {
 
 /** Decompresses a block, already checked by `contentLengthOf`, into `out`. Returns the end position in `out`. */
 function expand(bytes: Buffer, { start, end }: Block, out: Buffer, { at, oldest }: OutputWindow): number {
+  const source = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const target = new DataView(out.buffer, out.byteOffset, out.length);
+  // Short runs are copied 8 bytes at a time, as in liblz4. Later output overwrites the excess.
+  const lastWord = out.length - 8;
   let to = at;
   for (let from = start; from < end;) {
     const token = bytes[from++] as number;
@@ -174,13 +178,13 @@ function expand(bytes: Buffer, { start, end }: Block, out: Buffer, { at, oldest 
     if (literals === 15) {
       for (let more = 255; more === 255; literals += more) more = bytes[from++] as number;
     }
-    if (literals > nativeCopy) {
-      bytes.copy(out, to, from, from + literals);
-      from += literals;
-      to += literals;
+    if (literals < nativeCopy && from + literals + 8 <= end && to + literals <= lastWord) {
+      for (let i = 0; i < literals; i += 8) copyWord(source, from + i, target, to + i);
     } else {
-      for (const stop = from + literals; from < stop;) out[to++] = bytes[from++] as number;
+      bytes.copy(out, to, from, from + literals);
     }
+    from += literals;
+    to += literals;
     if (from === end) break;
     const distance = (bytes[from] as number) | ((bytes[from + 1] as number) << 8);
     from += 2;
@@ -190,31 +194,32 @@ function expand(bytes: Buffer, { start, end }: Block, out: Buffer, { at, oldest 
     }
     if (distance === 0 || distance > to - oldest)
       throw corrupt(codec, `invalid match distance ${distance} at output position ${to}`);
-    to = repeat(out, to, distance, match);
+    if (distance >= 4 && match < nativeCopy && to + match <= lastWord) {
+      for (let i = to; i < to + match; i += 8) copyWord(target, i - distance, target, i);
+    } else {
+      repeat(out, to, distance, match);
+    }
+    to += match;
   }
   return to;
 }
 
+/** Copies 8 bytes in two halves, so a match at a distance of 4 or more reads only bytes that are already written. */
+function copyWord(source: DataView, from: number, target: DataView, to: number): void {
+  target.setInt32(to, source.getInt32(from, true), true);
+  target.setInt32(to + 4, source.getInt32(from + 4, true), true);
+}
+
 /** Copies `length` bytes from `distance` bytes earlier. The source and destination may overlap. */
-function repeat(out: Buffer, to: number, distance: number, length: number): number {
+function repeat(out: Buffer, to: number, distance: number, length: number): void {
   const stop = to + length;
-  let at = to;
-  let from = to - distance;
-  if (length > nativeCopy) {
-    if (distance === 1) {
-      out.fill(out[from] as number, to, stop);
-      return stop;
-    }
-    if (distance >= nativeCopy || length > longMatch) {
-      // Each copy doubles the length of the repeated pattern, so the next copy can be twice as long.
-      for (let run = distance; at < stop; run += run) {
-        const n = Math.min(run, stop - at);
-        out.copyWithin(at, from, from + n);
-        at += n;
-      }
-      return stop;
-    }
+  if (distance === 1 && length > nativeFill) {
+    out.fill(out[to - 1] as number, to, stop);
+  } else if (length < nativeCopy) {
+    for (let at = to; at < stop; at++) out[at] = out[at - distance] as number;
+  } else {
+    // Each copy doubles the length of the repeated pattern, so the next copy can be twice as long.
+    const from = to - distance;
+    for (let at = to; at < stop; at += at - from) out.copyWithin(at, from, Math.min(at, from + stop - at));
   }
-  while (at < stop) out[at++] = out[from++] as number;
-  return stop;
 }
