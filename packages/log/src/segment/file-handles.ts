@@ -1,16 +1,20 @@
 /**
- * An LRU cache of open files for all logs. A file is never closed while an asynchronous operation uses it. If an open
+ * A cache of open files for all logs. A file is never closed while an asynchronous operation uses it. If an open
  * fails with EMFILE, half of the cached files are closed and the open is retried once. Logs open their files through
  * their FileQueue.
+ *
+ * Eviction is random, because producers and followers visit partitions in a cycle. An LRU cache would miss on every
+ * access as soon as the cycle had one file more than the cache.
  */
-import { DiskError, must, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
-import { LruList, type LruNode } from '../core/lru-list.ts';
+import { DiskError, must, SeededRandom, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
 
-interface Handle extends LruNode<Handle> {
+interface Handle {
   readonly path: string;
   readonly mode: OpenMode;
-  /** Undefined while the file is being opened. The handle joins the LRU list afterward. */
+  /** Undefined while the file is being opened. */
   file: DiskFile | undefined;
+  /** The position in the list of open handles, once the file is open. */
+  index: number;
   opened: Promise<DiskFile> | undefined;
   users: number;
   /** If true, the file is closed when its last user finishes. */
@@ -27,10 +31,9 @@ export interface HandleRequest {
 export class FileHandles {
   readonly #disk: Disk;
   readonly #max: number;
-  readonly #order = new LruList<Handle>();
+  readonly #random = new SeededRandom(1);
   readonly #handles = new Map<string, Handle>();
-  /** The number of handles in the LRU list. */
-  #openCount = 0;
+  readonly #open: Handle[] = [];
 
   constructor(disk: Disk, max: number) {
     this.#disk = disk;
@@ -80,8 +83,9 @@ export class FileHandles {
     this.#handles.delete(path);
     handle.closeWhenIdle = true;
     if (handle.file === undefined) return;
-    this.#order.remove(handle);
-    this.#openCount--;
+    const last = must(this.#open.pop());
+    last.index = handle.index;
+    if (last !== handle) this.#open[last.index] = last;
     if (handle.users === 0) handle.file.close();
   }
 
@@ -91,9 +95,7 @@ export class FileHandles {
 
   #find(path: string, mode: OpenMode): Handle | undefined {
     const known = this.#handles.get(path);
-    if (known === undefined || (known.mode === 'read' && mode === 'write')) return undefined;
-    if (known.file !== undefined) this.#order.touch(known);
-    return known;
+    return known?.mode === 'read' && mode === 'write' ? undefined : known;
   }
 
   #add({ path, mode, schedule }: HandleRequest): Handle {
@@ -102,11 +104,10 @@ export class FileHandles {
       path,
       mode,
       file: undefined,
+      index: -1,
       opened: undefined,
       users: 0,
       closeWhenIdle: false,
-      older: undefined,
-      newer: undefined,
     };
     this.#handles.set(path, handle);
     handle.opened = schedule(() => this.#openHandle(handle)).catch((error: unknown) => {
@@ -120,8 +121,7 @@ export class FileHandles {
     const file = await this.open(handle.path, handle.mode);
     handle.file = file;
     if (handle.closeWhenIdle) return file;
-    this.#order.touch(handle);
-    this.#openCount++;
+    handle.index = this.#open.push(handle) - 1;
     // Evict only now. The code that started this open may have been holding a file from `cached`.
     this.#shrinkTo(this.#max);
     return file;
@@ -137,15 +137,17 @@ export class FileHandles {
   }
 
   #freeDescriptorsOrThrow(error: unknown): void {
-    if (!(error instanceof DiskError) || error.code !== 'EMFILE' || this.#openCount === 0) throw error;
-    this.#shrinkTo(this.#openCount >> 1);
+    if (!(error instanceof DiskError) || error.code !== 'EMFILE' || this.#open.length === 0) throw error;
+    this.#shrinkTo(this.#open.length >> 1);
   }
 
   #shrinkTo(size: number): void {
-    if (this.#openCount <= size) return;
-    for (const { path, users } of this.#order) {
-      if (users === 0) this.forget(path);
-      if (this.#openCount <= size) return;
+    const open = this.#open;
+    while (open.length > size) {
+      const candidate = must(open[this.#random.below(open.length)]);
+      const idle = candidate.users === 0 ? candidate : open.find(({ users }) => users === 0);
+      if (idle === undefined) return;
+      this.forget(idle.path);
     }
   }
 }

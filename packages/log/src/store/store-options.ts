@@ -4,6 +4,7 @@ import type { CleanerConfig } from '../compaction/cleaner-config.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogDirectory } from '../shared/directory-health.ts';
 
+/** Half of the 8,192 files that a process can open on Windows. macOS allows at least 10,240 by default. */
 export const defaultMaxOpenFiles = 4096;
 
 export interface LogStoreConfig {

@@ -1,6 +1,6 @@
 /** Converts the settings to the options of the packages that cannot import `config`: `log`, `net` and `raft`. */
 import { cleanerConfigOf, effectiveTopicConfig, logConfigOf, memoryScale, producerRulesOf } from '@tidelog/config';
-import { defaultMaxOpenFiles, type LogStoreConfig } from '@tidelog/log';
+import type { LogStoreConfig } from '@tidelog/log';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { defaultNetworkLimits, type NetworkLimits } from '@tidelog/net';
 import { defaultRaftConfig, type RaftConfig } from '@tidelog/raft';
@@ -63,11 +63,11 @@ export function raftConfig({ settings }: NodeConfig): RaftConfig {
 }
 
 /** Returns the initial log and cleaner settings from the static configuration. Dynamic settings are applied later. */
-export function logStoreConfig({ settings }: NodeConfig, openFileLimit = Infinity): LogStoreConfig {
+export function logStoreConfig({ settings }: NodeConfig, openFileLimit?: number): LogStoreConfig {
   return {
     logDefaults: logConfigOf(effectiveTopicConfig(settings.contextOf(emptyMetadataImage.configs), '')),
-    // Leave most descriptors to connections and to the files that are opened only briefly.
-    maxOpenFiles: Math.min(defaultMaxOpenFiles, Math.floor(openFileLimit / 4)),
+    // Leave half of the descriptors to connections and to the files that are opened only briefly.
+    ...(openFileLimit !== undefined && { maxOpenFiles: Math.floor(openFileLimit / 2) }),
     memoryScale: memoryScale(settings.staticConfig),
     maxSegments: settings.stateLimit('log_segments').max,
     recoveryConcurrency: settings.current['num.recovery.threads.per.data.dir'],
