@@ -127,7 +127,7 @@ const shortLogOpened: Mutation = {
     wrapRecovery((state, recover) =>
       recover().catch((error: unknown) => {
         if (!(error instanceof LogOfflineError && error.message.includes('the log ends at offset'))) throw error;
-        return recover(new LogRecovery(state, state.segments.active.baseOffset));
+        return recover(new LogRecovery(state, state.segments.active.baseOffset, new Set()));
       }),
     ),
 };

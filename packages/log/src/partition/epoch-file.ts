@@ -1,5 +1,5 @@
 /**
- * The `leader-epoch-checkpoint` file. It is replaced in the background after every change, but synced only with the
+ * The `leader-epoch-checkpoint` file. It is replaced in the background with the next batch, but synced only with the
  * log. Recovery restores lost entries from the batches above the recovery point, so appends do not wait for it.
  */
 import { DiskError } from '@tidelog/core';

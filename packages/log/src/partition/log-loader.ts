@@ -71,7 +71,7 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   // earlier ones, because a lost segment among them would look like a torn write once DeleteRecords has passed it.
   const durableEnd = recoveryPoint > localStart ? recoveryPoint : state.segments.floor(recoveryPoint).baseOffset;
   const { end: found, unsavedSnapshots } =
-    cleanEnd === undefined ? await recover(state, durableEnd, orphans) : { end: cleanEnd };
+    cleanEnd === undefined ? await recover(state, durableEnd, orphans, snapshots) : { end: cleanEnd };
   const isRecovered = cleanEnd === undefined;
   let hasUnsavedState = isRecovered && (found > localStart || state.segments.active.sizeInBytes > 0);
   if (localStart > found) restartAt(state, localStart);
@@ -99,7 +99,6 @@ async function load(state: LogState, facts: LogCheckpoints, names: readonly stri
   }
   state.losses.onLoaded();
   state.tier.onLoaded();
-  state.epochFile.writeIfChanged();
   // The orphans and the old start marker prove a loss until its own marker exists.
   if (orphans.size > 0) removeFiles(state, [...orphans.keys()]);
   if (state.status.hasLostSegments) state.losses.allowStartAt(localStart);
@@ -121,11 +120,18 @@ async function loadClean(state: LogState, recoveryPoint: number | undefined): Pr
   // A clean shutdown leaves the recovery point below the end only if the last batch is unconfirmed.
   if (recoveryPoint !== undefined && recoveryPoint !== active.indexes.nextOffset) return undefined;
   restoreEpochs(state, all);
+  // Save a repair now, because an idle log that needs no recovery is never synced.
+  state.epochFile.writeIfChanged();
   return active.indexes.nextOffset;
 }
 
 /** Recovers the batches that no summary below the recovery point describes. */
-async function recover(state: LogState, recoveryPoint: number, orphans: Orphans): Promise<Recovered> {
+async function recover(
+  state: LogState,
+  recoveryPoint: number,
+  orphans: Orphans,
+  snapshots: ReadonlySet<number>,
+): Promise<Recovered> {
   const { segments, losses } = state;
   const index = segments.floorIndex(recoveryPoint);
   await restoreIndexes(state, segments.all.slice(0, index));
@@ -135,7 +141,7 @@ async function recover(state: LogState, recoveryPoint: number, orphans: Orphans)
   // A Raft log must end at a lost segment, so that a follower fetches the rest again.
   const mayHaveGaps = !state.options.isRaftLog;
   const lostOffsets = [...losses.missingSegments.map(({ from }) => from), ...(mayHaveGaps ? orphans.values() : [])];
-  const recovery = new LogRecovery(state, recoveryPoint, lostOffsets);
+  const recovery = new LogRecovery(state, recoveryPoint, snapshots, lostOffsets);
   return { end: await recovery.run(), unsavedSnapshots: recovery.unsavedSnapshots };
 }
 

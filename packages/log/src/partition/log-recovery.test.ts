@@ -127,3 +127,24 @@ test('recovery restores the leader epochs when a crash lowers the log start offs
   expect(again.logStartOffset).toBe(0);
   expect(again.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 10 });
 });
+
+test.each(['empty', 'unsynced', 'checkpointed'])(
+  'recovery and election change no file of an idle log (%s)',
+  async (kind) => {
+    const fixture = await LogFixture.open();
+    const { world } = fixture;
+    if (kind !== 'empty') await replicate(fixture, fixture.log(), replicated(0, 5, 3));
+    if (kind === 'checkpointed') await fixture.restart();
+    const { path: directory, logEndOffset } = fixture.log();
+    await world.run(fixture.log().filesSettled());
+    const names = world.disk.list(directory);
+    const operations = new Set<string>();
+    world.disk.fault = (operation, path) => void (path.startsWith(directory) && operations.add(operation));
+    const log = await fixture.kill();
+    log.assignEpoch(4, logEndOffset);
+    await world.run(log.filesSettled());
+    expect(log.logEndOffset).toBe(logEndOffset);
+    expect([...operations].filter((operation) => operation !== 'open' && operation !== 'read')).toEqual([]);
+    expect(world.disk.list(directory)).toEqual(names);
+  },
+);

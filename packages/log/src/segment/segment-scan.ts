@@ -20,6 +20,8 @@ export interface ScanOptions {
   readonly checkCrc?: boolean;
   /** The size of the file. Defaults to the segment's written size. */
   readonly size?: number;
+  /** The whole file, if the caller has already read it. */
+  readonly content?: Buffer | undefined;
   /** The lowest base offset that the first batch may have. */
   readonly firstOffset?: number;
   /** The lowest leader epoch that the first batch may have. If set, epochs must also never decrease. */
@@ -51,7 +53,7 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
   while (position < size) {
     const start = position;
     const wanted = Math.min(length, size - start);
-    const slice = await segment.read(start, wanted);
+    const slice = options.content?.subarray(start, start + wanted) ?? (await segment.read(start, wanted));
     if (slice.length < wanted) return { end: position, problem: 'unexpected end of file' };
     const whole = Chunks.of(slice);
     let at = 0;

@@ -239,6 +239,7 @@ test('the copy follows truncation, retention and epoch changes at any point of t
     const wasLate: boolean = hasMoved;
     await fixture.world.run(log.truncateTo(7));
     log.assignEpoch(5, 7);
+    await fixture.world.run(log.flush());
     await fixture.world.run(log.runRetention());
     await moving.until(() => hasMoved);
     expect(moving.disk.readFile('/b/t-0/leader-epoch-checkpoint').toString()).toContain('5 7');
