@@ -1,7 +1,7 @@
 /**
  * Bundles the `tidelog` command into a few files, which start much faster than hundreds of modules. Code that a broker
  * does not need to serve requests goes into separate chunks that load on demand. The entry point, main.js, is a
- * loader that runs the chunks with a code cache (packages/cli/src/loader).
+ * loader that runs the chunks with a code cache (packages/core/src/node-script-loader.ts).
  */
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
@@ -60,10 +60,10 @@ const commonOptions: BuildOptions = {
 };
 
 /** An esbuild plugin that makes the chunks use the running loader instead of a second copy. */
-const externalLoader: Plugin = {
+export const externalLoader: Plugin = {
   name: 'external-loader',
   setup: (bundle) => {
-    bundle.onResolve({ filter: /\/script-loader\.ts$/ }, () => ({ path: 'script-loader', external: true }));
+    bundle.onResolve({ filter: /^@tidelog\/core\/script-loader$/ }, () => ({ path: 'script-loader', external: true }));
   },
 };
 

@@ -1,5 +1,5 @@
 /**
- * Converts an ES module chunk from esbuild into the script that packages/cli/src/loader runs. esbuild splits code only
+ * Converts an ES module chunk from esbuild into the script that node-script-loader.ts runs. esbuild splits code only
  * into ES modules, and its own conversion to CommonJS would add a getter call to every use of an import.
  */
 import { parseSync, Visitor, type ImportDeclaration, type ModuleExportName, type Program } from 'oxc-parser';

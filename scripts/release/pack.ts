@@ -1,8 +1,8 @@
 /** Builds the published packages and packs each one into an npm tarball. */
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { build } from 'esbuild';
-import { builtins, bundleCommand, oldestNode, workerEntryPoints } from '../bundle.ts';
+import { build, type BuildOptions } from 'esbuild';
+import { builtins, bundleCommand, oldestNode } from '../bundle.ts';
 import { run } from '../portable.ts';
 import { published, type Published } from './published.ts';
 import { copyTypes } from './types.ts';
@@ -47,18 +47,16 @@ async function stage(one: Published, staged: string, declarations: string): Prom
   writeFileSync(join(staged, 'package.json'), `${JSON.stringify(manifestOf(one, manifest, types), null, 2)}\n`);
 }
 
-/** Bundles a library into one CommonJS file, which works with `import`, `require` and test runners such as jest. */
+/** Bundles a library as CommonJS, which works with `import`, `require` and test runners such as jest. */
 async function stageLibrary(
-  { name, directory, library, arrange, hasWorkers }: Published,
+  { name, directory, library, arrange, bundle = bundleAsOneFile }: Published,
   staged: string,
   declarations: string,
 ): Promise<string> {
   if (library === undefined)
     throw new Error(`cannot bundle ${directory} as a library: published.ts defines no entry point for it`);
-  await build({
+  await bundle(join(directory, library.entry), staged, {
     absWorkingDir: root,
-    entryPoints: { index: join(directory, library.entry), ...(hasWorkers === true && workerEntryPoints) },
-    outdir: staged,
     bundle: true,
     format: 'cjs',
     platform: 'node',
@@ -77,6 +75,10 @@ async function stageLibrary(
   });
   const types = copyTypes({ declarations, entry: `${directory}/${library.types}`, to: join(staged, 'types') });
   return arrange?.(join(root, directory), staged, types) ?? types;
+}
+
+async function bundleAsOneFile(entry: string, outdir: string, options: BuildOptions): Promise<void> {
+  await build({ ...options, entryPoints: { index: entry }, outdir });
 }
 
 /** Returns code that throws a clear error on an unsupported Node version. npm itself only prints a warning. */

@@ -1,5 +1,7 @@
 /** The packages that are published on npm. Each one is bundled and has no required dependencies. */
+import type { BuildOptions } from 'esbuild';
 import { arrangeLikeKafkajs } from './kafkajs-layout.ts';
+import { bundleTestKit } from './test-kit-bundle.ts';
 
 export interface Published {
   readonly name: string;
@@ -14,8 +16,8 @@ export interface Published {
    * field, so that all of its files can be imported.
    */
   readonly arrange?: (source: string, staged: string, types: string) => string;
-  /** True if the library contains a broker, which starts worker threads. */
-  readonly hasWorkers?: boolean;
+  /** Builds a library that is more than one file. */
+  readonly bundle?: (entry: string, staged: string, options: BuildOptions) => Promise<void>;
   /** Maps each command name to its script. */
   readonly bin?: Readonly<Record<string, string>>;
   /** Maps further import paths of the package to their files. */
@@ -39,7 +41,7 @@ export const published: readonly Published[] = [
     description: 'A real Kafka cluster inside a test, in milliseconds and without Docker',
     keywords: ['kafka', 'testing', 'vitest', 'jest', 'kafkajs', 'testcontainers'],
     library: { entry: 'src/published.ts', types: 'src/public.ts' },
-    hasWorkers: true,
+    bundle: bundleTestKit,
     bin: { 'tidelog-testing': 'bin/tidelog-testing.cjs' },
     subpaths: { './global-setup': './bin/global-setup.cjs', './global-teardown': './bin/global-teardown.cjs' },
   },

@@ -1,6 +1,6 @@
 /** The entry point of `tidelog <command> <subcommand>`, with about one command per tool in Kafka's bin/ directory. */
 import { errorMessage } from '@tidelog/core';
-import { saveCodeCache } from './loader/script-loader.ts';
+import { saveCodeCache } from '@tidelog/core/script-loader';
 import { createProgram } from './program.ts';
 import { reorderCommonOptions } from './support/argument-order.ts';
 

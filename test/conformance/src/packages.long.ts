@@ -102,6 +102,13 @@ test.each([
   expect(passedTestsIn(runIn(where, process.execPath, ...args))).toBe(tests);
 });
 
+test('closing a cluster of the test kit leaves a code cache', () => {
+  const env = { XDG_CACHE_HOME: join(directory, 'test-kit-cache') };
+  const program = `require('@tidelog/testing').createCluster().then((cluster) => cluster.close())`;
+  expect(spawnSync(process.execPath, ['-e', program], { cwd: project, env }).status).toBe(0);
+  expect(globSync('tidelog/testing-*/test-kit.cache', { cwd: env.XDG_CACHE_HOME })).toHaveLength(1);
+});
+
 const typed = [
   '--noEmit',
   '--strict',
@@ -263,8 +270,9 @@ test('tidelog-testing passes the bootstrap servers to any command', () => {
 
 test('the libraries do not contain the AWS SDK', () => {
   for (const name of ['client', 'kafkajs', 'testing']) {
-    const bundle = readFileSync(join(project, 'node_modules/@tidelog', name, 'index.js'), 'utf8');
-    expect([name, bundle.includes('AWS4-HMAC-SHA256')]).toEqual([name, false]);
+    const files = globSync(join(project, 'node_modules/@tidelog', name, '**/*.js'));
+    expect(files).not.toEqual([]);
+    expect(files.filter((file) => readFileSync(file, 'utf8').includes('AWS4-HMAC-SHA256'))).toEqual([]);
   }
 });
 

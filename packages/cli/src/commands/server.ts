@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { collectProperties, memoryLimitKey, SettingsError } from '@tidelog/config';
 import { createNodeWorld, isolateAllLookups, silentLogger } from '@tidelog/core';
+import { saveCodeCache, saveCodeCacheGradually } from '@tidelog/core/script-loader';
 import { NodeSecurity } from '@tidelog/security';
 import {
   createLogger,
@@ -18,7 +19,6 @@ import {
   type ProcessLogger,
 } from '@tidelog/server';
 import type { Command } from 'commander';
-import { saveCodeCache, saveCodeCacheGradually } from '../loader/script-loader.ts';
 import { collectLessOften, disablePretenuring, receivedBuffersCollector } from '../support/garbage-collection.ts';
 import { stopsOnHangup } from '../support/hangup.ts';
 import { readConfig } from '../support/node-config.ts';

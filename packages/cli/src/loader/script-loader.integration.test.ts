@@ -20,15 +20,19 @@ writeFileSync(
 /** Runs the scripts in a new process that ends by changing a V8 flag, and returns the status of the chunk's cache. */
 function run(...flags: readonly string[]): Stats {
   const program = `
-    import { runScript } from './script-loader.ts';
+    import { runScript } from '@tidelog/core/script-loader';
     import { setV8Flag } from '../support/v8-flags.ts';
     runScript(new URL('${pathToFileURL(entry).href}'), 'test');
     setV8Flag('--expose-gc');`;
-  const output = execFileSync(process.execPath, [...flags, '--input-type=module', '-e', program], {
-    cwd: import.meta.dirname,
-    env: { XDG_CACHE_HOME: directory },
-    encoding: 'utf8',
-  });
+  const output = execFileSync(
+    process.execPath,
+    [...flags, '--conditions=source', '--input-type=module', '-e', program],
+    {
+      cwd: import.meta.dirname,
+      env: { XDG_CACHE_HOME: directory },
+      encoding: 'utf8',
+    },
+  );
   expect(output).toBe(`${longFunctionBytes}\n`);
   return statSync(must(globSync(join(directory, 'tidelog/test-*/chunk.cache'))[0]));
 }

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { cacheDirectories, CacheFile } from './cache-file.ts';
+import { cacheDirectories, CacheFile } from './node-cache-file.ts';
 
 const source = Buffer.from('source 1');
 const code = Buffer.from('compiled code');

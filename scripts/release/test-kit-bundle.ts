@@ -1,0 +1,46 @@
+/**
+ * Bundles the test kit, which every test file loads again. Like the command, it consists of a small entry point and
+ * scripts that load on demand with a code cache. See "Code cache" in docs/design/process.md.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build, type BuildOptions } from 'esbuild';
+import { externalLoader, workerEntryPoints } from '../bundle.ts';
+import { chunkToScript } from '../chunk-to-script.ts';
+
+/** In jest's sandbox, each use of a global calls an interceptor, so each script reads the common ones only once. */
+const globals = 'Array,BigInt,Buffer,Error,JSON,Map,Math,Number,Object,Promise,Set,String,Symbol,Uint8Array';
+
+/** Writes index.js and lib/ into `staged`. `options` are those of a library that is one CommonJS file. */
+export async function bundleTestKit(entry: string, staged: string, options: BuildOptions): Promise<void> {
+  const outdir = join(staged, 'lib');
+  await build({ ...options, entryPoints: workerEntryPoints, outdir });
+  const { outputFiles, metafile } = await build({
+    ...options,
+    entryPoints: { 'test-kit': entry },
+    outdir,
+    write: false,
+    metafile: true,
+    format: 'esm',
+    splitting: true,
+    plugins: [externalLoader],
+    banner: {},
+    minifyWhitespace: true,
+    // Node prints the source line of an uncaught error.
+    lineLimit: 200,
+  });
+  for (const { path, text } of outputFiles) writeFileSync(path, asScriptAndModule(chunkToScript(path, text)));
+  const names = Object.entries(metafile.outputs).flatMap(([path, { exports }]) =>
+    path.endsWith('/test-kit.js') ? exports : [],
+  );
+  const contents = `
+    import { pathToFileURL } from 'node:url';
+    import { runScript } from '../../packages/core/src/node-script-loader.ts';
+    export const { ${names.join()} } = runScript(pathToFileURL(__dirname + '/lib/test-kit.js'), 'testing', require);`;
+  await build({ ...options, stdin: { contents, resolveDir: import.meta.dirname }, outfile: join(staged, 'index.js') });
+}
+
+/** Returns code that has the value of `expression` as a script, and exports that value as a CommonJS module. */
+function asScriptAndModule(expression: string): string {
+  return `{const{${globals}}=globalThis;(this===globalThis?{}:module).exports=${expression}}`;
+}
