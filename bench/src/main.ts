@@ -1,61 +1,39 @@
 /** Entry point of `npm run bench`. See bench/README.md. */
 import { spawnSync } from 'node:child_process';
 import { readFlags, repositoryRoot } from '@tidelog/harness';
-import { attackResilience } from './benchmarks/attacks.ts';
 import { clients } from './benchmarks/clients.ts';
 import { clusterScale } from './benchmarks/cluster-scale.ts';
 import { failover } from './benchmarks/failover.ts';
-import { peak } from './benchmarks/peak.ts';
+import { keyed, light, warmUpNewClusters } from './benchmarks/latency.ts';
 import { queues } from './benchmarks/queues.ts';
-import { replication } from './benchmarks/replication.ts';
 import { soak } from './benchmarks/soak.ts';
 import { startup } from './benchmarks/startup.ts';
-import { table } from './benchmarks/table.ts';
-import { fetchThroughput, produceThroughput } from './benchmarks/throughput.ts';
+import { testKit } from './benchmarks/test-kit.ts';
+import { consume, produce } from './benchmarks/throughput.ts';
 import { tieredStorage } from './benchmarks/tiered-storage.ts';
-import { tls } from './benchmarks/tls.ts';
-import { transactions } from './benchmarks/transactions.ts';
-import { workloads } from './benchmarks/workloads.ts';
 import { parseOptions, type Options } from './options.ts';
 import { currentEnvironment } from './report/environment.ts';
 import { recordRun, resultsDirectory, type Run } from './report/results.ts';
 import { printRun } from './report/terminal.ts';
-import type { Benchmark } from './support/benchmark.ts';
-import { nodeFlags } from './support/broker-process.ts';
+import type { Benchmark, BenchmarkContext } from './support/benchmark.ts';
+import { deleteQuickly, nodeFlags, products } from './support/broker-process.ts';
 import { cleanUpOnExit } from './support/clean-up.ts';
-import { summarize } from './support/measurement.ts';
+import { LiveCluster } from './support/live-cluster.ts';
 
-const benchmarks: readonly Benchmark[] = [
-  workloads,
-  replication,
-  peak,
-  produceThroughput,
-  fetchThroughput,
-  failover,
-  startup,
-  transactions,
-  queues,
-  tieredStorage,
-  tls,
-  attackResilience,
-  clusterScale,
-  clients,
-  table,
-  soak,
-];
+/** These share two clusters. `keyed` runs late, because Kafka's latency under load depends most on its warm-up. */
+const comparisons = [light, produce, keyed, consume];
+const standalone = [startup, testKit, clients, queues, failover, clusterScale, tieredStorage, soak];
+const benchmarks = [...comparisons, ...standalone];
 
 const help = `Usage: npm run bench -- [options]
 
-  --only produce,fetch  run only the listed benchmarks
+  --only keyed,produce  run only the listed benchmarks
   --rounds 3            repeat each measurement this many times
   --scale 0.05          shrink the workloads, to check quickly that a benchmark works
   --minutes 120         the duration of the soak test
   --snapshots DIR       write heap snapshots in the middle and at the end of the soak test
   --record              store the results in bench/results, for "npm run generate"
   --no-build            use the existing bundle instead of rebuilding it
-
-The exit code is 1 if a benchmark fails, or if it misses a goal without --scale.
-A limit program is a minimal server that does only the unavoidable work of a request.
 
 ${benchmarks.map(({ name, description }) => `  ${name.padEnd(20)}  ${description}`).join('\n')}`;
 
@@ -73,35 +51,59 @@ if (!flags['no-build']) buildBundle();
 cleanUpOnExit();
 const environment = currentEnvironment();
 
-for (const benchmark of benchmarks.filter(({ name }) => options.names.includes(name))) {
-  try {
-    const run = await runBenchmark(benchmark, options);
-    printRun(benchmark.name, run);
-    if (flags.record && run.measurements.length > 0) recordRun(resultsDirectory, benchmark.name, run);
-    const missesGoal = run.measurements.some((measurement) => summarize(measurement).missesGoal);
-    if (missesGoal && options.enforcesGoals) process.exitCode = 1;
-  } catch (error) {
-    console.error(`${benchmark.name} FAILED:`, error);
-    process.exitCode = 1;
-  }
-}
+const isSelected = ({ name }: { readonly name: string }): boolean => options.names.includes(name);
+if (comparisons.some(isSelected)) await runComparisons().catch((error: unknown) => fail('warm-up', error));
+for (const benchmark of standalone.filter(isSelected)) await runBenchmark(benchmark);
 // A failed benchmark may have left a process or a connection open.
 process.exit();
 
-async function runBenchmark(benchmark: Benchmark, { rounds, scale, soak }: Options): Promise<Run> {
+async function runComparisons(): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const { context, skipped } = startRun('warm-up', options.rounds);
+  const clusters: LiveCluster[] = [];
+  // Joining a group is not measured, so its default delay would only lengthen the run.
+  const settings = { ...deleteQuickly, 'group.initial.rebalance.delay.ms': 0 };
+  for (const product of products(context)) clusters.push(stack.use(await LiveCluster.start(product, settings)));
+  await warmUpNewClusters({ ...context, clusters });
+  for (const benchmark of comparisons.filter(isSelected)) {
+    await runBenchmark({ ...benchmark, run: (own) => benchmark.run({ ...own, clusters }) }, skipped);
+  }
+}
+
+/** Prints and records the results at once, so that a later failure cannot lose them. */
+async function runBenchmark(benchmark: Benchmark, alreadySkipped: readonly string[] = []): Promise<void> {
+  const { name, rounds = options.rounds } = benchmark;
+  const { context, skipped, elapsedSeconds } = startRun(name, rounds);
+  skipped.push(...alreadySkipped);
+  try {
+    const measurements = await benchmark.run(context);
+    const run: Run = { ...environment, rounds, seconds: elapsedSeconds(), skipped, measurements };
+    printRun(name, run);
+    if (flags.record && measurements.length > 0) recordRun(resultsDirectory, name, run);
+  } catch (error) {
+    fail(name, error);
+  }
+}
+
+function startRun(name: string, rounds: number) {
   const startedAt = performance.now();
   const elapsedSeconds = (): number => Math.round((performance.now() - startedAt) / 1000);
-  const note = (what: string): void => console.error(`${benchmark.name}, ${elapsedSeconds()} s: ${what}`);
   const skipped: string[] = [];
-  note('started');
-  const measurements = await benchmark.run({
+  const context: BenchmarkContext = {
     rounds,
-    scaled: (count) => Math.ceil(count * scale),
-    soak,
+    scaled: (count) => Math.ceil(count * options.scale),
+    soak: options.soak,
     skip: (what) => void skipped.push(what),
-    note,
-  });
-  return { ...environment, rounds, seconds: elapsedSeconds(), skipped, measurements };
+    note: (what) => console.error(`${name}, ${elapsedSeconds()} s: ${what}`),
+    fail: (reason) => fail(name, reason),
+  };
+  context.note('started');
+  return { context, skipped, elapsedSeconds };
+}
+
+function fail(name: string, reason: unknown): void {
+  console.error(`${name} FAILED:`, reason);
+  process.exitCode = 1;
 }
 
 function readOptions(): Options {

@@ -10,13 +10,8 @@ test('selects all benchmarks except the soak test unless --only is given', () =>
     rounds: 3,
     scale: 1,
     soak: { minutes: 120 },
-    enforcesGoals: true,
   });
   expect(parseOptions({ ...defaults, only: 'fetch,soak' }, known, []).names).toEqual(['fetch', 'soak']);
-});
-
-test('does not enforce the goals for a reduced workload', () => {
-  expect(parseOptions({ ...defaults, scale: '0.05' }, known, []).enforcesGoals).toBe(false);
 });
 
 test.each([
@@ -29,6 +24,7 @@ test.each([
   [{ scale: 'half' }, 'invalid --scale'],
   [{ minutes: '0' }, 'invalid --minutes'],
   [{ scale: '0.5', record: true }, '--record needs the standard workloads'],
+  [{ only: 'soak', record: true }, 'remove --record'],
 ])('rejects %o', (flags, message) => {
   expect(() => parseOptions({ ...defaults, ...flags }, known, [])).toThrow(message);
 });

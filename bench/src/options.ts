@@ -15,8 +15,6 @@ export interface Options {
   readonly rounds: number;
   readonly scale: number;
   readonly soak: SoakOptions;
-  /** False for reduced workloads, which end before the brokers have warmed up and therefore miss the goals. */
-  readonly enforcesGoals: boolean;
 }
 
 /**
@@ -40,5 +38,6 @@ export function parseOptions(flags: Flags, known: readonly string[], nodeFlags: 
     throw new Error(`invalid --minutes "${flags.minutes}": expected a positive number`);
   if (flags.record && (scale !== 1 || nodeFlags.length > 0))
     throw new Error('--record needs the standard workloads: remove --scale and TIDELOG_BENCH_NODE_FLAGS');
-  return { names, rounds, scale, soak: { minutes, snapshots: flags.snapshots }, enforcesGoals: scale === 1 };
+  if (flags.record && names.includes('soak')) throw new Error('the soak test is not published: remove --record');
+  return { names, rounds, scale, soak: { minutes, snapshots: flags.snapshots } };
 }

@@ -3,36 +3,51 @@ import { Kafka } from '@tidelog/client';
 import type { Benchmark } from '../support/benchmark.ts';
 import { tidelog } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
-import { clientNames, type ClientJob } from '../support/client-job.ts';
+import { clientNames, type ConsumeJob, type ProduceJob } from '../support/client-job.ts';
+import { confluentDirectory } from '../support/confluent-client.ts';
 import { createTopic, startBroker } from '../support/live-broker.ts';
 import type { Measurement } from '../support/measurement.ts';
 import { alternate } from '../support/rounds.ts';
 import { rateAndCpu, type Work } from '../support/work.ts';
 
 const partitions = 6;
-const produce = { name: 'Produce', program: 'client-produce.ts', topic: 'written', records: 10_000 };
+const produceMs = 1500;
 /** Even the fastest client needs half a second for this many records. Shorter runs are too noisy. */
-const consume = { name: 'Consume', program: 'client-consume.ts', topic: 'read', records: 300_000 };
-const reported = { counts: 'records', cpuOf: 'client' } as const;
+const consumedRecords = 300_000;
+
+type Job = Omit<ProduceJob, 'client'> | Omit<ConsumeJob, 'client'>;
 
 export const clients: Benchmark = {
   name: 'clients',
-  description: '@tidelog/client, compared with kafkajs and @platformatic/kafka',
-  async run({ rounds, scaled }) {
+  description: "@tidelog/client, compared with kafkajs, @platformatic/kafka and Confluent's client",
+  async run({ rounds, scaled, skip, note }) {
+    if (confluentDirectory === undefined) skip("Confluent's client: TIDELOG_BENCH_CONFLUENT is not set");
+    const names = clientNames.filter((name) => confluentDirectory !== undefined || !name.startsWith('@confluentinc'));
     await using broker = await startBroker(tidelog, { 'group.initial.rebalance.delay.ms': 0 });
     const { port, connection } = broker;
-    for (const { topic } of [produce, consume]) await createTopic(connection, topic, partitions);
-    await fill(broker.process.bootstrap, consume.topic, scaled(consume.records));
-    const systems = clientNames.map((name) => ({ name }));
-    const measurements: Measurement[] = [];
-    for (const { name, program, topic, records } of [produce, consume]) {
-      const [own, ...others] = await alternate(systems, { rounds }, async ({ name: client }) => {
-        using child = new ChildProgram(program);
-        return await child.run<Work>({ client, port, topic, records: scaled(records) } satisfies ClientJob);
-      });
-      measurements.push(...others.flatMap((other) => rateAndCpu([own, other], { ...reported, name })));
-    }
-    return measurements;
+    for (const topic of ['written', 'read']) await createTopic(connection, topic, partitions);
+    await fill(broker.process.bootstrap, 'read', scaled(consumedRecords));
+    const measure = async (program: string, jobs: Readonly<Record<string, Job>>): Promise<Measurement[]> => {
+      using stack = new DisposableStack();
+      const systems = names.map((name) => ({ name, child: stack.use(new ChildProgram(program)) }));
+      const measurements: Measurement[] = [];
+      for (const [name, job] of Object.entries(jobs)) {
+        note(name);
+        const [own, ...others] = await alternate(systems, { rounds, warmUpRounds: 1 }, (system) =>
+          system.child.run<Work>({ ...job, client: system.name }),
+        );
+        const rows = others.flatMap((other) => rateAndCpu([own, other], { name, counts: 'records', cpuOf: 'client' }));
+        measurements.push(...[...Map.groupBy(rows, ({ unit }) => unit).values()].flat());
+      }
+      return measurements;
+    };
+    const sends = { port, topic: 'written', durationMs: scaled(produceMs) };
+    const produced = await measure('client-produce.ts', {
+      '100 concurrent sends': { ...sends, inFlight: 100 },
+      'Single awaited sends': { ...sends, inFlight: 1 },
+    });
+    const reads = { port, topic: 'read', records: scaled(consumedRecords) };
+    return [...produced, ...(await measure('client-consume.ts', { Consume: reads }))];
   },
 };
 

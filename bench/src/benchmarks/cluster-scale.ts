@@ -1,7 +1,7 @@
 /**
  * Measures a cluster with 1,000 topics of 10 partitions and replication factor 3: the creation of the topics, the
  * resource usage when idle, a metrics scrape, and the failover after the active controller is killed. That node also
- * leads a third of the partitions. The benchmark runs once, regardless of `--rounds`.
+ * leads a third of the partitions.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateTopics, ErrorCode, errorName, ListOffsets, Metadata } from '@tidelog/protocol';
@@ -10,7 +10,7 @@ import { tidelog } from '../support/broker-process.ts';
 import { brokersSeen, LiveCluster, type LiveNode } from '../support/live-cluster.ts';
 import type { Measurement } from '../support/measurement.ts';
 import { openFiles, residentBytes } from '../support/process-stats.ts';
-import { fetchMetrics, scrape } from '../support/scrape.ts';
+import { fetchMetrics } from '../support/scrape.ts';
 import { startWork } from '../support/work.ts';
 
 const partitionsPerTopic = 10;
@@ -19,29 +19,24 @@ const idleSeconds = 10;
 export const clusterScale: Benchmark = {
   name: 'cluster-scale',
   description: '10,000 partitions with three replicas: creation, idle cost, a metrics scrape and failover',
+  rounds: 1,
   async run({ scaled }) {
     await using cluster = await LiveCluster.start(tidelog);
     const names = Array.from({ length: scaled(1000) }, (_, i) => `scale-${i}`);
-    await maxEventLoopDelay(cluster);
     const before = await cluster.quorum();
     const createSeconds = await create(cluster, names);
     await sleep(2000);
-    const createDelayMs = await maxEventLoopDelay(cluster);
     const elections = (await cluster.quorum()).leaderEpoch - before.leaderEpoch;
     const idle = await idleUsage(cluster);
     const scraping = await scrapeCost(cluster.first);
-    await maxEventLoopDelay(cluster);
     const { failoverMs, servedMs } = await killController(cluster, names);
-    await sleep(1000);
     return [
       { name: 'Creation: time until all leaders serve', unit: 's', values: [createSeconds] },
       { name: 'Creation: controller changes', unit: 'elections', values: [elections] },
-      { name: 'Creation: longest event loop delay', unit: 'ms', values: [createDelayMs] },
       ...idle,
       scraping,
       { name: 'Controller killed: time until its broker is fenced', unit: 'ms', values: [failoverMs] },
       { name: 'Controller killed: time until all leaders serve', unit: 'ms', values: [servedMs] },
-      { name: 'Controller killed: longest event loop delay', unit: 'ms', values: [await maxEventLoopDelay(cluster)] },
     ];
   },
 };
@@ -155,15 +150,4 @@ async function scrapeCost({ pid, httpPort }: LiveNode): Promise<Measurement> {
     values.push(1000 * endWork(1).cpuSeconds);
   }
   return { name: 'Metrics scrape: broker CPU', unit: 'ms', values };
-}
-
-/**
- * Returns the maximum event loop delay of any broker since the previous call, in milliseconds. The value includes the
- * 10 ms period of the sampling timer.
- */
-async function maxEventLoopDelay(cluster: LiveCluster): Promise<number> {
-  const delays = await Promise.all(
-    cluster.running.map(({ httpPort }) => scrape(httpPort, 'nodejs_eventloop_lag_max_seconds')),
-  );
-  return Math.max(...delays) * 1000;
 }

@@ -9,7 +9,7 @@ import type { Kafka, KafkaError } from '@tidelog/client';
 import type { ProcessCluster } from '@tidelog/harness';
 import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
 import { prepareCluster, productLabels, products, type Product } from '../support/broker-process.ts';
-import { atMost, compare, type Series } from '../support/measurement.ts';
+import { compare, type Series } from '../support/measurement.ts';
 import { waitedMs } from '../support/process-stats.ts';
 import { mapSamples } from '../support/rounds.ts';
 import { clientOf, SteadyProducer } from '../support/steady-producer.ts';
@@ -18,15 +18,15 @@ import { clientOf, SteadyProducer } from '../support/steady-producer.ts';
 const timesPerRound: Readonly<Record<Product['name'], number>> = { tidelog: 4, kafka: 1 };
 
 const gaps = [
-  { name: 'Leader shut down with SIGTERM: producer stall', goal: atMost(3000) },
-  { name: 'Leader killed: producer stall', goal: atMost(10_000) },
-  { name: 'Controller killed: election time' },
-  { name: 'Controller without a replica killed: producer stall', goal: atMost(10_000) },
-  { name: 'Controller with a follower replica killed: producer stall', goal: atMost(10_000) },
-  { name: 'Leader and controller killed: producer stall', goal: atMost(10_000) },
+  'Leader shut down with SIGTERM: producer stall',
+  'Leader killed: producer stall',
+  'Controller killed: election time',
+  'Controller without a replica killed: producer stall',
+  'Controller with a follower replica killed: producer stall',
+  'Leader and controller killed: producer stall',
 ] as const;
 
-type Gap = (typeof gaps)[number]['name'];
+type Gap = (typeof gaps)[number];
 
 interface Sample {
   readonly gap: Gap;
@@ -36,6 +36,7 @@ interface Sample {
 export const failover: Benchmark = {
   name: 'failover',
   description: 'how long an acks=all producer stalls when one of three nodes is stopped or killed',
+  rounds: 1,
   async run(context) {
     const measured: Series<Sample>[] = [];
     for (const product of products(context)) {
@@ -48,9 +49,9 @@ export const failover: Benchmark = {
       await scenarios.failLeader('SIGKILL');
       await scenarios.failController();
     }
-    return gaps.map((description) => {
-      const compared = mapSamples(measured, (samples) => samples.filter(({ gap }) => gap === description.name));
-      return compare(compared, ({ ms }) => ms, { ...description, unit: 'ms', quantile: 0.99 });
+    return gaps.map((name) => {
+      const compared = mapSamples(measured, (samples) => samples.filter(({ gap }) => gap === name));
+      return compare(compared, ({ ms }) => ms, { name, unit: 'ms', quantile: 0.99 });
     });
   },
 };
@@ -76,7 +77,7 @@ class FailoverScenarios implements AsyncDisposable {
 
   /** Measures the producer's stall when a partition leader that is not the active controller receives the signal. */
   async failLeader(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    const gap = signal === 'SIGTERM' ? gaps[0].name : gaps[1].name;
+    const gap = signal === 'SIGTERM' ? gaps[0] : gaps[1];
     for (let i = 0; i < this.#times; i++) {
       const topic = `leader-${signal.toLowerCase()}-${i}`;
       const controller = await this.#controller();
@@ -128,10 +129,10 @@ class FailoverScenarios implements AsyncDisposable {
     const from = performance.now();
     const ended = this.#cluster.node(controller).signal('SIGKILL');
     await this.#controller(controller);
-    this.#report(gaps[2].name, performance.now() - from);
+    this.#report(gaps[2], performance.now() - from);
     await ended;
     for (const producer of producers) await producer.more(100);
-    for (const [at, { name }] of [gaps[3], gaps[4], gaps[5]].entries()) {
+    for (const [at, name] of [gaps[3], gaps[4], gaps[5]].entries()) {
       this.#report(name, producers[at]?.longestGapSince(from) ?? Number.NaN);
     }
     for (const producer of producers) await producer.stop();

@@ -12,7 +12,7 @@ import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
 import { deleteQuickly, prepareCluster } from '../support/broker-process.ts';
 import { activities, permanentTopic } from '../support/churn.ts';
 import { inspectFlag, memoryAfterCollection, writeHeapSnapshot } from '../support/heap-inspector.ts';
-import { atMost, type Measurement } from '../support/measurement.ts';
+import type { Measurement } from '../support/measurement.ts';
 import { lateGrowthOf } from '../support/statistics.ts';
 
 /** Abandoned state expires after a minute. With the defaults of up to a week, it would look like a leak. */
@@ -58,15 +58,16 @@ async function repeat(
   name: string,
   activity: (index: number) => Promise<void>,
   signal: AbortSignal,
-  { note }: BenchmarkContext,
+  { note, fail }: BenchmarkContext,
 ): Promise<Measurement[]> {
   let [runs, failures] = [0, 0];
   const onFailure = (error: unknown): void => note(`failure ${++failures} of ${name}: ${String(error)}`);
   while (!signal.aborted) await Promise.all([activity(runs++).catch(onFailure), sleep(activityIntervalMs)]);
+  // Without its churn, a level heap would prove nothing.
+  if (failures > runs / 10) fail(`${failures} of ${runs} runs of ${name} failed, expected at most a tenth`);
   return [
     { name: `Churn of ${name}`, unit: 'runs', values: [runs] },
-    // Without its churn, a level heap would prove nothing.
-    { name: `Churn of ${name}: failures`, unit: '%', values: [(100 * failures) / runs], goal: atMost(10) },
+    { name: `Churn of ${name}: failures`, unit: '%', values: [(100 * failures) / runs] },
   ];
 }
 
@@ -92,7 +93,7 @@ async function sampleMemory(
   return { samples: brokers.map(({ samples }) => samples), elapsedMs: performance.now() - startedAt };
 }
 
-function growth(brokers: readonly NodeJS.MemoryUsage[][], durationMs: number, { note }: BenchmarkContext) {
+function growth(brokers: readonly NodeJS.MemoryUsage[][], durationMs: number, { fail }: BenchmarkContext) {
   const inMebibytes = (field: keyof NodeJS.MemoryUsage) =>
     brokers.map((samples) => samples.map((sample) => sample[field] / mebibyte));
   const perHour = (samples: readonly number[]): number => lateGrowthOf(samples) / (durationMs / 3_600_000);
@@ -100,10 +101,10 @@ function growth(brokers: readonly NodeJS.MemoryUsage[][], durationMs: number, { 
     return { name: `${name}, highest of the brokers`, unit, values, quantile: 1 };
   };
   const [heaps, buffers] = [inMebibytes('heapUsed'), inMebibytes('external')];
-  note(heaps.every((heap) => perHour(heap) <= maxGrowth) ? 'the heap levels off' : 'the heap does NOT level off');
+  if (heaps.some((heap) => perHour(heap) > maxGrowth)) fail(`a heap grows by more than ${maxGrowth} MiB per hour`);
   return [
     { name: 'Duration', unit: 'min', values: [durationMs / 60_000] },
-    { ...ofWorstBroker('Heap growth in the second half', 'MiB/h', heaps.map(perHour)), goal: atMost(maxGrowth) },
+    ofWorstBroker('Heap growth in the second half', 'MiB/h', heaps.map(perHour)),
     ofWorstBroker('Buffer growth in the second half', 'MiB/h', buffers.map(perHour)),
     ofWorstBroker(
       'Heap at the end',

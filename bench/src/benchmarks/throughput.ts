@@ -1,104 +1,77 @@
 /**
- * Measures produce and fetch over loopback. One client process pipelines prebuilt requests, alternately to a broker and
- * to a limit program that does only the unavoidable work.
+ * Measures three nodes on one machine with replication factor 3, `min.insync.replicas=2` and acks=all. Runs Apache
+ * Kafka's perf tools with the same options against Tidelog and Apache Kafka alternately.
+ *
+ * On two cores, the consumer tool limits the consume throughput: its single thread computes for three quarters of the
+ * run, and its JIT compilers use the other core.
  */
-import { rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { BaselineJob } from '../programs/baseline-server.ts';
-import type { LoadJob } from '../programs/load.ts';
-import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
-import { tidelog } from '../support/broker-process.ts';
-import { ChildProgram } from '../support/child-program.ts';
-import { createTopic, deleteTopic, newTopicName, startBroker, type LiveBroker } from '../support/live-broker.ts';
-import { LoadGenerator } from '../support/load-generator.ts';
-import { compare, type Compared, type Measurement } from '../support/measurement.ts';
-import { flushPageCache } from '../support/quiet-machine.ts';
-import { fetchRequest, produceRequest } from '../support/requests.ts';
-import { alternate } from '../support/rounds.ts';
-import { rateAndCpu, type Work } from '../support/work.ts';
+import type { Benchmark } from '../support/benchmark.ts';
+import {
+  compareClusters,
+  createSharedTopic,
+  watchSlowWrites,
+  withTopic,
+  type ClusterComparison,
+} from '../support/cluster-comparison.ts';
+import { findKafka, type KafkaJars } from '../support/kafka-jars.ts';
+import type { LiveCluster } from '../support/live-cluster.ts';
+import type { Measurement } from '../support/measurement.ts';
+import { consumePerf, producePerf, type PerfLoad } from '../support/perf-tools.ts';
+import { rateAndCpu, startWork, type Work } from '../support/work.ts';
 
-type Workload = Pick<LoadJob, 'kind' | 'shape' | 'requests' | 'inFlight'>;
+/** Producing each load takes ten seconds or more, because the tool needs the first seconds to warm up. */
+const small = { name: '100 B records', recordBytes: 100, records: 2_000_000 };
+const medium = { name: '1 KiB records', recordBytes: 1024, records: 400_000 };
+const partitions = 6;
+const settings = ['acks=all', 'enable.idempotence=true'];
+const maxKafkaMs = 40_000;
 
-const small = { requestBytes: 16 << 10, requests: 24_000, inFlight: 64 };
-const large = { requestBytes: 1 << 20, requests: 600, inFlight: 8 };
-const shapes = [
-  { name: '100 B records, 16 KiB batches', recordBytes: 100, ...small },
-  { name: '1 KiB records, 16 KiB batches', recordBytes: 1024, ...small },
-  { name: '100 B records, 1 MiB batches', recordBytes: 100, ...large },
-  { name: '1 KiB records, 1 MiB batches', recordBytes: 1024, ...large },
-];
-
-export const produceThroughput: Benchmark = {
+export const produce: Benchmark<ClusterComparison> = {
   name: 'produce',
-  description: 'produce requests on one broker, compared with a limit program',
-  run: (context) => measureShapes('produce', context),
+  description: "the throughput of Kafka's producer tool, compared with Apache Kafka",
+  async run(comparison) {
+    const jars = findKafka();
+    if ('missing' in jars) return [];
+    const load = { ...medium, records: comparison.scaled(medium.records) };
+    const slowWrites = watchSlowWrites(comparison);
+    return await compareClusters(comparison, {
+      systems: comparison.clusters,
+      maxKafkaMs,
+      measure: (cluster) =>
+        withTopic(cluster, { partitions }, (topic) =>
+          workOf(cluster, load, () => producePerf({ bootstrap: cluster.bootstrap, topic, jars }, load, settings)),
+        ),
+      report: (compared) => [...rateAndCpu(compared, { name: load.name, counts: 'records' }), slowWrites()],
+    });
+  },
 };
 
-export const fetchThroughput: Benchmark = {
-  name: 'fetch',
-  description: 'fetch requests on one broker, compared with a limit program',
-  run: (context) => measureShapes('fetch', context),
+export const consume: Benchmark<ClusterComparison> = {
+  name: 'consume',
+  description: "the throughput of Kafka's consumer tool, compared with Apache Kafka",
+  async run(comparison) {
+    const jars = findKafka();
+    if ('missing' in jars) return [];
+    return [...(await consumeLoad(comparison, jars, small)), ...(await consumeLoad(comparison, jars, medium))];
+  },
 };
 
-async function measureShapes(kind: LoadJob['kind'], { rounds, scaled }: BenchmarkContext): Promise<Measurement[]> {
-  using load = new LoadGenerator();
-  using limit = new ChildProgram('baseline-server.ts');
-  const { port } = await limit.next<{ port: number }>();
-  await using broker = await startBroker(tidelog, { 'log.segment.delete.delay.ms': 1000 });
-  const systems = [
-    { name: broker.name, run: (workload: Workload) => runOnBroker(broker, load, workload) },
-    { name: 'limit program', run: (workload: Workload) => runOnLimit({ limit, port }, load, workload) },
-  ];
-  const measurements: Measurement[] = [];
-  for (const { name, requests, inFlight, ...shape } of shapes) {
-    const workload = { kind, shape, requests: scaled(requests), inFlight };
-    const compared = await alternate(systems, { rounds, warmUpRounds: 1 }, ({ run }) => run(workload));
-    measurements.push(...measurementsOf(name, workload, compared));
-  }
-  return measurements;
-}
-
-function measurementsOf(name: string, { shape, requests }: Workload, compared: Compared<Work>): Measurement[] {
-  const isSmall = shape.requestBytes === small.requestBytes;
-  const perByte = rateAndCpu(compared, { name, counts: 'bytes' });
-  if (!isSmall) return perByte;
-  const perRequest = compare(compared, ({ cpuSeconds }) => (1e6 * cpuSeconds) / requests, {
-    name: `${name}: broker CPU per request`,
-    unit: 'µs',
+async function consumeLoad(comparison: ClusterComparison, jars: KafkaJars, full: typeof small): Promise<Measurement[]> {
+  const { clusters, scaled } = comparison;
+  const load = { ...full, records: scaled(full.records) };
+  await using topic = await createSharedTopic(clusters, { partitions });
+  const targetOf = ({ bootstrap }: LiveCluster) => ({ bootstrap, topic: topic.name, jars });
+  for (const cluster of clusters) await producePerf(targetOf(cluster), load, settings);
+  return await compareClusters(comparison, {
+    systems: clusters,
+    maxKafkaMs,
+    measure: (cluster) => workOf(cluster, load, () => consumePerf(targetOf(cluster), load.records)),
+    report: (compared) => rateAndCpu(compared, { name: load.name, counts: 'records' }),
   });
-  return [...perByte, perRequest];
 }
 
-async function runOnBroker(broker: LiveBroker, load: LoadGenerator, workload: Workload): Promise<Work> {
-  const job = { ...workload, topic: newTopicName() };
-  await createTopic(broker.connection, job.topic);
-  flushPageCache();
-  let work: Work = await load.produce(broker, job);
-  if (job.kind === 'fetch') {
-    flushPageCache();
-    work = await load.run(broker, job);
-  }
-  await deleteTopic(broker.connection, job.topic);
-  return work;
-}
-
-async function runOnLimit(
-  { limit, port }: { readonly limit: ChildProgram; readonly port: number },
-  load: LoadGenerator,
-  workload: Workload,
-): Promise<Work> {
-  const topic = newTopicName();
-  const path = join(tmpdir(), 'limit.log');
-  const { frame, batchAt, batchBytes } = produceRequest(topic, workload.shape);
-  const run = async (kind: LoadJob['kind'], frameBytes: number): Promise<Work> => {
-    await limit.run({ kind, path, batchAt, batchBytes, frameBytes } satisfies BaselineJob);
-    flushPageCache();
-    return await load.run({ pid: limit.pid, port }, { ...workload, topic, kind });
-  };
-  // The previous file is deleted outside of the measurement, like the broker's logs.
-  rmSync(path, { force: true });
-  const produced = await run('produce', frame.length);
-  if (workload.kind === 'produce') return produced;
-  return await run('fetch', fetchRequest(topic, { offset: 0, maxBytes: batchBytes }).length);
+/** Measures the brokers while a tool runs. The tool reports its rate in records per second. */
+async function workOf({ pids }: LiveCluster, { records }: PerfLoad, runTool: () => Promise<number>): Promise<Work> {
+  const endWork = startWork(pids);
+  return endWork(records, records / (await runTool()));
 }

@@ -16,18 +16,20 @@ import type { Benchmark } from '../support/benchmark.ts';
 import { tidelog } from '../support/broker-process.ts';
 import { createTopic, newTopicName, startBroker, type LiveBroker } from '../support/live-broker.ts';
 import { LoadGenerator } from '../support/load-generator.ts';
-import { ratioAtMost, type Measurement } from '../support/measurement.ts';
+import type { Measurement } from '../support/measurement.ts';
 import { scrape } from '../support/scrape.ts';
 import { rateAndCpu, startWork, totalWork, type Work } from '../support/work.ts';
 
-type Workload = Pick<LoadJob, 'shape' | 'requests' | 'perSecond' | 'inFlight'>;
+type Workload = Omit<LoadJob, 'port' | 'topic'>;
 
 const mebibyte = 1 << 20;
-/** The workloads are paced, so that a round lasts longer than remote.tail.interval.ms. */
-const workloads = [
-  { name: '16 KiB batches at 64 MiB/s', requestBytes: 16 << 10, requests: 24_576, perSecond: 4096, inFlight: 64 },
-  { name: '4 KiB batches at 10 MiB/s', requestBytes: 4400, requests: 25_000, perSecond: 2500, inFlight: 8 },
-];
+/** The load is paced, so that a round lasts longer than remote.tail.interval.ms. */
+const pacedLoad = {
+  shape: { recordBytes: 1024, requestBytes: 16 << 10 },
+  requests: 24_576,
+  perSecond: 4096,
+  inFlight: 64,
+};
 /** A topic is uploaded completely and deleted from disk one second after its last append. */
 const tieredSettings = { 'log.local.retention.ms': 1000, 'log.retention.check.interval.ms': 500 };
 
@@ -36,7 +38,8 @@ type Sample = Record<'plain' | 'tiered' | 'downloaded' | 'fetched', Work>;
 export const tieredStorage: Benchmark = {
   name: 'tiered-storage',
   description: 'produce CPU, cold reads and restore time with tiered storage on SeaweedFS',
-  async run({ rounds, scaled, skip, note }) {
+  rounds: 1,
+  async run({ rounds, scaled, skip }) {
     const program = findTool('seaweedfs');
     if (typeof program !== 'string') {
       skip(`all measurements: ${program.missing}`);
@@ -54,20 +57,15 @@ export const tieredStorage: Benchmark = {
       const fetched = await consume(tiered, topic, await logEndOffset(tiered.connection, topic));
       return { plain: produced[0], tiered: produced[1], downloaded, fetched };
     };
-    const measurements: Measurement[] = [];
-    for (const { name, requestBytes, ...rest } of workloads) {
-      note(name);
-      const workload = { ...rest, shape: { recordBytes: 1024, requestBytes }, requests: scaled(rest.requests) };
-      if (measurements.length === 0) await runRound('warm-up', workload);
-      const samples: Sample[] = [];
-      while (samples.length < rounds) samples.push(await runRound(newTopicName(), workload));
-      measurements.push(...measurementsOf(name, samples));
-    }
-    return [...measurements, ...(await restore(tiered, 'warm-up'))];
+    const workload = { ...pacedLoad, requests: scaled(pacedLoad.requests) };
+    await runRound('warm-up', workload);
+    const samples: Sample[] = [];
+    while (samples.length < rounds) samples.push(await runRound(newTopicName(), workload));
+    return [...measurementsOf(samples), ...(await restore(tiered, 'warm-up'))];
   },
 };
 
-function measurementsOf(name: string, samples: readonly Sample[]): Measurement[] {
+function measurementsOf(samples: readonly Sample[]): Measurement[] {
   const series = (field: keyof Sample, label = 'Tidelog') => ({
     name: label,
     samples: samples.map((one) => one[field]),
@@ -75,11 +73,8 @@ function measurementsOf(name: string, samples: readonly Sample[]): Measurement[]
   const produced = [series('tiered'), series('plain', 'no tiering')];
   const read = [series('fetched'), series('downloaded', 'ranged download')];
   return [
-    ...rateAndCpu(produced, { name: `Produce ${name}`, counts: 'bytes', cpuGoal: ratioAtMost(1.5) }),
-    ...rateAndCpu(read, {
-      name: `Read from the bucket, written in ${name}`,
-      counts: 'bytes',
-    }),
+    ...rateAndCpu(produced, { name: 'Produce', counts: 'bytes' }),
+    ...rateAndCpu(read, { name: 'Read from the bucket', counts: 'bytes' }),
   ];
 }
 

@@ -1,20 +1,20 @@
 /**
- * Child process that produces keyed records of 100 bytes with acks=all, one per `send` call. Receives a `ClientJob` and
- * returns its `Work`. It first sends a tenth as many records to warm up.
+ * Child process that produces keyed records of 100 bytes with acks=all, one per `send` call. Receives a `ProduceJob`
+ * and returns its `Work`. All jobs of a process use the same producer.
  */
 import { Producer as PlatformaticProducer, stringSerializers } from '@platformatic/kafka';
 import { Kafka } from '@tidelog/client';
 import kafkajs from 'kafkajs';
-import type { ClientJob, ClientName } from '../support/client-job.ts';
+import type { ClientName, ProduceJob } from '../support/client-job.ts';
+import { confluentKafka } from '../support/confluent-client.ts';
 import { serveJobs } from '../support/serve-jobs.ts';
 import { startWork, type Work } from '../support/work.ts';
 
 type Send = (key: string) => Promise<unknown>;
 
 const value = 'x'.repeat(100);
-const inFlight = 100;
 
-/** kafkajs and @platformatic/kafka run without idempotence, because it would limit them to one send in flight. */
+/** Each client keeps its default for idempotence, which is enabled only in @tidelog/client. */
 const senders: Readonly<Record<ClientName, (broker: string, topic: string) => Send | Promise<Send>>> = {
   '@tidelog/client': (broker, topic) => {
     const producer = new Kafka(broker).producer();
@@ -31,20 +31,25 @@ const senders: Readonly<Record<ClientName, (broker: string, topic: string) => Se
     const producer = new PlatformaticProducer(options);
     return (key) => producer.send({ acks: -1, messages: [{ topic, key, value }] });
   },
+  '@confluentinc/kafka-javascript': async (broker, topic) => {
+    // Confluent recommends linger.ms=0 for applications that await each send.
+    const producer = confluentKafka(broker).producer({ acks: -1, 'linger.ms': 0 });
+    await producer.connect();
+    return (key: string) => producer.send({ topic, messages: [{ key, value }] });
+  },
 };
 
-serveJobs(async ({ client, port, topic, records }: ClientJob): Promise<Work> => {
-  const send = await senders[client](`127.0.0.1:${port}`, topic);
-  await sendAll(send, records / 10);
-  const endWork = startWork([process.pid]);
-  await sendAll(send, records);
-  return endWork(records);
-});
+let sender: Send | undefined;
 
-async function sendAll(send: Send, records: number): Promise<void> {
-  let next = 0;
+serveJobs(async ({ client, port, topic, inFlight, durationMs }: ProduceJob): Promise<Work> => {
+  const send = (sender ??= await senders[client](`127.0.0.1:${port}`, topic));
+  await send('connect');
+  const endWork = startWork([process.pid]);
+  const endsAt = performance.now() + durationMs;
+  let sent = 0;
   const sendOneByOne = async (): Promise<void> => {
-    while (next < records) await send(`key-${next++ % 10_000}`);
+    while (performance.now() < endsAt) await send(`key-${sent++ % 10_000}`);
   };
   await Promise.all(Array.from({ length: inFlight }, sendOneByOne));
-}
+  return endWork(sent);
+});

@@ -6,29 +6,21 @@ import type { Results, Run } from './results.ts';
 
 /** The rows of the summary: the benchmark, the name of its measurement, and the label in the summary. */
 const headlines = [
-  ['replication', 'Produce 1 KiB: throughput', 'Produce throughput, 1 KiB records'],
-  ['replication', 'Produce 1 KiB: broker CPU', 'Broker CPU time for produce, 1 KiB records'],
-  ['replication', 'Consume 1 KiB: throughput', 'Consume throughput, 1 KiB records'],
-  ['replication', 'End-to-end latency, p99', 'End-to-end latency, p99, idle cluster'],
-  ['workloads', 'Keyed: latency, p50', 'End-to-end latency, p50, 5,000 keyed records/s'],
-  ['workloads', 'Keyed: latency, p99', 'End-to-end latency, p99, 5,000 keyed records/s'],
-  ['workloads', 'Keyed: highest rate with p99 below 50 ms', 'Highest keyed rate with p99 below 50 ms'],
-  ['peak', '@tidelog/client, uncompressed: throughput', 'Highest produce rate, 100 B records, tuned @tidelog/client'],
+  ['produce', '1 KiB records: throughput', 'Produce throughput, 1 KiB records'],
+  ['produce', '1 KiB records: broker CPU', 'Broker CPU time for produce, 1 KiB records'],
+  ['consume', '1 KiB records: throughput', 'Consume throughput, 1 KiB records'],
+  ['light', 'No fsync: latency, p50', 'Latency at 200 records/s, p50'],
+  ['keyed', 'No fsync: latency, p50', 'Latency at 5,000 records/s, p50'],
+  ['keyed', 'No fsync: latency, p99', 'Latency at 5,000 records/s, p99'],
+  [
+    'keyed',
+    'Tidelog with fsync, Kafka without: latency, p50',
+    'Latency at 5,000 records/s, p50, Tidelog with fsync and Kafka without',
+  ],
   ['startup', 'Time from start to the first acknowledged record'],
   ['startup', 'Memory of an idle broker with 100 partitions'],
-  ['workloads', 'Keyed: memory of the largest broker', 'Memory of a broker at 5,000 keyed records/s'],
+  ['keyed', 'No fsync: memory of the largest broker', 'Memory of a broker at 5,000 records/s'],
 ] as const;
-
-/** The measurements that each benchmark's chart shows. */
-const charted: Readonly<Record<string, RegExp>> = {
-  workloads: /latency, p99$/,
-  replication: /throughput$/,
-  failover: /producer stall/,
-  fetch: /^1 KiB.*broker CPU$/,
-};
-
-/** These benchmarks measure processes that have just started, so they have no warm-up. */
-const withoutWarmUp = new Set(['startup', 'failover']);
 
 export interface Report {
   /** Markdown by block name. */
@@ -39,33 +31,24 @@ export interface Report {
 
 export function reportOf(results: Results): Report {
   const charts = new Map<string, string>();
-  const chart = (name: string, measurements: readonly Measurement[]): string => {
-    const compared = measurements.filter(({ baseline }) => baseline !== undefined);
-    if (compared.length === 0) return '';
-    const path = `images/performance-${name}.svg`;
-    charts.set(path, chartOf(compared));
-    return `![A bar chart that compares Tidelog and ${compared[0]?.baseline?.name} in the table below](${path})`;
-  };
+  const blocks = new Map<string, string>();
+  if (Object.keys(results).length === 0) return { blocks, charts };
   const summary = summaryOf(results);
-  const shortfalls = shortfallsOf(results);
-  const blocks = new Map([
-    ['environment', environmentsOf(results)],
-    ['warm-up', warmUpOf(results)],
-    ['summary', tableOf(summary.map(withoutDetails))],
-    ['summary chart', chart('summary', summary)],
-    ['kafka wins', shortfalls.kafkaWins],
-    ['missed goals', shortfalls.missedGoals],
-  ]);
-  for (const [name, run] of Object.entries(results)) {
-    const shown = run.measurements.filter((measurement) => charted[name]?.test(measurement.name));
-    blocks.set(name, [chart(name, shown), tableOf(run.measurements), captionOf(run)].join('\n\n').trim());
-  }
+  const path = 'images/performance-summary.svg';
+  charts.set(path, chartOf(summary.filter(({ baseline }) => baseline !== undefined)));
+  blocks.set('summary chart', `![A bar chart that compares Tidelog and ${kafkaLabel} in the table below](${path})`);
+  blocks.set('summary', tableOf(summary.map(withoutDetails)));
+  blocks.set('environment', environmentOf(Object.values(results)));
+  blocks.set('warm-up', warmUpOf(results));
+  blocks.set('kafka wins', kafkaWinsOf(results));
+  for (const [name, run] of Object.entries(results))
+    blocks.set(name, `${tableOf(run.measurements)}\n\n${captionOf(run)}`);
   return { blocks, charts };
 }
 
-/** Removes the columns that the README does not show. */
+/** Removes the column that the README does not show. */
 function withoutDetails(measurement: Measurement): Measurement {
-  return { ...measurement, goal: undefined, jitShare: undefined };
+  return { ...measurement, jitShare: undefined };
 }
 
 function summaryOf(results: Results): Measurement[] {
@@ -78,44 +61,38 @@ function summaryOf(results: Results): Measurement[] {
   });
 }
 
-function shortfallsOf(results: Results): Record<'kafkaWins' | 'missedGoals', string> {
+function kafkaWinsOf(results: Results): string {
   const all = Object.entries(results).flatMap(([benchmark, { measurements }]) =>
     measurements.map((measurement) => ({ ...measurement, name: `\`${benchmark}\`: ${measurement.name}` })),
   );
   const withKafka = all.filter(({ baseline }) => baseline?.name === kafkaLabel);
   const wins = withKafka.filter((measurement) => summarize(measurement).isBaselineBetter);
-  const missed = all.filter((measurement) => summarize(measurement).missesGoal);
   const winCount = `Kafka is better in ${wins.length} of ${withKafka.length} direct comparisons.`;
-  return {
-    kafkaWins: `${winCount}\n\n${tableOf(wins.map(withoutDetails))}`.trim(),
-    missedGoals: tableOf(missed) || 'Tidelog meets every goal that has been measured.',
-  };
+  return `${winCount}\n\n${tableOf(wins.map(withoutDetails))}`.trim();
 }
 
-/** Names the results that come from a Kafka that was not shown to be warmed up. */
+/** Names the benchmarks during which Kafka was still compiling. */
 function warmUpOf(results: Results): string {
   const cold = Object.entries(results).flatMap(([benchmark, { measurements }]) => {
-    const compared = measurements.filter(({ baseline }) => baseline?.name === kafkaLabel);
-    const affected = withoutWarmUp.has(benchmark) ? [] : compared.filter(({ jitShare = 1 }) => jitShare >= maxJitShare);
-    if (affected.length > 0 && affected.length === compared.length) return `\`${benchmark}\``;
-    return [...new Set(affected.map(({ name }) => `"${name.split(':')[0]}" in \`${benchmark}\``))];
+    const highest = Math.max(...measurements.map(({ jitShare = 0 }) => jitShare));
+    return highest < maxJitShare ? [] : `\`${benchmark}\` (${(100 * highest).toFixed(1)}%)`;
   });
-  const criterion = `JIT compilation took less than ${100 * maxJitShare}% of its CPU time`;
-  const method = `Before each throughput, CPU and latency comparison, Kafka ran until ${criterion}`;
+  const criterion = `JIT compilation took less than ${100 * maxJitShare}% of Kafka's CPU time`;
+  const method = `The latency and throughput comparisons ran after a warm-up. ${criterion}`;
   if (cold.length === 0) return `${method}.`;
-  const exceptions = new Intl.ListFormat('en-US').format(cold.toSorted());
-  return `${method},\nwith exceptions that may favor Tidelog: ${exceptions}.`;
+  return `${method},\nwith exceptions that may favor Tidelog: ${new Intl.ListFormat('en-US').format(cold.toSorted())}.`;
 }
 
-function environmentsOf(results: Results): string {
-  const byEnvironment = Map.groupBy(Object.values(results), ({ machine, node, kafka: version }) => {
-    const software = `Node.js ${node} and ${kafkaLabel} ${version}`;
-    return `with ${software}.\nThe brokers and the clients shared one machine: ${machine}.`;
-  });
-  return Array.from(byEnvironment, ([environment, runs]) => {
-    const dates = [...new Set(runs.map(({ date }) => date))].toSorted().join(' and ');
-    return `Measured on ${dates} ${environment}`;
-  }).join('\n\n');
+function environmentOf(runs: readonly Run[]): string {
+  const distinct = (textOf: (run: Run) => string): string[] => [...new Set(runs.map(textOf))].toSorted();
+  const machines = distinct(({ machine }) => machine);
+  if (machines.length > 1)
+    throw new Error(
+      `the results must be from one machine, found ${machines.join(' and ')}: record all benchmarks again`,
+    );
+  const dates = distinct(({ date }) => date).join(' and ');
+  const software = distinct(({ node, kafka }) => `Node.js ${node} and ${kafkaLabel} ${kafka}`).join(', or ');
+  return `Measured on ${dates} with ${software}.\nThe brokers and the clients shared one machine: ${machines[0]}.`;
 }
 
 function captionOf({ date, commit, rounds, skipped }: Run): string {
@@ -137,7 +114,6 @@ function tableOf(measurements: readonly Measurement[]): string {
     column(isShared ? capitalized(baseline) : 'Baseline result', '--:', (row) => row.baselineValue),
     column('Ratio', '--:', (row) => row.ratio),
     column("Kafka's JIT share", '--:', (row) => row.jitShare),
-    column('Goal', '---', ({ goal, verdict }) => (verdict === 'missed' ? `${goal}, **missed**` : goal)),
   ].filter((cells) => cells.slice(2).some(Boolean));
   return Array.from({ length: rows.length + 2 }, (_, i) => `| ${columns.map((cells) => cells[i]).join(' | ')} |`).join(
     '\n',

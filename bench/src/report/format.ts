@@ -7,16 +7,13 @@ function formatNumber(value: number): string {
 }
 
 /** The cells of a measurement's table row. A cell that does not apply is empty. */
-export type Cells = Record<
-  'name' | 'value' | 'baselineName' | 'baselineValue' | 'ratio' | 'jitShare' | 'goal' | 'verdict',
-  string
->;
+export type Cells = Record<'name' | 'value' | 'baselineName' | 'baselineValue' | 'ratio' | 'jitShare', string>;
 
 export function cellsOf(measurement: Measurement): Cells {
-  const { name, unit, baseline, goal, jitShare } = measurement;
-  const { value, baselineValue, ratio, missesGoal } = summarize(measurement);
+  const { name, unit, baseline, jitShare } = measurement;
+  const { value, baselineValue, ratio } = summarize(measurement);
   const withUnit = (amount: number): string => `${formatNumber(amount)} ${unit}`;
-  const cells = {
+  return {
     name,
     value: withUnit(value),
     baselineName: baseline?.name ?? '',
@@ -24,7 +21,4 @@ export function cellsOf(measurement: Measurement): Cells {
     ratio: ratio === undefined ? '' : `${formatNumber(ratio)}×`,
     jitShare: jitShare === undefined ? '' : `${(100 * jitShare).toFixed(1)}%`,
   };
-  if (goal === undefined || (goal.of === 'ratio' && ratio === undefined)) return { ...cells, goal: '', verdict: '' };
-  const bound = goal.of === 'ratio' ? `${goal.value}×` : `${goal.value.toLocaleString('en-US')} ${unit}`;
-  return { ...cells, goal: `${goal.kind === 'atLeast' ? '≥' : '≤'} ${bound}`, verdict: missesGoal ? 'missed' : 'met' };
 }

@@ -2,7 +2,7 @@ import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { atMost, type Measurement } from '../support/measurement.ts';
+import type { Measurement } from '../support/measurement.ts';
 import { reportOf } from './blocks.ts';
 import { fillBlocks, generatePerformanceFiles } from './generate.ts';
 import { newestResults, recordRun, type Run } from './results.ts';
@@ -37,14 +37,13 @@ test('a run replaces only the same benchmark, and the newest run of each benchma
   expect(newestResults(directory.path)).toEqual({ fetch, tls, queues });
 });
 
-test('lists the measurements in which Kafka is better, and the missed goals', () => {
+test('lists the measurements in which Kafka is better', () => {
   const { blocks } = reportOf({
-    tls: runOf(
-      '2027-01-01',
-      versusKafka('slower', 'MiB/s', 1000, 2000),
-      { ...versusKafka('cheaper', 'ms', 10, 20), goal: atMost(5) },
-      { name: 'alone', unit: 'ms', values: [1], goal: atMost(5) },
-    ),
+    tls: runOf('2027-01-01', versusKafka('slower', 'MiB/s', 1000, 2000), versusKafka('cheaper', 'ms', 10, 20), {
+      name: 'alone',
+      unit: 'ms',
+      values: [1],
+    }),
   });
   expect(blocks.get('kafka wins')?.split('\n')).toEqual([
     'Kafka is better in 1 of 2 direct comparisons.',
@@ -53,30 +52,25 @@ test('lists the measurements in which Kafka is better, and the missed goals', ()
     '| --- | --: | --: | --: |',
     '| `tls`: slower | 1,000 MiB/s | 2,000 MiB/s | 0.5× |',
   ]);
-  expect(blocks.get('missed goals')).not.toContain('alone');
-  expect(blocks.get('missed goals')).toContain('| `tls`: cheaper | 10 ms | 20 ms | 0.5× | ≤ 5 ms, **missed** |');
 });
 
-test('the summary shows latency and memory under load only when they have been measured', () => {
-  const names = ['latency, p50', 'latency, p99', 'highest rate with p99 below 50 ms', 'memory of the largest broker'];
-  const workloads = runOf('2027-01-01', ...names.map((name) => versusKafka(`Keyed: ${name}`, 'ms', 1, 2)));
-  expect(reportOf({ workloads }).blocks.get('summary')).toMatch(/latency, p99, 5,000 keyed.*Memory of a broker at/s);
-  expect(reportOf({}).blocks.get('summary')).toBe('');
+test('the summary shows only the benchmarks that have been recorded', () => {
+  const light = runOf('2027-01-01', versusKafka('No fsync: latency, p50', 'ms', 1, 2));
+  const rows = reportOf({ light }).blocks.get('summary')?.split('\n').slice(2);
+  expect(rows).toEqual(['| Latency at 200 records/s, p50 | 1 ms | 2 ms | 0.5× |']);
 });
 
 test('warns about the benchmarks in which Kafka was not warmed up', () => {
   const run = (jitShare?: number) => runOf('2027-01-01', { ...versusKafka('time', 'ms', 1, 2), jitShare });
-  const { blocks } = reportOf({ tls: run(), queues: run(0.2), transactions: run(0.031), failover: run() });
-  expect(blocks.get('warm-up')).toMatch(/favor Tidelog: `queues` and `tls`\.$/);
-  expect(blocks.get('transactions')).toContain('| time | 1 ms | 2 ms | 0.5× | 3.1% |');
-  expect(reportOf({ transactions: run(0.031) }).blocks.get('warm-up')).not.toContain('favor');
-  const mixed = [0.3, 0.01].map((jitShare, i) => ({ ...versusKafka(`Load ${i}: time`, 'ms', 1, 2), jitShare }));
-  expect(reportOf({ tls: runOf('2027-01-01', ...mixed) }).blocks.get('warm-up')).toMatch(/: "Load 0" in `tls`\.$/);
+  const { blocks } = reportOf({ cold: run(0.2), warm: run(0.031), failover: run() });
+  expect(blocks.get('warm-up')).toContain('favor Tidelog: `cold` (20.0%).');
+  expect(blocks.get('warm')).toContain('| time | 1 ms | 2 ms | 0.5× | 3.1% |');
+  expect(reportOf({ warm: run(0.031) }).blocks.get('warm-up')).not.toContain('favor');
 });
 
-test('names each machine with the dates of its own results', () => {
-  const { blocks } = reportOf({ tls: runOf('2027-01-01'), queues: { ...runOf('2027-01-02'), machine: 'a server' } });
-  expect(blocks.get('environment')).toMatch(/^Measured on 2027-01-01 with.*Measured on 2027-01-02 with.*a server\.$/s);
+test('rejects results from different machines', () => {
+  const results = { clients: runOf('2027-01-01'), queues: { ...runOf('2027-01-02'), machine: 'a server' } };
+  expect(() => reportOf(results)).toThrow('found a laptop and a server');
 });
 
 test('replaces the generated blocks and keeps the handwritten text', () => {

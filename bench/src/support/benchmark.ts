@@ -16,12 +16,16 @@ export interface BenchmarkContext {
   readonly skip: (what: string) => void;
   /** Prints a progress message. */
   readonly note: (what: string) => void;
+  /** Reports a failed check and sets the exit code to 1. The benchmark continues. */
+  readonly fail: (reason: string) => void;
 }
 
 /** A benchmark, which `--only` selects by name. */
-export interface Benchmark {
+export interface Benchmark<Context = BenchmarkContext> {
   readonly name: string;
   /** One-line description for `--help`. */
   readonly description: string;
-  run(context: BenchmarkContext): Promise<Measurement[]>;
+  /** If set, overrides `--rounds`, because each round takes long. */
+  readonly rounds?: number;
+  run(context: Context): Promise<Measurement[]>;
 }

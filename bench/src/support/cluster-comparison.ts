@@ -1,42 +1,70 @@
 /** Compares a Tidelog cluster with an Apache Kafka cluster. Both keep running, so that Kafka stays warmed up. */
 import { Kafka, type NewTopic } from '@tidelog/client';
+import { must } from '@tidelog/core';
 import type { BenchmarkContext } from './benchmark.ts';
 import { deleteTopic, newTopicName } from './live-broker.ts';
 import type { LiveCluster } from './live-cluster.ts';
-import type { Series } from './measurement.ts';
+import { kafkaLabel, type Measurement, type Series } from './measurement.ts';
 import { waitUntilIdle } from './quiet-machine.ts';
 import { alternate } from './rounds.ts';
-import { warmUp } from './warm-up.ts';
+import { medianOf } from './statistics.ts';
+import { startJitShare, warmUp } from './warm-up.ts';
 
 export interface ClusterComparison extends BenchmarkContext {
   /** Tidelog, followed by Kafka if it is available. */
   readonly clusters: readonly LiveCluster[];
 }
 
-/** Warms up the clusters with `warmUpRun`, and then runs `measure` on them alternately. */
-export async function compareClusters<Sample>(
+/** A cluster under the name that its samples get. One cluster can take part twice, with different topics. */
+type Contender = Pick<LiveCluster, 'name' | 'pids'>;
+
+/** `LogWriter` logs this text when it enters the slow-write mode. A metrics scrape would disturb the measurement. */
+const slowWriteMessage = 'switching to asynchronous writes';
+
+interface Plan<System, Sample> {
+  readonly systems: readonly System[];
+  /** The limit of Kafka's warm-up on this workload, which follows that of the new clusters. */
+  readonly maxKafkaMs: number;
+  readonly measure: (system: System) => Promise<Sample>;
+  readonly report: (compared: readonly Series<Sample>[]) => Measurement[];
+}
+
+/** Warms up the systems and measures them alternately. Adds Kafka's JIT share in the median round to the results. */
+export async function compareClusters<System extends Contender, Sample>(
   comparison: ClusterComparison,
-  measure: (cluster: LiveCluster) => Promise<Sample>,
-  warmUpRun: (cluster: LiveCluster) => Promise<unknown> = measure,
-): Promise<{ readonly compared: Series<Sample>[]; readonly jitShare: number | undefined }> {
-  const { clusters, rounds } = comparison;
-  const jitShare = await warmUp(clusters, comparison, warmUpRun);
-  const compared = await alternate(clusters, { rounds }, async (cluster) => {
+  { systems, maxKafkaMs, measure, report }: Plan<System, Sample>,
+): Promise<Measurement[]> {
+  const { clusters, rounds, note } = comparison;
+  await warmUp(systems, { ...comparison, tidelogMs: 10_000, maxKafkaMs }, measure);
+  note('the warm-up has ended');
+  const jitShares: number[] = [];
+  const compared = await alternate(systems, { rounds }, async (system) => {
     await waitUntilIdle(clusters.flatMap(({ pids }) => pids));
-    return await measure(cluster);
+    const endJitShare = system.name === kafkaLabel ? startJitShare(system) : undefined;
+    const sample = await measure(system);
+    if (endJitShare !== undefined) jitShares.push(endJitShare());
+    return sample;
   });
-  return { compared, jitShare };
+  const jitShare = medianOf(jitShares);
+  return report(compared).map((one) => (one.baseline?.name === kafkaLabel ? { ...one, jitShare } : one));
+}
+
+/** Returns a function that reports how often Tidelog's brokers have entered the slow-write mode since this call. */
+export function watchSlowWrites({ clusters: [own] }: ClusterComparison): () => Measurement {
+  const count = (): number => must(own).countInLogs(slowWriteMessage);
+  const before = count();
+  return () => ({ name: 'Switches to the slow-write mode', unit: 'in total', values: [count() - before] });
 }
 
 /** Creates a topic with the same name on every cluster. Disposing of the result deletes it. */
 export async function createSharedTopic(
   clusters: readonly LiveCluster[],
-  topicFor: NewTopic | ((cluster: LiveCluster) => NewTopic),
+  spec: NewTopic,
 ): Promise<AsyncDisposable & { readonly name: string }> {
   const name = newTopicName();
   for (const cluster of clusters) {
     await using kafka = new Kafka(cluster.bootstrap);
-    await kafka.admin.createTopics({ [name]: typeof topicFor === 'function' ? topicFor(cluster) : topicFor });
+    await kafka.admin.createTopics({ [name]: spec });
     await cluster.waitUntilKnown(name);
     // The client retries this request until every leader serves its partitions.
     await kafka.admin.listOffsets({ [name]: 'latest' });

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeSettings } from '@tidelog/config';
 import { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset, type NodeProcess } from '@tidelog/harness';
-import type { Connection, ConnectionSecurity } from '@tidelog/net';
+import type { Connection } from '@tidelog/net';
 import { DeleteTopics } from '@tidelog/protocol';
 import { prepareBroker, productLabels, type Product } from './broker-process.ts';
 
@@ -11,29 +11,23 @@ export interface LiveBroker extends AsyncDisposable {
   readonly name: string;
   readonly process: NodeProcess;
   readonly pid: number;
-  /** Contains only `pid`, so that a broker can be used in place of a cluster. */
-  readonly pids: readonly number[];
   readonly port: number;
   readonly connection: Connection;
 }
 
 /** Starts a broker and resolves when it has acknowledged a record on the topic `warm`. */
-export async function startBroker(
-  product: Product,
-  settings: NodeSettings = {},
-  security: ConnectionSecurity = {},
-): Promise<LiveBroker> {
+export async function startBroker(product: Product, settings: NodeSettings = {}): Promise<LiveBroker> {
   await using stack = new AsyncDisposableStack();
   const process = stack.use(await prepareBroker(product, settings));
   process.spawn();
   // On a busy machine, a JVM can take longer to start than `firstAcknowledgedRecord` waits.
   if (product.name === 'kafka') await process.ready();
   const { pid, port } = process;
-  const connection = stack.adopt(connectTo(port, security), (opened) => opened.close());
+  const connection = stack.adopt(connectTo(port), (opened) => opened.close());
   await firstAcknowledgedRecord(connection, 'warm');
   const owned = stack.move();
   const name = productLabels[product.name];
-  return { name, process, pid, pids: [pid], port, connection, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+  return { name, process, pid, port, connection, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
 
 let topicCount = 0;

@@ -1,6 +1,6 @@
 /** A running three-node cluster with one connection per node. Tracks which nodes are still running. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectTo, createTopics, logEndOffset, type ProcessCluster } from '@tidelog/harness';
+import { connectTo, type ProcessCluster } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { DescribeQuorum, ErrorCode, Metadata } from '@tidelog/protocol';
 import { prepareCluster, productLabels, type Product } from './broker-process.ts';
@@ -65,12 +65,9 @@ export class LiveCluster implements AsyncDisposable {
     return this.running.map(({ pid }) => pid);
   }
 
-  /** Waits until the leader of partition 0 serves a new topic, and returns that leader. */
-  async leaderOf(name: string): Promise<LiveNode> {
-    for (;;) {
-      for (const node of this.running) if ((await logEndOffset(node.connection, name)) === 0) return node;
-      await sleep(20);
-    }
+  /** Counts how often the brokers have logged a text. */
+  countInLogs(text: string): number {
+    return this.#processes.nodes.flatMap((node) => node.output().split(text).slice(1)).length;
   }
 
   /** Waits until the metadata of every broker contains a new topic. */
@@ -118,9 +115,4 @@ export async function brokersSeen(connection: Connection): Promise<readonly numb
   const request = { topics: [], allowAutoTopicCreation: false };
   const seen = await connection.send(Metadata, request, { version: 9, timeoutMs: 5000 }).catch(() => undefined);
   return seen?.brokers.map(({ nodeId }) => nodeId) ?? [];
-}
-
-/** Creates a topic with replication factor 3. */
-export async function createReplicated(connection: Connection, name: string, numPartitions: number): Promise<void> {
-  await createTopics(connection, [{ name, partitions: numPartitions, replicationFactor: 3 }]);
 }

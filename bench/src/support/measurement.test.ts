@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { atMost, ratioAtLeast, summarize } from './measurement.ts';
+import { summarize } from './measurement.ts';
 
 const latency = { name: 'latency', unit: 'ms' };
 
@@ -14,15 +14,8 @@ test('divides the medians if the baseline has a different number of samples', ()
 });
 
 test('reports the maximum as the p99 of a small sample', () => {
-  const summary = summarize({ ...latency, values: [10, 250, 20], goal: atMost(200), quantile: 0.99 });
-  expect(summary).toMatchObject({ value: 250, missesGoal: true });
-});
-
-test('a goal for the ratio is checked only if the baseline was measured', () => {
-  const rate = { name: 'rate', unit: 'records/s', values: [10], goal: ratioAtLeast(2) };
-  expect(summarize(rate).missesGoal).toBe(false);
-  expect(summarize({ ...rate, baseline: { name: 'other', values: [5] } }).missesGoal).toBe(false);
-  expect(summarize({ ...rate, baseline: { name: 'other', values: [6] } }).missesGoal).toBe(true);
+  const summary = summarize({ ...latency, values: [10, 250, 20], quantile: 0.99 });
+  expect(summary).toMatchObject({ value: 250 });
 });
 
 test('the baseline is better if it has a higher rate or a lower cost', () => {

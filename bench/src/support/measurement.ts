@@ -1,5 +1,5 @@
 /**
- * One row of the results: the value of every round, the baseline's values from the same rounds, and the goal. Ratios to
+ * One row of the results: the value of every round, and the baseline's values from the same rounds. Ratios to
  * the baseline matter most, because they depend little on the machine's speed.
  */
 import { medianOf, quantileOf } from './statistics.ts';
@@ -9,26 +9,14 @@ export const kafkaLabel = 'Apache Kafka';
 /** Kafka counts as warmed up when JIT compilation takes less than this share of its CPU time. */
 export const maxJitShare = 0.05;
 
-export interface Goal {
-  readonly kind: 'atLeast' | 'atMost';
-  readonly value: number;
-  /** Whether the goal applies to the ratio to the baseline or to the measured value. */
-  readonly of: 'ratio' | 'value';
-}
-
-export const atMost = (value: number): Goal => ({ kind: 'atMost', value, of: 'value' });
-export const ratioAtMost = (value: number): Goal => ({ kind: 'atMost', value, of: 'ratio' });
-export const ratioAtLeast = (value: number): Goal => ({ kind: 'atLeast', value, of: 'ratio' });
-
 export interface Measurement {
   readonly name: string;
   /** Higher values are better if the unit ends in `/s`. Otherwise lower values are better. */
   readonly unit: string;
   readonly values: readonly number[];
-  /** Another product, a limit program, or Tidelog without the feature that is measured. */
+  /** Another product, or Tidelog without the feature that is measured. */
   readonly baseline?: { readonly name: string; readonly values: readonly number[] } | undefined;
-  readonly goal?: Goal | undefined;
-  /** If the baseline is Kafka, the share of its CPU time that JIT compilation took at the end of the warm-up. */
+  /** If the baseline is Kafka, the share of its CPU time that JIT compilation took during the rounds. */
   readonly jitShare?: number | undefined;
   /** The quantile to report, for example 0.99 for p99. Defaults to the median. */
   readonly quantile?: number | undefined;
@@ -57,8 +45,6 @@ export interface Summary {
   readonly value: number;
   readonly baselineValue: number | undefined;
   readonly ratio: number | undefined;
-  /** True if the goal is missed. A goal for the ratio cannot be missed if the baseline was skipped. */
-  readonly missesGoal: boolean;
   readonly isBaselineBetter: boolean;
 }
 
@@ -66,7 +52,7 @@ export interface Summary {
  * Summarizes the rounds. The ratio is the median of the per-round ratios, so that a temporary slowdown of the machine
  * cancels out. If the samples are not paired, it is the ratio of the two summarized values.
  */
-export function summarize({ unit, values, baseline, goal, quantile }: Measurement): Summary {
+export function summarize({ unit, values, baseline, quantile }: Measurement): Summary {
   const summaryOf = (all: readonly number[]) => (quantile === undefined ? medianOf(all) : quantileOf(all, quantile));
   const value = summaryOf(values);
   const baselineValue = baseline && summaryOf(baseline.values);
@@ -74,20 +60,14 @@ export function summarize({ unit, values, baseline, goal, quantile }: Measuremen
     quantile === undefined && baseline?.values.length === values.length
       ? medianOf(values.map((own, round) => own / (baseline.values[round] ?? Number.NaN)))
       : baseline && value / summaryOf(baseline.values);
-  const reached = goal?.of === 'ratio' ? ratio : value;
   return {
     value,
     baselineValue,
     ratio,
-    missesGoal: goal !== undefined && reached !== undefined && !meets(reached, goal),
     isBaselineBetter: ratio !== undefined && (isHigherBetter(unit) ? ratio < 1 : ratio > 1),
   };
 }
 
 export function isHigherBetter(unit: string): boolean {
   return unit.endsWith('/s');
-}
-
-function meets(reached: number, { kind, value }: Goal): boolean {
-  return kind === 'atLeast' ? reached >= value : reached <= value;
 }

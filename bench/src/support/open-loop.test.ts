@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { highestRate, sendOnSchedule } from './open-loop.ts';
+import { sendOnSchedule } from './open-loop.ts';
 
 test('a stall delays the records that were due during it, and neither skips them nor shifts the schedule', async () => {
   let now = 0;
@@ -11,14 +11,4 @@ test('a stall delays the records that were due during it, and neither skips them
   };
   expect(await sendOnSchedule(100, () => 70, send, clock)).toBe(7);
   expect(delays).toEqual([0, 0, 25, 15, 5, 0, 0]);
-});
-
-test.each([130, 1999, 2000, 5000, 70_000])('finds a limit of %i records/s to within a tenth', async (limit) => {
-  const found = await highestRate(2000, (rate) => Promise.resolve(rate <= limit));
-  expect(found).toBeLessThanOrEqual(limit);
-  expect(found).toBeGreaterThan(0.9 * limit);
-});
-
-test('the highest rate is 0 if no rate passes', async () => {
-  expect(await highestRate(2000, () => Promise.resolve(false))).toBe(0);
 });

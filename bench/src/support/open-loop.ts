@@ -25,21 +25,3 @@ export async function sendOnSchedule(
     if (backpressure !== undefined) await backpressure;
   }
 }
-
-const lowestRate = 125;
-
-/**
- * Returns the highest rate that `passes`, to within 10%, or 0 if even the lowest rate fails. It doubles or halves the
- * rate until the result changes, and then bisects. It assumes that every rate below a passing one passes too.
- */
-export async function highestRate(firstRate: number, passes: (rate: number) => Promise<boolean>): Promise<number> {
-  let [passed, failed] = [0, Infinity];
-  let rate = firstRate;
-  do {
-    if (await passes(rate)) passed = rate;
-    else failed = rate;
-    if (failed === Infinity) rate = 2 * passed;
-    else rate = Math.round(passed === 0 ? failed / 2 : Math.sqrt(passed * failed));
-  } while (rate >= lowestRate && failed > 1.1 * passed);
-  return passed;
-}

@@ -33,9 +33,9 @@ export async function producePerf(to: PerfTarget, load: PerfLoad, settings: read
 }
 
 /** Runs ConsumerPerformance and returns its fetch rate in records per second, which excludes joining the group. */
-export async function consumePerf(from: PerfTarget, records: number, options: readonly string[] = []): Promise<number> {
+export async function consumePerf(from: PerfTarget, records: number): Promise<number> {
   const where = ['--bootstrap-server', from.bootstrap, '--topic', from.topic];
-  const limits = ['--num-records', `${records}`, '--hide-header', '--timeout', '15000', ...options];
+  const limits = ['--num-records', `${records}`, '--hide-header', '--timeout', '15000'];
   const output = await runTool(from.jars, ['org.apache.kafka.tools.ConsumerPerformance', ...where, ...limits]);
   const fields = output
     .split('\n')

@@ -13,7 +13,7 @@ const idleShare = 0.2;
 const maxPolls = 10;
 
 /** Writes dirty pages to disk. Otherwise kernel writeback would use a CPU and block writers during a measurement. */
-export function flushPageCache(): void {
+function flushPageCache(): void {
   spawnSync('sync');
 }
 

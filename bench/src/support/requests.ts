@@ -1,41 +1,30 @@
 /** Builds request frames once, so that the load generator can send the same bytes repeatedly. */
 import { Chunks } from '@tidelog/core';
-import { buildBatch, Fetch, Produce, RequestHeader, type Api, type Codec } from '@tidelog/protocol';
-import { sampleEvents } from './sample-events.ts';
+import { buildBatch, Fetch, Produce, RequestHeader, type Api } from '@tidelog/protocol';
 
 export interface Shape {
   /** Size of a record's value in bytes. */
   readonly recordBytes: number;
   /** Approximate size of a request in bytes. */
   readonly requestBytes: number;
-  /** Defaults to 1. */
-  readonly acks?: number;
-  /** If set, the values are distinct events of 100 bytes, compressed with this codec. */
-  readonly codec?: Codec;
 }
 
 export interface ProduceRequest {
   /** The request, including its length prefix. */
   readonly frame: Buffer;
-  /** Offset of the batch in the frame. */
-  readonly batchAt: number;
   readonly batchBytes: number;
   readonly records: number;
 }
 
 /** Builds a Produce request with one batch for partition 0. */
-export function produceRequest(topic: string, { recordBytes, requestBytes, acks = 1, codec }: Shape): ProduceRequest {
+export function produceRequest(topic: string, { recordBytes, requestBytes }: Shape): ProduceRequest {
   const count = Math.max(1, Math.floor((requestBytes - 150) / (recordBytes + 12)));
-  const letters = Buffer.alloc(recordBytes, 'abcdefghijklmnopqrstuvwxyz');
-  const values = codec === undefined ? Array.from({ length: count }, () => letters) : sampleEvents(count);
+  const value = Buffer.alloc(recordBytes, 'abcdefghijklmnopqrstuvwxyz');
   const timestamp = Date.now();
-  const batch = buildBatch({
-    records: values.map((value) => ({ key: null, value, timestamp })),
-    codec: codec ?? 'none',
-  });
+  const batch = buildBatch({ records: Array.from({ length: count }, () => ({ key: null, value, timestamp })) });
   const topicData = [{ name: topic, partitionData: [{ index: 0, records: Chunks.of(batch) }] }];
-  const frame = frameOf(Produce, 9, Produce.request.encode({ acks, timeoutMs: 30_000, topicData }, 9));
-  return { frame, batchAt: frame.indexOf(batch.subarray(0, 61)), batchBytes: batch.length, records: count };
+  const frame = frameOf(Produce, 9, Produce.request.encode({ acks: 1, timeoutMs: 30_000, topicData }, 9));
+  return { frame, batchBytes: batch.length, records: count };
 }
 
 /** Builds a Fetch request for up to `maxBytes` of partition 0, starting at `offset`. */
@@ -55,7 +44,7 @@ export function fetchRequest(topic: string, { offset, maxBytes }: { offset: numb
   return frameOf(Fetch, 12, Fetch.request.encode(request, 12));
 }
 
-export function frameOf(api: Api, apiVersion: number, body: Chunks): Buffer {
+function frameOf(api: Api, apiVersion: number, body: Chunks): Buffer {
   const header = RequestHeader.encode(
     { requestApiKey: api.key, requestApiVersion: apiVersion, correlationId: 1, clientId: 'bench' },
     api.requestHeaderVersion(apiVersion),

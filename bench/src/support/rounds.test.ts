@@ -1,16 +1,12 @@
 import { expect, test } from 'vitest';
-import { alternateInSlices } from './rounds.ts';
+import { alternate } from './rounds.ts';
 
-test('alternates the order, discards the warm-up and adds up the slices of each round', async () => {
+test('alternates the order and discards the warm-up', async () => {
   let order = '';
-  const systems = [{ name: 'a' }, { name: 'b' }];
-  const [a] = await alternateInSlices(systems, { rounds: 2, warmUpRounds: 1, slices: 2 }, ({ name }, slice) => {
+  const [a] = await alternate([{ name: 'a' }, { name: 'b' }], { rounds: 2, warmUpRounds: 1 }, ({ name }, round) => {
     order += name;
-    return Promise.resolve({ count: slice, seconds: 1, cpuSeconds: 2 });
+    return Promise.resolve(round);
   });
-  expect(order).toBe('abbaabbaabba');
-  expect(a?.samples).toEqual([
-    { count: 2 + 3, seconds: 2, cpuSeconds: 4 },
-    { count: 4 + 5, seconds: 2, cpuSeconds: 4 },
-  ]);
+  expect(order).toBe('abbaab');
+  expect(a?.samples).toEqual([1, 2]);
 });

@@ -1,6 +1,5 @@
 /** Runs the systems that a benchmark compares alternately, so that all of them meet the same conditions. */
 import type { Series } from './measurement.ts';
-import { totalWork, type Work } from './work.ts';
 
 export interface Rounds {
   readonly rounds: number;
@@ -24,22 +23,6 @@ export async function alternate<System extends { readonly name: string }, Sample
     }
   }
   return all.map(({ system, samples }) => ({ name: system.name, samples: samples.slice(warmUpRounds) }));
-}
-
-/**
- * Like `alternate`, but divides each round into short time slices and adds up their work. Use it to resolve small
- * differences, because the speed of a virtual machine varies by 20% from one second to the next.
- */
-export async function alternateInSlices<System extends { readonly name: string }>(
-  systems: readonly System[],
-  { rounds, warmUpRounds = 0, slices }: Rounds & { readonly slices: number },
-  measure: (system: System, slice: number) => Promise<Work>,
-): Promise<Series<Work>[]> {
-  const sliced = await alternate(systems, { rounds: rounds * slices, warmUpRounds: warmUpRounds * slices }, measure);
-  return sliced.map(({ name, samples }) => ({
-    name,
-    samples: Array.from({ length: rounds }, (_, i) => totalWork(samples.slice(i * slices, (i + 1) * slices))),
-  }));
 }
 
 /** Transforms the samples of each series. */

@@ -18,7 +18,7 @@ export class TrafficGenerator implements Disposable {
 
   /** Starts the traffic, and measures it for as long as `during` runs. */
   async run(
-    { bootstrap, pids }: LiveCluster,
+    { bootstrap, pids }: Pick<LiveCluster, 'bootstrap' | 'pids'>,
     traffic: Omit<Traffic, 'bootstrap'>,
     during: () => Promise<unknown>,
   ): Promise<TrafficSample> {

@@ -19,22 +19,23 @@ async function simulate(systems: (typeof kafka)[], jitPercent: (run: number) => 
     return Promise.resolve();
   };
   const context = { scaled: (count: number) => Math.ceil(count * scale), note: () => undefined };
-  return { share: await warmUp(systems, context, run, probes), ...runs };
+  await warmUp(systems, { ...context, tidelogMs: 15_000, maxKafkaMs: 100_000 }, run, probes);
+  return runs;
 }
 
-test("ends after the first step in which compilation takes less than 5% of Kafka's CPU time", async () => {
-  const percents = [50, 30, 2, 10, 5, 3];
-  expect(await simulate([tidelog, kafka], (run) => percents[run] ?? 0)).toEqual({ share: 0.04, tidelog: 6, kafka: 6 });
+test("ends after two consecutive steps in which compilation takes less than 5% of Kafka's CPU time", async () => {
+  const percents = [50, 30, 2, 2, 2, 10, 5, 3, 1, 1];
+  expect(await simulate([tidelog, kafka], (run) => percents[run] ?? 0)).toEqual({ tidelog: 3, kafka: 10 });
 });
 
-test('returns the share that was reached if the compilers do not settle', async () => {
-  expect(await simulate([tidelog, kafka], () => 20)).toEqual({ share: 0.2, tidelog: 8, kafka: 120 });
+test('ends at the time limit if the compilers do not settle', async () => {
+  expect(await simulate([tidelog, kafka], () => 20)).toEqual({ tidelog: 3, kafka: 20 });
 });
 
 test('--scale shortens the warm-up', async () => {
-  expect(await simulate([tidelog, kafka], () => 20, 0.01)).toEqual({ share: 0.2, tidelog: 1, kafka: 1 });
+  expect(await simulate([tidelog, kafka], () => 20, 0.01)).toEqual({ tidelog: 1, kafka: 1 });
 });
 
-test('runs one step without Kafka', async () => {
-  expect(await simulate([tidelog], () => 0)).toEqual({ share: undefined, tidelog: 2, kafka: 0 });
+test('warms up Tidelog without Kafka', async () => {
+  expect(await simulate([tidelog], () => 0)).toEqual({ tidelog: 3, kafka: 0 });
 });

@@ -3,7 +3,7 @@
  * Apache Kafka brokers are busy for about three minutes, and Kafka's throughput doubles in that time.
  */
 import type { BenchmarkContext } from './benchmark.ts';
-import { kafkaLabel, maxJitShare, type Measurement } from './measurement.ts';
+import { kafkaLabel, maxJitShare } from './measurement.ts';
 import { cpuSeconds, jitSeconds } from './process-stats.ts';
 import { sumOf } from './statistics.ts';
 
@@ -14,48 +14,55 @@ interface System {
 
 /** The minimum duration of a step. Compilation comes in bursts, so a shorter step could fall between two of them. */
 const stepMs = 10_000;
-/** V8 has optimized a broker's code after this many steps, so only Kafka runs any further ones. */
-const maxSharedSteps = 4;
-const maxSteps = 60;
+/** The warm-up ends after this many consecutive steps with little compilation. */
+const settledSteps = 2;
+
+export interface WarmUpLimits {
+  /** How long each Tidelog system runs. */
+  readonly tidelogMs: number;
+  /** After this time, Kafka starts no further step. */
+  readonly maxKafkaMs: number;
+}
 
 /** What `warmUp` reads from the operating system. */
-export interface Probes {
+interface Probes {
   readonly now: () => number;
   readonly cpuSeconds: (pid: number) => number;
   readonly jitSeconds: (pid: number) => number;
 }
 
-/**
- * Repeats `run` on each system in steps, until JIT compilation takes less than `maxJitShare` of Kafka's CPU time in a
- * step. Returns the share in Kafka's last step, which is higher only if the warm-up reached its limit of steps. Without
- * Kafka, it runs one step and returns undefined.
- */
+const systemProbes: Probes = { now: () => performance.now(), cpuSeconds, jitSeconds };
+
+/** Repeats `run` on each system. Kafka runs until JIT compilation takes less than `maxJitShare` of its CPU time. */
 export async function warmUp<Warmed extends System>(
   systems: readonly Warmed[],
-  { scaled, note }: Pick<BenchmarkContext, 'scaled' | 'note'>,
+  { scaled, note, tidelogMs, maxKafkaMs }: Pick<BenchmarkContext, 'scaled' | 'note'> & WarmUpLimits,
   run: (system: Warmed) => Promise<unknown>,
-  probes: Probes = { now: () => performance.now(), cpuSeconds, jitSeconds },
-): Promise<number | undefined> {
-  const runStep = async (system: Warmed): Promise<void> => {
-    const until = probes.now() + scaled(stepMs);
+  probes = systemProbes,
+): Promise<void> {
+  const runFor = async (system: Warmed, ms: number): Promise<void> => {
+    const until = probes.now() + scaled(ms);
     do await run(system);
     while (probes.now() < until);
   };
   const kafka = systems.find(({ name }) => name === kafkaLabel);
-  const others = systems.filter((system) => system !== kafka);
-  for (let step = 1; ; step++) {
-    if (step <= maxSharedSteps) for (const system of others) await runStep(system);
-    if (kafka === undefined) return undefined;
-    const total = (read: (pid: number) => number): number => sumOf(kafka.pids.map(read));
-    const [jitBefore, cpuBefore] = [total(probes.jitSeconds), total(probes.cpuSeconds)];
-    await runStep(kafka);
-    const share = (total(probes.jitSeconds) - jitBefore) / (total(probes.cpuSeconds) - cpuBefore);
-    note(`warm-up step ${step}: JIT compilation took ${(100 * share).toFixed(1)}% of Kafka's CPU time`);
-    if (share < maxJitShare || step >= scaled(maxSteps)) return share;
+  const deadline = probes.now() + scaled(maxKafkaMs);
+  if (kafka !== undefined) {
+    for (let settled = 0; settled < settledSteps && probes.now() < deadline;) {
+      const endJitShare = startJitShare(kafka, probes);
+      await runFor(kafka, stepMs);
+      const share = endJitShare();
+      note(`JIT compilation took ${(100 * share).toFixed(1)}% of Kafka's CPU time`);
+      settled = share < maxJitShare ? settled + 1 : 0;
+    }
   }
+  // Tidelog runs last, which gives Kafka's compilers the time to empty their queues.
+  for (const system of systems) if (system !== kafka) await runFor(system, tidelogMs);
 }
 
-/** Adds the result of `warmUp` to those measurements whose baseline is Kafka. */
-export function withJitShare(jitShare: number | undefined, measurements: readonly Measurement[]): Measurement[] {
-  return measurements.map((one) => (one.baseline?.name === kafkaLabel ? { ...one, jitShare } : one));
+/** Returns a function that reports the share of JIT compilation in Kafka's CPU time since this call. */
+export function startJitShare({ pids }: System, probes = systemProbes): () => number {
+  const total = (read: (pid: number) => number): number => sumOf(pids.map(read));
+  const [jitBefore, cpuBefore] = [total(probes.jitSeconds), total(probes.cpuSeconds)];
+  return () => (total(probes.jitSeconds) - jitBefore) / (total(probes.cpuSeconds) - cpuBefore);
 }

@@ -1,5 +1,5 @@
 /** Measures the wall time and the CPU time of a workload. Every rate is reported with its CPU time per unit of work. */
-import { compare, type Compared, type Goal, type Measurement } from './measurement.ts';
+import { compare, type Compared, type Measurement } from './measurement.ts';
 import { cpuSeconds } from './process-stats.ts';
 import { sumOf } from './statistics.ts';
 
@@ -40,18 +40,16 @@ export interface WorkDescription {
   readonly counts: keyof typeof units;
   /** The processes whose CPU time was measured. Defaults to `broker`. */
   readonly cpuOf?: string;
-  readonly rateGoal?: Goal | undefined;
-  readonly cpuGoal?: Goal | undefined;
 }
 
 /** Returns two measurements: the throughput, and the CPU time per unit of work. */
 export function rateAndCpu(compared: Compared<Work>, description: WorkDescription): Measurement[] {
-  const { name, counts, cpuOf = 'broker', rateGoal, cpuGoal } = description;
+  const { name, counts, cpuOf = 'broker' } = description;
   const { rate, rateFactor, cpu, cpuFactor } = units[counts];
   const rateOf = (work: Work): number => (rateFactor * work.count) / work.seconds;
   const costOf = (work: Work): number => (cpuFactor * work.cpuSeconds) / work.count;
   return [
-    compare(compared, rateOf, { name: `${name}: throughput`, unit: rate, goal: rateGoal }),
-    compare(compared, costOf, { name: `${name}: ${cpuOf} CPU`, unit: cpu, goal: cpuGoal }),
+    compare(compared, rateOf, { name: `${name}: throughput`, unit: rate }),
+    compare(compared, costOf, { name: `${name}: ${cpuOf} CPU`, unit: cpu }),
   ];
 }

@@ -1,0 +1,107 @@
+/**
+ * Measures end-to-end latency at a fixed rate of keyed 1 KiB records, on three nodes with replication factor 3,
+ * `min.insync.replicas=2` and acks=all. The same client process runs against Tidelog and Apache Kafka alternately.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { must } from '@tidelog/core';
+import type { Benchmark } from '../support/benchmark.ts';
+import {
+  compareClusters,
+  createSharedTopic,
+  watchSlowWrites,
+  type ClusterComparison,
+} from '../support/cluster-comparison.ts';
+import type { LiveCluster } from '../support/live-cluster.ts';
+import { compare, type Compared, type Measurement, type Series } from '../support/measurement.ts';
+import { TrafficGenerator, type TrafficSample } from '../support/traffic-generator.ts';
+import { warmUp } from '../support/warm-up.ts';
+
+interface Workload {
+  readonly partitions: number;
+  readonly producers: number;
+  /** Records per second of all producers together. */
+  readonly rate: number;
+}
+
+/** A topic on one cluster. */
+interface Target extends Pick<LiveCluster, 'name' | 'pids' | 'bootstrap'> {
+  readonly topic: string;
+}
+
+const keyedLoad: Workload = { partitions: 100, producers: 4, rate: 5000 };
+const lightLoad: Workload = { partitions: 3, producers: 1, rate: 200 };
+const runMs = 10_000;
+
+/** Runs the keyed workload on clusters that have just started. It exercises produce, replication and fetch. */
+export async function warmUpNewClusters(comparison: ClusterComparison): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const { systems, measure } = await prepare(stack, comparison, keyedLoad);
+  await warmUp(systems, { ...comparison, tidelogMs: 30_000, maxKafkaMs: 240_000 }, measure);
+}
+
+export const light: Benchmark<ClusterComparison> = {
+  name: 'light',
+  description: 'latency at 200 records per second, compared with Apache Kafka',
+  async run(comparison) {
+    await using stack = new AsyncDisposableStack();
+    return await compareClusters(comparison, {
+      ...(await prepare(stack, comparison, lightLoad)),
+      maxKafkaMs: 40_000,
+      report: (compared) => latencyAndCpu(compared, 'No fsync'),
+    });
+  },
+};
+
+export const keyed: Benchmark<ClusterComparison> = {
+  name: 'keyed',
+  description: 'latency at 5,000 records per second with and without fsync, compared with Apache Kafka without it',
+  async run(comparison) {
+    await using stack = new AsyncDisposableStack();
+    const { systems, measure } = await prepare(stack, comparison, keyedLoad);
+    const spec = { partitions: comparison.scaled(keyedLoad.partitions), config: { 'flush.before.ack': true } };
+    await using durable = await createSharedTopic(comparison.clusters.slice(0, 1), spec);
+    const slowWrites = watchSlowWrites(comparison);
+    return await compareClusters(comparison, {
+      systems: [{ ...must(systems[0]), name: 'Tidelog with fsync', topic: durable.name }, ...systems],
+      maxKafkaMs: 90_000,
+      measure,
+      report: (compared) => [...keyedMeasurements(compared), slowWrites()],
+    });
+  },
+};
+
+function keyedMeasurements(compared: readonly Series<TrafficSample>[]): Measurement[] {
+  const [synced, unsynced, kafka] = compared;
+  const memory = { name: 'No fsync: memory of the largest broker', unit: 'MiB' };
+  const generatorLoads = compared.flatMap(({ samples }) => samples.map(({ generatorLoad }) => generatorLoad));
+  return [
+    ...latencyAndCpu([unsynced, kafka], 'No fsync'),
+    compare([unsynced, kafka], ({ residentBytes }) => residentBytes / (1 << 20), memory),
+    ...latencyAndCpu([synced, kafka], 'Tidelog with fsync, Kafka without'),
+    ...latencyAndCpu([synced, { ...must(unsynced), name: 'Tidelog without fsync' }], 'Tidelog with fsync'),
+    { name: 'Load generator CPU, highest of all runs', unit: 'cores', values: generatorLoads, quantile: 1 },
+  ];
+}
+
+function latencyAndCpu(compared: Compared<TrafficSample>, name: string): Measurement[] {
+  const cpu = { name: `${name}: broker CPU`, unit: 'µs/record' };
+  return [
+    compare(compared, ({ p50Ms }) => p50Ms, { name: `${name}: latency, p50`, unit: 'ms' }),
+    compare(compared, ({ p99Ms }) => p99Ms, { name: `${name}: latency, p99`, unit: 'ms' }),
+    compare(compared, ({ cpuSeconds, count }) => (1e6 * cpuSeconds) / count, cpu),
+  ];
+}
+
+/** Creates the workload's topic on every cluster, and starts its generator. */
+async function prepare(stack: AsyncDisposableStack, { clusters, scaled, note }: ClusterComparison, load: Workload) {
+  const topic = stack.use(await createSharedTopic(clusters, { partitions: scaled(load.partitions) }));
+  const generator = stack.use(new TrafficGenerator());
+  const traffic = { producers: load.producers, consumers: 1, rate: scaled(load.rate), leadInMs: scaled(1000) };
+  const measure = async (target: Target): Promise<TrafficSample> => {
+    const sample = await generator.run(target, { ...traffic, topic: target.topic }, () => sleep(scaled(runMs)));
+    note(`${target.name}: p50 ${sample.p50Ms.toFixed(1)} ms, p99 ${sample.p99Ms.toFixed(1)} ms`);
+    return sample;
+  };
+  const systems = clusters.map(({ name, pids, bootstrap }): Target => ({ name, pids, bootstrap, topic: topic.name }));
+  return { systems, measure };
+}
