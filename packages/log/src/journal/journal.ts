@@ -216,7 +216,7 @@ export async function syncSegments(
   await Promise.all(workers);
 }
 
-/** Reads an append from the page cache. Keeping the written buffers instead would cost memory for logs that never sync. */
+/** Reads an append from the page cache. Keeping its buffers instead would cost memory for logs that never sync. */
 function readBack({ file, position }: SyncRequest, into: Buffer): Promise<void> | undefined {
   if (file.readCached?.(position, into) === true) return undefined;
   return file.readAsync(position, into.length, into).then(({ length }) => {
