@@ -2,44 +2,42 @@
  * Writes the journal's entries back to their segments before the logs are loaded. The journal is removed only after
  * the segments are synced, so a crash during replay is harmless.
  */
-import { DiskError, type Disk, type DiskFile, type Logger } from '@tidelog/core';
+import { DiskError, getOrCreate, mapConcurrently, type Disk, type DiskFile, type Logger } from '@tidelog/core';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
-import { syncSegments } from './journal.ts';
-import {
-  decodeFile,
-  listJournalFiles,
-  overlapBytes,
-  type JournalEntry,
-  type JournalFileName,
-} from './journal-format.ts';
+import { concurrentSyncs, useSegment } from './journal.ts';
+import { decodeFile, listJournalFiles, overlapBytes, type JournalEntry } from './journal-format.ts';
 
 /** Replays and removes the journal files. The caller must sync the directory. Throws LogOfflineError. */
 export async function replayJournal(disk: Disk, logger: Logger, directory: string): Promise<void> {
-  for (const file of listJournalFiles(disk, directory)) {
-    try {
-      await replayFile(disk, logger, directory, file);
-    } catch (error) {
-      if (!(error instanceof DiskError) || error.code === 'EMFILE') throw error;
-      const remedy = error.code === 'ENOSPC' ? 'Free 64 MiB, but do' : 'Do';
-      const message = `cannot replay ${file.path}: ${error.message}. ${remedy} not delete the journal`;
-      throw new LogOfflineError(message, { path: directory, cause: error });
+  const files = listJournalFiles(disk, directory);
+  const bySegment = new Map<string, JournalEntry[]>();
+  try {
+    for (const file of files) {
+      const { entries, tornBytes } = decodeFile(file, await disk.readFileAsync(file.path));
+      logger.info({ path: file.path, entries: entries.length, tornBytes }, 'replaying the journal');
+      for (const entry of entries) {
+        if (entry.bytes.length === 0) bySegment.delete(entry.name);
+        else getOrCreate(bySegment, entry.name, () => []).push(entry);
+      }
     }
+    await mapConcurrently([...bySegment], concurrentSyncs, ([name, entries]) =>
+      useSegment(disk, `${directory}/${name}`, async (segment) => {
+        if (!entries.every((entry) => restore(segment, entry)))
+          logger.warn({ path: segment.path }, 'skipped the journal entries of a replaced or corrupt segment');
+        await segment.sync();
+      }),
+    );
+  } catch (error) {
+    if (!(error instanceof DiskError) || error.code === 'EMFILE') throw error;
+    const remedy = error.code === 'ENOSPC' ? 'Free 64 MiB, but do' : 'Do';
+    const message = `cannot replay the journal of ${directory}: ${error.message}. ${remedy} not delete the journal`;
+    throw new LogOfflineError(message, { path: directory, cause: error });
   }
-}
-
-async function replayFile(disk: Disk, logger: Logger, directory: string, file: JournalFileName): Promise<void> {
-  const { entries, tornBytes } = decodeFile(file, await disk.readFileAsync(file.path));
-  const bySegment = Map.groupBy(entries, ({ name }) => `${directory}/${name}`);
-  await syncSegments(disk, bySegment.keys(), async (segment) => {
-    if (!bySegment.get(segment.path)?.every((entry) => restore(segment, entry)))
-      logger.warn({ path: segment.path }, 'skipped the journal entries of a segment that was replaced or is corrupt');
-    await segment.sync();
-  });
-  await disk.removeAsync(file.path);
-  logger.info(
-    { path: file.path, segments: bySegment.size, entries: entries.length, tornBytes },
-    'replayed the journal',
-  );
+  for (const { path } of files) {
+    // An older file must be gone before the file that revokes its entries.
+    await disk.syncDirectory(directory);
+    await disk.removeAsync(path);
+  }
 }
 
 /** Writes an entry to its segment. Returns false if the entry does not continue the file's content. */

@@ -111,19 +111,23 @@ describe('checkpoints', () => {
     expect(ends(fixture)).toEqual([3, 3, 3, 3]);
   });
 
-  test('a truncation waits for a checkpoint that lacks file descriptors', async () => {
+  test('a checkpoint that lacks file descriptors keeps the journal until the next one', async () => {
     const fixture = await journaled();
     fail(fixture, 'open', segment(1), 'EMFILE');
-    const truncated = fixture
-      .log()
-      .truncateTo(1)
-      .catch(() => undefined);
-    for (let i = 0; i < 5; i++) await fixture.world.settle();
+    await fixture.world.run(fixture.store.checkpointSegments());
+    expect(journalOf(fixture)).toHaveLength(1);
     fixture.world.disk.fault = undefined;
-    await fixture.world.advance(1000);
-    await fixture.world.run(truncated.then(() => fixture.log().flush()));
+    await fixture.world.run(fixture.store.checkpointSegments());
+    expect(journalOf(fixture)).toEqual([]);
     await fixture.crash();
-    expect(ends(fixture)).toEqual([1, 3, 3, 3]);
+    expect(ends(fixture)).toEqual([3, 3, 3, 3]);
+  });
+
+  test('changing a segment does not wait for the syncs of other segments', async () => {
+    const fixture = await journaled();
+    const synced = recordSyncs(fixture);
+    await fixture.world.run(fixture.store.delete('t', 0));
+    expect(synced.filter((path) => path.endsWith('.log'))).toEqual([segment(0)]);
   });
 });
 
@@ -215,6 +219,7 @@ describe('replay', () => {
         for (let i = 0; i < 25; i++) {
           fixture.append(log, batch([`value ${i}`]));
           for (let ticks = world.random.below(80); ticks > 0; ticks--) await Promise.resolve();
+          if (world.random.below(16) === 0) void fixture.store.checkpointSegments();
           if (world.random.below(8) === 0) await log.truncateTo(Math.max(0, log.logEndOffset - 2));
         }
         await log.flush();

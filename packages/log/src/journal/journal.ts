@@ -4,7 +4,7 @@
  *
  * The journal is only an optimization: whenever it cannot take a sync, the segment is synced in place.
  */
-import { DiskError, type Disk, type DiskFile, type World } from '@tidelog/core';
+import { DiskError, mapConcurrently, type Disk, type DiskFile, type World } from '@tidelog/core';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogStoreStats } from '../shared/log-context.ts';
 import { Semaphore } from '../shared/semaphore.ts';
@@ -16,13 +16,17 @@ const maxFileBytes = 32 * 1024 * 1024;
 const maxGroupBytes = 2 * 1024 * 1024;
 const maxGroupEntries = 1024;
 /** A checkpoint leaves half of the disk's threads to other work. */
-const concurrentSyncs = 4;
+export const concurrentSyncs = 4;
 
 export interface SyncRequest extends SegmentRange {
   readonly file: DiskFile;
   /** Returns false once the segment is being truncated, renamed or removed. */
   readonly isCurrent: () => boolean;
   readonly resolve: (synced?: Promise<void>) => void;
+}
+
+interface Revocation extends SegmentRange {
+  readonly resolve: (isDurable: boolean) => void;
 }
 
 interface JournalFile extends JournalFileName {
@@ -37,9 +41,12 @@ export class Journal {
   readonly #directory: DirectoryHealth;
   readonly #stats: LogStoreStats;
   readonly #queue: SyncRequest[] = [];
+  readonly #revocations: Revocation[] = [];
   /** The files that a restart could find, oldest first. */
   readonly #files = new Set<JournalFile>();
   readonly #checkpoints = new Semaphore(1);
+  readonly #releases = new Semaphore(concurrentSyncs);
+  readonly #segmentSyncs = new Set<Promise<void>>();
   #active: JournalFile | undefined;
   #groupInFlight: Promise<void> | undefined;
   #isRunning = false;
@@ -59,6 +66,24 @@ export class Journal {
 
   enqueue(request: SyncRequest): void {
     this.#queue.push(request);
+    this.#start();
+  }
+
+  /** Ensures that replay does not write to the segment at or after `position`. Rejects with DiskError. */
+  async release(name: string, position: number): Promise<void> {
+    if (!this.holds(name, position)) return;
+    await this.#releases.run(() => this.#syncSegment(name));
+    const { promise: isRevoked, resolve } = Promise.withResolvers<boolean>();
+    this.#revocations.push({ name, position: 0, length: 0, resolve });
+    this.#start();
+    // A checkpoint takes much longer than a revocation, but needs no free space.
+    if (!(await isRevoked)) await this.checkpoint();
+    for (const { ends } of this.#files) ends.delete(name);
+    // A checkpoint may be about to open the segment, which would recreate it after a rename.
+    await Promise.allSettled(this.#segmentSyncs);
+  }
+
+  #start(): void {
     if (this.#isRunning) return;
     this.#isRunning = true;
     // The logs request their syncs one after another, so wait for the others.
@@ -77,10 +102,9 @@ export class Journal {
     this.#throwIfOffline();
   }
 
-  /** Removes the entries so far, if `isNeeded` still holds after the earlier checkpoints. Rejects with DiskError. */
-  checkpoint(isNeeded: () => boolean = () => true): Promise<void> {
+  /** Syncs the journaled segments and removes the journal's current files. Rejects with DiskError. */
+  checkpoint(): Promise<void> {
     return this.#checkpoints.run(async () => {
-      if (!isNeeded()) return;
       const files = [...this.#files];
       this.#active = undefined;
       await this.#groupInFlight;
@@ -94,9 +118,9 @@ export class Journal {
   }
 
   async #commitNextGroup(): Promise<void> {
-    this.#groupInFlight = this.#commit(this.#takeGroup());
+    this.#groupInFlight = this.#commit(this.#takeGroup(), this.#revocations.splice(0, maxGroupEntries));
     await this.#groupInFlight;
-    this.#isRunning = this.#queue.length > 0;
+    this.#isRunning = this.#queue.length + this.#revocations.length > 0;
     if (this.#isRunning) this.#world.timers.endOfTurn(() => void this.#commitNextGroup());
   }
 
@@ -114,10 +138,13 @@ export class Journal {
     return group;
   }
 
-  async #commit(group: readonly SyncRequest[]): Promise<void> {
+  async #commit(group: readonly SyncRequest[], revocations: readonly Revocation[]): Promise<void> {
     // A single segment needs one sync anyway.
-    const file = group.length > 1 ? this.#fileWithCapacity() : undefined;
-    if (file !== undefined && (await this.#append(file, group))) {
+    const file = group.length > 1 || revocations.length > 0 ? this.#fileWithCapacity() : undefined;
+    for (const { name, position, length } of group) file?.ends.set(name, position + length);
+    const isDurable = file !== undefined && (await this.#append(file, [...group, ...revocations]));
+    for (const { resolve } of revocations) resolve(isDurable);
+    if (isDurable) {
       for (const { resolve } of group) resolve();
       return;
     }
@@ -149,9 +176,8 @@ export class Journal {
   }
 
   /** Resolves to true when the group is durable. */
-  async #append(file: JournalFile, group: readonly SyncRequest[]): Promise<boolean> {
+  async #append(file: JournalFile, group: readonly SegmentRange[]): Promise<boolean> {
     const { disk } = this.#world;
-    for (const { name, position, length } of group) file.ends.set(name, position + length);
     try {
       this.#throwIfOffline();
       if (file.handle === undefined) {
@@ -180,11 +206,17 @@ export class Journal {
     file.handle = undefined;
     await handle?.closeAsync();
     this.#throwIfOffline();
-    const segments = file.ends.keys().map((name) => `${path}/${name}`);
-    await syncSegments(disk, segments, (segment) => this.syncInPlace(segment));
+    await mapConcurrently([...file.ends.keys()], concurrentSyncs, (name) => this.#syncSegment(name));
     if ((await disk.statAsync(file.path)) !== undefined) await disk.removeAsync(file.path);
     await disk.syncDirectory(path);
     this.#files.delete(file);
+  }
+
+  async #syncSegment(name: string): Promise<void> {
+    if (!this.holds(name)) return;
+    const synced = useSegment(this.#world.disk, `${this.#directory.path}/${name}`, (file) => this.syncInPlace(file));
+    this.#segmentSyncs.add(synced);
+    await synced.finally(() => this.#segmentSyncs.delete(synced));
   }
 
   #onError(error: unknown): void {
@@ -198,27 +230,16 @@ export class Journal {
   }
 }
 
-/** Calls `sync` for each segment that exists, a few at a time. It settles only after all calls have ended. */
-export async function syncSegments(
-  disk: Disk,
-  paths: IterableIterator<string>,
-  sync: (segment: DiskFile) => Promise<void>,
-): Promise<void> {
-  const worker = async (): Promise<void> => {
-    for (const path of paths) {
-      if ((await disk.statAsync(path)) === undefined) continue;
-      const segment = await disk.openAsync(path, 'write');
-      await sync(segment).finally(() => segment.closeAsync());
-    }
-  };
-  const workers = Array.from({ length: concurrentSyncs }, worker);
-  await Promise.allSettled(workers);
-  await Promise.all(workers);
+/** Opens a segment for `use`, unless an operator has removed it. */
+export async function useSegment(disk: Disk, path: string, use: (file: DiskFile) => Promise<void>): Promise<void> {
+  if ((await disk.statAsync(path)) === undefined) return;
+  const file = await disk.openAsync(path, 'write');
+  await use(file).finally(() => file.closeAsync());
 }
 
 /** Reads an append from the page cache. Keeping its buffers instead would cost memory for logs that never sync. */
-function readBack({ file, position }: SyncRequest, into: Buffer): Promise<void> | undefined {
-  if (file.readCached?.(position, into) === true) return undefined;
+function readBack({ file, position }: SegmentRange & { file?: DiskFile }, into: Buffer): Promise<void> | undefined {
+  if (file === undefined || file.readCached?.(position, into) === true) return undefined;
   return file.readAsync(position, into.length, into).then(({ length }) => {
     if (length < into.length) throw new DiskError('EIO', file.path, 'was truncated by another process');
   });

@@ -31,18 +31,16 @@ export async function changeSegments(
     segment.changes++;
   }
   try {
-    for (const { journal, name } of segments) {
-      if (journal.holds(name, position)) await journal.checkpoint(() => journal.holds(name, position));
-    }
+    for (const { journal, name } of segments) await journal.release(name, position);
     await operation();
   } finally {
     for (const segment of segments) segment.changes--;
   }
 }
 
-/** Prepares a change that cannot wait for a checkpoint. The log never makes one to bytes that it has synced. */
+/** Prepares a change that cannot wait for the journal. The log never makes one to bytes that it has synced. */
 export function endRun(segment: JournaledSegment, position: number): void {
-  assert(!segment.journal.holds(segment.name, position), 'cannot change journaled bytes without a checkpoint');
+  assert(!segment.journal.holds(segment.name, position), 'cannot change journaled bytes synchronously');
   segment.run = undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Wraps a `Disk` so that the segments of each log directory share their syncs. The logs see an ordinary disk. Before a
- * segment or its directory is renamed, replaced or removed, a checkpoint removes the segment from the journal. Replay
+ * segment or its directory is renamed, replaced or removed, the journal revokes the segment's entries. Replay
  * therefore never restores deleted records, and never writes to a later file of the same name.
  */
 import { metadataTopic, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';

@@ -1,0 +1,79 @@
+/** Uses the disk without logs, whose own syncs would hide a missing one. */
+import { must, silentLogger } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { openDirectory } from '../store/directory-files.ts';
+import { LogFixture } from '../testing/log-fixture.ts';
+import { Journal } from './journal.ts';
+import { journalingDisk } from './journaling-disk.ts';
+
+const paths = [0, 1].map((partition) => `/data/t-${partition}/${'0'.repeat(20)}.log`);
+const path = must(paths[0]);
+
+/** Returns two segments of 200 bytes, whose second halves are durable only in the journal. */
+async function journaled() {
+  const fixture = await LogFixture.open({ syncsPerDirectory: true });
+  const { world, store } = fixture;
+  await world.run(Promise.all([fixture.log(0).filesSettled(), fixture.log(1).filesSettled()]));
+  for (const directory of ['/', '/data', '/data/t-0', '/data/t-1']) await world.disk.syncDirectory(directory);
+  const journal = new Journal(world, must(store.logDirs.all[0]), store.stats);
+  const disk = journalingDisk(world.disk, new Map([['/data', journal]]));
+  const files = paths.map((one) => disk.open(one, 'write'));
+  const append = (): Promise<unknown> => {
+    for (const file of files) file.write([Buffer.alloc(100, 1)], file.size());
+    return Promise.all(files.map((file) => file.sync()));
+  };
+  const truncate = async (file = must(files[0])): Promise<void> => {
+    await file.truncateAsync(150);
+    await file.sync();
+  };
+  const cutPower = async (): Promise<unknown> => {
+    world.disk.fault = undefined;
+    world.disk.crash(world.random);
+    await openDirectory(world.disk, silentLogger, '/data');
+    return paths.map((one) => world.disk.stat(one)?.size);
+  };
+  await world.run(append().then(append));
+  return { world, disk, journal, append, truncate, cutPower };
+}
+
+test('replay skips the revoked entries, and applies later ones', async () => {
+  const { world, append, truncate, cutPower } = await journaled();
+  await world.run(append().then(append).then(append));
+  await world.run(truncate().then(append).then(append));
+  expect(await cutPower()).toEqual([350, 700]);
+});
+
+test('a revocation applies to an older journal file', async () => {
+  const { world, journal, truncate, cutPower } = await journaled();
+  world.disk.fault = (operation, file) => (operation === 'open' && file === paths[1] ? 'EMFILE' : undefined);
+  await world.run(journal.tryCheckpoint().then(() => truncate()));
+  expect(await cutPower()).toEqual([150, 200]);
+});
+
+test('a checkpoint replaces a revocation on a full disk', async () => {
+  const { world, truncate, cutPower } = await journaled();
+  world.disk.capacityBytes = world.disk.usedBytes();
+  await world.run(truncate());
+  expect(await cutPower()).toEqual([150, 200]);
+});
+
+test('a replayed file does not return after a power cut', async () => {
+  const { world, truncate, cutPower } = await journaled();
+  expect(await cutPower()).toEqual([200, 200]);
+  await truncate(world.disk.open(path, 'write'));
+  expect(await cutPower()).toEqual([150, 200]);
+});
+
+test('a queued sync does not journal a segment that is being truncated', async () => {
+  const { world, journal, append, truncate, cutPower } = await journaled();
+  await world.run(journal.checkpoint());
+  await world.run(Promise.all([append(), truncate()]));
+  expect(await cutPower()).toEqual([150, 300]);
+});
+
+test('a renamed segment keeps its journaled bytes', async () => {
+  const { world, disk, cutPower } = await journaled();
+  await world.run(disk.renameAsync('/data/t-0', '/data/stray').then(() => disk.syncDirectory('/data')));
+  expect(await cutPower()).toEqual([undefined, 200]);
+  expect(disk.stat(path.replace('t-0', 'stray'))?.size).toBe(200);
+});
