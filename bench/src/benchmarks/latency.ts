@@ -41,36 +41,31 @@ export async function warmUpNewClusters(comparison: ClusterComparison): Promise<
 
 export const light: Benchmark<ClusterComparison> = {
   name: 'light',
-  description: 'latency at 200 records per second, compared with Apache Kafka',
-  async run(comparison) {
-    await using stack = new AsyncDisposableStack();
-    return await compareClusters(comparison, {
-      ...(await prepare(stack, comparison, lightLoad)),
-      maxKafkaMs: 40_000,
-      report: (compared) => latencyAndCpu(compared, 'No fsync'),
-    });
-  },
+  description: 'latency at 200 records per second with and without fsync, compared with Apache Kafka without it',
+  run: (comparison) => compareLatency(comparison, lightLoad, 40_000),
 };
 
 export const keyed: Benchmark<ClusterComparison> = {
   name: 'keyed',
   description: 'latency at 5,000 records per second with and without fsync, compared with Apache Kafka without it',
-  async run(comparison) {
-    await using stack = new AsyncDisposableStack();
-    const { systems, measure } = await prepare(stack, comparison, keyedLoad);
-    const spec = { partitions: comparison.scaled(keyedLoad.partitions), config: { 'flush.before.ack': true } };
-    await using durable = await createSharedTopic(comparison.clusters.slice(0, 1), spec);
-    const slowWrites = watchSlowWrites(comparison);
-    return await compareClusters(comparison, {
-      systems: [{ ...must(systems[0]), name: 'Tidelog with fsync', topic: durable.name }, ...systems],
-      maxKafkaMs: 90_000,
-      measure,
-      report: (compared) => [...keyedMeasurements(compared), slowWrites()],
-    });
-  },
+  run: (comparison) => compareLatency(comparison, keyedLoad, 90_000),
 };
 
-function keyedMeasurements(compared: readonly Series<TrafficSample>[]): Measurement[] {
+async function compareLatency(comparison: ClusterComparison, load: Workload, maxKafkaMs: number) {
+  await using stack = new AsyncDisposableStack();
+  const { systems, measure } = await prepare(stack, comparison, load);
+  const spec = { partitions: comparison.scaled(load.partitions), config: { 'flush.before.ack': true } };
+  await using durable = await createSharedTopic(comparison.clusters.slice(0, 1), spec);
+  const slowWrites = watchSlowWrites(comparison);
+  return await compareClusters(comparison, {
+    systems: [{ ...must(systems[0]), name: 'Tidelog with fsync', topic: durable.name }, ...systems],
+    maxKafkaMs,
+    measure,
+    report: (compared) => [...measurementsOf(compared), slowWrites()],
+  });
+}
+
+function measurementsOf(compared: readonly Series<TrafficSample>[]): Measurement[] {
   const [synced, unsynced, kafka] = compared;
   const memory = { name: 'No fsync: memory of the largest broker', unit: 'MiB' };
   const generatorLoads = compared.flatMap(({ samples }) => samples.map(({ generatorLoad }) => generatorLoad));
