@@ -72,8 +72,9 @@ test('a congested disk runs one low-priority read at a time, but one pause is no
 
 test.each([
   { cause: 'a busy event loop', iterations: 1, eachMs: 1000, concurrency: 4, maxStallMs: 0 },
+  { cause: 'a throttled disk', iterations: 2, eachMs: 50, concurrency: 4, maxStallMs: Infinity },
   { cause: 'a slow disk', iterations: 20, eachMs: 50, concurrency: 1, maxStallMs: Infinity },
-])('operations that take a second are attributed to their cause: $cause', ({ iterations, eachMs, ...expected }) => {
+])('delayed operations are attributed to their cause: $cause', ({ iterations, eachMs, ...expected }) => {
   const run = manualEventLoop();
   const { queues, flood } = poolOf(16, ['/a']);
   const reads = flood('/a/old.log', 'low');
@@ -95,5 +96,5 @@ test('one hung operation is a stall even if a queue of others completes promptly
     }
     return queues.maxStallMs('/a');
   };
-  expect([0, 1, 1].map((hung) => stallAfterOneSecond({ hung }))).toEqual([0, 800, 1800]);
+  expect([0, 1, 1].map((hung) => stallAfterOneSecond({ hung }))).toEqual([0, 900, 1900]);
 });

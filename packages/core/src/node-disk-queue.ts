@@ -37,7 +37,7 @@ interface Queue {
   /** The operations that hold a thread, oldest first. */
   readonly running: Set<{ readonly since: Millis; checks: number }>;
   runningLow: number;
-  /** The consecutive checks that found running operations, but no slow one. Undefined while no checks run. */
+  /** The consecutive checks that found the disk busy, but not delayed. Undefined while no checks run. */
   promptChecks?: number | undefined;
   /** The latest time at which `isKeepingUp` was true. */
   keptUpAt: Millis;
@@ -129,12 +129,14 @@ function check(queue: Queue): void {
   const { running, promptChecks = 0 } = queue;
   if (isKeepingUp(queue)) queue.keptUpAt = realTime.monotonic();
   for (const operation of running) operation.checks++;
+  // A throttled disk delays most operations a little, instead of a few for long.
+  const isThrottled = 2 * [...running].filter(({ checks }) => checks > 1).length >= running.size;
   const [oldest] = running;
   if (oldest === undefined) queue.promptChecks = undefined;
-  else scheduleCheck(queue, oldest.checks < slowChecks ? promptChecks + 1 : 0);
+  else scheduleCheck(queue, oldest.checks < slowChecks && !isThrottled ? promptChecks + 1 : 0);
 }
 
-/** True if the disk has been busy for longer than a slow operation takes, and none was slow. */
+/** True if the disk has been busy for longer than a slow operation takes, without such a delay. */
 function isKeepingUp({ promptChecks = 0 }: Queue): boolean {
   return promptChecks > slowChecks;
 }
