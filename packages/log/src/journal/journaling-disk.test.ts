@@ -77,3 +77,37 @@ test('a renamed segment keeps its journaled bytes', async () => {
   expect(await cutPower()).toEqual([undefined, 200]);
   expect(disk.stat(path.replace('t-0', 'stray'))?.size).toBe(200);
 });
+
+test('a checkpoint replaces a revocation while both journal files are full', async () => {
+  const { world, journal, append, truncate, cutPower } = await journaled();
+  world.disk.fault = (operation, file) => (operation === 'open' && file === paths[1] ? 'EMFILE' : undefined);
+  await world.run(journal.tryCheckpoint().then(append));
+  await world.run(journal.tryCheckpoint());
+  world.disk.fault = undefined;
+  await world.run(truncate());
+  expect(await cutPower()).toEqual([150, 300]);
+});
+
+test('a checkpoint can start at any step of a sync', async () => {
+  for (let step = 0; step < 20; step++) {
+    const { world, journal, append, cutPower } = await journaled();
+    const synced = append();
+    for (let tick = 0; tick < step; tick++) await Promise.resolve();
+    await world.run(Promise.all([synced, journal.checkpoint()]));
+    expect(await cutPower()).toEqual([300, 300]);
+  }
+});
+
+test('a slow checkpoint does not recreate a removed segment', async () => {
+  const { world, disk, journal } = await journaled();
+  const open = world.disk.openAsync.bind(world.disk);
+  world.disk.openAsync = (file, mode) => world.withDiskLatency(100, () => open(file, mode));
+  const checkpointed = journal.checkpoint();
+  await world.settle();
+  world.disk.openAsync = open;
+  const removed = disk.removeAsync(path);
+  await world.settle();
+  await world.advance(100);
+  await world.run(Promise.all([checkpointed, removed]));
+  expect(disk.stat(path)).toBeUndefined();
+});
