@@ -105,6 +105,8 @@ const nodeSituations: readonly Situation[] = [
   },
   {
     name: 'a lost majority',
+    // A busy machine can get a broker demoted during the start, and a demotion takes long to end.
+    settings: () => ({ 'self.healing.enable': false }),
     nodes: 3,
     inflict: async (cluster) => {
       // Without a quorum, node 1 keeps the metadata that it has now, so it must know that no broker is fenced.
