@@ -234,13 +234,20 @@ export class Journal {
 export async function useSegment(disk: Disk, path: string, use: (file: DiskFile) => Promise<void>): Promise<void> {
   if ((await disk.statAsync(path)) === undefined) return;
   const file = await disk.openAsync(path, 'write');
-  await use(file).finally(() => file.closeAsync());
+  try {
+    await use(file);
+  } finally {
+    await file.closeAsync();
+  }
 }
 
 /** Reads an append from the page cache. Keeping its buffers instead would cost memory for logs that never sync. */
 function readBack({ file, position }: SegmentRange & { file?: DiskFile }, into: Buffer): Promise<void> | undefined {
   if (file === undefined || file.readCached?.(position, into) === true) return undefined;
-  return file.readAsync(position, into.length, into).then(({ length }) => {
-    if (length < into.length) throw new DiskError('EIO', file.path, 'was truncated by another process');
-  });
+  return readFully(file, position, into);
+}
+
+async function readFully(file: DiskFile, position: number, into: Buffer): Promise<void> {
+  const { length } = await file.readAsync(position, into.length, into);
+  if (length < into.length) throw new DiskError('EIO', file.path, 'was truncated by another process');
 }
