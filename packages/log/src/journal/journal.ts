@@ -4,9 +4,9 @@
  *
  * The journal is only an optimization: whenever it cannot take a sync, the segment is synced in place.
  */
-import { DiskError, mapConcurrently, type Disk, type DiskFile, type World } from '@tidelog/core';
+import { DiskError, mapConcurrently, type Disk, type DiskFile, type Logger, type World } from '@tidelog/core';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
-import type { LogStoreStats } from '../shared/log-context.ts';
+import type { LogContext, LogStoreStats } from '../shared/log-context.ts';
 import { Semaphore } from '../shared/semaphore.ts';
 import { encodeGroup, journalFileName, type JournalFileName, type SegmentRange } from './journal-format.ts';
 
@@ -38,6 +38,7 @@ interface JournalFile extends JournalFileName {
 
 export class Journal {
   readonly #world: World;
+  readonly #logger: Logger;
   readonly #directory: DirectoryHealth;
   readonly #stats: LogStoreStats;
   readonly #queue: SyncRequest[] = [];
@@ -52,7 +53,9 @@ export class Journal {
   #isRunning = false;
   #nextNumber: number;
 
-  constructor(world: World, directory: DirectoryHealth, stats: LogStoreStats) {
+  /** `world` must have the underlying disk. */
+  constructor({ world, logger, stats }: Pick<LogContext, 'world' | 'logger' | 'stats'>, directory: DirectoryHealth) {
+    this.#logger = logger;
     this.#world = world;
     this.#directory = directory;
     this.#stats = stats;
@@ -185,7 +188,7 @@ export class Journal {
         await disk.syncDirectory(this.#directory.path);
       }
       const bytes = await encodeGroup(file, group, readBack);
-      await file.handle.writeAsync([bytes], file.size);
+      await this.#write(file.handle, bytes, file.size);
       file.size += bytes.length;
       this.#stats.journalBytes += bytes.length;
       this.#directory.freeSpace.onWritten(bytes.length);
@@ -197,6 +200,16 @@ export class Journal {
       this.#seal();
       return false;
     }
+  }
+
+  /** Like a log's writes, this one uses the thread pool only while the disk is slow. */
+  async #write(handle: DiskFile, bytes: Buffer, position: number): Promise<void> {
+    if (this.#directory.slow) return handle.writeAsync([bytes], position);
+    const { clock } = this.#world;
+    const start = clock.monotonic();
+    handle.write([bytes], position);
+    if (this.#directory.onSyncWrite(start, clock.monotonic(), bytes.length))
+      this.#logger.info({ directory: this.#directory.path }, 'a disk write stalled; switching to asynchronous writes');
   }
 
   async #remove(file: JournalFile): Promise<void> {

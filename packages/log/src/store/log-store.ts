@@ -121,7 +121,7 @@ export class LogStore {
     });
     for (const health of directories) {
       health.saveCheckpoints = () => this.#checkpoints.save(health);
-      this.#journals.set(health.path, new Journal(options.world, health, this.stats));
+      this.#journals.set(health.path, new Journal({ ...options, stats: this.stats }, health));
     }
   }
 
