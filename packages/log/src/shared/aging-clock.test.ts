@@ -362,9 +362,10 @@ test('a broker whose clock starts in the past takes its timestamps from most nod
   const { world, store } = await LogFixture.open();
   const wall = world.clock.wall();
   const [later, muchLater] = [wall + 30 * dayMs, wall + 900 * dayMs];
-  for (const others of [[later], [later, wall], [later, undefined]]) store.aging.followMajority(others);
+  for (const others of [[later], [later, wall], [later, undefined], [muchLater, later]])
+    store.aging.followMajority(others);
   expect(store.aging.timestampOf(wall)).toBe(wall);
-  store.aging.followMajority([muchLater, later]);
+  store.aging.followMajority([muchLater, later, later, later]);
   store.aging.compareAll([muchLater, later]);
   expect(store.aging.timestampOf(wall)).toBe(later);
   world.wallStart += 30 * dayMs;

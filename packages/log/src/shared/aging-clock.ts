@@ -133,8 +133,11 @@ export class AgingClock {
    */
   followMajority(otherWalls: readonly (Millis | undefined)[]): void {
     const latestFirst = otherWalls.filter((wall) => wall !== undefined).sort((a, b) => b - a);
-    const time = latestFirst[Math.floor((otherWalls.length + 1) / 2)];
+    const half = Math.floor((otherWalls.length + 1) / 2);
+    const time = latestFirst[half];
     if (time === undefined || !this.isBehind(time)) return;
+    // Clocks that are ahead by different amounts do not confirm each other.
+    if (latestFirst.filter((wall) => AgingTime.agree(wall, time)).length <= half) return;
     this.#time.adoptLater(time, this.#clocks());
     // Read the clock, which logs the setback.
     this.#read();
