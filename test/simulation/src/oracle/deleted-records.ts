@@ -33,6 +33,7 @@ const partitionPath = /\/(?<topic>[^/]+)-(?<partition>\d+)$/;
 export class DeletedRecords {
   readonly #run: Run;
   readonly #ends = new Map<string, number>();
+  readonly #lostProducerEnds = new Map<string, number>();
 
   constructor(run: Run) {
     this.#run = run;
@@ -46,6 +47,25 @@ export class DeletedRecords {
   /** Returns the offset below which records may have been deleted, or 0 if none may. */
   endOf(partition: string): number {
     return this.#ends.get(partition) ?? 0;
+  }
+
+  /** Returns the offset below which a replica may have neither the batches nor a producer snapshot on its disk. */
+  producerStateStartOf(partition: string): number {
+    return Math.max(this.endOf(partition), this.#lostProducerEnds.get(partition) ?? 0);
+  }
+
+  /** Returns true if a fault has destroyed the only local snapshot that described the batch at this offset. */
+  hasLostProducerState(partition: string, offset: number): boolean {
+    return offset < (this.#lostProducerEnds.get(partition) ?? 0);
+  }
+
+  /** Called when a fault destroys a file. Only the snapshot at the first local segment cannot be rebuilt. */
+  onDestroyed({ disk }: Volume, path: string): void {
+    const [, directory, partition, offset] = /^(.*\/([^/]+))\/(\d{20})\.snapshot$/.exec(path) ?? [];
+    if (directory === undefined || partition === undefined) return;
+    const segments = disk.list(directory).filter((name) => name.endsWith('.log'));
+    if (segments.sort()[0] !== `${offset}.log`) return;
+    this.#lostProducerEnds.set(partition, Math.max(Number(offset), this.#lostProducerEnds.get(partition) ?? 0));
   }
 
   /** Called before a node removes or renames a file. If it is a segment, updates the boundary of its partition. */

@@ -1,7 +1,7 @@
 /**
  * Tests when `PartitionHistory` accepts that a record may have been deleted. The mutation tests cover its other checks.
  */
-import { SeededRandom } from '@tidelog/core';
+import { must, SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { pickSettings } from '../cluster/settings.ts';
 import { SimCluster } from '../cluster/sim-cluster.ts';
@@ -12,13 +12,22 @@ interface Past {
   /** The acknowledged offsets by record name. `a.1` is the record with index 1 of producer `a`. */
   readonly acknowledged: Readonly<Record<string, number>>;
   readonly deletedEnd: number;
+  /** The offset of a producer snapshot that a fault has destroyed. The local log starts at offset 8. */
+  readonly lostSnapshot?: number;
 }
 
-function historyOf({ acknowledged, deletedEnd }: Past): PartitionHistory {
+function historyOf({ acknowledged, deletedEnd, lostSnapshot }: Past): PartitionHistory {
   const random = new SeededRandom(1);
   const cluster = new SimCluster({ random, settings: pickSettings(random), onLine: () => undefined });
   wrap(cluster.replication, 'isReplicated', () => () => true);
   cluster.deletedRecords.allowBelow('load-0', deletedEnd);
+  if (lostSnapshot !== undefined) {
+    const volume = must(cluster.nodes[0]?.dataVolumes[0]);
+    const pathOf = (offset: number): string => `/load-0/${String(offset).padStart(20, '0')}`;
+    volume.withoutFaults(() => volume.disk.makeDirectory('/load-0'));
+    volume.withoutFaults(() => volume.disk.replaceFile(`${pathOf(8)}.log`, Buffer.alloc(0)));
+    cluster.deletedRecords.onDestroyed(volume, `${pathOf(lostSnapshot)}.snapshot`);
+  }
   const history = new PartitionHistory(cluster, 'load', 0);
   for (const producer of ['a', 'b']) {
     for (const index of [0, 1, 2]) history.onSent(`${producer}.${index}`, { producer, index, idempotent: true });
@@ -57,4 +66,17 @@ test.each<Past & { why: string; is: boolean }>([
   { why: 'no client has observed the predecessor', acknowledged: { 'a.0': 6 }, deletedEnd: 8, is: false },
 ])('a sequence is rewound when $why: $is', ({ is, ...past }) => {
   expect(historyOf(past).followsRewoundSequence('a.2')).toBe(is);
+});
+
+test('a lost snapshot excuses only the duplicates that the local log cannot reveal, and no loss', () => {
+  const check =
+    (lostSnapshot: number, original: number, stored = [original, 20]) =>
+    () =>
+      historyOf({ acknowledged: { 'a.0': original }, deletedEnd: 0, lostSnapshot }).check(
+        new Map(stored.map((offset) => [offset, 'a.0'])),
+      );
+  expect(check(8, 7)).not.toThrow();
+  expect(check(8, 8)).toThrow('is at 8 and 20');
+  expect(check(9, 7)).toThrow('is at 7 and 20');
+  expect(check(8, 7, [])).toThrow('is not in the log');
 });

@@ -47,6 +47,11 @@ export class PartitionHistory {
     return this.#cluster.deletedRecords.endOf(this.name);
   }
 
+  /** The offset below which a replica may be unable to recognize a retried batch. */
+  get producerStateStart(): number {
+    return this.#cluster.deletedRecords.producerStateStartOf(this.name);
+  }
+
   /**
    * Returns true if an idempotent producer's record may have been deleted.
    *
@@ -54,7 +59,7 @@ export class PartitionHistory {
    * after the producer's earlier records that is not known to hold another record (seed 24002490).
    */
   mayBeDeleted(value: string): boolean {
-    return (this.#offsetOf.get(value) ?? this.#firstPossibleOffset(value)) < this.deletedEnd;
+    return (this.#offsetOf.get(value) ?? this.#firstPossibleOffset(value)) < this.producerStateStart;
   }
 
   /**
@@ -67,7 +72,7 @@ export class PartitionHistory {
     if (last === undefined || last.index >= index - 1) return false;
     return [...this.#offsetOf].some(([other, offset]) => {
       const sent = this.#sent.get(other);
-      return sent?.producer === producer && sent.index === index - 1 && offset < this.deletedEnd;
+      return sent?.producer === producer && sent.index === index - 1 && offset < this.producerStateStart;
     });
   }
 
@@ -167,7 +172,11 @@ export class PartitionHistory {
     for (const [value, offsets] of ordered) {
       const sent = this.#sent.get(value);
       if (sent === undefined || !sent.idempotent) continue;
-      if (offsets.length > 1) this.#fail('duplicate', `${value} is at ${offsets.join(' and ')}`);
+      const original = this.#offsetOf.get(value) ?? Infinity;
+      const mayRepeat = this.#cluster.deletedRecords.hasLostProducerState(this.name, original);
+      if (offsets.length > 1 && !mayRepeat) this.#fail('duplicate', `${value} is at ${offsets.join(' and ')}`);
+      // Retention has deleted the original, and only its duplicate remains.
+      if (mayRepeat && original < this.deletedEnd && !offsets.includes(original)) continue;
       const before = last.get(sent.producer);
       const offset = offsets[0] ?? -1;
       if (before !== undefined && before.index >= sent.index) {
@@ -203,7 +212,7 @@ export class PartitionHistory {
     if (known === undefined || known === offset || sent?.idempotent !== true) return;
     // Allow the duplicate if the original was deleted. As in Kafka, a replica that was created after the deletion
     // cannot detect the duplicate (seed 23005589).
-    if (Math.min(known, offset) < this.deletedEnd) return this.exempt('retry of a deleted batch');
+    if (Math.min(known, offset) < this.producerStateStart) return this.exempt('retry of a deleted batch');
     this.#fail('duplicate', `${value} is at ${known} and at ${offset}`);
   }
 
