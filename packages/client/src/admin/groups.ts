@@ -204,8 +204,9 @@ export async function deleteGroups(
 export async function removeMembersFromConsumerGroup(
   cluster: Cluster,
   groupId: string,
-  { instanceIds, memberIds, ...options }: RemoveMembersOptions,
+  removal: RemoveMembersOptions,
 ): Promise<void> {
+  const { instanceIds, memberIds, ...options } = removal;
   const leaving =
     instanceIds?.map((instanceId) => ({ memberId: '', instanceId })) ??
     memberIds?.map((memberId) => ({ memberId, instanceId: null })) ??
