@@ -84,7 +84,7 @@ export function writeEndRequest(
 /** Builds a BeginQuorumEpoch or EndQuorumEpoch response. Both have the same fields. */
 export function writeEpochResponse(
   response: BeginQuorumEpochResponse | EndQuorumEpochResponse,
-): ResponseInputOf<typeof BeginQuorumEpoch> & ResponseInputOf<typeof EndQuorumEpoch> {
+): ResponseInputOf<typeof BeginQuorumEpoch> {
   const { error, leaderId, leaderEpoch } = response;
   const partition = { partitionIndex: 0, errorCode: error, leaderId, leaderEpoch };
   return {
