@@ -6,7 +6,7 @@
 #
 # The store is on the same machine as the brokers, so it does not protect against the loss of that machine.
 # It publishes no port, so only the containers of this project can use the default credentials.
-# See docs/tiered-storage.md.
+# See docs/operate/tiered-storage.md.
 
 x-credentials: &credentials
   AWS_ACCESS_KEY_ID: ${S3_ACCESS_KEY_ID:-tidelog}

@@ -11,7 +11,7 @@
 #   docker compose logs broker-1 | grep token=                           the sign-in link
 #   docker compose exec broker-1 cat /var/lib/kafka/data/admin.token     the token
 #
-# Dashboards: http://localhost:3000. Alerts: http://localhost:9090/alerts (docs/monitoring.md).
+# Dashboards: http://localhost:3000. Alerts: http://localhost:9090/alerts (docs/operate/monitoring.md).
 
 x-broker: &broker
   image: ${TIDELOG_IMAGE:-tidelog:local}

@@ -4,7 +4,7 @@
 #   docker run -p 127.0.0.1:9092:9092 -e KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092 tidelog
 #
 # It is a drop-in replacement for apache/kafka and confluentinc/cp-kafka, with the same KAFKA_* variables, paths, tools and
-# user. Without cluster settings, the container runs a single-node cluster. See docs/deployment.md.
+# user. Without cluster settings, the container runs a single-node cluster. See docs/operate/deployment.md.
 # It also runs with a read-only root file system and with any user ID.
 # Behind a TLS-inspecting proxy, save the proxy's CA certificate as deploy/ca-<name>.crt before you build.
 

@@ -93,7 +93,7 @@ test('every alert that a page names exists', () => {
 });
 
 test('every alert links to a troubleshooting section', () => {
-  const page = 'docs/troubleshooting.md';
+  const page = 'docs/operate/troubleshooting.md';
   const links = anchorsOf(page).map((anchor) => `runbook_url: ${page}#${anchor}\n`);
   const [, ...rules] = readFileSync('deploy/alerts.yml', 'utf8').split('- alert: ');
   expect(rules.filter((rule) => !links.some((link) => rule.includes(link)))).toEqual([]);

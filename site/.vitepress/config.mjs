@@ -29,9 +29,9 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
-      { text: 'Tutorial', link: '/tutorial' },
+      { text: 'Tutorial', link: '/start/tutorial' },
       { text: 'Test kit', link: '/testing' },
-      { text: 'Operations', link: '/deployment' },
+      { text: 'Operations', link: '/operate/deployment' },
       { text: 'Reference', link: '/reference/broker-configuration', activeMatch: '^/reference/' },
     ],
     sidebar: JSON.parse(readFileSync(new URL('../.cache/sidebar.json', import.meta.url), 'utf8')),

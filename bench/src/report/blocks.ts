@@ -1,4 +1,4 @@
-/** Turns benchmark results into the Markdown blocks and the charts of README.md and docs/performance.md. */
+/** Turns benchmark results into the Markdown blocks and the charts of README.md and docs/operate/performance.md. */
 import { kafkaLabel, maxJitShare, summarize, type Measurement } from '../support/measurement.ts';
 import { chartOf } from './chart.ts';
 import { cellsOf, type Cells } from './format.ts';
@@ -36,7 +36,7 @@ export function reportOf(results: Results): Report {
   const summary = summaryOf(results);
   const path = 'images/performance-summary.svg';
   charts.set(path, chartOf(summary.filter(({ baseline }) => baseline !== undefined)));
-  blocks.set('summary chart', `![A bar chart that compares Tidelog and ${kafkaLabel} in the table below](${path})`);
+  blocks.set('summary chart', `![A bar chart that compares Tidelog and ${kafkaLabel} in the table below](../${path})`);
   blocks.set('summary', tableOf(summary.map(withoutDetails)));
   blocks.set('environment', environmentOf(Object.values(results)));
   blocks.set('warm-up', warmUpOf(results));

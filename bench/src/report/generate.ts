@@ -8,7 +8,7 @@ import { reportOf } from './blocks.ts';
 import { newestResults, resultsDirectory } from './results.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const pages = ['README.md', 'docs/performance.md'].map((page) => join(root, page));
+const pages = ['README.md', 'docs/operate/performance.md'].map((page) => join(root, page));
 
 /** Returns the content of each generated file by its absolute path. */
 export function generatePerformanceFiles(): Map<string, string> {
@@ -16,7 +16,7 @@ export function generatePerformanceFiles(): Map<string, string> {
   const files = new Map(pages.map((page) => [page, fillBlocks(readFileSync(page, 'utf8'), blocks)]));
   for (const name of blocks.keys()) {
     if (![...files.values()].some((text) => text.includes(`<!-- generated: ${name} -->`)))
-      throw new Error(`docs/performance.md has no block for the results of ${name}: add a section for them`);
+      throw new Error(`docs/operate/performance.md has no block for the results of ${name}: add a section for them`);
   }
   for (const [path, svg] of charts) files.set(join(root, 'docs', path), svg);
   return files;

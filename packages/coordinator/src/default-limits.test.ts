@@ -1,4 +1,4 @@
-/** The workloads that docs/configuration.md promises for the default limits of a broker with a 1 GiB heap. */
+/** The workloads that docs/operate/configuration.md promises for the default limits of a broker with a 1 GiB heap. */
 import { testSettings } from '@tidelog/config/testing';
 import { limitWarningRatio } from '@tidelog/core';
 import { expect, test } from 'vitest';

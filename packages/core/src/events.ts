@@ -1,6 +1,7 @@
 /**
  * Defines the events that explain an incident afterward. An event is a log line with the field `event`. The node's
- * logger summarizes bursts of them and keeps the recent ones for the console. docs/events.md describes each one.
+ * logger summarizes bursts of them and keeps the recent ones for the console. docs/operate/events.md describes each
+ * one.
  */
 import type { LogFields, Logger } from './logger.ts';
 

@@ -1,4 +1,6 @@
-/** The requests that docs/configuration.md promises for the default limits, including the memory for decoding. */
+/**
+ * The requests that docs/operate/configuration.md promises for the default limits, including the memory for decoding.
+ */
 import { limitWarningRatio } from '@tidelog/core';
 import { Fetch, ListOffsets, Metadata, OffsetCommit, OffsetFetch, type Api } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

@@ -30,7 +30,7 @@ function outlineOf(base64: string): string {
   return JSON.stringify([file.name, file.package, file.syntax, file.messageType.map(outline)]);
 }
 
-/** The differences that docs/compatibility.md lists. */
+/** The differences that docs/start/compatibility.md lists. */
 function expectedOf({ method, path, status, response }: Exchange): object {
   if (method === 'POST' && /^\/subjects\/map(\?|$)/.test(path)) {
     return { status: 200, response: expect.objectContaining({ subject: 'map', version: 1, id: 11 }) };

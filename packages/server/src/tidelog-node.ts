@@ -348,7 +348,7 @@ function openDirectories(options: NodeOptions, config: NodeConfig): OpenedStorag
     throw new StorageError(
       `${config.metadataLogDir} contains an Apache Kafka metadata log, which Tidelog cannot read. No data was ` +
         'modified. Set log.dirs to an empty directory and migrate the topics from the running Kafka cluster (see ' +
-        'docs/migrating-from-kafka.md)',
+        'docs/start/migrating-from-kafka.md)',
     );
   }
   const clusterId = configuredClusterId(options, config);

@@ -8,7 +8,7 @@ export async function cliReference(): Promise<string> {
   const program = await createProgram();
   return blocks(
     '# Command reference',
-    'This page has the `--help` text of every command. See [Command-line tool](../cli.md) for an introduction.',
+    'This page has the `--help` text of every command. See [Command-line tool](../operate/cli.md) for an introduction.',
     helpOf(program),
     ...program.commands.flatMap((command) => sectionsOf(command, ['tidelog'])),
   );

@@ -25,7 +25,7 @@ export function configurationReference(kind: keyof typeof introductions): string
   const reasons = Array.from(ignored, ([why = '', keys]) => [text(why), keys.map(({ name }) => code(name)).join(', ')]);
   return blocks(
     `# ${title}`,
-    `${introduction} See [Configuration](../configuration.md) for the sources of settings and how they are validated.`,
+    `${introduction} See [Configuration](../operate/configuration.md) for the sources of settings.`,
     '## Settings',
     ...supported.map((definition) => entryOf(definition, kind === 'broker')),
     '## Settings without effect',

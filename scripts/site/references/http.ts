@@ -62,7 +62,7 @@ function metricsReference(scrape: string): string {
     '# Metrics',
     'A node that is both a broker and a controller serves these metrics at `/metrics` with the default settings. ' +
       'Labels are listed for the metrics that have a value on a small healthy cluster. See ' +
-      '[Monitoring](../monitoring.md) for the key metrics and for the names that other exporters use.',
+      '[Monitoring](../operate/monitoring.md) for the key metrics and for the names that other exporters use.',
     ...Array.from(byPrefix).flatMap(([prefix, members]) => [
       `## ${prefix}`,
       ...members.map(({ name, help, facts }) => `**${code(name)}**\\\n${text(help)}\\\n${facts}`),
@@ -77,7 +77,7 @@ function adminApiReference(openApi: string): string {
   );
   return blocks(
     '# Admin API',
-    'The brokers serve this HTTP API on `admin.listeners`. See [Web console](../console.md#admin-api) for ' +
+    'The brokers serve this HTTP API on `admin.listeners`. See [Web console](../operate/console.md#admin-api) for ' +
       'authentication and examples. Errors use the problem details format (RFC 9457). The same description is ' +
       'available as <a href="../openapi.json" download>openapi.json</a>.',
     ...operations,

@@ -1,4 +1,6 @@
-/** Follows docs/backup.md through five incidents, with SeaweedFS and transactional load. kcat reads the results. */
+/**
+ * Follows docs/operate/backup.md through five incidents, with SeaweedFS and transactional load. kcat reads the results.
+ */
 import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,6 +1,6 @@
 /**
- * Generates docs/compatibility.md, which compares the API versions that Tidelog supports with those of Apache Kafka
- * 4.4. The versions are read from the ApiVersions responses of a running node's listeners.
+ * Generates docs/start/compatibility.md, which compares the API versions that Tidelog supports with those of Apache
+ * Kafka 4.4. The versions are read from the ApiVersions responses of a running node's listeners.
  *
  *    node --conditions=source test/conformance/src/compatibility.ts
  */
@@ -12,7 +12,7 @@ import { apis, ApiVersions, DescribeQuorum, unsupportedApis, type Api } from '@t
 import { createCluster } from '@tidelog/testing';
 import { composeTable } from './compose-services.ts';
 
-export const compatibilityFile: string = join(import.meta.dirname, '../../../docs/compatibility.md');
+export const compatibilityFile: string = join(import.meta.dirname, '../../../docs/start/compatibility.md');
 
 type Served = ReadonlyMap<number, string>;
 
@@ -93,15 +93,15 @@ for applications.
 |--:|---|---|---|---|
 | 1000 | AlterRemotePointers | Controllers | Commits uploads to tiered storage. | \`ClusterAction\` |
 | 1001 | DescribeNode | Both | Returns the node's wall clock and disk state. | \`ClusterAction\` |
-| | | | Returns its [health report](monitoring.md#health-model) or events too. | \`Describe\` and \`DescribeConfigs\` |
+| | | | Returns its health report or events too. | \`Describe\` and \`DescribeConfigs\` |
 | 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |
-| 1003 | ProbeBroker | Brokers | Tests a [demoted broker](design/replication.md#self-healing). | \`ClusterAction\` |
+| 1003 | ProbeBroker | Brokers | Tests a [demoted broker](../design/replication.md#self-healing). | \`ClusterAction\` |
 | 1004 | BackupRound | Controllers | Coordinates a checkpoint of the backup. | \`ClusterAction\` |
 | 1005 | PromoteCluster | Brokers | Makes a restored cluster the owner of its bucket. | \`Alter\` |
 | 1006 | RestoreTopic | Brokers | Restores a topic from the backup. | \`Alter\` |
 | 1007 | ResolveTransactions | Brokers | Ends transactions that have lost records. | \`ClusterAction\` |
 | 1008 | ConditionalAppend | Brokers | Writes to the schema registry's topic. | \`ClusterAction\` |
-| 1010 | AddJobs | Brokers | Adds jobs to a [queue](design/queues.md#requests). | \`Write\` on the topic |
+| 1010 | AddJobs | Brokers | Adds jobs to a [queue](../design/queues.md#requests). | \`Write\` on the topic |
 | 1011 | AwaitJobs | Brokers | Waits until one of several queues has a job. | \`Read\` on the topic |
 | 1012 | ListJobs | Brokers | Returns jobs by state or ID. | \`Read\` on the topic |
 | 1013 | ListQueues | Brokers | Returns the names of the queues. | \`Describe\` on the topic |
@@ -129,17 +129,19 @@ const differences = `## Deliberate differences
   With Kafka's default, share groups never start on a small cluster.
 - **A Fetch that reads records from a segment file** instead of the in-memory tail cache completes without waiting for
   \`fetch.min.bytes\`, so that the broker does not read the same records twice.
-- **A broker that loses its heartbeat connection** can be [fenced sooner](operations.md#failure-detection) than
-  \`broker.session.timeout.ms\`.
-- **\`queued.max.request.bytes\`** is enabled by default, and [counts only writes](design/networking.md#backpressure).
-- **Segments roll before \`segment.bytes\`** on a [small disk](topics.md#retention-and-compaction), so that retention
-  can free it.
+- **A broker that loses its heartbeat connection** can be [fenced sooner](../operate/operations.md#failure-detection)
+  than \`broker.session.timeout.ms\`.
+- **\`queued.max.request.bytes\`** is enabled by default, and
+  [counts only writes](../design/networking.md#backpressure).
+- **Segments roll before \`segment.bytes\`** on a [small disk](../develop/topics.md#retention-and-compaction),
+  so that retention can free it.
 - **ShareFetch** counts only locked records against \`share.partition.max.record.locks\`, never exceeds that limit, and
   never acquires transaction markers. A release does not count as a delivery if @tidelog/client reports that the
-  application never received the record. See [Share groups](design/share-groups.md).
-- **Group IDs, transactional IDs and other names** have [length limits](configuration.md#name-lengths), mostly 1,024
-  bytes.
-- **A share group with a dead-letter topic** requires [\`Write\` on that topic](security.md#dead-letter-topics) from its
+  application never received the record. See [Share groups](../design/share-groups.md).
+- **Group IDs, transactional IDs and other names** have [length limits](../operate/configuration.md#name-lengths),
+  mostly 1,024 bytes.
+- **A share group with a dead-letter topic** requires
+  [\`Write\` on that topic](../operate/security.md#dead-letter-topics) from its
   consumers and from the principal that configures it.
 - **WriteShareGroupState** ignores \`DeliveryCompleteCount\`, which the coordinator derives from the state batches. It
   also fences a state epoch that is higher than the stored one, because that epoch belongs to a deleted group.
@@ -148,7 +150,7 @@ const differences = `## Deliberate differences
 
 const schemaRegistry = `## Schema registry
 
-The [schema registry](design/schema-registry.md) serves Confluent's REST API. A test replays 84 recorded exchanges
+The [schema registry](../design/schema-registry.md) serves Confluent's REST API. A test replays 84 recorded exchanges
 with Confluent Schema Registry 8.3.1. The statuses, error codes, IDs, GUIDs and bodies match, with these
 exceptions:
 
@@ -173,11 +175,11 @@ These differences are outside the recorded exchanges:
 - **An import validates its schema.** It accepts an Avro schema with an invalid default value or namespace, as older
   registries did. Clients can look up and use such a schema, but cannot add it as a new version.
 - **An import cannot give a hard-deleted ID to another schema.** Old records may still carry that ID.
-  \`DELETE /schemas/deleted\`, which [frees the capacity](schema-registry.md#freeing-capacity) of such IDs,
+  \`DELETE /schemas/deleted\`, which [frees the capacity](../develop/schema-registry.md#freeing-capacity) of such IDs,
   exists only in Tidelog.
 - **A schema cannot be deleted permanently while a soft-deleted schema refers to it**, because the soft-deleted
   schema can still be read by its ID.
-- **Subjects use the ACLs of topics**, and sizes have [limits](design/schema-registry.md#limits).`;
+- **Subjects use the ACLs of topics**, and sizes have [limits](../design/schema-registry.md#limits).`;
 
 const composeHead = `## Docker Compose files
 
@@ -195,7 +197,7 @@ const foot = `## Storage, configuration and clients
 | gzip batches | The records must be in one member with no bytes after it, as clients write them. |
 | lz4 batches | The records must be in one frame of independent blocks. Only the last block may be empty. |
 | zstd batches | The records must be in one frame of at most 4,096 blocks plus one per KiB, as clients write them. |
-| Configuration | Kafka's keys and defaults. See [Configuration](configuration.md). |
+| Configuration | Kafka's keys and defaults. See [Configuration](../operate/configuration.md). |
 | Tested clients | kcat (librdkafka), kafkajs, @platformatic/kafka, Kafka's Java clients and tools, Streams, Connect. |
 `;
 

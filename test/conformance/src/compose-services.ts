@@ -55,7 +55,7 @@ export function objectionsTo({ environment }: ComposeService): readonly string[]
   }
 }
 
-/** Returns the table for docs/compatibility.md, with one row per compose file and outcome. */
+/** Returns the table for docs/start/compatibility.md, with one row per compose file and outcome. */
 export function composeTable(): string {
   const rows = new Map<string, string[]>();
   for (const service of composeServices()) {

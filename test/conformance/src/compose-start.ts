@@ -1,7 +1,7 @@
 /**
  * Starts each service of compose-services.json in a container of the given image and prints the outcome: `ready`,
  * `waiting` (for controllers that are not running here), or the first logged error. Requires Docker and an image built
- * from deploy/Dockerfile. Exits with code 1 if an outcome contradicts docs/compatibility.md.
+ * from deploy/Dockerfile. Exits with code 1 if an outcome contradicts docs/start/compatibility.md.
  *
  *    node --conditions=source test/conformance/src/compose-start.ts [image [service name filter]]
  */

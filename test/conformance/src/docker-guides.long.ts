@@ -46,7 +46,7 @@ afterAll(() => rmSync(proxyCertificate, { force: true }));
 
 test('a single container serves clients on the host and in the container', needsDocker, async () => {
   onTestFinished(async () => void (await shell(`docker rm --force --volumes ${project}`)));
-  await runSection('docs/deployment.md', 'Docker', options);
+  await runSection('docs/operate/deployment.md', 'Docker', options);
   await poll(() => shell(`docker inspect --format '{{.State.Health.Status}}' ${project}`)).toBe('healthy\n');
   await shell(`docker exec ${project} tidelog produce numbers 7`);
   await using kafka = new Kafka('localhost:9092');
@@ -57,7 +57,7 @@ describe('docker-compose.yml', needsDocker, () => {
   afterAll(removeProject);
 
   test('the commands of the deployment guide work', async () => {
-    const output = await runSection('docs/deployment.md', 'Docker Compose', options);
+    const output = await runSection('docs/operate/deployment.md', 'Docker Compose', options);
     expect(output).toMatch(/^hello, world$[\s\S]*billing[\s\S]*localhost:8090\/#token=/m);
   });
 
@@ -70,7 +70,7 @@ describe('docker-compose.yml', needsDocker, () => {
   );
 
   test('Prometheus scrapes all brokers', async () => {
-    await runSection('docs/monitoring.md', 'Dashboards', options);
+    await runSection('docs/operate/monitoring.md', 'Dashboards', options);
     await poll(() => countSeries('up{job="tidelog",kafka_cluster="compose"} == 1')).toBe(3);
   });
 
@@ -79,7 +79,9 @@ describe('docker-compose.yml', needsDocker, () => {
     await kafka.admin.createTopics({ numbers: { partitions: 3 } });
     const writer = new SteadyWriter({ kafka, topic: 'numbers', partitions: 3, pauseMs: 500 });
     // Compose replaces a container only if its image or configuration has changed.
-    await shell(`export TIDELOG_IMAGE=${project}:next\n${codeBlocks('docs/upgrading.md', 'Rolling upgrade')[0]}`);
+    await shell(
+      `export TIDELOG_IMAGE=${project}:next\n${codeBlocks('docs/operate/upgrading.md', 'Rolling upgrade')[0]}`,
+    );
     const count = await writer.stop();
     expect((await shell("docker compose ps --format '{{.Image}}'")).match(/:next$/gm)).toHaveLength(3);
     expect(await numbersIn(kafka, 'numbers', 3)).toEqual(numbersBy(3, count));
@@ -95,7 +97,7 @@ describe('docker-compose.tiered.yml', needsDocker, () => {
   afterAll(removeProject);
 
   test('the quick start works', async () => {
-    expect(await runSection('docs/tiered-storage.md', 'Quick start', options)).toMatch(/recovery point/i);
+    expect(await runSection('docs/operate/tiered-storage.md', 'Quick start', options)).toMatch(/recovery point/i);
   });
 
   test('the restore recovers the records after the loss of all broker volumes', async () => {
@@ -103,7 +105,7 @@ describe('docker-compose.tiered.yml', needsDocker, () => {
     const producedAt = Math.ceil(Date.now() / 1000);
     const age = 'tidelog_remote_recovery_point_age_seconds';
     await poll(() => countSeries(`timestamp(${age}) - ${age} > ${producedAt}`)).toBe(3);
-    await runSection('docs/backup.md', 'Docker Compose', options);
+    await runSection('docs/operate/backup.md', 'Docker Compose', options);
     await inBroker('tidelog produce events after');
     expect(await inBroker('tidelog consume events --exit')).toBe('before\nafter\n');
   });

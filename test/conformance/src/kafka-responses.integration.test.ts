@@ -1,5 +1,6 @@
 /**
- * Requests for which Apache Kafka 4.4's responses are known. docs/compatibility.md lists the deliberate differences.
+ * Requests for which Apache Kafka 4.4's responses are known. docs/start/compatibility.md lists the deliberate
+ * differences.
  */
 import { randomUUID } from 'node:crypto';
 import { Kafka } from '@tidelog/client';

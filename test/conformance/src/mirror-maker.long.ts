@@ -1,4 +1,7 @@
-/** Follows docs/migrating-from-kafka.md with deploy/mirror-maker.properties, from Apache Kafka to Tidelog and back. */
+/**
+ * Follows docs/start/migrating-from-kafka.md with deploy/mirror-maker.properties, from Apache Kafka to Tidelog and
+ * back.
+ */
 import { createHash } from 'node:crypto';
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +23,7 @@ interface Side {
   readonly client: Kafka;
 }
 
-const page = 'docs/migrating-from-kafka.md';
+const page = 'docs/start/migrating-from-kafka.md';
 const topics = {
   orders: { partitions: 3, config: { 'retention.ms': '-1' } },
   'profiles.replica': { partitions: 1, config: { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '86400000' } },

@@ -1,6 +1,6 @@
 /**
  * Scrapes a cluster with a real Prometheus. Every panel of Tidelog's dashboards must have data. So must the metrics and
- * public dashboards that docs/monitoring.md lists. Stopping a broker must fire exactly one alert.
+ * public dashboards that docs/operate/monitoring.md lists. Stopping a broker must fire exactly one alert.
  */
 import { mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -158,10 +158,10 @@ describe('Prometheus', requireTools('prometheus'), () => {
     expect(missing).toEqual([]);
   });
 
-  test('has data for the public dashboards, except for panels listed in docs/monitoring.md', async () => {
+  test('has data for the public dashboards, except for panels listed in docs/operate/monitoring.md', async () => {
     const file = join(import.meta.dirname, 'dashboard-queries.json');
     const queries = JSON.parse(readFileSync(file, 'utf8')) as readonly PublicQuery[];
-    const documented = readFileSync(join(import.meta.dirname, '../../../docs/monitoring.md'), 'utf8');
+    const documented = readFileSync(join(import.meta.dirname, '../../../docs/operate/monitoring.md'), 'utf8');
     const empty = await panelsWithoutData(queries, 'some');
     const unexplained = empty.filter((panel) => !documented.includes(panel.split(': ')[1] ?? ''));
     expect(unexplained).toEqual([]);

@@ -256,7 +256,7 @@ test('the smoke test that CI runs on other operating systems passes', () => {
 });
 
 test("the tutorial's tests pass with its service", () => {
-  const tutorial = readFileSync(join(root, 'docs/tutorial.md'), 'utf8');
+  const tutorial = readFileSync(join(root, 'docs/start/tutorial.md'), 'utf8');
   for (const [, file = '', code = ''] of tutorial.matchAll(/Save this as `(.*?)`:\n\n```js\n(.*?)```/gs)) {
     writeFileSync(join(project, file), code);
   }

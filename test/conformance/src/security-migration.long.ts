@@ -1,7 +1,7 @@
 /**
- * Tests the procedure in docs/security.md for securing a running cluster. Three combined nodes migrate from PLAINTEXT
- * to SASL_SSL with ACLs through rolling restarts, while a producer and a consumer group keep running. No acknowledged
- * record may be lost, duplicated or reordered, and afterwards only authorized clients have access.
+ * Tests the procedure in docs/operate/security.md for securing a running cluster. Three combined nodes migrate from
+ * PLAINTEXT to SASL_SSL with ACLs through rolling restarts, while a producer and a consumer group keep running. No
+ * acknowledged record may be lost, duplicated or reordered, and afterwards only authorized clients have access.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

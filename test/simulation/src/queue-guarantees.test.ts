@@ -1,4 +1,4 @@
-/** Tests the guarantees of docs/queues.md that depend on timers, in virtual time. */
+/** Tests the guarantees of docs/develop/queues.md that depend on timers, in virtual time. */
 import { must } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { start } from './queue-programs.ts';

@@ -1,5 +1,5 @@
 # Generated from deploy/alerts.yml.
-# Prometheus alerting rules for Tidelog. See docs/monitoring.md#alerts.
+# Prometheus alerting rules for Tidelog. See docs/operate/monitoring.md#alerts.
 #
 # A critical alert reports harm, once per cluster. A warning reports a fault or a risk, and "tidelog doctor" explains both.
 #
@@ -44,7 +44,7 @@ groups:
         annotations:
           summary: No node of the cluster responds to Prometheus
           description: Start the nodes. If they are running, check the scrape targets and the network, because the other alerts have no data.
-          runbook_url: docs/troubleshooting.md#cluster-down
+          runbook_url: docs/operate/troubleshooting.md#cluster-down
       # A node responds to scrapes while it loads its logs, but reports no health findings until it has loaded them.
       - alert: TidelogClusterNotStarting
         expr: >-
@@ -60,7 +60,7 @@ groups:
         annotations:
           summary: No node reports a completed startup, or most nodes keep restarting
           description: Check the end of the log of each node's previous run.
-          runbook_url: docs/troubleshooting.md#node-down
+          runbook_url: docs/operate/troubleshooting.md#node-down
       - alert: TidelogNoActiveController
         expr: >-
           group by (kafka_cluster) (cluster:tidelog_findings{job="tidelog",cause="no-quorum"} > 0)
@@ -73,7 +73,7 @@ groups:
           causes: &causes >-
             {{ range $i, $found := printf "cluster:tidelog_findings{kafka_cluster=%q} > 0" $labels.kafka_cluster | query | sortByLabel "cause" -}}
             {{ if $i }}, {{ end }}{{ $found.Labels.cause }}{{ end }}
-          runbook_url: docs/troubleshooting.md#no-active-controller
+          runbook_url: docs/operate/troubleshooting.md#no-active-controller
       # The active controller's count covers a cluster in which only dedicated controllers are running. A broker with a hung
       # disk keeps only the leaderships that no other broker can take.
       - alert: TidelogPartitionsUnavailable
@@ -93,7 +93,7 @@ groups:
           summary: Partitions cannot be read, or cannot be written with acks=all
           description: Run "tidelog doctor", which names the partitions and the brokers that they wait for.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#offline-or-under-replicated-partitions
+          runbook_url: docs/operate/troubleshooting.md#offline-or-under-replicated-partitions
       - alert: TidelogDiskFull
         expr: >-
           group by (kafka_cluster) (cluster:tidelog_findings{job="tidelog",cause="disk-full"} > 0)
@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: A disk is nearly full, and its node rejects writes to it
           description: Run "tidelog doctor", which names the disk and its largest topics.
-          runbook_url: docs/troubleshooting.md#disk-full
+          runbook_url: docs/operate/troubleshooting.md#disk-full
       - alert: TidelogClientsRejected
         expr: >-
           group by (kafka_cluster) (cluster:tidelog_findings{job="tidelog",cause=~"advertised-listener|certificate-expired|descriptors-exhausted|limit-reached"} > 0)
@@ -114,7 +114,7 @@ groups:
           summary: Clients cannot connect to a node, or a limit rejects their requests
           description: Run "tidelog doctor", which names the address, the certificate or the limit.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#runbooks
+          runbook_url: docs/operate/troubleshooting.md#runbooks
       - alert: TidelogClientsBlocked
         expr: >-
           group by (kafka_cluster) (
@@ -132,7 +132,7 @@ groups:
           summary: Clients wait for a hanging transaction, an internal topic or an offline job queue
           description: Run "tidelog doctor", which names the transaction, the topic or the queue.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#runbooks
+          runbook_url: docs/operate/troubleshooting.md#runbooks
       - alert: TidelogBackupStopped
         expr: >-
           group by (kafka_cluster) (
@@ -145,7 +145,7 @@ groups:
           summary: The cluster cannot write to its bucket, so new records are neither tiered nor backed up
           description: Run "tidelog doctor" for the error and the recovery point. Watch the free disk space until uploads resume.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#bucket-unavailable-or-access-denied
+          runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
       # increase() misses an event before the first scrape or during a gap, so the rule also compares with the last known value.
       - alert: TidelogUncleanElection
         expr: >-
@@ -159,7 +159,7 @@ groups:
         annotations:
           summary: Partitions had an unclean leader election and may have lost records
           description: The log of the active controller names the partitions.
-          runbook_url: docs/troubleshooting.md#unclean-leader-election
+          runbook_url: docs/operate/troubleshooting.md#unclean-leader-election
       - alert: TidelogUnreadRecordsDeleted
         expr: >-
           group by (kafka_cluster) (
@@ -172,7 +172,7 @@ groups:
         annotations:
           summary: Retention deleted records that a group in retention.waits.for.groups had not read
           description: Let the group catch up or raise retention.waits.max.bytes. The broker log names the topic and the group.
-          runbook_url: docs/troubleshooting.md#unread-records-deleted
+          runbook_url: docs/operate/troubleshooting.md#unread-records-deleted
 
       - alert: TidelogNodeDown
         expr: >-
@@ -183,7 +183,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} does not respond, or has restarted more than three times in 15 minutes'
           description: Check the end of its log. Until it is back, a second failure can make partitions unavailable.
-          runbook_url: docs/troubleshooting.md#node-down
+          runbook_url: docs/operate/troubleshooting.md#node-down
       - alert: TidelogDiskFault
         expr: >-
           node:tidelog_findings{job="tidelog",cause=~"disk-failed|disk-full|disk-hung"} > 0
@@ -192,7 +192,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has a problem with a disk ({{ $labels.cause }})'
           description: Run "tidelog doctor", which names the directory and the error.
-          runbook_url: docs/troubleshooting.md#runbooks
+          runbook_url: docs/operate/troubleshooting.md#runbooks
       - alert: TidelogNodeIsolated
         expr: >-
           node:tidelog_isolated{job="tidelog"}
@@ -202,7 +202,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has no contact with the active controller'
           description: Run "tidelog doctor", which names the connections that fail.
-          runbook_url: docs/troubleshooting.md#isolated-node
+          runbook_url: docs/operate/troubleshooting.md#isolated-node
       - alert: TidelogNodeDegraded
         expr: >-
           group by (kafka_cluster) (
@@ -219,7 +219,7 @@ groups:
           summary: A node is unreachable for other nodes, or makes no progress
           description: Run "tidelog doctor", which names the node.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#runbooks
+          runbook_url: docs/operate/troubleshooting.md#runbooks
       - alert: TidelogReplicasNotInSync
         expr: >-
           group by (kafka_cluster) (
@@ -233,7 +233,7 @@ groups:
           summary: Replicas do not catch up with their leaders
           description: Run "tidelog doctor", which names the partitions and the brokers.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#offline-or-under-replicated-partitions
+          runbook_url: docs/operate/troubleshooting.md#offline-or-under-replicated-partitions
       - alert: TidelogRecordsUnreadable
         expr: >-
           group by (kafka_cluster, instance) (node:tidelog_findings{job="tidelog",cause="corrupt-log"} > 0)
@@ -249,7 +249,7 @@ groups:
           summary: 'Records{{ with $labels.topic }} of {{ . }}{{ end }} cannot be read from {{ or $labels.instance "the bucket" }}'
           description: The broker log names the file or the object. Run "tidelog doctor", and "tidelog remote verify" for the bucket.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#runbooks
+          runbook_url: docs/operate/troubleshooting.md#runbooks
       - alert: TidelogBackupLag
         expr: >-
           group by (kafka_cluster) (
@@ -264,7 +264,7 @@ groups:
           summary: The backup or the upload of segments lags
           description: Run "tidelog remote status" for the recovery point and the upload lag of each broker.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#bucket-unavailable-or-access-denied
+          runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
       # A pass of the garbage collector continues after a failed deletion, so the next error can be an hour later.
       - alert: TidelogBucketCleanupErrors
         expr: >-
@@ -275,7 +275,7 @@ groups:
         annotations:
           summary: The garbage collector keeps failing, so the bucket grows and keeps deleted records
           description: The log of the active controller names the object and the error.
-          runbook_url: docs/troubleshooting.md#bucket-unavailable-or-access-denied
+          runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
       - alert: TidelogConsumersStalled
         expr: >-
           group by (kafka_cluster) (
@@ -288,7 +288,7 @@ groups:
           summary: Consumers are stuck, keep rebalancing or wait for an open transaction
           description: Run "tidelog doctor", which names the group and the member, or the transaction.
           causes: *causes
-          runbook_url: docs/troubleshooting.md#lagging-consumer-group
+          runbook_url: docs/operate/troubleshooting.md#lagging-consumer-group
       # The series is absent while the group moves to another coordinator. That must not resolve the alert.
       - alert: TidelogConsumerLagHigh
         expr: >-
@@ -305,7 +305,7 @@ groups:
         annotations:
           summary: 'Group {{ $labels.group }} lags by {{ $value | humanizeDuration }} on topic {{ $labels.topic }}'
           description: Run "tidelog doctor", which reports whether its consumers are slow, stuck or absent.
-          runbook_url: docs/troubleshooting.md#lagging-consumer-group
+          runbook_url: docs/operate/troubleshooting.md#lagging-consumer-group
       # This is a warning because an abandoned group misses records too, until its offsets expire.
       - alert: TidelogGroupMissedRecords
         expr: >-
@@ -319,7 +319,7 @@ groups:
         annotations:
           summary: 'Records of topic {{ $labels.topic }} were deleted before {{ with $labels.group }}group {{ . }}{{ else }}a consumer{{ end }} had read them'
           description: The broker log has the offsets. If the group needs every record, raise the retention.
-          runbook_url: docs/troubleshooting.md#unread-records-deleted
+          runbook_url: docs/operate/troubleshooting.md#unread-records-deleted
       - alert: TidelogQueueStalled
         expr: >-
           cluster:tidelog_findings{job="tidelog",cause=~"queue-overdue|dead-letters-failing"} > 0
@@ -330,7 +330,7 @@ groups:
         annotations:
           summary: 'A job queue or share group is stalled: {{ or $labels.cause "too many waiting records" }}{{ with $labels.group }} in group {{ . }}{{ end }}'
           description: Run "tidelog doctor" and "tidelog queues list".
-          runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
+          runbook_url: docs/operate/troubleshooting.md#stalled-queue-or-dead-letters
       # A partition with records counts unless its end offset is known to be unchanged, so a new topic counts too.
       - alert: TidelogDeadLetters
         expr: >-
@@ -347,7 +347,7 @@ groups:
         annotations:
           summary: '{{ with $labels.queue }}Job queue {{ . }} has dead jobs{{ end }}{{ with $labels.topic }}New dead letters are in topic {{ . }}{{ end }}'
           description: The errors are in "tidelog queues jobs --state dead", or in the __dlq.errors headers of each record.
-          runbook_url: docs/troubleshooting.md#stalled-queue-or-dead-letters
+          runbook_url: docs/operate/troubleshooting.md#stalled-queue-or-dead-letters
       - alert: TidelogSchemaRegistryFailing
         expr: >-
           group by (kafka_cluster, instance) (
@@ -361,7 +361,7 @@ groups:
         annotations:
           summary: 'The schema registry on {{ $labels.instance }} is unavailable or has returned status 500'
           description: The response or the broker log gives the cause.
-          runbook_url: docs/troubleshooting.md#schema-registry-unavailable
+          runbook_url: docs/operate/troubleshooting.md#schema-registry-unavailable
       - alert: TidelogDiskSpaceLow
         expr: >-
           tidelog_log_directory_free_bytes{job="tidelog"} / tidelog_log_directory_size_bytes{job="tidelog"} < 0.1
@@ -371,7 +371,7 @@ groups:
         annotations:
           summary: '{{ $labels.path }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free space'
           description: Run "tidelog doctor", which names the largest topics on that disk.
-          runbook_url: docs/troubleshooting.md#disk-full
+          runbook_url: docs/operate/troubleshooting.md#disk-full
       - alert: TidelogCapacityLow
         expr: >-
           group by (kafka_cluster, instance, cause) (
@@ -385,7 +385,7 @@ groups:
         annotations:
           summary: 'The load is close to a limit{{ with $labels.instance }} on {{ . }}{{ end }} ({{ $labels.cause }})'
           description: Reduce the load or raise the limit. "tidelog doctor" names the state limits and quotas.
-          runbook_url: docs/troubleshooting.md#runbooks
+          runbook_url: docs/operate/troubleshooting.md#runbooks
       # The first condition also names the node for TidelogClientsRejected, and reports rejections that are too brief for it.
       - alert: TidelogMaintenanceNeeded
         expr: >-
@@ -398,7 +398,7 @@ groups:
         annotations:
           summary: '{{ or $labels.instance "The cluster" }} needs maintenance ({{ $labels.cause }})'
           description: Run "tidelog doctor" for the details.
-          runbook_url: docs/troubleshooting.md#runbooks
+          runbook_url: docs/operate/troubleshooting.md#runbooks
       - alert: TidelogMonitoringIncomplete
         expr: >-
           group by (kafka_cluster, instance, group, topic, cause) (
@@ -424,7 +424,7 @@ groups:
         annotations:
           summary: 'Metrics are missing{{ with $labels.instance }} for {{ . }}{{ end }}{{ with $labels.group }} for group {{ . }}{{ end }} ({{ $labels.cause }})'
           description: Other alerts cannot fire without these metrics. Check the scrape targets, and run "tidelog doctor".
-          runbook_url: docs/troubleshooting.md#missing-metrics
+          runbook_url: docs/operate/troubleshooting.md#missing-metrics
       - alert: TidelogHealthUnknown
         expr: group by (kafka_cluster, instance) (node:tidelog_findings{job="tidelog",cause="unknown"} > 0)
         for: 2m
@@ -432,4 +432,4 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} lacks evidence that it is healthy'
           description: Its /readyz endpoint and "tidelog doctor" report what is missing.
-          runbook_url: docs/troubleshooting.md#missing-metrics
+          runbook_url: docs/operate/troubleshooting.md#missing-metrics

@@ -1,6 +1,6 @@
 {{/*
 The settings that all nodes share. The quorum is static and the storage is never formatted with initial voters, so a
-cluster forms only if all voters are empty (see "First start" in docs/deployment.md).
+cluster forms only if all voters are empty (see "First start" in docs/operate/deployment.md).
 */}}
 {{- define "tidelog.commonSettings" -}}
 {{- $tls := .Values.tls }}

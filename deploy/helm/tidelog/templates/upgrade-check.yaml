@@ -63,7 +63,7 @@ spec:
               features=$(tidelog features describe --timeout 15s)
               if grep -Eq '^ *remote.storage.version +[0-9]+ +[0-9]+ +[1-9]' <<<"$features" &&
                 ! grep -q '^remote.storage.url=' /etc/tidelog/config/server.properties && [[ -z $KAFKA_REMOTE_STORAGE_URL ]]; then
-                echo 'remoteStorage.url is required while the feature remote.storage.version is enabled. See docs/upgrading.md.'
+                echo 'remoteStorage.url is required while the feature remote.storage.version is enabled. See docs/operate/upgrading.md.'
                 false
               fi
               {{- end }}

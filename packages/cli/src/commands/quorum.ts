@@ -17,7 +17,7 @@ interface AddFlags extends VoterFlags {
 
 const recoverHelp = `
 Stop all nodes, compare them with --dry-run, and recover only the one with the most recent metadata.
-Metadata changes that this node lacks are lost. See docs/disaster-recovery.md for the procedures.
+Metadata changes that this node lacks are lost. See docs/operate/disaster-recovery.md for the procedures.
 
 Examples:
   tidelog quorum recover -c server.properties --dry-run

@@ -7,14 +7,14 @@ import { withCommonOptions, type CommonFlags } from '../support/common-options.t
 
 const statusHelp = `
 The sizes count one replica of each tiered partition. The exit code is 1 if the cluster cannot use its bucket, 2 if the
-state is unknown, and otherwise 0. See docs/monitoring.md.
+state is unknown, and otherwise 0. See docs/operate/monitoring.md.
 
 Example:
   tidelog remote status --bootstrap-server kafka:9092`;
 
 const verifyHelp = `
 The command only reads the bucket, so the cluster may be running or lost. It exits with 1 if the backup is corrupt.
-Credentials come from the AWS SDK's environment variables and files. See docs/backup.md.
+Credentials come from the AWS SDK's environment variables and files. See docs/operate/backup.md.
 
 Examples:
   tidelog remote verify -c server.properties
@@ -22,14 +22,14 @@ Examples:
 
 const historyHelp = `
 The command only reads the bucket, so the cluster may be running or lost. Pass a time from its output to the --at
-option of "tidelog restore" or "tidelog topics restore". See docs/backup.md.
+option of "tidelog restore" or "tidelog topics restore". See docs/operate/backup.md.
 
 Example:
   tidelog remote history -c server.properties`;
 
 const promoteHelp = `
 A restored cluster only reads the bucket. After its promotion, it backs itself up and deletes expired objects, and the
-previous owner stops doing so. Never promote the cluster of a drill. See docs/backup.md.
+previous owner stops doing so. Never promote the cluster of a drill. See docs/operate/backup.md.
 
 Example:
   tidelog remote promote --bootstrap-server kafka:9092`;

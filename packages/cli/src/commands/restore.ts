@@ -10,7 +10,7 @@ the lowest node ID, then start all nodes as usual. On the other nodes of a stati
 If it is interrupted, run it again.
 
 The restored cluster only reads the bucket, and is not backed up, until you run "tidelog remote promote".
-See docs/backup.md.
+See docs/operate/backup.md.
 
 Examples:
   tidelog restore -c server.properties

@@ -1,4 +1,4 @@
-/** Runs the procedures of docs/disaster-recovery.md, and the growth procedure of docs/operations.md. */
+/** Runs the procedures of docs/operate/disaster-recovery.md, and the growth procedure of docs/operate/operations.md. */
 import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNodeWorld, NodeRandom, randomUuid } from '@tidelog/core';

@@ -123,7 +123,7 @@ function printVerification(verification: Verification, { quick, ...choice }: Ver
     console.log(`${key}: the loss of the offsets ${from} to ${to - 1} was accepted, so this check ignores them`);
   for (const { key, problem } of damage) console.log(`${key}: ${problem}`);
   if (damage.length > 0)
-    console.log(`The backup is corrupt: ${counted(damage.length, 'problem')}. See docs/backup.md.`);
+    console.log(`The backup is corrupt: ${counted(damage.length, 'problem')}. See docs/operate/backup.md.`);
   else if (quick === true)
     console.log('No object is missing. The records of older segments were not read, so they may still be corrupt.');
   else console.log('The backup is intact. All checksums match.');

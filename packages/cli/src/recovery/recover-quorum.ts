@@ -51,7 +51,8 @@ export async function recover(flags: RecoverFlags): Promise<void> {
     dryRun
       ? '\nDry run: nothing was changed. Recover on the node with the highest epoch, or for equal epochs the highest ' +
           'end offset.'
-      : `\nRecovered. Do not run this command on another node. ${nextSteps(plan)} See docs/disaster-recovery.md.`,
+      : `\nRecovered. Do not run this command on another node. ${nextSteps(plan)} ` +
+          'See docs/operate/disaster-recovery.md.',
   );
 }
 

@@ -9,7 +9,7 @@ import { printJson, printNone, printTable } from '../support/output.ts';
 
 const adoptHelp = `
 First create the topic with this broker as the only replica of each partition, then stop the broker.
-The stray directories are not changed. See docs/disaster-recovery.md.
+The stray directories are not changed. See docs/operate/disaster-recovery.md.
 
 Example:
   tidelog storage adopt -c server.properties /var/lib/tidelog/orders-*-stray`;

@@ -1,6 +1,6 @@
 /**
- * A test fixture for the procedures in docs/disaster-recovery.md. It runs up to three combined nodes in this process.
- * Tests can change a node's disk, address and configuration file between starts.
+ * A test fixture for the procedures in docs/operate/disaster-recovery.md. It runs up to three combined nodes in this
+ * process. Tests can change a node's disk, address and configuration file between starts.
  */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Scales a node's buffer budgets to `memory.limit.bytes`. See "Memory" in docs/deployment.md. */
+/** Scales a node's buffer budgets to `memory.limit.bytes`. See "Memory" in docs/operate/deployment.md. */
 import { intMax } from '../config-spec.ts';
 import { configDefinitions } from '../config-tables.ts';
 import type { Properties } from './properties.ts';

@@ -26,7 +26,7 @@ export const brokerRegistration = handler(
               { brokerId, previousBrokerEpoch: request.previousBrokerEpoch },
               'the log directories of this broker are older than its last registration, as after a rollback to a ' +
                 'volume snapshot. Its partitions without another in-sync replica may have lost records ' +
-                '(docs/disaster-recovery.md#restoring-volume-snapshots)',
+                '(docs/operate/disaster-recovery.md#restoring-volume-snapshots)',
             );
           }
         } else {

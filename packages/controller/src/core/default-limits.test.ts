@@ -1,4 +1,6 @@
-/** The workloads that docs/configuration.md promises for the default limits of a controller with a 1 GiB heap. */
+/**
+ * The workloads that docs/operate/configuration.md promises for the default limits of a controller with a 1 GiB heap.
+ */
 import { ConfigResourceType } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
 import { limitWarningRatio } from '@tidelog/core';

@@ -63,7 +63,7 @@ export function setSegmentsAside(
     logger.warn(
       { path, segments: files.length },
       'moved segments to a stray directory, because they may have the only copy of some records ' +
-        '(docs/disaster-recovery.md#adopting-stray-directories)',
+        '(docs/operate/disaster-recovery.md#adopting-stray-directories)',
     );
   });
   removeSegments(state, segments, 0);

@@ -17,7 +17,7 @@ export class LogOfflineError extends Error {
 export function corruptLogError(path: string, position: number, problem: string): LogOfflineError {
   const advice =
     'Nothing was truncated. If no other replica has the records, restore the file or run "tidelog accept-loss" ' +
-    '(docs/troubleshooting.md#corrupt-segment)';
+    '(docs/operate/troubleshooting.md#corrupt-segment)';
   return new LogOfflineError(`${path} is corrupt at byte ${position}: ${problem}. ${advice}`, { path, position });
 }
 

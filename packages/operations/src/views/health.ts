@@ -3,7 +3,9 @@ import { Type } from 'typebox';
 import { oneOf, type Shape } from './shape.ts';
 
 export const Finding = Type.Object({
-  cause: Type.String({ description: 'A stable identifier such as no-quorum. See docs/monitoring.md for the list' }),
+  cause: Type.String({
+    description: 'A stable identifier such as no-quorum. See docs/operate/monitoring.md for the list',
+  }),
   severity: oneOf(
     ['error', 'unknown', 'warning', 'info'],
     'error: something has failed. unknown: part of the state could not be read. warning: clients are delayed, or ' +

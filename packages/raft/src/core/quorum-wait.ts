@@ -76,12 +76,12 @@ function advice({ isVoter, isFreshVoter, log, config, peers, peerStatuses }: Mem
   if (isFreshVoter || log.voters.size - count('fresh') < log.voters.majority) {
     return (
       'A voter with a new disk votes only after it has caught up with a leader. If a majority of the voters has ' +
-      'lost its disks, run "tidelog quorum recover" on a node that has the metadata (docs/disaster-recovery.md)'
+      'lost its disks, run "tidelog quorum recover" on a node that has the metadata (docs/operate/disaster-recovery.md)'
     );
   }
   return (
     'A majority of the voters must be running and able to reach each other. If a majority is lost permanently, ' +
-    'see docs/disaster-recovery.md'
+    'see docs/operate/disaster-recovery.md'
   );
 }
 

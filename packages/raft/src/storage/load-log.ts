@@ -12,7 +12,7 @@ import type { SnapshotStore } from './snapshot-store.ts';
 
 const replicateAgain =
   'Keep the files, which may be the only copy. If the other controllers have a leader, this node can replicate the ' +
-  'metadata again (docs/disaster-recovery.md#one-lost-disk)';
+  'metadata again (docs/operate/disaster-recovery.md#one-lost-disk)';
 
 const scanBytes = 1 << 20;
 

@@ -78,7 +78,7 @@ function parse(text: string, path: string, nodeId: number): QuorumState {
   const bad = (what: string): Error =>
     new Error(
       `${path} ${what}. The node cannot tell how it has voted. If the other voters are running, treat it as a node ` +
-        'with a lost disk (docs/disaster-recovery.md)',
+        'with a lost disk (docs/operate/disaster-recovery.md)',
     );
   let content: unknown;
   try {

@@ -166,7 +166,7 @@ export class CheckpointWriter {
       logger.warn(
         { key: progress.key },
         'remote.storage.url lacks a committed checkpoint. A leader that has lost its log stays offline ' +
-          'until the URL is corrected (docs/backup.md#the-url-is-wrong)',
+          'until the URL is corrected (docs/operate/backup.md#the-url-is-wrong)',
       );
     }
     return { epoch, generation, recoveryPoint, mayBeOutdated, entries, settings, needsRoot: true };

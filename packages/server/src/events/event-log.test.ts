@@ -49,7 +49,7 @@ test('each controller epoch is one event, which only its leader logs', () => {
 });
 
 test('the documentation lists every event, and the warnings in bold', () => {
-  const page = readFileSync(new URL('../../../../docs/events.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../docs/operate/events.md', import.meta.url), 'utf8');
   for (const [name, { tone }] of Object.entries(eventDefinitions)) {
     expect(page).toContain(tone === 'bad' ? `**\`${name}\`**` : ` \`${name}\``);
   }

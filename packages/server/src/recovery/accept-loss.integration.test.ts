@@ -1,4 +1,4 @@
-/** Follows docs/troubleshooting.md#accepting-a-loss for each way in which the last copy can lose records. */
+/** Follows docs/operate/troubleshooting.md#accepting-a-loss for each way in which the last copy can lose records. */
 import { BucketError, Chunks, DiskError, must } from '@tidelog/core';
 import { batchesOf, DescribeNode } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';

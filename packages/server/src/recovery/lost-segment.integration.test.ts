@@ -1,4 +1,7 @@
-/** Follows docs/troubleshooting.md#lost-segment in a cluster without a backup whose follower lacks the lost records. */
+/**
+ * Follows docs/operate/troubleshooting.md#lost-segment in a cluster without a backup whose follower lacks the lost
+ * records.
+ */
 import { must } from '@tidelog/core';
 import { MemoryBucket } from '@tidelog/remote';
 import { afterAll, beforeAll, expect, test } from 'vitest';

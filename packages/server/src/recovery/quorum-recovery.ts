@@ -1,4 +1,4 @@
-/** Recovers a quorum that has lost its majority from one node's metadata log (docs/disaster-recovery.md). */
+/** Recovers a quorum that has lost its majority from one node's metadata log (docs/operate/disaster-recovery.md). */
 import { planRecovery, type RecoveryPlan } from '@tidelog/controller';
 import { metadataTopic, must, silentLogger, zeroUuid } from '@tidelog/core';
 import { encodeRecord } from '@tidelog/metadata';

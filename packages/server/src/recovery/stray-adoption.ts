@@ -68,7 +68,7 @@ export async function adoptStray(node: OfflineNode, path: string, target: TopicP
     if (log === undefined || log.topicId !== assigned?.id || replicas.length !== 1 || replicas[0] !== config.nodeId) {
       throw new StorageError(
         `partition ${topic}-${partition} must exist and have broker ${config.nodeId} as its only replica: start the ` +
-          'broker and create the topic with --replica-assignment (docs/disaster-recovery.md)',
+          'broker and create the topic with --replica-assignment (docs/operate/disaster-recovery.md)',
       );
     }
     if (log.logEndOffset > 0) {

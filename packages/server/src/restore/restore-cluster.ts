@@ -1,6 +1,6 @@
 /**
- * Rebuilds a cluster from its bucket (docs/backup.md). One controller chooses and verifies a checkpoint, and writes the
- * metadata log. The other nodes start empty, and each leader downloads its partition from that checkpoint.
+ * Rebuilds a cluster from its bucket (docs/operate/backup.md). One controller chooses and verifies a checkpoint, and
+ * writes the metadata log. The other nodes start empty, and each leader downloads its partition from that checkpoint.
  */
 import { randomUuid, transactionTopic, type Bucket, type Logger } from '@tidelog/core';
 import { RemoteOwnerState } from '@tidelog/metadata';

@@ -51,7 +51,8 @@ export const exemptions = [
   // nor on the disk of any replica.
   'rolled-back commit',
   // Such a decision is only on replicas that have crashed, and another crashed replica becomes the coordinator. As in
-  // Kafka, the controller elects the last known leader without comparing the logs. See class 3 of docs/fault-model.md.
+  // Kafka, the controller elects the last known leader without comparing the logs. See class 3 of
+  // docs/operate/fault-model.md.
   'commit dropped by an unclean election',
 ] as const;
 

@@ -49,7 +49,7 @@ export const causes = {
   'disk-failed': {
     severity: 'error',
     summary: 'A log directory is offline',
-    advice: 'Check the mount and the kernel log, and keep the files (docs/troubleshooting.md#disk-failure).',
+    advice: 'Check the mount and the kernel log, and keep the files (docs/operate/troubleshooting.md#disk-failure).',
   },
   'disk-full': {
     severity: 'error',
@@ -100,7 +100,9 @@ export const causes = {
   'offline-partitions': {
     severity: 'error',
     summary: 'Partitions are offline and cannot be read or written',
-    advice: 'Restore the brokers with their files, which may be the only copy (docs/troubleshooting.md#disk-failure).',
+    advice:
+      'Restore the brokers with their files, which may be the only copy ' +
+      '(docs/operate/troubleshooting.md#disk-failure).',
     isSensitive: true,
   },
   'queue-offline': {
@@ -141,7 +143,7 @@ export const causes = {
   'bucket-not-owned': {
     severity: 'error',
     summary: 'The cluster does not own its prefix in the bucket, so it is not backed up',
-    advice: 'See docs/troubleshooting.md#prefix-not-owned.',
+    advice: 'See docs/operate/troubleshooting.md#prefix-not-owned.',
     isSensitive: true,
   },
   'bucket-denied': {
@@ -170,7 +172,8 @@ export const causes = {
   'records-skipped': {
     severity: 'warning',
     summary: 'Records were deleted before a consumer group had read them',
-    advice: 'If the group needs every record, raise the retention (docs/troubleshooting.md#unread-records-deleted).',
+    advice:
+      'If the group needs every record, raise the retention (docs/operate/troubleshooting.md#unread-records-deleted).',
     isSensitive: true,
   },
   'clock-skew': {
@@ -193,7 +196,7 @@ export const causes = {
   'bucket-lost-objects': {
     severity: 'warning',
     summary: 'The bucket has missing or corrupt objects',
-    advice: 'Run "tidelog remote verify" to list them (docs/backup.md#an-object-is-missing-or-corrupt).',
+    advice: 'Run "tidelog remote verify" to list them (docs/operate/backup.md#an-object-is-missing-or-corrupt).',
     isSensitive: true,
   },
   'bucket-read-only': {
@@ -257,7 +260,7 @@ export const causes = {
   'limit-nearly-reached': {
     severity: 'warning',
     summary: 'A node uses at least 80% of a limit',
-    advice: 'Raise the limit or reduce the usage (docs/troubleshooting.md#limits-and-quotas).',
+    advice: 'Raise the limit or reduce the usage (docs/operate/troubleshooting.md#limits-and-quotas).',
   },
   'client-throttled': {
     severity: 'warning',
@@ -273,7 +276,7 @@ export const causes = {
   'low-redundancy': {
     severity: 'warning',
     summary: 'One rack or host has too many of the controllers or of the replicas of a partition',
-    advice: 'Spread them over at least three racks or hosts (docs/troubleshooting.md#low-redundancy).',
+    advice: 'Spread them over at least three racks or hosts (docs/operate/troubleshooting.md#low-redundancy).',
     isSensitive: true,
   },
   misconfiguration: {

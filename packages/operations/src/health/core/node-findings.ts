@@ -101,7 +101,7 @@ function quorumFinding({ nodeId, voters, recentLog }: NodeReport, { reports }: E
   const fix = failed.every(isDown) ? `Start ${nodes}.` : `Check ${nodes}, and the network from node ${nodeId}.`;
   const remedy = failed.every(hasReported)
     ? `Repair the network between node ${nodeId} and the running ${nodes}.`
-    : `${fix} If a majority is lost permanently, see docs/disaster-recovery.md.`;
+    : `${fix} If a majority is lost permanently, see docs/operate/disaster-recovery.md.`;
   return finding('no-quorum', `${problem}: ${reach}, and a majority is ${needed}.`, { remedy });
 }
 

@@ -29,5 +29,6 @@ export function acceptLossAdvice(partitions: readonly string[]): string {
   const commands = partitions
     .slice(0, 5)
     .map((name) => `"tidelog accept-loss ${name.replace(/-(\d+)$/, ':$1')} --dry-run"`);
-  return `To see whether records are lost, run ${commands.join(', ')} (docs/troubleshooting.md#accepting-a-loss).`;
+  const guide = 'docs/operate/troubleshooting.md#accepting-a-loss';
+  return `To see whether records are lost, run ${commands.join(', ')} (${guide}).`;
 }

@@ -50,7 +50,7 @@ function downloadFindings(all: readonly NodeRemoteReport[], losses: readonly str
   const list = `${names.slice(0, 5).join(', ')}${names.length > 5 ? ' and more' : ''}`;
   const remedy =
     'Wait for the download, or for the check for lost transaction markers after a crash. If either fails, the log ' +
-    'of the leader has the reason (docs/backup.md#one-disk-was-lost).';
+    'of the leader has the reason (docs/operate/backup.md#one-disk-was-lost).';
   const problem = `Partitions are offline until they are checked or downloaded from the bucket: ${list}.`;
   const offlineLosses = losses.filter((name) => names.includes(name));
   return [withLossAdvice(finding('offline-partitions', problem, { remedy }), offlineLosses)];

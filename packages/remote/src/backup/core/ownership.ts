@@ -33,7 +33,7 @@ export interface PrefixListing {
 /** The advice for a missing object while the node does not recognize its prefix. */
 export const unrecognizedPrefix: string =
   "The prefix in remote.storage.url does not contain this cluster's backup. " +
-  'Correct the URL (docs/backup.md#the-url-is-wrong)';
+  'Correct the URL (docs/operate/backup.md#the-url-is-wrong)';
 
 /** Returns the claims of other clusters that prevent `claim` from succeeding. */
 export function rivalsOf(claim: Claim, claims: readonly Claim[]): Claim[] {

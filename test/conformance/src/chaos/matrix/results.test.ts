@@ -54,6 +54,6 @@ test.each<Partial<CellResult>>([
 
 test('the documentation shows the recorded results, which keep the promise', () => {
   const results = readResults(defaultResultsFile);
-  expect(readFileSync('docs/self-healing.md', 'utf8')).toContain(`${formatTable(results)}\n\n`);
+  expect(readFileSync('docs/operate/self-healing.md', 'utf8')).toContain(`${formatTable(results)}\n\n`);
   expect(results.flatMap(violationsOf)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /**
- * The incidents that a backup exists for, each with the recovery that docs/backup.md prescribes. An incident starts
- * under load, and returns what its recovery guarantees. The operator does nothing in class 1 of docs/fault-model.md,
- * and runs only the documented command in class 2.
+ * The incidents that a backup exists for, each with the recovery that docs/operate/backup.md prescribes. An incident
+ * starts under load, and returns what its recovery guarantees. The operator does nothing in class 1 of
+ * docs/operate/fault-model.md, and runs only the documented command in class 2.
  */
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
 import { PartitionMarkers } from '@tidelog/coordinator';
