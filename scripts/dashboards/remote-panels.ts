@@ -10,14 +10,14 @@ export const remoteDashboard: Dashboard = {
   title: 'Tidelog: tiered storage',
   stats: [
     {
-      title: 'Recovery point age',
+      title: 'Backup checkpoint age',
       unit: 's',
       description: 'If all disks were lost now, a restore would lack at most the changes of this period.',
       redFrom: 60,
-      // An isolated node does not learn of new recovery points.
+      // An isolated node does not learn of new backup checkpoints.
       queries: {
         seconds:
-          'max(tidelog_remote_recovery_point_age_seconds ' +
+          'max(tidelog_remote_checkpoint_age_seconds ' +
           'unless on (instance) tidelog_health_findings{cause="no-quorum"} > 0)',
       },
     },
@@ -42,10 +42,10 @@ export const remoteDashboard: Dashboard = {
   ],
   graphs: [
     {
-      title: 'Recovery point age',
+      title: 'Backup checkpoint age',
       unit: 's',
       description: 'It normally stays below twice remote.tail.interval.ms, and rises steadily during an outage.',
-      queries: { '{{instance}}': 'tidelog_remote_recovery_point_age_seconds' },
+      queries: { '{{instance}}': 'tidelog_remote_checkpoint_age_seconds' },
     },
     {
       title: 'Upload lag',

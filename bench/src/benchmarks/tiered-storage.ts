@@ -133,7 +133,7 @@ async function consume(
 async function restore({ process: broker, connection }: LiveBroker, topic: string): Promise<Measurement[]> {
   // The backup must have caught up with the last segments, or the restore would download them as tails.
   const idleSince = performance.now();
-  const ageSeconds = (): Promise<number> => scrape(broker.httpPort, 'tidelog_remote_recovery_point_age_seconds');
+  const ageSeconds = (): Promise<number> => scrape(broker.httpPort, 'tidelog_remote_checkpoint_age_seconds');
   while (1000 * (await ageSeconds()) > performance.now() - idleSince) await sleep(250);
   await broker.signal('SIGTERM');
   rmSync(broker.dataDirectory, { recursive: true });

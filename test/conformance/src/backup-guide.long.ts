@@ -39,9 +39,9 @@ function operatorOf(cluster: ProcessCluster) {
     },
     awaitBackup: async (): Promise<void> => {
       const now = Date.now();
-      const recoveryPoint = async () =>
-        (JSON.parse(await offline('remote verify --quick --json')) as { recoveryPoint: number }).recoveryPoint;
-      await expect.poll(recoveryPoint, polling).toBeGreaterThan(now);
+      const consistentAt = async () =>
+        (JSON.parse(await offline('remote verify --quick --json')) as { consistentAt: number }).consistentAt;
+      await expect.poll(consistentAt, polling).toBeGreaterThan(now);
     },
     loseDisks: async (...ids: readonly number[]): Promise<void> => {
       await Promise.all(ids.map((id) => cluster.node(id).signal('SIGKILL')));

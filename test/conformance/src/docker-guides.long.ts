@@ -97,13 +97,13 @@ describe('docker-compose.tiered.yml', needsDocker, () => {
   afterAll(removeProject);
 
   test('the quick start works', async () => {
-    expect(await runSection('docs/operate/tiered-storage.md', 'Quick start', options)).toMatch(/recovery point/i);
+    expect(await runSection('docs/operate/tiered-storage.md', 'Quick start', options)).toMatch(/checkpoint age/i);
   });
 
   test('the restore recovers the records after the loss of all broker volumes', async () => {
     await inBroker('tidelog produce events before');
     const producedAt = Math.ceil(Date.now() / 1000);
-    const age = 'tidelog_remote_recovery_point_age_seconds';
+    const age = 'tidelog_remote_checkpoint_age_seconds';
     await poll(() => countSeries(`timestamp(${age}) - ${age} > ${producedAt}`)).toBe(3);
     await runSection('docs/operate/backup.md', 'Docker Compose', options);
     await inBroker('tidelog produce events after');

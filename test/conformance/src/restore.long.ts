@@ -14,7 +14,7 @@ const partitions = [0, 1, 2, 3, 4, 5];
 const padding = 'x'.repeat(2000);
 const loadMs = 30_000;
 /** Twice the default of remote.tail.interval.ms. */
-const recoveryPointMs = 10_000;
+const maxCheckpointAgeMs = 10_000;
 const acl = { principal: 'User:bob', operation: 'READ', resourceType: 'TOPIC', resourceName: 'orders' } as const;
 
 interface Acknowledgment {
@@ -86,7 +86,7 @@ for (const name of ['seaweedfs', 'rclone'] as const) {
         restored.set(Number(key), { partition, offset });
       }
 
-      const isDue = ({ at }: Acknowledgment): boolean => at < lostAt - recoveryPointMs;
+      const isDue = ({ at }: Acknowledgment): boolean => at < lostAt - maxCheckpointAgeMs;
       const lost = records.filter(({ offset }, index) => restored.get(index)?.offset !== offset);
       const lostMs = Math.round(lostAt - Math.min(lostAt, ...lost.map(({ at }) => at)));
       await annotate(

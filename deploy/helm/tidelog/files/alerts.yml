@@ -143,7 +143,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The cluster cannot write to its bucket, so new records are neither tiered nor backed up
-          description: Run "tidelog doctor" for the error and the recovery point. Watch the free disk space until uploads resume.
+          description: Run "tidelog doctor" for the error and the backup checkpoint. Watch the free disk space until uploads resume.
           causes: *causes
           runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
       # increase() misses an event before the first scrape or during a gap, so the rule also compares with the last known value.
@@ -262,7 +262,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The backup or the upload of segments lags
-          description: Run "tidelog remote status" for the recovery point and the upload lag of each broker.
+          description: Run "tidelog remote status" for the backup checkpoint and the upload lag of each broker.
           causes: *causes
           runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
       # A pass of the garbage collector continues after a failed deletion, so the next error can be an hour later.

@@ -108,13 +108,13 @@ test('doctor reports a missing quorum for a broker that waits for it at startup'
     .toMatch(/has not received the cluster metadata[^]*Start the controllers/);
 });
 
-test('doctor, remote status and the console show the recovery point and the size per tier', async () => {
+test('doctor, remote status and the console show the backup checkpoint and the size per tier', async () => {
   const settings = { 'remote.storage.url': 's3://backups/test', 'remote.upload.check.interval.ms': 20 };
   await using cluster = await BreakableCluster.start({ settings: () => settings });
   const { port, adminPort } = cluster.node(1);
   await cluster.kafka.admin.createTopics({ orders: { config: { 'segment.ms': 1 } } });
   await cluster.kafka.producer().send('orders', { value: 'x'.repeat(3000) });
-  const total = /cluster +ok +\d+\.\d s ago +0 B +3\.0 KiB +3\.0 KiB/;
+  const total = /cluster +ok +\d+\.\d s +0 B +3\.0 KiB +3\.0 KiB/;
   const poll = (read: () => Promise<unknown>) => expect.poll(read, { timeout: 90_000 });
   await poll(() => findings(`127.0.0.1:${port}`)).toMatch(total);
   await poll(async () => {

@@ -36,7 +36,7 @@ Example:
 
 export function addRemote(program: Command): void {
   const remote = program.command('remote').description('manage tiered storage and the backup');
-  withCommonOptions(remote.command('status').description('show the recovery point, upload lag and size per tier'))
+  withCommonOptions(remote.command('status').description('show the backup age, upload lag and size per tier'))
     .addHelpText('after', statusHelp)
     .action(async (flags: CommonFlags) => await (await import('../doctor/remote-status.ts')).showRemoteStatus(flags));
   withCheckpointOptions(withBucketOptions(remote.command('verify')))

@@ -83,7 +83,7 @@ test('a deleted topic is listed, and is restored with its group offsets as of it
   await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 0 } });
   await kafka.producer().send('orders', { value: 'a' });
   await expect.poll(verified).toMatch(/__consumer_offsets +2 +[1-9].*orders +1 +1 /s);
-  const [, earlier = ''] = /Recovery point: (\S+),/.exec(await verified()) ?? [];
+  const [, earlier = ''] = /Backup checkpoint: (\S+),/.exec(await verified()) ?? [];
   await kafka.producer().send('orders', { value: 'b' });
   await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
   await expect.poll(verified).toMatch(/__consumer_offsets +2 +2 .*orders +1 +2 /s);

@@ -4,14 +4,14 @@ import type { RemoteStorageView } from '@tidelog/operations/views';
 import { printTable } from '../support/output.ts';
 
 const sizeText = (bytes: number | undefined): string => (bytes === undefined ? 'unknown' : bytesText(bytes));
-const ageText = (ms: number | undefined): string => (ms === undefined ? 'unknown' : `${(ms / 1000).toFixed(1)} s ago`);
+const ageText = (ms: number | undefined): string => (ms === undefined ? 'unknown' : `${(ms / 1000).toFixed(1)} s`);
 
 export function printRemoteStorage({ brokers, ...total }: RemoteStorageView): void {
   const rows = [...brokers.map((one) => ({ ...one, name: `broker ${one.nodeId}` })), { ...total, name: 'cluster' }];
   printTable(rows, [
     { title: 'NODE', value: ({ name }) => name },
     { title: 'BUCKET', value: ({ bucket }) => bucket },
-    { title: 'RECOVERY POINT', value: ({ recoveryPointAgeMs }) => ageText(recoveryPointAgeMs), right: true },
+    { title: 'CHECKPOINT AGE', value: ({ checkpointAgeMs }) => ageText(checkpointAgeMs), right: true },
     { title: 'UPLOAD LAG', value: ({ lagBytes }) => sizeText(lagBytes), right: true },
     { title: 'LOCAL SIZE', value: ({ localBytes }) => sizeText(localBytes), right: true },
     { title: 'REMOTE SIZE', value: ({ remoteBytes }) => sizeText(remoteBytes), right: true },

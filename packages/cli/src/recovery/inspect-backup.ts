@@ -82,19 +82,19 @@ export function printCheckpoint(
   {
     time,
     isConsistent,
-    recoveryPoint,
+    consistentAt,
     newestTime,
     skipped,
-  }: Pick<Verification, 'time' | 'isConsistent' | 'recoveryPoint' | 'newestTime' | 'skipped'>,
+  }: Pick<Verification, 'time' | 'isConsistent' | 'consistentAt' | 'newestTime' | 'skipped'>,
   { newest }: CheckpointFlags,
 ): void {
   const withAge = (past: number): string =>
     `${timeText(past)}, ${counted(Math.max(0, Math.round((Date.now() - past) / 1000)), 'second')} ago`;
-  console.log(`Recovery point: ${recoveryPoint === null ? 'none' : withAge(recoveryPoint)}`);
+  console.log(`Backup checkpoint: ${consistentAt === null ? 'none' : withAge(consistentAt)}`);
   for (const { key, problem } of skipped) console.log(`Warning: a newer checkpoint is unusable: ${key}: ${problem}`);
   if (!isConsistent) {
     console.log(`Partial checkpoint: ${withAge(time)}`);
-    console.log('After the recovery point, transactions may be incomplete and groups may skip work.');
+    console.log('After the backup checkpoint, transactions may be incomplete and groups may skip work.');
   } else if (newest !== true && skipped.length === 0 && newestTime !== time) {
     console.log(`Some partitions are backed up until ${timeText(newestTime)}. --newest includes those records.`);
   }

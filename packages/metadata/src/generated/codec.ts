@@ -700,7 +700,7 @@ function toWireRemoteCheckpointRecord(record) {
   return {
     sequence: wire.checkInt64(record.sequence),
     key: record.key,
-    recoveryPoint: wire.checkInt64(record.recoveryPoint),
+    consistentAt: wire.checkInt64(record.consistentAt),
     $unknowns: record.unknownFields && [record.unknownFields],
   };
 }
@@ -710,7 +710,7 @@ function fromWireRemoteCheckpointRecord(message) {
     type: 'remoteCheckpoint',
     sequence: message.sequence === undefined ? 0 : wire.checkInt64(message.sequence),
     key: message.key ?? '',
-    recoveryPoint: message.recoveryPoint === undefined ? 0 : wire.checkInt64(message.recoveryPoint),
+    consistentAt: message.consistentAt === undefined ? 0 : wire.checkInt64(message.consistentAt),
   };
   if (message.$unknowns !== undefined) record.unknownFields = Buffer.concat(message.$unknowns);
   return record;
@@ -3346,11 +3346,11 @@ function encodeRemoteCheckpointRecord(m, w, q) {
     w.uint32(8).sint64(m.sequence);
   if (m.key != null && Object.hasOwnProperty.call(m, 'key') && m.key !== '') w.uint32(18).string(m.key);
   if (
-    m.recoveryPoint != null &&
-    Object.hasOwnProperty.call(m, 'recoveryPoint') &&
-    (typeof m.recoveryPoint === 'object' ? m.recoveryPoint.low || m.recoveryPoint.high : m.recoveryPoint !== 0)
+    m.consistentAt != null &&
+    Object.hasOwnProperty.call(m, 'consistentAt') &&
+    (typeof m.consistentAt === 'object' ? m.consistentAt.low || m.consistentAt.high : m.consistentAt !== 0)
   )
-    w.uint32(24).sint64(m.recoveryPoint);
+    w.uint32(24).sint64(m.consistentAt);
   if (m.$unknowns != null && Object.hasOwnProperty.call(m, '$unknowns'))
     for (var i = 0; i < m.$unknowns.length; ++i) w.raw(m.$unknowns[i]);
   return w;
@@ -3392,8 +3392,8 @@ function decodeRemoteCheckpointRecord(r, l, z, q, g) {
       }
       case 3: {
         if (u !== 0) break;
-        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.recoveryPoint = v;
-        else delete m.recoveryPoint;
+        if (typeof (v = r.sint64()) === 'object' ? v.low || v.high : v !== 0) m.consistentAt = v;
+        else delete m.consistentAt;
         continue;
       }
     }

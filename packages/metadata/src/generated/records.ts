@@ -279,7 +279,7 @@ export interface RemoteCheckpointRecord extends RecordExtras {
   /** The key of the newest checkpoint that is known to be stored, or empty. */
   readonly key: string;
   /** The wall-clock time of the newest consistent checkpoint, or 0. */
-  readonly recoveryPoint: number;
+  readonly consistentAt: number;
 }
 
 /** The offsets that the backup has of one topic, by partition index. A replica must have them before it leads. */

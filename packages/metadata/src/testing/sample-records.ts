@@ -144,7 +144,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
     type: 'remoteCheckpoint',
     sequence: 8,
     key: 'c',
-    recoveryPoint: 2 ** 40,
+    consistentAt: 2 ** 40,
   },
   remoteTopic: {
     type: 'remoteTopic',

@@ -8,7 +8,7 @@ const summary = {
     'denied: the credentials are rejected or the bucket does not exist. not-owned: the cluster may not write to ' +
       'its prefix, usually because another cluster owns it. read-only: the cluster was restored but not promoted',
   ),
-  recoveryPointAgeMs: Type.Optional(
+  checkpointAgeMs: Type.Optional(
     count('Everything that was acknowledged at least this long ago is in the bucket. Absent if unknown'),
   ),
   localBytes: Type.Optional(count("The size of the tiered partitions on their leaders' disks. Absent if unknown")),

@@ -50,8 +50,8 @@ import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 interface Term {
   readonly epoch: number;
   readonly generation: number;
-  /** The time of the last consistent ancestor. The reported recovery point is earlier if that checkpoint is lost. */
-  recoveryPoint: Millis;
+  /** The time of the last consistent ancestor. The reported backup checkpoint is earlier if that checkpoint is lost. */
+  consistentAt: Millis;
   /** See `Checkpoint.mayBeOutdated`. */
   mayBeOutdated: boolean;
   entries: Map<string, CheckpointEntry>;
@@ -73,7 +73,7 @@ type Report = RoundRequest['reports'][number] & Pick<RoundRequest, 'brokerId'>;
 
 const roundsPerCheck = 12;
 const partialRoundsPerWarning = 12;
-const noProgress = { sequence: 0, key: '', recoveryPoint: 0 };
+const noProgress = { sequence: 0, key: '', consistentAt: 0 };
 
 export class CheckpointWriter {
   readonly #context: ControllerContext;
@@ -160,7 +160,7 @@ export class CheckpointWriter {
     const entries = new Map(
       base?.partitions.entries().filter(([, { topicId }]) => (remoteTopics.get(topicId)?.originKey ?? '') <= base.key),
     );
-    const { key = '', recoveryPoint = 0, settings = [] } = base ?? {};
+    const { key = '', consistentAt = 0, settings = [] } = base ?? {};
     const mayBeOutdated = base?.mayBeOutdated === true || key < progress.key;
     if (mayBeOutdated) {
       logger.warn(
@@ -169,7 +169,7 @@ export class CheckpointWriter {
           'until the URL is corrected (docs/operate/backup.md#the-url-is-wrong)',
       );
     }
-    return { epoch, generation, recoveryPoint, mayBeOutdated, entries, settings, needsRoot: true };
+    return { epoch, generation, consistentAt, mayBeOutdated, entries, settings, needsRoot: true };
   }
 
   async #runRound(term: Term): Promise<void> {
@@ -325,7 +325,7 @@ export class CheckpointWriter {
       ...name,
       key,
       round,
-      recoveryPoint: isConsistent ? time : term.recoveryPoint,
+      consistentAt: isConsistent ? time : term.consistentAt,
       mayBeOutdated: term.mayBeOutdated,
       imageKey: await this.#uploadImage(term, cut, sequence),
       intervalMs: settings.current['remote.tail.interval.ms'],
@@ -342,7 +342,7 @@ export class CheckpointWriter {
    */
   async #publish(term: Term, checkpoint: Checkpoint): Promise<boolean> {
     const { bucket, controller } = this.#context;
-    const { key, recoveryPoint } = checkpoint;
+    const { key, consistentAt } = checkpoint;
     const commit = (change: Partial<RemoteCheckpointRecord>): Promise<boolean> =>
       controller.commit(term.epoch, (latest) => [{ ...progressRecord(latest), ...change }]);
     const body = await encodeCheckpoint(checkpoint, this.#scheduler);
@@ -350,8 +350,8 @@ export class CheckpointWriter {
     if (!(await commit({ key }))) return false;
     await bucket.put(key, body);
     term.needsRoot = false;
-    term.recoveryPoint = recoveryPoint;
-    return commit(checkpoint.isConsistent ? { recoveryPoint } : {});
+    term.consistentAt = consistentAt;
+    return commit(checkpoint.isConsistent ? { consistentAt } : {});
   }
 
   /** A single partial round is normal, for example during a leader election. */
@@ -373,7 +373,7 @@ export class CheckpointWriter {
         : 'a broker or a transaction coordinator is unavailable or slow';
     this.#context.logger.warn(
       { rounds: this.#partialRounds, topics },
-      `the recovery point of the backup does not advance, because ${cause}`,
+      `the backup checkpoint does not advance, because ${cause}`,
     );
   }
 

@@ -66,7 +66,7 @@ export class GarbageCollector {
       this.#collectedAt = -Infinity;
     } else if (world.clock.monotonic() - this.#collectedAt < settings.current['remote.gc.delay.ms']) {
       // The first pass of a new cluster finds no checkpoint.
-      this.#restorableFrom ??= controller.image.remoteCheckpoint?.recoveryPoint || undefined;
+      this.#restorableFrom ??= controller.image.remoteCheckpoint?.consistentAt || undefined;
     } else {
       await ownership.check();
       await this.#collect();
@@ -120,7 +120,7 @@ export class GarbageCollector {
     const lists = [
       expired.filter(({ isConsistent }) => isConsistent),
       // After an undone promotion, this is not the last consistent one.
-      expired.filter(({ isConsistent, time }) => isConsistent && time === horizon.recoveryPoint),
+      expired.filter(({ isConsistent, time }) => isConsistent && time === horizon.consistentAt),
       all.toReversed(),
       ...roots.map(([index]) => all.values().drop(index)),
     ];

@@ -36,7 +36,7 @@ export interface CheckpointChoice {
 export interface StoredBackup extends MetadataObject {
   readonly checkpoint: Checkpoint;
   /** The time of the newest consistent checkpoint up to the chosen one. */
-  readonly recoveryPoint: Millis | null;
+  readonly consistentAt: Millis | null;
   /** The time of the newest checkpoint up to `at`, which may be partial. */
   readonly latestTime: Millis;
   /** The unreadable objects of the checkpoints that would otherwise have been chosen. */
@@ -114,8 +114,8 @@ export async function readBackup(
     const lossMs = later.reduce((sum, { time }, i) => sum + Math.max(0, time - (later[i - 1] ?? checkpoint).time), 0);
     if (!acceptsPartial && later.length > maxImplicitRounds && lossMs > maxImplicitLossMs)
       throw choiceRequired(checkpoint.time, latestTime);
-    const recoveryPoint = checkpoint.recoveryPoint === 0 ? null : checkpoint.recoveryPoint;
-    return { ...found, recoveryPoint, latestTime, skipped: [...skipped.values()] };
+    const consistentAt = checkpoint.consistentAt === 0 ? null : checkpoint.consistentAt;
+    return { ...found, consistentAt, latestTime, skipped: [...skipped.values()] };
   }
   const [damage] = skipped.values();
   if (damage !== undefined)
@@ -161,8 +161,8 @@ export async function consistentAncestors(
       ? undefined
       : await readFirstCheckpoint(bucket, names.toReversed(), scheduler);
   if (last === undefined) return consistent;
-  const { key } = consistent.findLast(({ time }) => time === last.recoveryPoint) ?? last;
-  return consistent.filter((one) => one.key <= key && one.time <= last.recoveryPoint);
+  const { key } = consistent.findLast(({ time }) => time === last.consistentAt) ?? last;
+  return consistent.filter((one) => one.key <= key && one.time <= last.consistentAt);
 }
 
 /** Returns the error that makes the operator choose between a consistent checkpoint and a later partial one. */

@@ -15,10 +15,10 @@ async function endOf(bucket: MemoryBucket, topic: string): Promise<number | unde
   )?.endOffset;
 }
 
-test('the recovery point ages across a restart during an outage, and tails catch up in bounded parts', async () => {
+test('the backup checkpoint ages across a restart during an outage, and tails catch up in bounded parts', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.start(bucket);
-  const ageMs = (): number => must(cluster.node().backup?.recoveryPointAgeMs());
+  const ageMs = (): number => must(cluster.node().backup?.checkpointAgeMs());
   await cluster.produce('orders', ['before']);
   await cluster.backedUp();
   bucket.intercept = fail;
@@ -41,7 +41,7 @@ test('the recovery point ages across a restart during an outage, and tails catch
   expect(tails.filter((tail) => tail.includes('before'))).toHaveLength(1);
 });
 
-test('a suspended leader uploads nothing, and delays the recovery point but no other partition', async () => {
+test('a suspended leader uploads nothing, and delays the backup checkpoint but no other partition', async () => {
   const bucket = new MemoryBucket();
   await using cluster = await BackedUpCluster.start(bucket);
   await cluster.produce('orders', ['before']);
@@ -60,7 +60,7 @@ test('a suspended leader uploads nothing, and delays the recovery point but no o
   bucket.intercept = undefined;
   await eventually(() => endOf(bucket, 'payments')).toBe(2);
   expect(await endOf(bucket, 'orders')).toBe(1);
-  expect((await verifyBackup(bucket))?.recoveryPoint).toBeLessThanOrEqual(acknowledgedAt);
+  expect((await verifyBackup(bucket))?.consistentAt).toBeLessThanOrEqual(acknowledgedAt);
 
   mayServe.mockRestore();
   await cluster.backedUp();

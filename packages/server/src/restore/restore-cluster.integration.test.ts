@@ -528,7 +528,7 @@ test('a restore does not fall back to a drill whose promotion was undone', async
   await eventually(() => verifyBackup(bucket, { acceptsPartial: true })).toMatchObject({ generation: 3 });
   const { generation, time } = must(await verifyBackup(bucket));
   expect(generation).toBe(1);
-  expect(await verifyBackup(bucket, { acceptsPartial: true })).toMatchObject({ recoveryPoint: time });
+  expect(await verifyBackup(bucket, { acceptsPartial: true })).toMatchObject({ consistentAt: time });
 });
 
 test('an interrupted download does not wait for a coordinator that has had no leader since the restore', async () => {

@@ -46,7 +46,7 @@ export interface RestoreOptions extends OfflineNode, CheckpointChoice {
 
 export interface RestoredCluster extends Pick<
   Verification,
-  'time' | 'newestTime' | 'isConsistent' | 'recoveryPoint' | 'damage' | 'skipped'
+  'time' | 'newestTime' | 'isConsistent' | 'consistentAt' | 'damage' | 'skipped'
 > {
   readonly kind: 'restored';
   readonly clusterId: string;

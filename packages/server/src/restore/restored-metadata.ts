@@ -40,7 +40,7 @@ const skippedProducerIds = 1_000_000_000;
 
 export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan {
   const { backup, owner, nextGeneration, newestTime, wallNow, settings } = options;
-  const { image, checkpoint, recoveryPoint } = backup;
+  const { image, checkpoint, consistentAt } = backup;
   const { key, sequence } = checkpoint;
   const generations = nextGeneration - checkpoint.generation;
   const leaderEpoch = firstFreeEpoch([...image.topics], generations);
@@ -49,7 +49,7 @@ export function restoredMetadata(options: RestoredMetadataOptions): RestorePlan 
   const extraRecords: MetadataRecord[] = [
     raiseSchemaIdFloor(image, wallNow, { generation: nextGeneration, backupAgeMs: wallNow - newestTime }),
     { type: 'remoteOwner', ...owner },
-    { type: 'remoteCheckpoint', sequence, key, recoveryPoint: recoveryPoint ?? 0 },
+    { type: 'remoteCheckpoint', sequence, key, consistentAt: consistentAt ?? 0 },
     ...topics.map((topic) => {
       const entries = entriesOf(backup, topic);
       const inherited = image.remoteTopics.get(topic.id)?.inheritedOffsets ?? [];

@@ -183,7 +183,7 @@ export class BackedUpCluster implements AsyncDisposable {
     const isCurrent = ({ running }: TestNode): boolean =>
       running === undefined ||
       (running.backup?.ownership.generation !== undefined &&
-        (running.broker?.broker.replicas.image.remoteCheckpoint?.recoveryPoint ?? 0) > now);
+        (running.broker?.broker.replicas.image.remoteCheckpoint?.consistentAt ?? 0) > now);
     await eventually(() => [...this.#nodes.values()].every(isCurrent)).toBe(true);
   }
 

@@ -44,7 +44,7 @@ export function runShell(commands: string, { placeholders = {}, ...options }: Sh
  * Runs all `sh` blocks of a section with {@link runShell}.
  *
  * @example
- * expect(await runSection('docs/operate/tiered-storage.md', 'Quick start')).toContain('Recovery point');
+ * expect(await runSection('docs/operate/tiered-storage.md', 'Quick start')).toContain('CHECKPOINT AGE');
  */
 export function runSection(page: string, heading: string, options?: ShellOptions): Promise<string> {
   return runShell(codeBlocks(page, heading).join(''), options);

@@ -47,7 +47,7 @@ export const exemptions = [
   'release of an undelivered record',
   // An offset or a tombstone expires too early or too late, by no more than the error of the nodes' wall clocks.
   'expiry by a wrong clock',
-  // A transaction that committed after the recovery point is aborted, because its decision is neither in a checkpoint
+  // A transaction committed after the backup checkpoint is aborted, because its decision is neither in a checkpoint
   // nor on the disk of any replica.
   'rolled-back commit',
   // Such a decision is only on replicas that have crashed, and another crashed replica becomes the coordinator. As in

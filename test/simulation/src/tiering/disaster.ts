@@ -19,7 +19,7 @@ import { stateTopic } from '../transactions/state-topic.ts';
 import { Violation } from '../violation.ts';
 import { onlyNetworkErrors, SimClient } from '../workload/sim-client.ts';
 import { SimProducer } from '../workload/sim-producer.ts';
-import { RecoveryPoint, type Sample } from './oracle/recovery-point.ts';
+import { BackupProgress, type Sample } from './oracle/backup-progress.ts';
 import {
   checkAtomicity,
   checkCut,
@@ -42,7 +42,7 @@ const withinMs: Millis = 120_000;
 export class Disaster {
   readonly #cluster: SimCluster;
   readonly #random: SeededRandom;
-  readonly #recoveryPoint: RecoveryPoint;
+  readonly #backupProgress: BackupProgress;
   /** In a quarter of the runs, this time is after the faults have healed. */
   #lossTime: Millis;
   #loss: Loss | undefined;
@@ -51,19 +51,19 @@ export class Disaster {
   constructor(cluster: SimCluster, random: SeededRandom, faultMs: Millis) {
     this.#cluster = cluster;
     this.#random = random;
-    this.#recoveryPoint = new RecoveryPoint(cluster);
+    this.#backupProgress = new BackupProgress(cluster);
     this.#lossTime = random.next() < 0.25 ? Infinity : faultMs * (0.3 + 0.7 * random.next());
     repeat(cluster, () => this.#poll(), sampleIntervalMs);
   }
 
-  /** Waits for a recent recovery point under load, and then copies the bucket if that has not happened yet. */
+  /** Waits for a recent backup checkpoint under load, and then copies the bucket if that has not happened yet. */
   async awaitBackup(): Promise<void> {
     const { scheduler } = this.#cluster;
     const isRecent = (): boolean =>
-      scheduler.now - (this.#recoveryPoint.reported?.time ?? 0) < 2 * tailIntervalMs + sampleIntervalMs;
+      scheduler.now - (this.#backupProgress.reported?.time ?? 0) < 2 * tailIntervalMs + sampleIntervalMs;
     await must(
       this.#cluster,
-      'the recovery point is less than two intervals old',
+      'the backup checkpoint is less than two intervals old',
       throttled(this.#cluster, isRecent),
       withinMs,
     );
@@ -90,8 +90,8 @@ export class Disaster {
 
   #poll(): void {
     const { scheduler, objectStore } = this.#cluster;
-    this.#recoveryPoint.poll();
-    const promised = this.#loss === undefined && scheduler.now >= this.#lossTime && this.#recoveryPoint.reported;
+    this.#backupProgress.poll();
+    const promised = this.#loss === undefined && scheduler.now >= this.#lossTime && this.#backupProgress.reported;
     if (!promised) return;
     this.#cluster.note('the bucket is copied for a later restore');
     this.#loss = { time: scheduler.now, promised, objects: new Map(objectStore?.bucket.objects) };
@@ -102,7 +102,7 @@ export class Disaster {
     const history = [...objects.keys()].flatMap((key) => {
       const name = parseCheckpointKey(key);
       if (name?.isConsistent !== true) return [];
-      const sample = this.#recoveryPoint.sampleBefore(name.time);
+      const sample = this.#backupProgress.sampleBefore(name.time);
       return sample !== undefined && sample.time > time - historyMs
         ? { choice: { at: name.time }, promised: sample }
         : [];
@@ -153,8 +153,8 @@ export class Disaster {
     await must(cluster, 'every restored replica is in sync', throttled(cluster, isServing), withinMs);
     if (cluster.violation !== undefined) return;
     const restored = await contentsOf(cluster);
-    const { recoveryPoint, isConsistent } = defined(this.#report);
-    for (const { partitions } of [promised, this.#recoveryPoint.sampleBefore(recoveryPoint ?? 0) ?? promised]) {
+    const { consistentAt, isConsistent } = defined(this.#report);
+    for (const { partitions } of [promised, this.#backupProgress.sampleBefore(consistentAt ?? 0) ?? promised]) {
       for (const [key, original] of expected) checkRestoredLog(original, restored.get(key), partitions.get(key));
     }
     if (isConsistent) checkAtomicity(expected.values(), restored.values());

@@ -23,7 +23,7 @@ const states: Readonly<Record<RemoteStorageSummary['bucket'], readonly [Tone, st
 
 const unknown: RemoteStorageSummary = { bucket: 'unknown' };
 const sizeText = (bytes: number | undefined): string => (bytes === undefined ? 'unknown' : bytesText(bytes));
-const ageText = (ms: number | undefined): string => (ms === undefined ? 'unknown' : `${durationText(ms)} ago`);
+const ageText = (ms: number | undefined): string => (ms === undefined ? 'unknown' : durationText(ms));
 
 function BucketState({ bucket }: Pick<RemoteStorageSummary, 'bucket'>): JSX.Element {
   const [tone, text] = states[bucket];
@@ -32,7 +32,7 @@ function BucketState({ bucket }: Pick<RemoteStorageSummary, 'bucket'>): JSX.Elem
 
 export function RemoteStorageCard({ storage, isStale }: Props): JSX.Element | null {
   if (storage === undefined) return null;
-  const { bucket, recoveryPointAgeMs, lagBytes, localBytes, remoteBytes } = isStale ? unknown : storage;
+  const { bucket, checkpointAgeMs, lagBytes, localBytes, remoteBytes } = isStale ? unknown : storage;
   const from = isStale ? undefined : storage.restorableFrom;
   return (
     <article class="card">
@@ -41,8 +41,8 @@ export function RemoteStorageCard({ storage, isStale }: Props): JSX.Element | nu
         <BucketState bucket={bucket} />
       </h2>
       <dl>
-        <dt>Recovery point</dt>
-        <dd>{ageText(recoveryPointAgeMs)}</dd>
+        <dt>Backup checkpoint age</dt>
+        <dd>{ageText(checkpointAgeMs)}</dd>
         <dt>Restorable from</dt>
         <dd>{from === undefined ? 'unknown' : clockText(new Date(from), new Date())}</dd>
         <dt>Upload lag</dt>
@@ -66,7 +66,7 @@ export function RemoteStorageTable({ storage, isStale }: Props): JSX.Element | n
           <tr>
             <th>Broker</th>
             <th>Bucket</th>
-            <th class="number">Recovery point</th>
+            <th class="number">Checkpoint age</th>
             <th class="number medium">Upload lag</th>
             <th class="number medium">Local size</th>
             <th class="number medium">Remote size</th>
@@ -74,7 +74,7 @@ export function RemoteStorageTable({ storage, isStale }: Props): JSX.Element | n
         </thead>
         <tbody>
           {storage.brokers.map(({ nodeId, ...reported }) => {
-            const { bucket, recoveryPointAgeMs, lagBytes, localBytes, remoteBytes } = isStale ? unknown : reported;
+            const { bucket, checkpointAgeMs, lagBytes, localBytes, remoteBytes } = isStale ? unknown : reported;
             return (
               <tr key={nodeId}>
                 <td>
@@ -83,7 +83,7 @@ export function RemoteStorageTable({ storage, isStale }: Props): JSX.Element | n
                 <td>
                   <BucketState bucket={bucket} />
                 </td>
-                <td class="number">{ageText(recoveryPointAgeMs)}</td>
+                <td class="number">{ageText(checkpointAgeMs)}</td>
                 <td class="number medium">{sizeText(lagBytes)}</td>
                 <td class="number medium">{sizeText(localBytes)}</td>
                 <td class="number medium">{sizeText(remoteBytes)}</td>

@@ -206,7 +206,7 @@ export const causes = {
   },
   'backup-lag': {
     severity: 'warning',
-    summary: 'The recovery point is older than remote.tail.interval.ms allows',
+    summary: 'The backup checkpoint is older than remote.tail.interval.ms allows',
     advice: 'Run "tidelog remote status" for the upload lag, and check the log of the active controller.',
   },
   'open-transaction': {

@@ -397,7 +397,7 @@ test.each([
 
 const remote = {
   bucket: 'ok',
-  recoveryPointAgeMs: 4000,
+  checkpointAgeMs: 4000,
   localBytes: 10,
   remoteBytes: 200,
   lagBytes: 3,
@@ -405,24 +405,26 @@ const remote = {
 } as const;
 const tiered = (id: number, more: Partial<RemoteReport> = {}) => report(id, { remote: { ...remote, ...more } });
 
-test('a bucket outage is one finding that names the nodes, the error and the oldest recovery point', () => {
+test('a bucket outage is one finding that names the nodes, the error and the oldest backup checkpoint', () => {
   const down = { bucket: 'unavailable', error: 'ECONNREFUSED' } as const;
-  const reports = [tiered(1), tiered(2, down), tiered(3, { ...down, recoveryPointAgeMs: 600_000 })];
+  const reports = [tiered(1), tiered(2, down), tiered(3, { ...down, checkpointAgeMs: 600_000 })];
   expect(problems({ reports })).toEqual([
-    expect.stringMatching(/^bucket-unavailable: .* nodes 2 and 3: ECONNREFUSED\. The recovery point is 10 minutes old/),
+    expect.stringMatching(
+      /^bucket-unavailable: .* nodes 2 and 3: ECONNREFUSED\. The backup checkpoint is 10 minutes old/,
+    ),
   ]);
 });
 
-test('an old recovery point is a finding even if all requests succeed', () => {
-  const reports = [tiered(1), tiered(2, { recoveryPointAgeMs: 41_000 }), tiered(3)];
+test('an old backup checkpoint is a finding even if all requests succeed', () => {
+  const reports = [tiered(1), tiered(2, { checkpointAgeMs: 41_000 }), tiered(3)];
   expect(problems({ reports })).toEqual([expect.stringMatching(/^backup-lag: The backup lags.*41 seconds/)]);
 });
 
-test('the recovery point of a node with stale metadata does not count', () => {
+test('the backup checkpoint of a node with stale metadata does not count', () => {
   const { metadata } = tiered(1);
   const current = { ...tiered(1), metadata: { ...metadata, settledOffset: metadata.offset } };
   const stale = {
-    ...tiered(2, { recoveryPointAgeMs: 41_000 }),
+    ...tiered(2, { checkpointAgeMs: 41_000 }),
     metadata: { ...metadata, offset: metadata.offset - 1 },
   };
   expect(problems({ reports: [current, stale, tiered(3)] })).toEqual([expect.stringMatching(/^metadata-stale/)]);
@@ -442,11 +444,11 @@ test.each([
 });
 
 test('the totals of tiered storage are unknown unless every leader reports them', () => {
-  const reports = [tiered(1), tiered(2, { recoveryPointAgeMs: 7000 })];
+  const reports = [tiered(1), tiered(2, { checkpointAgeMs: 7000 })];
   const totals = (third: ExaminedBroker, all = reports) => {
-    const { bucket, recoveryPointAgeMs, remoteBytes } =
+    const { bucket, checkpointAgeMs, remoteBytes } =
       remoteStorageOf({ bootstrap: [], brokers: [broker(1), broker(2), third], reports: all }) ?? {};
-    return [bucket, recoveryPointAgeMs, remoteBytes];
+    return [bucket, checkpointAgeMs, remoteBytes];
   };
   const fenced = broker(3, { isFenced: true });
   expect(totals(fenced)).toEqual(['ok', 7000, 400]);

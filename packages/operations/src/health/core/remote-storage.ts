@@ -15,11 +15,11 @@ const worstFirst: readonly BucketState[] = ['not-owned', 'denied', 'unavailable'
 export function remoteFindings(reports: readonly NodeReport[]): Finding[] {
   const all = reports.flatMap(({ nodeId, stallMs, remote }) => (remote ? [{ nodeId, stallMs, ...remote }] : []));
   const inState = (state: BucketState): NodeRemoteReport[] => all.filter(({ bucket }) => bucket === state);
-  // The recovery point is part of the metadata, so a node with stale metadata reports an outdated one.
+  // The backup checkpoint is part of the metadata, so a node with stale metadata reports an outdated one.
   const settledOffset = Math.max(...reports.map(({ metadata }) => metadata.settledOffset ?? -1));
   const stale = reports.filter(({ metadata }) => metadata.offset < settledOffset).map(({ nodeId }) => nodeId);
-  const lagging = all.filter(({ nodeId, bucket, recoveryPointAgeMs = 0, tailIntervalMs, stallMs }) => {
-    const isOld = recoveryPointAgeMs > 2 * tailIntervalMs + stallMs;
+  const lagging = all.filter(({ nodeId, bucket, checkpointAgeMs = 0, tailIntervalMs, stallMs }) => {
+    const isOld = checkpointAgeMs > 2 * tailIntervalMs + stallMs;
     return (bucket === 'ok' || bucket === 'unknown') && isOld && !stale.includes(nodeId);
   });
   const losses = all.flatMap(({ partitionsWithLoss = [] }) => partitionsWithLoss);
@@ -61,13 +61,13 @@ function describe(cause: Cause, affected: readonly NodeRemoteReport[], problem: 
   const ids = affected.map(({ nodeId }) => nodeId);
   const error = affected.find((one) => one.error !== undefined)?.error;
   const ageMs = maximum(affected.map(completeAgeOf));
-  const effect = ageMs === undefined ? '' : ` The recovery point is ${duration(ageMs)} old.`;
+  const effect = ageMs === undefined ? '' : ` The backup checkpoint is ${duration(ageMs)} old.`;
   return [finding(cause, `${problem(numbered('node', ids))}${error === undefined ? '' : `: ${error}`}.${effect}`)];
 }
 
 /** The rounds stay consistent after the loss of an object, but the bucket no longer has every earlier record. */
-function completeAgeOf({ recoveryPointAgeMs, lostObjects = 0 }: RemoteReport): number | undefined {
-  return lostObjects > 0 ? undefined : recoveryPointAgeMs;
+function completeAgeOf({ checkpointAgeMs, lostObjects = 0 }: RemoteReport): number | undefined {
+  return lostObjects > 0 ? undefined : checkpointAgeMs;
 }
 
 /** Returns undefined if no broker reports a bucket. A total is absent unless it covers every partition. */
@@ -77,7 +77,7 @@ export function remoteStorageOf(examination: Examination): RemoteStorageView | u
   const brokers = examination.brokers.map(({ id: nodeId }): RemoteStorageView['brokers'][number] => {
     const remote = reports.find((report) => report.nodeId === nodeId)?.remote;
     const { bucket = 'unknown', localBytes, remoteBytes, lagBytes } = remote ?? {};
-    return { nodeId, bucket, recoveryPointAgeMs: remote && completeAgeOf(remote), localBytes, remoteBytes, lagBytes };
+    return { nodeId, bucket, checkpointAgeMs: remote && completeAgeOf(remote), localBytes, remoteBytes, lagBytes };
   });
   // A fenced broker leads no partitions, so the totals do not depend on it.
   const leaders = brokers.filter((_, i) => examination.brokers[i]?.isFenced === false);
@@ -88,7 +88,7 @@ export function remoteStorageOf(examination: Examination): RemoteStorageView | u
   return {
     bucket,
     brokers,
-    recoveryPointAgeMs: maximum(leaders.map((one) => one.recoveryPointAgeMs)),
+    checkpointAgeMs: maximum(leaders.map((one) => one.checkpointAgeMs)),
     restorableFrom: reports.map(({ remote }) => remote?.restorableFrom).find((time) => time !== undefined),
     localBytes: sum(leaders.map((one) => one.localBytes)),
     remoteBytes: sum(leaders.map((one) => one.remoteBytes)),

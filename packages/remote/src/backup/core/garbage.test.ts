@@ -24,7 +24,7 @@ const entry = withTail(entryAt(partition, { ...initialRemotePointer, manifestOff
 const horizon: Checkpoint = {
   ...nameAt(0, 9),
   round: 100,
-  recoveryPoint: 0,
+  consistentAt: 0,
   mayBeOutdated: false,
   imageKey: '',
   intervalMs: 5000,

@@ -13,7 +13,7 @@ export const maxHoldMs: Millis = 1000;
 
 /**
  * Returns the time limit of a hold. A slow broker makes every short hold expire, so an occasional long one keeps the
- * recovery point advancing.
+ * backup checkpoint advancing.
  */
 export function holdLimitMs(failedHolds: number): Millis {
   return failedHolds > 0 && failedHolds % 6 === 0 ? 3 * stepTimeoutMs : maxHoldMs;

@@ -57,7 +57,7 @@ async function cutPower(site: Site): Promise<Guarantee> {
   site.stopLoad();
   if (settings.flushBeforeAck) await site.settle();
   rejected.clear();
-  return settings.flushBeforeAck ? { recoveryPoint: Infinity, isConsistent: true } : guarantee;
+  return settings.flushBeforeAck ? { consistentAt: Infinity, isConsistent: true } : guarantee;
 }
 
 /**
@@ -86,7 +86,7 @@ async function loseSegment(site: Site, { isBackedUp }: { readonly isBackedUp: bo
   site.stopLoad();
   await site.settle();
   if (isBackedUp) await site.awaitBackup();
-  const { recoveryPoint } = site;
+  const { consistentAt } = site;
   let isStopped = false;
   node.supervised = false;
   node.stop(60_000, () => (isStopped = true));
@@ -98,7 +98,7 @@ async function loseSegment(site: Site, { isBackedUp }: { readonly isBackedUp: bo
   rejected.clear();
   node.supervised = true;
   node.start();
-  if (isBackedUp || holders.length > 1) return { recoveryPoint: Infinity, isConsistent: true };
+  if (isBackedUp || holders.length > 1) return { consistentAt: Infinity, isConsistent: true };
 
   await site.sleep(20_000);
   if (replicaOn(node)?.role === 'leader') throw new Violation('a log with a hole leads', path);
@@ -110,8 +110,8 @@ async function loseSegment(site: Site, { isBackedUp }: { readonly isBackedUp: bo
     losses.some(({ from, to }) => record.offset >= from && record.offset < to);
   // A transaction whose marker is among the reported offsets may be aborted.
   const covers = (record: SentRecord): boolean => !isReported(record) && record.topic !== 'transfers';
-  site.records.check(await site.read(), { recoveryPoint: Infinity, isConsistent: false, covers });
-  return { recoveryPoint, isConsistent: false, exemptsCommit: () => false };
+  site.records.check(await site.read(), { consistentAt: Infinity, isConsistent: false, covers });
+  return { consistentAt, isConsistent: false, exemptsCommit: () => false };
 }
 
 /** Affects any subset of the data disks, and a minority of the metadata disks. */
@@ -294,14 +294,14 @@ async function loseNodesInSequence(site: Site): Promise<Guarantee> {
 }
 
 async function restorePastTime(site: Site): Promise<Guarantee> {
-  const { now: at, recoveryPoint } = site;
+  const { now: at, consistentAt } = site;
   await site.sleep(20_000 * site.random.next());
-  return { ...(await restoreProduction(site, { at: epochMs + at }, recoveryPoint)), at };
+  return { ...(await restoreProduction(site, { at: epochMs + at }, consistentAt)), at };
 }
 
 /** Restores an earlier state next to the topic, deletes both, and undeletes the topic. */
 async function restoreTopic(site: Site): Promise<Guarantee> {
-  const { now: at, recoveryPoint, random, records } = site;
+  const { now: at, consistentAt, random, records } = site;
   const name = must(pick(random, topics));
   const restore = async (newName: string, time: Millis): Promise<void> => {
     const send = ({ cluster }: Kafka) =>
@@ -319,19 +319,19 @@ async function restoreTopic(site: Site): Promise<Guarantee> {
   const renamed = old.records.map((record) => ({ ...record, topic: name }));
   records.check(
     { ...old, records: renamed },
-    { recoveryPoint, at, isConsistent: true, covers: ({ topic }) => topic === name },
+    { consistentAt, at, isConsistent: true, covers: ({ topic }) => topic === name },
   );
-  const beforeDeletion = site.recoveryPoint;
+  const beforeDeletion = site.consistentAt;
   await site.run('the topics are deleted', ({ admin }) => admin.deleteTopics([name, 'old']));
   await site.sleep(15_000 * random.next() ** 2);
   await restore(name, -1);
   // Deleting a topic also deletes its group offsets, so only the records are covered.
-  return { recoveryPoint: beforeDeletion, isConsistent: true, covers: () => true };
+  return { consistentAt: beforeDeletion, isConsistent: true, covers: () => true };
 }
 
 /** The second cluster has a retention that would delete everything. Sometimes the operator even promotes it. */
 async function restoreByMistake(site: Site): Promise<Guarantee> {
-  const { production, random, records, recoveryPoint } = site;
+  const { production, random, records, consistentAt } = site;
   if (random.next() < 0.5) site.stopLoad();
   const outcome = await site.restore(site.addCluster(), {}).then(() => 'the restore succeeded', String);
   if (!outcome.includes('--force')) throw new Violation('live cluster not detected', outcome);
@@ -340,7 +340,7 @@ async function restoreByMistake(site: Site): Promise<Guarantee> {
   const forbid = ({ key }: { readonly key: string }): void => drill.fail(new Violation('write before promotion', key));
   beforeWrite.add(forbid);
   await site.restore(drill, { isForced: true });
-  records.check(await site.read(drill), { recoveryPoint, isConsistent: true });
+  records.check(await site.read(drill), { consistentAt, isConsistent: true });
   const isPromoted = random.next() < 0.5;
   if (isPromoted) {
     beforeWrite.delete(forbid);
@@ -373,8 +373,8 @@ async function restoreAroundGap(site: Site): Promise<Guarantee> {
   shutDown(site.production);
   await site.sleep(1000);
   const { key, putBack } = loseObject(site, objectKinds);
-  const { damage, recoveryPoint } = must(await verifyBackup(site.bucket));
-  const verifiedPoint = must(recoveryPoint ?? undefined) - epochMs;
+  const { damage, consistentAt } = must(await verifyBackup(site.bucket));
+  const verifiedPoint = must(consistentAt ?? undefined) - epochMs;
   if (damage.length === 0) return restoreProduction(site, {}, verifiedPoint);
   if (!/^tails|segment$/.test(key)) throw new Violation('restore lost records', `the backup depends on ${key}`);
   const gaps = damage.map(({ problem }) => must(/offsets (\d+) to (\d+) of (\S+)\)/.exec(problem) ?? undefined));
@@ -391,25 +391,25 @@ async function restoreAroundGap(site: Site): Promise<Guarantee> {
   };
   const drill = site.addCluster();
   await site.restore(drill, { skipsCorrupt: true });
-  site.records.check(await site.read(drill), { recoveryPoint: verifiedPoint, isConsistent: false, covers });
+  site.records.check(await site.read(drill), { consistentAt: verifiedPoint, isConsistent: false, covers });
   shutDown(drill);
   putBack();
   return restoreProduction(site, {});
 }
 
-async function restoreProduction(site: Site, choice: RestoreChoice, promised = site.recoveryPoint): Promise<Guarantee> {
+async function restoreProduction(site: Site, choice: RestoreChoice, promised = site.consistentAt): Promise<Guarantee> {
   const cluster = site.replaceProduction();
   // The last writes of the lost cluster are still in flight.
   await site.sleep(1000);
   const promotes = site.random.next() < 0.5;
-  const { recoveryPoint, isConsistent } = await site.restore(cluster, { ...choice, promotes });
+  const { consistentAt, isConsistent } = await site.restore(cluster, { ...choice, promotes });
   await crashSometimes(site);
   if (!promotes) {
     await site.read();
     await site.promote(cluster, { isForced: false });
   }
   return {
-    recoveryPoint: Math.max(promised, (recoveryPoint ?? 0) - epochMs),
+    consistentAt: Math.max(promised, (consistentAt ?? 0) - epochMs),
     isConsistent: isConsistent || choice.acceptsPartial !== true,
   };
 }

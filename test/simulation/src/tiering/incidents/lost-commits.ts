@@ -16,7 +16,7 @@ interface Decision {
 
 /** Runs `damage`, which must stop the nodes whose disks it changes. Returns what their recovery guarantees. */
 export function damageDisks(site: Site, damage: () => void): Guarantee {
-  const { production, recoveryPoint, checkpoints } = site;
+  const { production, consistentAt, checkpoints } = site;
   const topicId = must(production.upNodes[0]?.node?.broker?.broker.replicas.image.topics.get(transactionTopic)).id;
   const read = () =>
     Array.from({ length: coordinatorCount }, (_, partition) => {
@@ -31,7 +31,7 @@ export function damageDisks(site: Site, damage: () => void): Guarantee {
   production.hasLostRecords = true;
   site.firstCoordinators.clear();
   return {
-    recoveryPoint,
+    consistentAt,
     isConsistent: false,
     exemptsCommit({ transactionalId, coordinator, sentAt, acknowledgedAt }) {
       const matches = (one: Decision): boolean =>

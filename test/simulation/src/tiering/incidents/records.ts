@@ -1,6 +1,6 @@
 /**
  * The workload and the oracle of a run with incidents. An incident may lose acknowledged records, so the oracle
- * requires only those that were acknowledged before the recovery point. It sees the cluster as a client does.
+ * requires only those that were acknowledged before the backup checkpoint. It sees the cluster as a client does.
  */
 import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
 import { coordinatorPartition, must, type Millis } from '@tidelog/core';
@@ -32,12 +32,12 @@ export interface Content {
 
 /** What a recovery promises. The times are virtual times. */
 export interface Guarantee {
-  readonly recoveryPoint: Millis;
+  readonly consistentAt: Millis;
   /** Nothing that was sent after this time is present. */
   readonly at?: Millis | undefined;
   readonly isConsistent: boolean;
   /**
-   * If set, a transaction that committed after the recovery point keeps the records that it had written by then, unless
+   * If set, a transaction committed after the backup checkpoint keeps the records that it had written by then, unless
    * this returns true.
    */
   readonly exemptsCommit?: (commit: Commit) => boolean;
@@ -88,7 +88,7 @@ export class Records {
   }
 
   check({ records, committedResult }: Content, guarantee: Guarantee): void {
-    const { recoveryPoint, at = Infinity, isConsistent, covers = () => true, exemptsCommit } = guarantee;
+    const { consistentAt, at = Infinity, isConsistent, covers = () => true, exemptsCommit } = guarantee;
     for (const [value, parts] of Map.groupBy(records, (record) => record.value)) {
       const fail = (invariant: string): never => {
         throw new Violation(invariant, parts.map(describe).join(', '));
@@ -105,10 +105,10 @@ export class Records {
     for (const { record, time, writtenAt = time, commit: decision } of this.#acknowledged) {
       const isOverwritten = record.topic === 'state' && (lastOffsets.get(record.key) ?? -1) > record.offset;
       if (!covers(record) || isOverwritten || present.has(describe(record))) continue;
-      if (writtenAt < recoveryPoint && time >= recoveryPoint && exemptsCommit?.(must(decision)) === false)
+      if (writtenAt < consistentAt && time >= consistentAt && exemptsCommit?.(must(decision)) === false)
         throw new Violation('committed transaction aborted', describe(record));
-      if (time >= recoveryPoint) continue;
-      const detail = `${describe(record)} was acknowledged at ${time}, and the recovery point is ${recoveryPoint}`;
+      if (time >= consistentAt) continue;
+      const detail = `${describe(record)} was acknowledged at ${time}, and the backup checkpoint is ${consistentAt}`;
       throw new Violation('restore lost records', detail);
     }
     if (guarantee.covers === undefined) this.#checkGroup({ records, committedResult }, guarantee);
@@ -128,8 +128,8 @@ export class Records {
     this.#sentAt.clear();
   }
 
-  #checkGroup({ records, committedResult = '0' }: Content, { recoveryPoint, isConsistent }: Guarantee): void {
-    const required = this.#commits.findLast(({ time }) => time < recoveryPoint)?.value ?? '0';
+  #checkGroup({ records, committedResult = '0' }: Content, { consistentAt, isConsistent }: Guarantee): void {
+    const required = this.#commits.findLast(({ time }) => time < consistentAt)?.value ?? '0';
     if (Number(committedResult) < Number(required)) {
       throw new Violation('restore lost records', `the group has committed ${committedResult}, expected ${required}`);
     }

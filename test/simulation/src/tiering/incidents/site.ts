@@ -35,7 +35,7 @@ export class Site {
   #load: Application | undefined;
   #applications = 0;
   #now: Millis = 0;
-  #recoveryPoint: Millis = 0;
+  #consistentAt: Millis = 0;
 
   constructor(random: SeededRandom, settings: ClusterSettings, onLine: (line: LogLine) => void) {
     this.random = random;
@@ -61,9 +61,9 @@ export class Site {
     return this.#now;
   }
 
-  /** The newest recovery point that a production node has reported, in virtual time. */
-  get recoveryPoint(): Millis {
-    return this.#recoveryPoint;
+  /** The newest backup checkpoint that a production node has reported, in virtual time. */
+  get consistentAt(): Millis {
+    return this.#consistentAt;
   }
 
   /** Adds a stopped cluster with empty disks. Its clocks are exact, so that its times compare with the oracle's. */
@@ -85,8 +85,8 @@ export class Site {
         await cluster.runUntil(() => false, this.#now - cluster.scheduler.now);
         if (cluster.violation !== undefined) throw cluster.violation;
       }
-      const ages = this.#production.nodes.map(({ node }) => node?.backup?.recoveryPointAgeMs() ?? Infinity);
-      this.#recoveryPoint = Math.max(this.#recoveryPoint, this.#now - Math.min(...ages) - 1);
+      const ages = this.#production.nodes.map(({ node }) => node?.backup?.checkpointAgeMs() ?? Infinity);
+      this.#consistentAt = Math.max(this.#consistentAt, this.#now - Math.min(...ages) - 1);
       for (const { id, node } of this.#production.nodes) {
         for (const { topic, partition, role } of node?.broker?.broker.replicas.all() ?? []) {
           const isFirst = topic === transactionTopic && role === 'leader' && !this.firstCoordinators.has(partition);
@@ -136,7 +136,7 @@ export class Site {
 
   async awaitBackup(): Promise<void> {
     const since = this.#now;
-    await this.until('the recovery point advances', () => this.#recoveryPoint > since);
+    await this.until('the backup checkpoint advances', () => this.#consistentAt > since);
   }
 
   /** Waits for the cluster to heal without an operator, and reads all partitions. */

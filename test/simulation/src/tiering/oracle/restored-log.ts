@@ -1,7 +1,7 @@
 /**
  * Compares a restored partition with the original one at the end of its run, as a read_committed consumer sees them:
  *
- *  - The restored log reaches the recovery point, and has every record that was committed by then.
+ *  - The restored log reaches the backup checkpoint, and has every record that was committed by then.
  *  - It has no record that the original log does not have at the same offset, and no open transaction.
  */
 import type { Replica } from '@tidelog/broker';
@@ -14,7 +14,7 @@ import { batchesIn } from '../../oracle/final-check.ts';
 import { transactionOf } from '../../transactions/oracle/transaction.ts';
 import { copiesTopic, ledgerTopic } from '../../transactions/transaction-settings.ts';
 import { Violation } from '../../violation.ts';
-import type { Progress } from './recovery-point.ts';
+import type { Progress } from './backup-progress.ts';
 
 interface CommittedRecord {
   readonly offset: number;
@@ -74,7 +74,7 @@ export function checkRestoredLog(
   };
   const endOffset = restored?.endOffset ?? 0;
   if (endOffset < highWatermark) {
-    fail('restore lost records', `the log ends at ${endOffset}, but the recovery point is at ${highWatermark}`);
+    fail('restore lost records', `the log ends at ${endOffset}, but the backup checkpoint is at ${highWatermark}`);
   }
   if (restored === undefined) return;
   if (restored.openTransactions > 0) fail('hanging transaction', 'the restored log has an open transaction');

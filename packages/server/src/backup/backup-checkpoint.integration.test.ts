@@ -33,7 +33,7 @@ function lose({ objects }: MemoryBucket, key: string): () => void {
 }
 
 /** Stops node 2, so that the rounds are partial. The last consistent checkpoints have a newer image than the others. */
-async function stallRecoveryPoint(cluster: BackedUpCluster): Promise<void> {
+async function stallBackup(cluster: BackedUpCluster): Promise<void> {
   await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'retention.ms': yearMs });
   await cluster.backedUp();
   await cluster.stop(2);
@@ -43,7 +43,7 @@ async function stallRecoveryPoint(cluster: BackedUpCluster): Promise<void> {
 test('the garbage collector keeps the checkpoint that a restore falls back to after a lost image', async () => {
   await using cluster = await startCluster();
   const { bucket } = cluster;
-  await stallRecoveryPoint(cluster);
+  await stallBackup(cluster);
   const lost = must(await readBackup(bucket)).checkpoint;
   lose(bucket, lost.imageKey);
   const { time } = must(await readBackup(bucket)).checkpoint;
@@ -112,7 +112,7 @@ test('an outdated copy of the prefix does not shrink the backup of a topic whose
 test('the age metric of a broker with a lost object does not follow the checkpoints', async () => {
   using gaugeOf = vi.spyOn(MetricsRegistry.prototype, 'gaugeOf');
   await using cluster = await startCluster();
-  const name = 'tidelog_remote_recovery_point_age_seconds';
+  const name = 'tidelog_remote_checkpoint_age_seconds';
   const registries = [...new Set(gaugeOf.mock.contexts as MetricsRegistry[])];
   const ageMs = (): number => 1000 * Math.max(...registries.map((registry) => registry.value(name) ?? 0));
   await eventually(() => cluster.node(2).broker?.broker.replicas.get('orders', 0)?.log?.segments()).toHaveLength(1);

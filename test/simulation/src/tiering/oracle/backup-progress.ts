@@ -1,8 +1,8 @@
 /**
- * Tracks the recovery point that the nodes report, and what had been committed at each moment. A restore must return
- * everything that was committed at its recovery point.
+ * Tracks the backup checkpoint that the nodes report, and what had been committed at each moment. A restore must return
+ * everything that was committed at its backup checkpoint.
  *
- * A recovery point is a reading of one controller's wall clock, which may be wrong and may jump. This class converts
+ * A checkpoint's time is a reading of one controller's wall clock, which may be wrong and may jump. This class converts
  * it to virtual time.
  */
 import type { Millis } from '@tidelog/core';
@@ -25,7 +25,7 @@ export interface Sample {
   readonly clockOffsets: ReadonlyMap<number, Millis>;
 }
 
-export class RecoveryPoint {
+export class BackupProgress {
   readonly #cluster: SimCluster;
   readonly #samples: Sample[] = [];
   /** The node that wrote each checkpoint, by the checkpoint's time. */
@@ -43,7 +43,7 @@ export class RecoveryPoint {
     this.poll();
   }
 
-  /** The last sample before the newest recovery point that any node has reported. */
+  /** The last sample before the newest backup checkpoint that any node has reported. */
   get reported(): Sample | undefined {
     return this.#reported;
   }
@@ -61,7 +61,7 @@ export class RecoveryPoint {
         const isNewer = highWatermark >= (partitions.get(partitionKey(replica))?.highWatermark ?? 0);
         if (role === 'leader' && isNewer) partitions.set(partitionKey(replica), { highWatermark, lastStableOffset });
       }
-      const sample = this.sampleBefore(replicas.image.remoteCheckpoint?.recoveryPoint ?? 0);
+      const sample = this.sampleBefore(replicas.image.remoteCheckpoint?.consistentAt ?? 0);
       if (sample !== undefined && sample.time > (this.#reported?.time ?? 0)) this.#reported = sample;
     }
   }
