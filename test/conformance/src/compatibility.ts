@@ -123,8 +123,8 @@ const differences = `## Deliberate differences
   stores it, but no password can match such a credential, so the user would be locked out.
 - **\`offsetLag\` in DescribeLogDirs** is a follower's lag behind the leader's high watermark, as specified.
   Kafka compares with the follower's own high watermark, so it reports 0.
-- **A KIP-848 consumer cannot convert a Kafka Streams group that has no assignment yet.** Kafka protects the group only
-  while its assignments carry user data, but the conversion stops the application in either case.
+- **A KIP-848 consumer cannot join the group of a running Kafka Streams application.** Kafka allows it before the
+  group's first assignment, which stops the application.
 - **\`__share_group_state\` has fewer than three replicas by default** if \`offsets.topic.replication.factor\` is lower.
   With Kafka's default, share groups never start on a small cluster.
 - **A Fetch that reads records from a segment file** instead of the in-memory tail cache completes without waiting for
@@ -135,16 +135,15 @@ const differences = `## Deliberate differences
   [counts only writes](../design/networking.md#backpressure).
 - **Segments roll before \`segment.bytes\`** on a [small disk](../develop/topics.md#retention-and-compaction),
   so that retention can free it.
-- **ShareFetch** counts only locked records against \`share.partition.max.record.locks\`, never exceeds that limit, and
-  never acquires transaction markers. A release does not count as a delivery if @tidelog/client reports that the
-  application never received the record. See [Share groups](../design/share-groups.md).
+- **One slow record does not block a share group's partition**, because only locked records count against
+  \`share.partition.max.record.locks\`. See [Share groups](../design/share-groups.md).
 - **Group IDs, transactional IDs and other names** have [length limits](../operate/configuration.md#name-lengths),
   mostly 1,024 bytes.
 - **A share group with a dead-letter topic** requires
   [\`Write\` on that topic](../operate/security.md#dead-letter-topics) from its
   consumers and from the principal that configures it.
-- **WriteShareGroupState** ignores \`DeliveryCompleteCount\`, which the coordinator derives from the state batches. It
-  also fences a state epoch that is higher than the stored one, because that epoch belongs to a deleted group.
+- **WriteShareGroupState**, a request between brokers, ignores \`DeliveryCompleteCount\` because the coordinator
+  computes that count itself. The coordinator also rejects a state epoch that is higher than the stored one.
 - **A record timestamp more than 270,000 years from 1970** can fail with \`INVALID_TIMESTAMP\`, because JavaScript
   numbers cannot represent all 64-bit integers.`;
 
@@ -154,26 +153,24 @@ The [schema registry](../design/schema-registry.md) serves Confluent's REST API.
 with Confluent Schema Registry 8.3.1. The statuses, error codes, IDs, GUIDs and bodies match, with these
 exceptions:
 
-- **A lookup with a Protobuf descriptor finds the text that the descriptor was made from.** Confluent returns
-  40403 in two of the exchanges, even with \`normalize=true\`. Clients that send descriptors could then not use a
-  schema that a Java client has registered.
-- **\`format=serialized\` returns a complete descriptor**, with qualified type names, labels and JSON names as
-  \`protoc\` writes them. Confluent's descriptor has the same messages in the same order, but leaves those to the
-  client to infer.
+- **A Protobuf schema that was registered as text can be looked up by its binary descriptor.** Confluent sometimes
+  returns error 40403 for such a lookup. In Tidelog, clients that use either form can share a schema.
+- **\`format=serialized\` returns a complete Protobuf descriptor**, as \`protoc\` writes it. Confluent leaves qualified
+  type names, labels and JSON names for the client to infer.
 - **Error messages have other wording.** An incompatibility names the field and the version.
 
-Avro compatibility matches 500 recorded verdicts of Apache Avro. Some reasons are more specific: Tidelog reports a
-problem inside a union rather than the union, and a missing enum field as missing rather than as a type mismatch.
+The Avro compatibility check gives the same result as Apache Avro in 500 recorded cases, although it sometimes
+reports a more specific reason.
 
-These differences are outside the recorded exchanges:
+The registry also differs from Confluent's in these ways:
 
 - **Contexts, exporters, aliases, and default or override metadata and rule sets** are not supported, and requests
   for them fail. \`/contexts\` lists only the default context, and a resource has no associations.
 - **\`metadata\` and \`ruleSet\` are stored and returned unchanged.** A version does not inherit them from its
   predecessor, and the registry runs no rules. The GUID of such a schema can differ from Confluent's, so an import
   accepts a \`guid\`.
-- **An import validates its schema.** It accepts an Avro schema with an invalid default value or namespace, as older
-  registries did. Clients can look up and use such a schema, but cannot add it as a new version.
+- **An import validates each schema**, but tolerates invalid Avro default values and namespaces, which older
+  registries accepted. Clients can use such an imported schema, but cannot register it as a new version.
 - **An import cannot give a hard-deleted ID to another schema.** Old records may still carry that ID.
   \`DELETE /schemas/deleted\`, which [frees the capacity](../develop/schema-registry.md#freeing-capacity) of such IDs,
   exists only in Tidelog.
