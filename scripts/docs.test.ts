@@ -1,8 +1,9 @@
-/** Checks that the links and source paths in the Markdown files point to existing files, headings and functions. */
+/** Checks the Markdown files against the repository: their links, source paths, alerts, defaults and limits. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseSync } from 'oxc-parser';
 import { expect, test } from 'vitest';
+import { wrongValuesIn } from './documented-values.ts';
 import { glob } from './portable.ts';
 
 const pages = glob([
@@ -97,4 +98,21 @@ test('every alert links to a troubleshooting section', () => {
   const links = anchorsOf(page).map((anchor) => `runbook_url: ${page}#${anchor}\n`);
   const [, ...rules] = readFileSync('deploy/alerts.yml', 'utf8').split('- alert: ');
   expect(rules.filter((rule) => !links.some((link) => rule.includes(link)))).toEqual([]);
+});
+
+test('the documented defaults and limits have the values in the code', () => {
+  expect(pages.flatMap((page) => wrongValuesIn(proseOf(page)).map((wrong) => `${page}: ${wrong}`))).toEqual([]);
+});
+
+test.for([
+  ['| Key | Default |\n|---|---|\n| `retention.ms` | VALUE |', '7 days', '7 hours'],
+  ['| Key | Default |\n|---|---|\n| `VALUE` | `delete` |', 'cleanup.policy', 'cleanup.polcy'],
+  ['`offsets.retention.minutes`\n(default VALUE)', '7 days', '10,080 ms'],
+  ['`segment.bytes` (default VALUE)', '1 GiB', 'unlimited'],
+  ['`broker.rack` (default VALUE)', 'none', '0'],
+  ['VALUE<!-- topic-name.ts maxLength -->', '249', '255'],
+  ['249<!-- topic-name.ts VALUE -->', 'maxLength', 'renamed'],
+] as const)('the check of %j accepts %s and rejects %s', ([page, right, wrong]) => {
+  expect(wrongValuesIn(page.replace('VALUE', right))).toEqual([]);
+  expect(wrongValuesIn(page.replace('VALUE', wrong))).toHaveLength(1);
 });
