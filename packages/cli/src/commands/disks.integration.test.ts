@@ -100,7 +100,7 @@ test('a reassignment file moves a replica; the throttled move can be verified, c
 test('empty cordons a directory, moves its replicas and removes its throttle', async () => {
   await run(addDisks, 'disks', 'empty', a, '--broker', '1', '--dry-run');
   expect((await replicas())[0]).toHaveLength(2);
-  expect(await run(addDisks, 'disks', 'empty', a, '--broker', '1', '--throttle', '10000000')).toContain(
+  expect(await run(addDisks, 'disks', 'empty', a, '--broker', '1', '--throttle', '10MB')).toContain(
     'has no replicas left',
   );
   await expect.poll(rate).toBeUndefined();

@@ -7,6 +7,7 @@ import { cordonDirectory, directoriesOf, directoryAt, moveReplicas } from '../di
 import { cordonedKey } from '../drain/cordon.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
+import { byteCount } from '../support/units.ts';
 
 interface DiskFlags extends CommonFlags {
   readonly broker: string;
@@ -17,7 +18,7 @@ interface DiskFlags extends CommonFlags {
 const examples = `
 Examples:
   tidelog disks move orders-0 payments --broker 1 --to /data/disk2
-  tidelog disks empty /data/disk1 --broker 1 --throttle 50000000
+  tidelog disks empty /data/disk1 --broker 1 --throttle 50MB
 
 "tidelog log-dirs" lists the directories. Moves continue if the command is interrupted.`;
 
@@ -39,7 +40,7 @@ export function addDisks(program: Command): void {
 function withMoveOptions(command: Command): Command {
   return withCommonOptions(command)
     .requiredOption('--broker <id>', 'node ID of the broker', wholeNumber)
-    .option('--throttle <bytes>', 'limit the copying to this many bytes per second', wholeNumber)
+    .option('--throttle <bytes>', 'limit the copying to this many bytes per second, such as 50MB', byteCount)
     .option('--dry-run', 'print the planned moves without executing them');
 }
 
