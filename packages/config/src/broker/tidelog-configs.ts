@@ -19,7 +19,6 @@ export const tidelogConfigs = {
   }),
   'health.stall.ms': long(30_000, {
     min: 1,
-    internal: true,
     doc: 'Time without progress after which a consumer group or a reassignment is reported as stalled.',
   }),
   'prometheus.names': list(['kafka'], {
