@@ -6,6 +6,7 @@
  */
 import { BucketError, DiskError, sleep, zeroUuid } from '@tidelog/core';
 import { LogOfflineError, type LostRange, type PartitionLog } from '@tidelog/log';
+import { localLossKey } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
 import { AcceptLoss, CommitLoss, ErrorCode, ProtocolError, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';
@@ -85,7 +86,8 @@ async function planRepair({ store, replicas }: Deps, replica: Replica, log: Part
     ? { repair: 'salvage', losses: [...lost, ...losses], abortedTransactions }
     : { repair: lost.length > 0 ? 'skip' : '', losses: lost, abortedTransactions: [] };
   const lastEpoch = log.epochAt((local.intact.at(-1)?.to ?? 0) - 1);
-  return { backup, objects, report: { ...report, intact: local.intact, lastEpoch } };
+  const onDisk = isSalvaged ? losses.map(({ from, to }) => ({ key: localLossKey, from, to })) : [];
+  return { backup, objects: [...objects, ...onDisk], report: { ...report, intact: local.intact, lastEpoch } };
 }
 
 function checkNoCopy(losses: readonly LostRange[], copies: RequestOf<typeof AcceptLoss>['copies']): void {

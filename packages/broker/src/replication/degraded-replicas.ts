@@ -149,6 +149,18 @@ export class DegradedReplicas {
   }
 }
 
+/**
+ * Returns true if a log that is being replaced lacks only its oldest segments, and the leader has not lost any of its
+ * records. Operators remove those segments to free space, so a stray directory beside the new log could fill the disk.
+ */
+export function needsNoStrayCopy({ log, topicId, partition }: Replica, { acceptedLosses }: MetadataImage): boolean {
+  const accepted = acceptedLosses.get(topicId)?.objects.filter((loss) => loss.partition === partition) ?? [];
+  const hole = log?.lost('hole');
+  return (
+    log !== undefined && hole !== undefined && [hole, ...accepted].every(({ to }) => to <= log.localLogStartOffset)
+  );
+}
+
 function healthyLogOf({ log }: Replica): Replica['log'] {
   return (log?.offline ?? log?.corruption) === undefined ? log : undefined;
 }

@@ -319,7 +319,7 @@ export interface AcceptedLossRecord extends RecordExtras {
   readonly objects: readonly LostObject[];
 }
 
-/** A missing or corrupt object that had the offsets [from, to) of a partition. */
+/** A missing or corrupt object that had the offsets [from, to) of a partition. The key `local` means its log. */
 export interface LostObject extends MessageExtras {
   readonly partition: number;
   /** The key in the bucket, or a prefix if the key of a missing tail is unknown. */

@@ -90,6 +90,9 @@ export function isElrEnabled(image: MetadataImage): boolean {
   return (image.features.get(elrFeature) ?? 0) > 0;
 }
 
+/** The key of an accepted loss whose records were in the leader's log instead of an object. */
+export const localLossKey = 'local';
+
 /** Returns true if an operator has accepted the loss of an object. Only its offsets identify a missing tail. */
 export function isLossAccepted(
   image: MetadataImage,

@@ -45,7 +45,7 @@ export const CommitLoss = api('CommitLoss', {
     leaderEpoch: int32(),
     // The directory of a log that is about to lose records, or the zero UUID if the log stays as it is.
     directoryId: uuid(),
-    // They replace the objects whose loss was accepted for this partition before.
+    // They replace the objects whose loss was accepted for this partition before. Local losses accumulate.
     objects: array({ key: string(), from: int64(), to: int64() }),
   },
   response: { errorCode: int16() },

@@ -311,6 +311,58 @@ test('a follower with a hole keeps its log, and is repaired if the leader has lo
   expect([await cluster.consume('orders'), cluster.strayRecords(1)]).toEqual([numbers(4, 14), 0]);
 });
 
+test('a follower keeps the records whose loss was accepted while it was down in a stray directory', async () => {
+  await using cluster = await startUntiered('compact');
+  await cluster.produce('orders', numbers(0, 14));
+  const oldest = must(cluster.node(2).store.get('orders', 0)?.segments()[0]);
+  const segments = logOf(cluster).segments();
+  await cluster.stop(2);
+  await cluster.stop(1);
+  for (const { path } of segments.slice(0, 2)) cluster.disk(1).remove(path);
+  cluster.disk(2).remove(oldest.path);
+  await cluster.start(1);
+  await eventually(() => cluster.acceptLoss('orders', 0, { isForced: true })).toMatchObject({ losses: [{ to: 8 }] });
+  await cluster.start(2);
+  await eventually(() => cluster.partition('orders')?.isr).toHaveLength(2);
+  await eventually(() => cluster.strayRecords(2)).toBe(10);
+});
+
+test("a fetch that skips an abort marker does not hide its producer's later records", async () => {
+  await using cluster = await BackedUpCluster.create(new MemoryBucket(), 2, { 'min.insync.replicas': 1 });
+  cluster.voters = [1];
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { assignment: [[2, 1]], config: keptOnDisk } });
+  await cluster.produce('orders', numbers(0, 6));
+  await eventually(() => remoteEndOf(cluster)).toBe(4);
+  denyWrites(cluster, /^(tails|topics)\//);
+  await cluster.produce('orders', numbers(6, 8));
+  const producer = cluster.kafka.producer({ transactionalId: 'checkout' });
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send('orders', { value: '8' });
+    throw new Error('out of stock');
+  });
+  await expect(aborted).rejects.toThrow('out of stock');
+  await eventually(() => logOf(cluster).lastStableOffset).toBe(10);
+  await cluster.produce('orders', numbers(10, 13));
+  await producer.transaction((transaction) => transaction.send('orders', { value: '13' }));
+  await eventually(() => logOf(cluster).lastStableOffset).toBe(15);
+
+  // Broker 2 loses the aborted transaction and uploads an empty segment in its place. Broker 1 still has it.
+  for (const id of [2, 1]) {
+    const segments = must(cluster.node(id).store.get('orders', 0)).segments();
+    await cluster.stop(id);
+    for (const { path } of segments.slice(0, id + 1)) cluster.disk(id).remove(path);
+  }
+  await cluster.start();
+  await eventually(() => cluster.partition('orders')?.isr).toHaveLength(2);
+  await cluster.kafka.admin.electLeaders('preferred');
+  await eventually(() => cluster.partition('orders')?.leader).toBe(2);
+  cluster.bucket.intercept = undefined;
+  await eventually(() => remoteEndOf(cluster)).toBeGreaterThan(9);
+  await cluster.stop(2);
+  expect(await cluster.consume('orders')).toContain('13');
+});
+
 test.each(holes)('a sole in-sync replica without tiering does not skip a hole: %o', async ({ index, policy }) => {
   await using cluster = await startUntiered(policy);
   await cluster.produce('orders', numbers(0, 14));

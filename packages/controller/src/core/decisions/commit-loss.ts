@@ -3,7 +3,7 @@
  * Followers, consumers, the backup and the schema registry then treat the loss like that of any unclean election.
  */
 import { must, sameList, zeroUuid } from '@tidelog/core';
-import { LeaderRecoveryState, type MetadataRecord } from '@tidelog/metadata';
+import { LeaderRecoveryState, localLossKey, type MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type CommitLoss, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
@@ -23,9 +23,9 @@ export function decideCommitLoss(
   const partition = image.topics.partition(topicId, partitionId);
   if (partition?.replicas.includes(brokerId) !== true) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   if (partition.leaderEpoch !== request.leaderEpoch) return reject(ErrorCode.FENCED_LEADER_EPOCH);
-  const others = image.acceptedLosses.get(topicId)?.objects.filter((one) => one.partition !== partitionId) ?? [];
+  const accepted = image.acceptedLosses.get(topicId)?.objects ?? [];
   const objects = [
-    ...others,
+    ...accepted.filter((one) => one.partition !== partitionId || one.key === localLossKey),
     ...request.objects.map(({ key, from, to }) => ({ partition: partitionId, key, from, to })),
   ];
   const records: MetadataRecord[] = request.objects.length === 0 ? [] : [{ type: 'acceptedLoss', topicId, objects }];
