@@ -64,10 +64,11 @@ function defaultOf(name: string): string | undefined {
   return value === null ? '' : value;
 }
 
-/** Evaluates a constant that is a product of numbers and powers, such as `4 * 2 ** 30`. */
+/** Evaluates a constant that is a product of numbers and powers, such as `4 * 2 ** 30` or `16 * mebibyte`. */
 function constantOf(file: string, name: string): string | undefined {
   const sources = glob([`packages/*/src/**/${file}`]).map((path) => readFileSync(path, 'utf8'));
-  const expression = new RegExp(`const ${name}(?:: number)? = ([\\d_.* ]+);`).exec(sources.join('\n'))?.[1];
+  const source = sources.join('\n').replaceAll(/\bmebibyte\b/g, '2 ** 20');
+  const expression = new RegExp(`const ${name}(?:: \\w+)? = ([\\d_.* ]+);`).exec(source)?.[1];
   const powers = expression?.split(' * ').map((factor) => factor.replaceAll('_', '').split(' ** ').map(Number));
   return powers?.reduce((product, [base = NaN, exponent = 1]) => product * base ** exponent, 1).toString();
 }
