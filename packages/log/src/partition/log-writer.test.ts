@@ -41,6 +41,20 @@ test('a slow disk is written asynchronously until its latency recovers', async (
   expect((await fixture.kill()).logEndOffset).toBe(14);
 });
 
+test.each([30, 150])('a disk that needs %i ms for every write stays asynchronous until it recovers', async (tookMs) => {
+  const { world, write } = await open();
+  for (let i = 0; i < 8; i++) await write(tookMs);
+  world.now += 60_000;
+  expect([await write(tookMs), await write(0), await write(0)]).toEqual(['async', 'async', 'sync']);
+});
+
+test('after one stall, writes become synchronous again although the event loop delays their completion', async () => {
+  const { world, write } = await open();
+  await write(300);
+  world.now += 1000;
+  expect([await write(100), await write(0)]).toEqual(['async', 'sync']);
+});
+
 test('waiting for a thread or the event loop does not prolong asynchronous writes', async () => {
   const { world, write } = await open();
   Object.assign(world.disk, { maxStallMs: () => 0 });

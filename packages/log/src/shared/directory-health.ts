@@ -32,7 +32,7 @@ const maxConcurrentLookups = 8;
 /**
  * The health of one log directory: whether it is online, and whether it is slow.
  *
- *   fast ──stalled writes exceed the tolerated debt──▶ slow ──a write ends after the debt is paid──▶ fast
+ *   fast ──stalled writes exceed the tolerated debt──▶ slow ──a faster write after the debt is paid──▶ fast
  *   either ──a disk error other than resource exhaustion──▶ offline (until the broker restarts)
  */
 export class DirectoryHealth {
@@ -70,6 +70,8 @@ export class DirectoryHealth {
   #offline: LogOfflineError | undefined;
   #slow = false;
   #debtPaidAt: Millis = 0;
+  /** The duration of the latest synchronous write that stalled. */
+  #lastStallMs: Millis = 0;
   #pendingBytes = 0;
 
   constructor({ path, directoryId, explicitOnly = false }: LogDirectory, freeSpace: FreeSpaceMonitor) {
@@ -110,7 +112,8 @@ export class DirectoryHealth {
   /** Records a synchronous write. Returns true if the directory switched to asynchronous writes. */
   onSyncWrite(start: Millis, now: Millis, bytes: number): boolean {
     if (now - start <= slowWriteMs + bytes / slowBytesPerMs) return false;
-    this.#debtPaidAt = Math.min(Math.max(this.#debtPaidAt, start) + debt.factor * (now - start), now + debt.maxMs);
+    this.#lastStallMs = now - start;
+    this.#debtPaidAt = Math.min(Math.max(this.#debtPaidAt, start) + debt.factor * this.#lastStallMs, now + debt.maxMs);
     this.#slow = this.#debtPaidAt - now > debt.toleratedMs;
     return this.#slow;
   }
@@ -120,7 +123,8 @@ export class DirectoryHealth {
     if (!this.#slow) return false;
     const stallMs = Math.min(now - start, disk.maxStallMs?.(this.path) ?? Infinity, debt.maxMs);
     if (stallMs > longStallMs) this.#debtPaidAt = Math.max(this.#debtPaidAt, now + stallMs);
-    this.#slow = now < this.#debtPaidAt;
+    // The limit is relative, because an asynchronous write also waits for the event loop.
+    this.#slow = now < this.#debtPaidAt || stallMs > Math.max(slowWriteMs, this.#lastStallMs / 2);
     return !this.#slow;
   }
 }
