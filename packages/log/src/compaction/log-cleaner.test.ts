@@ -4,6 +4,7 @@ import { buildBatch } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { decodeOffsets } from '../core/checkpoint-text.ts';
 import type { PartitionLog } from '../partition/partition-log.ts';
+import { Segment } from '../segment/segment.ts';
 import { FreeSpaceMonitor } from '../shared/free-space-monitor.ts';
 import { readBack } from '../testing/compaction-model.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
@@ -228,6 +229,45 @@ test.for([true, false])('compactsForSpace=%s on a nearly full disk without appen
   await clean(fixture);
   expect((await readBack(fixture, log)).entries).toHaveLength(compactsForSpace ? 2 : 20);
   expect(JSON.stringify(fixture.world.disk.list(log.path))).not.toContain('.deleted');
+});
+
+test.each([
+  { used: 0.3, keepsFiles: true },
+  { used: 0.7, keepsFiles: false },
+])('replaced segments do not fill a disk of which $used is used', async ({ used, keepsFiles }) => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], segmentBytes: 5000 } });
+  const { world, store } = fixture;
+  const log = fixture.log();
+  for (const key of 'aabcdefghijklmnopqrs') {
+    const records = [{ key: Buffer.from(key), value: Buffer.alloc(4000), timestamp: world.clock.wall() }];
+    fixture.append(log, Chunks.of(buildBatch({ records })));
+    await fixture.write();
+  }
+  log.updateHighWatermark(log.logEndOffset);
+  world.disk.capacityBytes = Math.round(world.disk.usedBytes() / used);
+  await world.run(store.logDirs.refresh());
+  await clean(fixture);
+  await world.settle();
+  expect(world.disk.list(log.path).some((name) => name.endsWith('.deleted'))).toBe(keepsFiles);
+  expect(checkpointOf(fixture)).toEqual({ 't-0': 19 });
+});
+
+test('a scrub continues after a cleaning has removed its segment', async () => {
+  const { fixture } = await filled();
+  const { world } = fixture;
+  const log = await fixture.restart();
+  const cleaned = Promise.withResolvers<void>();
+  using read = vi.spyOn(Segment.prototype, 'read');
+  read.mockImplementationOnce(async function (this: Segment, position, length) {
+    await cleaned.promise;
+    return this.read(position, length);
+  });
+  const hasMore = log.scrubNext();
+  await world.settle();
+  expect(await clean(fixture)).toBe(true);
+  await world.settle();
+  cleaned.resolve();
+  expect(await world.run(hasMore)).toBe(true);
 });
 
 /** Opens a log with `compactsForSpace` on a disk of 100,000 bytes, of which 8,000 must stay free. */

@@ -25,8 +25,9 @@ export async function replaceSegments(state: LogState, old: readonly Segment[], 
   renameSegment(state, fresh, { suffix: '', logFirst: true });
   state.segments.replaceCompacted(old, fresh);
   const toRemove = old.flatMap((segment) => segment.paths());
-  // With the delay, a cleaning would need free space for everything that it copies meanwhile.
-  const delayMs = state.isCompactionUrgent ? 0 : state.config.fileDeleteDelayMs;
+  // During the delay, the cleaner can copy every log on the disk, which fits only if half of the disk is free.
+  const { headroom, space } = state.directory.freeSpace;
+  const delayMs = state.isCompactionUrgent || headroom < space.total / 2 ? 0 : state.config.fileDeleteDelayMs;
   state.files.commit(async () => removeLater(state, toRemove, delayMs));
   await state.files.settled();
   await state.context.world.disk.syncDirectory(state.path);
