@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { emptyRemoteTopic } from './image/remote-pointer.ts';
 import { decodeRecord, encodeRecord, MetadataRecordError, supportedMetadataLevel } from './record-codec.ts';
 import encoded from './testdata/encoded-records.json' with { type: 'json' };
 import { bareRecords, edgeCaseRecords, fullRecords, sampleUuid } from './testing/sample-records.ts';
@@ -123,16 +122,4 @@ test('encoding rejects invalid UUIDs and out-of-range integers', () => {
   expect(() => encodeRecord({ ...fullRecords.topic, topicId: 'short' })).toThrow(/not a UUID/);
   expect(() => encodeRecord({ ...fullRecords.unregisterBroker, brokerEpoch: 2 ** 53 })).toThrow(/not a safe integer/);
   expect(() => encodeRecord({ ...fullRecords.unregisterBroker, brokerId: 1.5 })).toThrow(/not an int32/);
-});
-
-test('rejects the record of an earlier release that lists a gap in the backup', () => {
-  // Field 9, with the offsets 4 to 7 of partition 0.
-  const unknownFields = Buffer.from('4a0410081810', 'hex');
-  const bytes = encodeRecord({
-    ...emptyRemoteTopic,
-    type: 'remoteTopic',
-    topicId: fullRecords.remoteTopic.topicId,
-    unknownFields,
-  });
-  expect(() => decodeRecord(bytes)).toThrow('has a gap, which this release cannot read');
 });

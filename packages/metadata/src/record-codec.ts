@@ -20,8 +20,6 @@ export const supportedMetadataLevel = 33;
 const firstRecordField = 10;
 /** The protobuf wire type of an embedded message. */
 const lengthDelimited = 2;
-/** The tag of the field in which the RemoteTopicRecord of earlier releases listed gaps. */
-const gapsTag = (9 << 3) | lengthDelimited;
 
 /** A value of the metadata log cannot be decoded: it is corrupt, or it requires a newer version of Tidelog. */
 export class MetadataRecordError extends Error {
@@ -73,7 +71,7 @@ export function decodeRecord(bytes: Buffer, supportedLevel: number = supportedMe
     const envelope = decodeEnvelope(reader);
     // Check the level before converting: a newer record may contain values that this version considers invalid.
     checkLevel(envelope, supportedLevel);
-    return rejectBackupGaps(fromEnvelope(envelope));
+    return fromEnvelope(envelope);
   } catch (error) {
     if (error instanceof MetadataRecordError) throw error;
     const reason = errorMessage(error);
@@ -89,13 +87,6 @@ function checkLevel({ requiredLevel, record, $unknowns = [] }: Envelope, support
     `the metadata log contains a record (field ${fieldNumber}) that requires metadata.version ${requiredLevel} or ` +
       `higher, but this node supports at most ${supportedLevel}. Upgrade Tidelog on this node.`,
   );
-}
-
-function rejectBackupGaps(record: AnyMetadataRecord): AnyMetadataRecord {
-  // Fields are written in order, and all lower ones are known.
-  if (record.type !== 'remoteTopic' || record.unknownFields?.[0] !== gapsTag) return record;
-  const problem = `the backup of topic ID ${record.topicId} has a gap, which this release cannot read`;
-  throw new MetadataRecordError('corrupt', `${problem}. Use the release that wrote this metadata`);
 }
 
 function fromEnvelope(envelope: Envelope): AnyMetadataRecord {

@@ -27,8 +27,6 @@ export const BackupRound = api('BackupRound', {
       settings: array({ name: string(), value: string() }),
       // The partitions of __transaction_state that the broker coordinated when its hold began.
       coordinatorEpochs: array({ partition: int32(), leaderEpoch: int32() }, { tag: 0 }),
-      // The producer epoch of each of `transactions`.
-      producerEpochs: bytes({ tag: 1 }),
     }),
   },
   response: {

@@ -293,7 +293,7 @@ export class CheckpointWriter {
     };
     const coordinators = reports.map((report) => ({
       epochs: report.coordinatorEpochs,
-      transactions: decodeUnfinished(report),
+      transactions: decodeUnfinished(report.transactions),
     }));
     const sequence = (controller.image.remoteCheckpoint ?? noProgress).sequence + 1;
     let draft = undefined as CheckpointDraft | undefined;

@@ -33,27 +33,17 @@ export interface CoordinatorReport {
   readonly transactions: readonly UnfinishedTransaction[];
 }
 
-/** The fields of a report that hold the unfinished transactions. A broker of an earlier build sends no epochs. */
-export type EncodedUnfinished = Readonly<Record<'transactions' | 'producerEpochs', Buffer>>;
-
 const unfinishedFormat = data('unfinished transactions', {
   versions: [0, 0],
-  fields: { transactions: array({ producerId: int64(), startedAt: int64() }) },
+  fields: { transactions: array({ producerId: int64(), producerEpoch: int32(), startedAt: int64() }) },
 });
-const epochsFormat = data('producer epochs', { versions: [0, 0], fields: { epochs: array(int32()) } });
 
-export function encodeUnfinished(transactions: readonly UnfinishedTransaction[]): EncodedUnfinished {
-  const epochs = transactions.map(({ producerEpoch }) => producerEpoch);
-  return {
-    transactions: unfinishedFormat.encode({ transactions }, 0).toBuffer(),
-    producerEpochs: epochsFormat.encode({ epochs }, 0).toBuffer(),
-  };
+export function encodeUnfinished(transactions: readonly UnfinishedTransaction[]): Buffer {
+  return unfinishedFormat.encode({ transactions }, 0).toBuffer();
 }
 
-export function decodeUnfinished({ transactions, producerEpochs }: EncodedUnfinished): UnfinishedTransaction[] {
-  const epochs = producerEpochs.length === 0 ? [] : epochsFormat.decode(Chunks.of(producerEpochs), 0).epochs;
-  const decoded = unfinishedFormat.decode(Chunks.of(transactions), 0).transactions;
-  return decoded.map((one, index) => ({ ...one, producerEpoch: epochs[index] ?? -1 }));
+export function decodeUnfinished(encoded: Buffer): UnfinishedTransaction[] {
+  return unfinishedFormat.decode(Chunks.of(encoded), 0).transactions;
 }
 
 /**
