@@ -346,6 +346,7 @@ export function finding(
 
 /** Replaces the texts of a finding with the general ones if they can name topics, groups or principals. */
 export function redacted({ group, ...found }: Finding): Finding {
-  const { summary, advice, isSensitive }: CauseDescription = causes[found.cause as Cause];
+  const ofOtherVersion = { ...causes.unknown, summary: `A node reports ${found.cause}`, isSensitive: true };
+  const { summary, advice, isSensitive }: CauseDescription = causes[found.cause as Cause] ?? ofOtherVersion;
   return isSensitive ? { ...found, problem: `${summary}.`, remedy: advice } : { ...found, group };
 }

@@ -457,3 +457,20 @@ test('the totals of tiered storage are unknown unless every leader reports them'
   const withoutQuorum = reports.map((one) => ({ ...one, leaderId: -1 }));
   expect(totals(fenced, withoutQuorum)).toEqual(['unknown', undefined, undefined]);
 });
+
+test('a finding whose cause only another version knows is reported once, and can be redacted', () => {
+  const future = { cause: 'future', severity: 'error', problem: 'orders-0 is broken.', remedy: 'Fix it.' } as const;
+  const findings = [future, finding('node-down', 'The other reports disprove this.')];
+  expect(problems({ reports: ids.map((id) => report(id, { findings })) })).toEqual([
+    'future: orders-0 is broken. Fix it.',
+  ]);
+  expect(redacted(future)).toMatchObject({ severity: 'error', problem: 'A node reports future.' });
+  expect(abridged([future, future, future], 1)).toHaveLength(3);
+});
+
+test('a bucket state that only another version knows is not reported as ok', () => {
+  const remote = { bucket: 'future' as RemoteReport['bucket'], tailIntervalMs: 5000 };
+  expect(remoteStorageOf({ bootstrap: [], brokers: [broker(1)], reports: [report(1, { remote })] })?.bucket).toBe(
+    'unknown',
+  );
+});

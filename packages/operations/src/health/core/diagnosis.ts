@@ -33,11 +33,18 @@ export function diagnose(examination: Examination): Finding[] {
     ...clientFindings(examination),
     ...remoteFindings(examination.reports),
     ...shareFindings(examination.reports),
+    ...findingsOfOtherVersions(examination.reports),
   ].toSorted(
     (a, b) =>
       severities.indexOf(a.severity) - severities.indexOf(b.severity) ||
       causeOrder.indexOf(a.cause) - causeOrder.indexOf(b.cause),
   );
+}
+
+/** Returns the nodes' own findings whose causes this version cannot diagnose, without duplicates. */
+function findingsOfOtherVersions(reports: readonly NodeReport[]): Finding[] {
+  const found = reports.flatMap(({ findings = [] }) => findings.filter(({ cause }) => !(cause in causes)));
+  return [...new Map(found.map((one) => [one.problem, one])).values()];
 }
 
 /** Diagnoses the cluster as one node sees it. */
@@ -68,7 +75,7 @@ export function brokerState(brokerId: number, findings: readonly Finding[]): Bro
 export function abridged(findings: readonly Finding[], max: number): Finding[] {
   return [...Map.groupBy(findings, ({ cause, severity }) => `${severity} ${cause}`).values()].flatMap((same) => {
     const next = same[max];
-    if (next === undefined || same.length === max + 1) return same;
+    if (next === undefined || same.length === max + 1 || !(next.cause in causes)) return same;
     const cause = next.cause as Cause;
     const rest = finding(cause, `${causes[cause].summary} (${same.length - max} more cases).`);
     return [...same.slice(0, max), { ...rest, severity: next.severity }];

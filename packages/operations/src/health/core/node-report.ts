@@ -4,6 +4,7 @@
  *
  * All durations are in milliseconds. They are lower bounds, because a node measures them from its first observation.
  */
+import type { Finding } from '../../views/health.ts';
 import type { RemoteStorageSummary } from '../../views/remote-storage.ts';
 import type { Address, ProbeResult } from './probe.ts';
 
@@ -51,6 +52,8 @@ export interface NodeReport {
   readonly recentLog: readonly LogEntry[];
   /** Absent if the node has no bucket. */
   readonly remote?: RemoteReport | undefined;
+  /** The node's own diagnosis, for a reader of another version that does not know all of its causes. */
+  readonly findings?: readonly Finding[];
 }
 
 /** The part of a report that nodes also send to each other, because clients cannot query every node. */

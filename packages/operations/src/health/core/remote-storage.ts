@@ -9,7 +9,7 @@ import { acceptLossAdvice, duration, numbered } from './phrases.ts';
 type NodeRemoteReport = RemoteReport & Pick<NodeReport, 'nodeId' | 'stallMs'>;
 type BucketState = RemoteStorageSummary['bucket'];
 
-const worstFirst: readonly BucketState[] = ['not-owned', 'denied', 'unavailable', 'read-only', 'unknown'];
+const worstFirst: readonly BucketState[] = ['not-owned', 'denied', 'unavailable', 'read-only'];
 
 /** Returns one finding per problem, however many nodes have it. */
 export function remoteFindings(reports: readonly NodeReport[]): Finding[] {
@@ -81,7 +81,9 @@ export function remoteStorageOf(examination: Examination): RemoteStorageView | u
   });
   // A fenced broker leads no partitions, so the totals do not depend on it.
   const leaders = brokers.filter((_, i) => examination.brokers[i]?.isFenced === false);
-  const bucket = worstFirst.find((state) => leaders.some((one) => one.bucket === state)) ?? 'ok';
+  // A broker of another version can report a state that this version does not know.
+  const otherwise = leaders.every((one) => one.bucket === 'ok') ? 'ok' : 'unknown';
+  const bucket = worstFirst.find((state) => leaders.some((one) => one.bucket === state)) ?? otherwise;
   const newest = newestReport(examination);
   const isComplete = newest !== undefined && hasQuorum(newest) && newest.metadata.partitions.offline.count === 0;
   if (!isComplete || leaders.length === 0) return { bucket: bucket === 'ok' ? 'unknown' : bucket, brokers };
