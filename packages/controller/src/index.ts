@@ -3,7 +3,7 @@ export { Controller } from './controller.ts';
 export { quorumHandlers } from './api/quorum.ts';
 export { planRecovery, type RecoveryPlan } from './core/recovery-plan.ts';
 export { planRestore, type RestorePlan } from './core/restore-plan.ts';
-export { baseFeatures, managedFeatures } from './core/supported-features.ts';
+export { managedFeatures } from './core/supported-features.ts';
 export { decideRestoreTopic } from './core/decisions/restore-topic.ts';
 export { authorizationFailure } from './api/controller-deps.ts';
 export { raiseSchemaIdFloor } from './core/schema-registry-rules.ts';

@@ -86,8 +86,10 @@ export interface ObjectPage {
 export type BucketErrorKind =
   /** The object does not exist. */
   | 'notFound'
-  /** The object is truncated, fails its checksum or has an unknown format. */
+  /** The object is truncated or fails its checksum. */
   | 'corrupt'
+  /** Another version of Tidelog wrote the object. It is intact, so it must not be skipped, replaced or deleted. */
+  | 'unknownFormat'
   /** The credentials are missing, wrong or lack a permission. */
   | 'denied'
   /** The bucket does not exist at this endpoint and region. */
@@ -116,7 +118,7 @@ export class BucketError extends Error {
     return this.kind === 'timeout' || this.kind === 'unavailable';
   }
 
-  /** True if only this object is affected, while the store itself works. */
+  /** True if this object is lost, while the store itself works. */
   get isObjectFault(): boolean {
     return this.kind === 'notFound' || this.kind === 'corrupt';
   }

@@ -120,3 +120,4 @@ export type { TopicPartition } from './topic-partition.ts';
 export { version as tidelogVersion } from './version.ts';
 export { addressText } from './address-text.ts';
 export { isSamePath } from './same-path.ts';
+export { unknownFormat } from './unknown-format.ts';

@@ -153,6 +153,24 @@ test('a record that requires a newer version halts the loader after the previous
   expect(required).toEqual([expect.stringMatching(/metadata.version 1000 .*Upgrade Tidelog/)]);
 });
 
+test('an unknown feature level halts the loader, unless it was lowered before the high watermark', () => {
+  const required: string[] = [];
+  const { loader, lines } = loaderWith({
+    highWatermark: () => 3,
+    onUpgradeRequired: (error) => required.push(error.message),
+  });
+  const level = (featureLevel: number): MetadataRecord => ({
+    type: 'featureLevel',
+    name: 'group.version',
+    featureLevel,
+  });
+  loader.onCommitted(batch(0, level(9)));
+  loader.onCommitted(batch(1, level(1), topic(0)));
+  loader.onCommitted(batch(3, level(8), topic(1)));
+  expect(lines).toEqual(['a@2 +t0']);
+  expect(required).toEqual([expect.stringContaining('uses group.version level 8')]);
+});
+
 test('an exception in one publisher is logged and does not affect the other publishers', () => {
   const failed: unknown[] = [];
   const logger: Logger = { ...silentLogger, error: (fields) => failed.push(fields['publisher']) };

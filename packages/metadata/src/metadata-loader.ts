@@ -6,12 +6,13 @@
  *   catching up ── high watermark reached ──> publishing ── a record requires a newer version ──> halted
  *
  * A record that cannot be decoded or replayed is logged, counted and skipped. A record that requires a newer
- * metadata.version halts the loader.
+ * metadata.version halts the loader, and so does a finalized feature level that this build does not know.
  */
 import { firstStepOf, type Logger, type Steps } from '@tidelog/core';
 import { MetadataDelta } from './delta/metadata-delta.ts';
 import { deltaFromEmpty } from './image-records.ts';
 import { emptyMetadataImage, type MetadataImage } from './image/metadata-image.ts';
+import { unknownFeatureLevel } from './known-features.ts';
 import type { MetadataPublisher } from './metadata-publisher.ts';
 import { decodeRecord, MetadataRecordError } from './record-codec.ts';
 
@@ -252,6 +253,9 @@ export class MetadataLoader {
   }
 
   #publishToAll(delta: MetadataDelta): void {
+    // The level may have been lowered again, so the images from before the high watermark are not checked.
+    const unknown = unknownFeatureLevel(this.#image.features);
+    if (unknown !== undefined) return this.#halt(unknown, this.#image.offset);
     // Iterate over a copy, because a publisher added during the loop already receives the full image.
     const publishers = this.#publishers.slice();
     for (const publisher of publishers) this.#publishTo(publisher, this.#image, delta);

@@ -1,6 +1,6 @@
 /** The supported and finalized feature levels, as reported in ApiVersions responses and broker registrations. */
-import { baseFeatures, managedFeatures } from '@tidelog/controller';
-import type { MetadataImage, SupportedFeature } from '@tidelog/metadata';
+import { managedFeatures } from '@tidelog/controller';
+import { baseFeatures, type MetadataImage, type SupportedFeature } from '@tidelog/metadata';
 import type { AdvertisedFeatures } from '@tidelog/net';
 import type { NodeConfig } from './config/node-config.ts';
 

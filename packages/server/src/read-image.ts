@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { metadataTopic, type Disk, type Logger } from '@tidelog/core';
 import { dumpSegment, type DumpedBatch } from '@tidelog/log';
-import { MetadataLoader, type MetadataImage } from '@tidelog/metadata';
+import { MetadataLoader, unknownFeatureLevel, type MetadataImage } from '@tidelog/metadata';
 
 export interface MetadataFiles {
   /** The path of a node's `__cluster_metadata-0` directory. */
@@ -14,8 +14,14 @@ export interface MetadataFiles {
   readonly snapshot?: string;
 }
 
+/** Throws MetadataRecordError if the metadata requires a newer version of Tidelog. */
 export function readImage(disk: Disk, logger: Logger, { directory = '', snapshot }: MetadataFiles): MetadataImage {
-  const loader = new MetadataLoader({ logger });
+  let halted: Error | undefined;
+  const loader = new MetadataLoader({
+    logger,
+    highWatermark: () => undefined,
+    onUpgradeRequired: (error) => (halted = error),
+  });
   const names = snapshot === undefined ? disk.list(directory).toSorted() : [];
   const checkpoint = names.findLast((name) => name.endsWith('.checkpoint'));
   const first = snapshot ?? (checkpoint === undefined ? undefined : join(directory, checkpoint));
@@ -33,6 +39,8 @@ export function readImage(disk: Disk, logger: Logger, { directory = '', snapshot
       if (batch.header.baseOffset > loader.lastLoadedOffset) replay(loader, batch);
     }
   }
+  halted ??= unknownFeatureLevel(loader.image.features);
+  if (halted !== undefined) throw halted;
   return loader.image;
 }
 

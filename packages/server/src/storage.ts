@@ -2,8 +2,15 @@
  * Reads and writes each log directory's `meta.properties`, which holds the cluster ID, node ID and directory ID
  * (KIP-858). A directory of another cluster or node is rejected and never overwritten.
  */
-import { DiskError, randomUuid, type Disk, type Random, type Uuid } from '@tidelog/core';
+import { DiskError, randomUuid, unknownFormat, type Disk, type Random, type Uuid } from '@tidelog/core';
 import { parse, stringify } from 'dot-properties';
+
+/**
+ * The format version of the whole directory. Log recovery runs before the feature levels are known, and no
+ * checksum covers the version of a batch, producer snapshot or checkpoint file, so a new one looks like corruption.
+ * A build must therefore raise this version before it writes any file in a new format.
+ */
+const directoryVersion = '1';
 
 export interface DirectoryIdentity {
   readonly path: string;
@@ -33,6 +40,8 @@ export function readIdentity(disk: Disk, path: string): DirectoryIdentity | unde
   const file = `${path}/meta.properties`;
   if (disk.stat(file) === undefined) return undefined;
   const properties = parse(disk.readFile(file).toString('utf8')) as Record<string, string | undefined>;
+  const { version = directoryVersion } = properties;
+  if (version !== directoryVersion) throw new StorageError(unknownFormat(file, version));
   const clusterId = properties['cluster.id'];
   const directoryId = properties['directory.id'];
   const nodeId = Number(properties['node.id']);
@@ -145,7 +154,7 @@ function checkIdentity(identity: DirectoryIdentity, expected: { clusterId: strin
 function writeIdentity(disk: Disk, identity: DirectoryIdentity): DirectoryIdentity {
   disk.makeDirectory(identity.path);
   const content = stringify({
-    version: '1',
+    version: directoryVersion,
     'cluster.id': identity.clusterId,
     'node.id': String(identity.nodeId),
     'directory.id': identity.directoryId,

@@ -46,10 +46,14 @@ interface ChangelogCommit extends EndBounds {
   readonly partitions: number;
 }
 
-/** Parses the commit metadata that `StateStore.prepare` returns. Returns undefined for any other metadata. */
+/** Parses the commit metadata that `StateStore.prepare` returns. Returns undefined for an application's metadata. */
 export function parseCommit(metadata: string | null | undefined): ChangelogCommit | undefined {
-  const [, topicId, partitions, min, max] = /^changelog:(.+):(\d+):(\d+):(\d+|Infinity)$/.exec(metadata ?? '') ?? [];
-  if (topicId === undefined) return undefined;
+  if (metadata?.startsWith(changelogPrefix) !== true) return undefined;
+  const [, topicId, partitions, min, max] = /^changelog:([^:]+):(\d+):(\d+):(\d+|Infinity)$/.exec(metadata) ?? [];
+  if (topicId === undefined) {
+    const text = `The offset metadata "${metadata}" has an unknown format: use the client version that committed it`;
+    throw new KafkaError('UNSUPPORTED_VERSION', text);
+  }
   return { topicId, partitions: Number(partitions), min: Number(min), max: Number(max) };
 }
 

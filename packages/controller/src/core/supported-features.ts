@@ -1,11 +1,12 @@
 /**
- * The features that this build supports (KIP-584), and the check that a registering node supports all of the cluster's
+ * The features that a node supports (KIP-584), and the check that a registering node supports all of the cluster's
  * finalized levels.
  */
 import type { Settings } from '@tidelog/config';
 import {
+  baseFeatures,
+  knownFeatures,
   remoteStorageFeature,
-  supportedMetadataLevel,
   type FeaturesImage,
   type SupportedFeature,
 } from '@tidelog/metadata';
@@ -22,22 +23,12 @@ export const MetadataLevel = {
   UNREGISTER_CONTROLLER: 33,
 } as const;
 
-/** The features of every node, with the levels of Kafka 4.4. A new cluster starts at the highest level of each. */
-export const baseFeatures: readonly SupportedFeature[] = [
-  { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: supportedMetadataLevel },
-  { name: 'group.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
-  { name: 'transaction.version', minSupportedVersion: 0, maxSupportedVersion: 2 },
-  { name: 'eligible.leader.replicas.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
-  { name: 'share.version', minSupportedVersion: 0, maxSupportedVersion: 2 },
-];
-
 /**
  * Returns the features that a node supports. Only a node with a bucket supports tiered storage. A node without one
  * therefore cannot join a cluster that uses it, and it cannot be enabled while such a node is registered.
  */
 export function managedFeatures(settings: Settings): readonly SupportedFeature[] {
-  if (settings.current['remote.storage.url'] === null) return baseFeatures;
-  return [...baseFeatures, { name: remoteStorageFeature, minSupportedVersion: 0, maxSupportedVersion: 1 }];
+  return settings.current['remote.storage.url'] === null ? baseFeatures : knownFeatures;
 }
 
 export function metadataLevelOf(finalized: FeaturesImage): number {

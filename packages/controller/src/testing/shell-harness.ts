@@ -1,6 +1,7 @@
 /** Runs a `Controller` on a `MemoryQuorum` and a `ManualWorld`, and calls its request handlers directly. */
 import { testSettings, type TestSettings } from '@tidelog/config/testing';
 import { noMetrics, randomUuid, Scheduler, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
+import { baseFeatures } from '@tidelog/metadata';
 import type { BoundHandler, RequestContext } from '@tidelog/net';
 import {
   BrokerHeartbeat,
@@ -12,7 +13,6 @@ import {
 } from '@tidelog/protocol';
 import { allowAll, ClientQuotas, type Authorizer } from '@tidelog/security';
 import { Controller } from '../controller.ts';
-import { baseFeatures } from '../core/supported-features.ts';
 import { noFaults } from './core-harness.ts';
 import { ManualWorld } from './manual-world.ts';
 import { MemoryQuorum } from './memory-quorum.ts';

@@ -2,7 +2,7 @@
  * Encodes and decodes the small text files: checkpoints, leader epochs, partition.metadata and the clean shutdown
  * marker. A checkpoint has a version line, a count line and one line per entry. An invalid file decodes as undefined.
  */
-import { crc32c, type TopicPartition } from '@tidelog/core';
+import { crc32c, unknownFormat, type TopicPartition } from '@tidelog/core';
 import type { AgingCheckpoint } from './aging-time.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import { partitionDirectoryName } from './segment-names.ts';
@@ -79,7 +79,10 @@ export function encodePartitionMetadata(topicId: string): string {
   return `version: 0\ntopic_id: ${topicId}\n`;
 }
 
-export function decodePartitionMetadata(text: string): string | undefined {
+/** Returns the topic ID. Throws if the file has an unknown version. */
+export function decodePartitionMetadata(path: string, text: string): string | undefined {
+  const [, version = '0'] = /^version: (\d+)\n/.exec(text) ?? [];
+  if (version !== '0') throw new Error(unknownFormat(path, version));
   return /^version: 0\ntopic_id: ([A-Za-z0-9_-]{22})\s*$/.exec(text)?.[1];
 }
 

@@ -6,7 +6,7 @@
  *
  *   line 1: CRC-32C of line 2, in decimal      line 2: SegmentSummary and a version, as JSON
  */
-import { crc32c } from '@tidelog/core';
+import { crc32c, unknownFormat } from '@tidelog/core';
 import { suffixes } from './segment-names.ts';
 
 const version = 0;
@@ -52,12 +52,13 @@ export function encodeSummary(summary: SegmentSummary): Buffer {
   return Buffer.from(`${crc32c(Buffer.from(json))}\n${json}\n`);
 }
 
-/** Returns undefined if the file is corrupt or has an unknown version. */
-export function decodeSummary(bytes: Buffer): SegmentSummary | undefined {
+/** Returns undefined if the file is corrupt. Throws if it has an unknown version. */
+export function decodeSummary(path: string, bytes: Buffer): SegmentSummary | undefined {
   const [crc, json = ''] = bytes.toString().split('\n');
   if (json === '' || crc !== String(crc32c(Buffer.from(json)))) return undefined;
   const summary = JSON.parse(json) as SegmentSummary & { readonly version: number };
-  return summary.version === version ? summary : undefined;
+  if (summary.version !== version) throw new Error(unknownFormat(path, summary.version));
+  return summary;
 }
 
 /** Returns the suffix and the checksum of each index file. */

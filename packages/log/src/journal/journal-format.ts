@@ -7,7 +7,7 @@
  * An entry without bytes revokes the earlier entries of its segment, like a revoke record in ext4's journal.
  * The CRC covers the rest of the group. Its seed is the file's number, so that blocks of a removed file do not pass.
  */
-import { crc32c, DiskError, type Disk } from '@tidelog/core';
+import { crc32c, DiskError, unknownFormat, type Disk } from '@tidelog/core';
 
 const version = 1;
 const groupHeaderBytes = 9;
@@ -79,8 +79,7 @@ export function decodeFile(file: JournalFileName, content: Buffer): { entries: J
   while (rest.length >= groupHeaderBytes) {
     const group = rest.subarray(0, rest.readUInt32BE(4));
     if (group.length < groupHeaderBytes || group.readUInt32BE(0) !== checksumOf(file, group)) break;
-    if (group[8] !== version)
-      throw new DiskError('OTHER', file.path, `has the unknown format ${group[8]}: start the version that wrote it`);
+    if (group[8] !== version) throw new DiskError('OTHER', file.path, unknownFormat('the journal', group.readUInt8(8)));
     for (let at = groupHeaderBytes; at < group.length;) {
       const start = at + entryHeaderBytes + group.readUInt16BE(at);
       const end = start + group.readUInt32BE(at + 8);

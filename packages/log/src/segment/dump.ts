@@ -166,7 +166,7 @@ export function dumpEpochs(disk: Disk, path: string): readonly EpochStart[] | un
 
 /** Returns the topic ID in a `partition.metadata` file, or undefined if the file is invalid. */
 export function dumpPartitionMetadata(disk: Disk, path: string): string | undefined {
-  return decodePartitionMetadata(disk.readFile(path).toString());
+  return decodePartitionMetadata(path, disk.readFile(path).toString());
 }
 
 /** Detects the zero padding of a preallocated index. Only the first entry may legitimately be all zeros. */

@@ -90,8 +90,9 @@ function noteLoss({ health, facts }: LoadDirectory, name: string, end = 0): void
 export async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<OpenLog> {
   const { context, health, facts } = load;
   const name = partitionDirectoryName(log);
-  const metadata = readIfExists(context.world.disk, `${health.path}/${name}/${partitionMetadataFileName}`);
-  const topicId = decodePartitionMetadata(metadata ?? '') ?? zeroUuid;
+  const path = `${health.path}/${name}/${partitionMetadataFileName}`;
+  const metadata = readIfExists(context.world.disk, path);
+  const topicId = decodePartitionMetadata(path, metadata ?? '') ?? zeroUuid;
   const state = new LogState({ ...log, topicId }, load.config, context, health);
   if (context.world.disk.stat(`${state.path}/${salvagedName}`) !== undefined) await completeSalvage(state);
   const unsaved = await loadLog(state, {

@@ -1,5 +1,5 @@
 /** Converts the metadata log's control records between the core's types and Kafka's record formats. */
-import { Chunks, unreachable, type Uuid } from '@tidelog/core';
+import { Chunks, unknownFormat, unreachable, type Uuid } from '@tidelog/core';
 import {
   buildControlBatch,
   KRaftVersionRecord,
@@ -13,7 +13,7 @@ import {
   type ControlRecordName,
 } from '@tidelog/protocol';
 import type { ControlRecord } from '../core/log-batch.ts';
-import { VoterSet } from '../core/voter-set.ts';
+import { supportedKraftVersions, VoterSet } from '../core/voter-set.ts';
 
 interface ControlPayload {
   readonly type: ControlRecordName;
@@ -92,8 +92,11 @@ function decodeControl(name: string | undefined, value: Chunks, offset: number):
         from.map(({ voterId, voterDirectoryId }) => ({ id: voterId, directoryId: voterDirectoryId }));
       return { kind: 'leaderChange', offset, leaderId, voters: keys(voters), grantingVoters: keys(grantingVoters) };
     }
-    case 'KRAFT_VERSION':
-      return { kind: 'kraftVersion', offset, version: KRaftVersionRecord.decode(value, 0).kRaftVersion };
+    case 'KRAFT_VERSION': {
+      const version = KRaftVersionRecord.decode(value, 0).kRaftVersion;
+      if (version > supportedKraftVersions.max) throw new Error(unknownFormat('the quorum (kraft.version)', version));
+      return { kind: 'kraftVersion', offset, version };
+    }
     case 'KRAFT_VOTERS':
       return { kind: 'voters', offset, voters: decodeVoters(value) };
     case 'SNAPSHOT_HEADER':

@@ -6,7 +6,7 @@
  * authoritative voter (see fresh-voter.ts) lists only itself, as the sole voter of a quorum does. A fresh voter adds
  * the field `fresh`, which Kafka does not have.
  */
-import { DiskError, isUuid, zeroUuid, type Disk } from '@tidelog/core';
+import { DiskError, isUuid, zeroUuid, unknownFormat, type Disk } from '@tidelog/core';
 import type { QuorumState } from '../core/events.ts';
 
 const fileName = 'quorum-state';
@@ -89,6 +89,7 @@ function parse(text: string, path: string, nodeId: number): QuorumState {
   if (typeof content !== 'object' || content === null) throw bad('is not a JSON object');
   const fields = new Map(Object.entries(content));
   const version = fields.get('data_version');
+  if (typeof version === 'number' && version > 1) throw new Error(unknownFormat(path, version));
   if (version !== 0 && version !== 1) throw bad(`has data_version ${String(version)}; expected 0 or 1`);
   const integer = (name: string): number => {
     const value: unknown = fields.get(name) ?? -1;

@@ -44,7 +44,7 @@ test('quorum-state round-trips through the JSON format of Kafka in versions 0 an
 test.each([
   ['', 'is not valid JSON'],
   ['[]', 'data_version'],
-  ['{"leaderEpoch":1,"data_version":9}', 'data_version 9'],
+  ['{"leaderEpoch":1,"data_version":9}', 'unknown format version 9'],
   ['{"leaderEpoch":"x","data_version":1}', 'leaderEpoch'],
   ['{"votedId":1,"votedDirectoryId":"?","data_version":1}', 'votedDirectoryId'],
 ])('a corrupt quorum-state file %j is rejected', (text, expected) => {

@@ -14,7 +14,7 @@ import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import { readCheckpoint, readImageKey, type Checkpoint } from '../format/checkpoint.ts';
 import { bucketError, objectFault } from '../format/copies.ts';
-import { checkpointsPrefix, parseCheckpointKey, partitionId, type CheckpointName } from '../format/keys.ts';
+import { checkpointsPrefix, parseCheckpointKey, parseKey, partitionId, type CheckpointName } from '../format/keys.ts';
 import { readMetadataObject, type MetadataObject } from '../format/metadata-object.ts';
 import { isTiered } from './core/partitions.ts';
 import { reportTimeoutMs, stepTimeoutMs } from './core/round.ts';
@@ -43,7 +43,7 @@ export interface StoredBackup extends MetadataObject {
   readonly skipped: readonly Damage[];
 }
 
-/** The prefix has checkpoints, but none that matches the choice and is readable. */
+/** The prefix has data, but no checkpoint that matches the choice and is readable. */
 export class NoCheckpointError extends Error {
   override readonly name = 'NoCheckpointError';
 }
@@ -52,6 +52,7 @@ export class NoCheckpointError extends Error {
 const maxImplicitLossMs: Millis = 300_000;
 const maxImplicitRounds = 12;
 const concurrentImages = 16;
+const useWritingVersion = 'Use the version of Tidelog that wrote it';
 
 export function damageOf({ key, kind, detail }: BucketError): Damage {
   return { key, problem: kind === 'notFound' && !key.endsWith('/') ? 'the object is missing' : detail };
@@ -71,7 +72,25 @@ export function findOmittedTopic({ checkpoint, image }: StoredBackup, topic: Top
 /** Returns the checkpoints after the key `after`, or all of them, oldest first. */
 export async function listCheckpoints(bucket: Bucket, after?: string): Promise<CheckpointName[]> {
   const objects = await Array.fromAsync(listAll(bucket, checkpointsPrefix, after));
-  return objects.flatMap(({ key }) => parseCheckpointKey(key) ?? []);
+  return objects.flatMap(({ key }) => {
+    const name = parseCheckpointKey(key);
+    // Other programs leave files such as .DS_Store or <key>.partial, which are ignored.
+    if (name === undefined && /^checkpoints\/\d[\w-]*$/.test(key))
+      throw new BucketError('unknownFormat', key, `the checkpoint's key has an unknown format. ${useWritingVersion}`);
+    return name ?? [];
+  });
+}
+
+/** Like `listCheckpoints`, but throws NoCheckpointError if the prefix has data and no checkpoint. */
+async function listBackup(bucket: Bucket): Promise<CheckpointName[]> {
+  const all = await listCheckpoints(bucket);
+  if (all.length > 0) return all;
+  const other = (await bucket.list('')).objects.find(({ key }) => parseKey(key)?.kind !== 'generation');
+  if (other === undefined) return [];
+  throw new NoCheckpointError(
+    `the prefix has objects such as ${other.key}, but no checkpoint. Unless the URL is wrong or the checkpoints are ` +
+      `missing, the backup has an unknown format. ${useWritingVersion}`,
+  );
 }
 
 /** Returns the first of the checkpoints that is neither missing nor corrupt. */
@@ -88,7 +107,7 @@ export async function readFirstCheckpoint(
 }
 
 /**
- * Reads the newest matching checkpoint and its metadata. Returns undefined if the prefix has no checkpoints.
+ * Reads the newest matching checkpoint and its metadata. Returns undefined if the prefix has no data.
  * @throws {NoCheckpointError} If no checkpoint matches, or the last consistent one is much older than the others.
  */
 export async function readBackup(
@@ -97,7 +116,7 @@ export async function readBackup(
   scheduler?: Scheduler,
 ): Promise<StoredBackup | undefined> {
   const { at = Infinity, acceptsPartial = false } = choice;
-  const all = await listCheckpoints(bucket);
+  const all = await listBackup(bucket);
   const newest = all.at(-1);
   if (newest === undefined) return undefined;
   // The exact time of a checkpoint selects it, so that a time from a command's output can be used. Later
@@ -220,7 +239,7 @@ interface BackupHistory {
 
 /** Returns the times that can be restored, oldest first, and the deleted topics, most recently deleted first. */
 export async function readHistory(bucket: Bucket): Promise<BackupHistory> {
-  const all = await listCheckpoints(bucket);
+  const all = await listBackup(bucket);
   const intervalMs = (await readFirstCheckpoint(bucket, all.toReversed()))?.intervalMs ?? 0;
   const periods: HistoryPeriod[] = [];
   for (const { generation, time, isConsistent } of all) {

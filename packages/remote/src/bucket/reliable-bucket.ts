@@ -47,6 +47,7 @@ const maxFailures: Readonly<Record<BucketErrorKind, number>> = {
   noBucket: 1,
   notFound: 1,
   corrupt: 1,
+  unknownFormat: 1,
 };
 const backoff: Backoff = { baseMs: 50, maxMs: 1000 };
 const defaultTimeoutMs: Millis = 5000;

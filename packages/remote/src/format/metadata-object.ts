@@ -5,6 +5,7 @@ import {
   MetadataDelta,
   MetadataRecordError,
   snapshotValues,
+  unknownFeatureLevel,
   type MetadataImage,
 } from '@tidelog/metadata';
 import { array, bytes, data, int32, int64, string } from '@tidelog/protocol';
@@ -52,9 +53,12 @@ export async function readMetadataObject(
       delta.replay(decodeRecord(value));
       if (scheduler?.mustYield) await scheduler.yield();
     }
+    const image = delta.apply({ offset, epoch });
+    const unknown = unknownFeatureLevel(image.features);
+    if (unknown !== undefined) throw unknown;
+    return { clusterId, image };
   } catch (error) {
     if (!(error instanceof MetadataRecordError)) throw error;
-    throw new BucketError('corrupt', key, error.message, { cause: error });
+    throw new BucketError(error.code === 'corrupt' ? 'corrupt' : 'unknownFormat', key, error.message, { cause: error });
   }
-  return { clusterId, image: delta.apply({ offset, epoch }) };
 }

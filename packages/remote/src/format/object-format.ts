@@ -4,7 +4,7 @@
  *
  *   0 magic, 4 ASCII characters | 4 crc32c u32 of all that follows | 8 version i16 | 10 length u32 | 14 payload
  */
-import { assert, BucketError, Chunks, crc32c, crc32cOf } from '@tidelog/core';
+import { assert, BucketError, Chunks, crc32c, crc32cOf, unknownFormat } from '@tidelog/core';
 import { ProtocolError, type Message } from '@tidelog/protocol';
 
 const headerBytes = 14;
@@ -46,11 +46,15 @@ export class ObjectFormat<Value, Input> {
     if (bytes.length < size) throw this.#corrupt(key, `is truncated: expected ${size} bytes, found ${bytes.length}`);
     if (crc32c(bytes.subarray(crcStart, size)) !== bytes.readUInt32BE(4))
       throw this.#corrupt(key, 'fails its checksum');
+    const version = bytes.readInt16BE(8);
+    const { name, versions } = this.#message;
+    if (version < versions.min || version > versions.max)
+      throw new BucketError('unknownFormat', key, unknownFormat(`the ${name}`, version));
     try {
-      return this.#message.decode(Chunks.of(bytes.subarray(headerBytes, size)), bytes.readInt16BE(8));
+      return this.#message.decode(Chunks.of(bytes.subarray(headerBytes, size)), version);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      throw this.#corrupt(key, `was probably written by a newer release of Tidelog (${error.detail})`);
+      throw this.#corrupt(key, `cannot be decoded (${error.detail})`);
     }
   }
 

@@ -2,6 +2,7 @@ import { ConfigResourceType } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
 import { must, schemaRegistryTopic } from '@tidelog/core';
 import {
+  baseFeatures,
   deltaFromEmpty,
   imageToRecords,
   isRemoteStorageEnabled,
@@ -13,7 +14,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
 import { withRemoteStorageEnabled } from '../remote-storage-feature.ts';
-import { baseFeatures, managedFeatures } from '../supported-features.ts';
+import { managedFeatures } from '../supported-features.ts';
 import { decideAlterConfigs } from './alter-configs.ts';
 import { decideAlterRemotePointers } from './alter-remote-pointers.ts';
 import { decideRegisterController } from './register-controller.ts';
