@@ -1,21 +1,26 @@
 /**
- * Performs a rolling upgrade under load from an earlier commit to the working tree, and adds a bucket on the way. No
- * acknowledged record may be lost, and groups must resume from their offsets. Tiered storage, share groups and
- * transactions must then work on the records that the old version wrote.
+ * Under load, upgrades from an earlier commit to this build while adding a bucket, rolls back, and upgrades again.
+ * No acknowledged record may be lost, groups must resume from their offsets, and `doctor` of both builds must be right
+ * in the mixed cluster. Share groups and transactions must then work on the records that both builds wrote.
  */
-import { mkdtempDisposableSync, readdirSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
-import { tidelogSource } from '@tidelog/harness';
+import { repositoryRoot, tidelogSource } from '@tidelog/harness';
 import { expect, test } from 'vitest';
 import { Checkout } from './support/checkout.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
 
-/** The commit that the upgrade starts from. Until the first release, move it whenever a disk or wire format changes. */
-const from = '26e7e813';
+/** The commit that added the first format fixture, and so froze the formats. */
+const freezeQuery = ['log', '-1', '--format=%h', '--diff-filter=A', '--', 'packages/server/src/testdata/formats/1'];
+const from =
+  process.env['TIDELOG_UPGRADE_FROM'] ??
+  execFileSync('git', freezeQuery, { cwd: repositoryRoot, encoding: 'utf8' }).trim();
 const partitions = 6;
 const testMs = 3_600_000;
 const firstSegment = '00000000000000000000.log';
@@ -45,14 +50,36 @@ async function consumeShared(kafka: Kafka, wanted: number): Promise<Set<string>>
   return values;
 }
 
-test(`a rolling upgrade from ${from} under load loses no records`, { timeout: testMs }, async () => {
+/** Renames `node-down` in the old build, so that each build reports a cause that the other does not know. */
+function renameCause(build: string): void {
+  const folder = join(build, 'packages/operations/src/health/core');
+  for (const path of readdirSync(folder).map((name) => join(folder, name)))
+    writeFileSync(path, readFileSync(path, 'utf8').replaceAll("'node-down'", "'node-stopped'"));
+}
+
+/** Waits until `doctor` of each build reports the expected causes, apart from informational ones. */
+async function expectDiagnosis(builds: readonly string[], bootstrap: string, expected: unknown): Promise<void> {
+  for (const build of builds) {
+    const main = join(build, 'packages/cli/src/main.ts');
+    const args = ['--conditions=source', main, 'doctor', '--json', '--bootstrap-server', bootstrap];
+    const causes = async (): Promise<string[]> => {
+      const output = await runProgram({ program: process.execPath, args, mayFail: true });
+      const { findings } = JSON.parse(output) as { findings: { cause: string; severity: string }[] };
+      return findings.filter(({ severity }) => severity !== 'info').map(({ cause }) => cause);
+    };
+    await expect.poll(causes, { timeout: 120_000, interval: 5000 }).toEqual(expected);
+  }
+}
+
+test(`a rolling upgrade from ${from} and its rollback lose no records`, { timeout: testMs }, async () => {
   using checkout = new Checkout(from);
+  renameCause(checkout.path);
   using bucket = mkdtempDisposableSync(join(tmpdir(), 'tidelog-bucket-'));
   const settings = { 'min.insync.replicas': 2, 'admin.listeners': '', 'log.retention.check.interval.ms': 1000 };
   await using cluster = await startCluster({ brokers: 3, settings, runtime: tidelogSource(checkout.path) });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions, config: { 'segment.ms': 2000 } } });
-  const load = new SteadyWriter({ kafka, topic: 'orders', partitions });
+  const load = new SteadyWriter({ kafka, topic: 'orders', partitions, pauseMs: 200 });
   await expect.poll(() => load.count, { timeout: testMs }).toBeGreaterThan(5000);
   const seen = await consume(kafka, 2000);
   const enableTiering = (): Promise<unknown> =>
@@ -64,21 +91,33 @@ test(`a rolling upgrade from ${from} under load loses no records`, { timeout: te
       ).flat(),
     );
 
-  for (const node of cluster.nodes) {
-    // Tiering must stay off while any node has no bucket.
-    await expect(enableTiering()).rejects.toMatchObject({ code: 'INVALID_CONFIG' });
-    expect(await node.signal('SIGTERM')).toBe(0);
-    node.runtime = tidelogSource();
-    node.configure({ 'remote.storage.url': pathToFileURL(bucket.path).href });
-    node.spawn();
-    await node.ready();
-    const before = load.count;
-    await expect.poll(() => load.count, { timeout: testMs }).toBeGreaterThan(before + 2000);
-  }
+  const builds = [checkout.path, repositoryRoot];
+  const rollTo = async (build: string, beforeStop?: () => Promise<void>): Promise<void> => {
+    for (const node of cluster.nodes) {
+      // While the second node restarts, the first and the third run different builds.
+      const doctors = node === cluster.nodes[1] ? builds : [];
+      await beforeStop?.();
+      expect(await node.signal('SIGTERM')).toBe(0);
+      await expectDiagnosis(doctors, cluster.bootstrap, expect.arrayContaining(['node-down', 'node-stopped']));
+      node.runtime = tidelogSource(build);
+      node.configure({ 'remote.storage.url': pathToFileURL(bucket.path).href });
+      node.spawn();
+      await node.ready();
+      const before = load.count;
+      await expect.poll(() => load.count, { timeout: testMs }).toBeGreaterThan(before + 2000);
+      await expectDiagnosis(doctors, cluster.bootstrap, []);
+    }
+  };
+
+  // Tiering must stay off while any node has no bucket.
+  await rollTo(repositoryRoot, () => expect(enableTiering()).rejects.toMatchObject({ code: 'INVALID_CONFIG' }));
   await expect.poll(() => enableTiering().then(() => true), { timeout: 60_000, interval: 500 }).toBe(true);
   await expect.poll(localFiles, { timeout: 300_000, interval: 500 }).not.toContain(firstSegment);
 
   // The first records that the old version wrote are now only in the bucket.
+  await rollTo(checkout.path);
+  seen.push(...(await consume(kafka, 2000)));
+  await rollTo(repositoryRoot);
   const count = await load.stop();
   expect(await numbersIn(kafka, 'orders', partitions)).toEqual(numbersBy(partitions, count));
   // The group resumes after its committed offsets, without duplicates or gaps.
