@@ -15,8 +15,6 @@ const requiredFeature = 'metadata.version';
 
 /** The metadata.version levels that enable a behavior. */
 export const MetadataLevel = {
-  /** 4.3-IV0, the highest level of the Tidelog versions whose controllers do not register. */
-  UNREGISTERED_CONTROLLERS: 30,
   /** 4.4-IV1 */
   CIDR_ACLS: 32,
   /** 4.4-IV2 */
