@@ -18,6 +18,7 @@ RUN set -e; \
     npx --yes "$pnpm" install --frozen-lockfile --reporter=append-only; \
     node_modules/node/bin/node --conditions=source scripts/build.ts --bundle; \
     npx --yes "$pnpm" --filter tidelog deploy --legacy --prod /app; \
+    cp LICENSE /app; \
     chmod -R u=rwX,go=rX /app; \
     rm -rf node_modules ~/.cache ~/.local ~/.npm
 

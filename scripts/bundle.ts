@@ -5,9 +5,10 @@
  */
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { build, type BuildOptions, type Plugin } from 'esbuild';
+import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { chunkToScript } from './chunk-to-script.ts';
 import { buildConsole } from './console.ts';
+import { writeLicenses } from './licenses.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
@@ -42,7 +43,7 @@ export const builtins: Plugin = {
   },
 };
 
-const commonOptions: BuildOptions = {
+const commonOptions = {
   absWorkingDir: root,
   bundle: true,
   format: 'esm',
@@ -56,8 +57,9 @@ const commonOptions: BuildOptions = {
   minifyWhitespace: true,
   minifySyntax: true,
   legalComments: 'eof',
+  metafile: true,
   logLevel: 'warning',
-};
+} satisfies BuildOptions;
 
 /** An esbuild plugin that makes the chunks use the running loader instead of a second copy. */
 export const externalLoader: Plugin = {
@@ -71,8 +73,9 @@ export async function bundleCommand(to: string): Promise<void> {
   // Build in a private directory, because two commands that start concurrently may both build the bundle.
   const fresh = `${to}.${process.pid}`;
   rmSync(fresh, { recursive: true, force: true });
-  await buildModules(fresh);
-  await buildScripts(fresh);
+  const modules = await buildModules(fresh);
+  const scripts = await buildScripts(fresh);
+  writeLicenses(fresh, [...modules, scripts]);
   await buildConsole(join(fresh, 'console'));
   rmSync(to, { recursive: true, force: true });
   renameSync(fresh, to);
@@ -83,14 +86,14 @@ export async function bundleCommand(to: string): Promise<void> {
 }
 
 /** Builds the ES modules that Node loads itself. */
-async function buildModules(outdir: string): Promise<void> {
-  await build({
+async function buildModules(outdir: string): Promise<Metafile[]> {
+  const loader = await build({
     ...commonOptions,
     entryPoints: { main: 'packages/cli/src/loader/main.ts' },
     outdir,
     plugins: [builtins],
   });
-  await build({
+  const workers = await build({
     ...commonOptions,
     entryPoints: workerEntryPoints,
     outdir,
@@ -98,11 +101,12 @@ async function buildModules(outdir: string): Promise<void> {
     // Bundled CommonJS libraries require Node's built-in modules.
     banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
   });
+  return [loader.metafile, workers.metafile];
 }
 
 /** Builds the scripts that the loader runs: command.js and its chunks. */
-async function buildScripts(outdir: string): Promise<void> {
-  const { outputFiles } = await build({
+async function buildScripts(outdir: string): Promise<Metafile> {
+  const { outputFiles, metafile } = await build({
     ...commonOptions,
     entryPoints: { command: 'packages/cli/src/main.ts' },
     outdir,
@@ -115,4 +119,5 @@ async function buildScripts(outdir: string): Promise<void> {
     define: { Buffer: '__Buffer', performance: '__performance' },
   });
   for (const { path, text } of outputFiles) writeFileSync(path, chunkToScript(path, text));
+  return metafile;
 }

@@ -1,10 +1,12 @@
 /**
- * Builds the web console: scripts, a style sheet and an icon with hashed file names, and the index.html that
+ * Builds the web console: scripts, a style sheet, an icon and licenses with hashed file names, and the index.html that
  * references them. The build takes only about 100 ms, so bundle.ts runs it every time it bundles the `tidelog` CLI.
  */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { build } from 'esbuild';
+import { bundledFiles, licensesOf } from './licenses.ts';
 
 const page = resolve(import.meta.dirname, '../packages/console/src/page');
 
@@ -34,10 +36,13 @@ export async function buildConsole(to: string): Promise<void> {
   });
   const names = Object.keys(metafile.outputs).map((path) => basename(path));
   const nameOf = (start: string): string => names.find((name) => name.startsWith(start)) ?? '';
+  const licenses = licensesOf(bundledFiles(metafile, page));
+  const licensesName = `licenses-${hash('sha256', licenses).slice(0, 8)}.txt`;
   const html = readFileSync(join(page, 'index.html'), 'utf8')
     .replace('SCRIPT', nameOf('main-'))
     .replace('STYLE', nameOf('style-'))
-    .replace('ICON', nameOf('icon-'));
-  mkdirSync(to, { recursive: true });
+    .replace('ICON', nameOf('icon-'))
+    .replace('</head>', `<link rel="license" href="${licensesName}" /></head>`);
+  writeFileSync(join(to, licensesName), licenses);
   writeFileSync(join(to, 'index.html'), html);
 }

@@ -1,8 +1,9 @@
 /** Builds the published packages and packs each one into an npm tarball. */
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { build, type BuildOptions } from 'esbuild';
+import { build, type BuildOptions, type Metafile } from 'esbuild';
 import { builtins, bundleCommand, oldestNode } from '../bundle.ts';
+import { writeLicenses } from '../licenses.ts';
 import { run } from '../portable.ts';
 import { published, type Published } from './published.ts';
 import { copyTypes } from './types.ts';
@@ -55,7 +56,7 @@ async function stageLibrary(
 ): Promise<string> {
   if (library === undefined)
     throw new Error(`cannot bundle ${directory} as a library: published.ts defines no entry point for it`);
-  await bundle(join(directory, library.entry), staged, {
+  const builds = await bundle(join(directory, library.entry), staged, {
     absWorkingDir: root,
     bundle: true,
     format: 'cjs',
@@ -73,12 +74,14 @@ async function stageLibrary(
     legalComments: 'eof',
     logLevel: 'warning',
   });
+  writeLicenses(staged, builds);
   const types = copyTypes({ declarations, entry: `${directory}/${library.types}`, to: join(staged, 'types') });
   return arrange?.(join(root, directory), staged, types) ?? types;
 }
 
-async function bundleAsOneFile(entry: string, outdir: string, options: BuildOptions): Promise<void> {
-  await build({ ...options, entryPoints: { index: entry }, outdir });
+async function bundleAsOneFile(entry: string, outdir: string, options: BuildOptions): Promise<Metafile[]> {
+  const { metafile } = await build({ ...options, entryPoints: { index: entry }, outdir, metafile: true });
+  return [metafile];
 }
 
 /** Returns code that throws a clear error on an unsupported Node version. npm itself only prints a warning. */

@@ -1,5 +1,5 @@
 /** The packages that are published on npm. Each one is bundled and has no required dependencies. */
-import type { BuildOptions } from 'esbuild';
+import type { BuildOptions, Metafile } from 'esbuild';
 import { arrangeLikeKafkajs } from './kafkajs-layout.ts';
 import { bundleTestKit } from './test-kit-bundle.ts';
 
@@ -16,8 +16,8 @@ export interface Published {
    * field, so that all of its files can be imported.
    */
   readonly arrange?: (source: string, staged: string, types: string) => string;
-  /** Builds a library that is more than one file. */
-  readonly bundle?: (entry: string, staged: string, options: BuildOptions) => Promise<void>;
+  /** Builds a library that is more than one file, and returns the metafile of each esbuild run. */
+  readonly bundle?: (entry: string, staged: string, options: BuildOptions) => Promise<Metafile[]>;
   /** Maps each command name to its script. */
   readonly bin?: Readonly<Record<string, string>>;
   /** Maps further import paths of the package to their files. */

@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type BuildOptions } from 'esbuild';
+import { build, type BuildOptions, type Metafile } from 'esbuild';
 import { externalLoader, workerEntryPoints } from '../bundle.ts';
 import { chunkToScript } from '../chunk-to-script.ts';
 
@@ -12,9 +12,9 @@ import { chunkToScript } from '../chunk-to-script.ts';
 const globals = 'Array,BigInt,Buffer,Error,JSON,Map,Math,Number,Object,Promise,Set,String,Symbol,Uint8Array';
 
 /** Writes index.js and lib/ into `staged`. `options` are those of a library that is one CommonJS file. */
-export async function bundleTestKit(entry: string, staged: string, options: BuildOptions): Promise<void> {
+export async function bundleTestKit(entry: string, staged: string, options: BuildOptions): Promise<Metafile[]> {
   const outdir = join(staged, 'lib');
-  await build({ ...options, entryPoints: workerEntryPoints, outdir });
+  const workers = await build({ ...options, entryPoints: workerEntryPoints, outdir, metafile: true });
   const { outputFiles, metafile } = await build({
     ...options,
     entryPoints: { 'test-kit': entry },
@@ -37,7 +37,9 @@ export async function bundleTestKit(entry: string, staged: string, options: Buil
     import { pathToFileURL } from 'node:url';
     import { runScript } from '../../packages/core/src/node-script-loader.ts';
     export const { ${names.join()} } = runScript(pathToFileURL(__dirname + '/lib/test-kit.js'), 'testing', require);`;
-  await build({ ...options, stdin: { contents, resolveDir: import.meta.dirname }, outfile: join(staged, 'index.js') });
+  const stdin = { contents, resolveDir: import.meta.dirname };
+  const loader = await build({ ...options, stdin, outfile: join(staged, 'index.js'), metafile: true });
+  return [workers.metafile, metafile, loader.metafile];
 }
 
 /** Returns code that has the value of `expression` as a script, and exports that value as a CommonJS module. */

@@ -34,7 +34,7 @@ export function addPage(app: FastifyInstance): void {
     app.get(isEntry ? '/' : `/${name}`, (request, reply) => {
       // All file names except index.html contain a content hash, so browsers can cache them indefinitely.
       const age = isEntry ? 'no-cache' : 'public, max-age=31536000, immutable';
-      const type = types[extname(name)] ?? 'application/octet-stream';
+      const type = types[extname(name)] ?? 'text/plain; charset=utf-8';
       reply.headers({ 'content-type': type, 'cache-control': age, vary: 'accept-encoding' });
       const takesGzip = /\bgzip\b/.test(request.headers['accept-encoding'] ?? '');
       return takesGzip ? reply.header('content-encoding', 'gzip').send(zipped) : reply.send(bytes);
