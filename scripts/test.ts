@@ -11,11 +11,11 @@ import { finish, project, runStep, type Step } from './test/steps.ts';
 import { combine, type Results } from './test/summary.ts';
 
 const help = `npm run check      the static checks (types, lint, format, unused exports, terminology) and the unit tests
-npm test           also the integration, simulation and conformance tests; CI runs this level
+npm test           also the integration, simulation and conformance tests and the documentation site; CI runs this level
 npm run test:all   the same at full size, and then the long scenarios, which take about two hours
 
-Each level accepts filters: a kind (static, unit, integration, simulation, conformance, long), a path, or a part of a
-test file's path.
+Each level accepts filters: a kind (static, unit, integration, simulation, conformance, site, long), a path, or a part
+of a test file's path.
 
 npm run check -- packages/log             limits lint, format and the unit tests to one folder
 npm test -- conformance                   one kind
@@ -36,6 +36,8 @@ function staticSteps(paths: readonly string[]): Step[] {
   ];
 }
 
+const siteStep: Step = { name: 'site', command: ['node', 'scripts/run.mjs', 'site'], nice: 5 };
+
 /** Returns the selected steps in the order in which they start, without the long scenarios. */
 function stepsOf({ kinds, patterns }: Selection): Step[] {
   const tests = (kind: Kind, options: readonly string[], scheduling: Pick<Step, 'background' | 'nice'>): Step[] =>
@@ -48,6 +50,7 @@ function stepsOf({ kinds, patterns }: Selection): Step[] {
     ...tests('integration', ['--maxWorkers=100%'], { background: true, nice: 5 }),
     ...tests('unit', ['--maxWorkers=100%'], { background: true, nice: 5 }),
     ...(kinds.includes('static') ? staticSteps(sourcePathsOf(patterns)) : []),
+    ...(kinds.includes('site') ? [siteStep] : []),
   ];
 }
 

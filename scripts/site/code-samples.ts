@@ -1,5 +1,5 @@
 /**
- * Type-checks the `ts` and `js` code blocks of Markdown files against the packages' sources.
+ * Type-checks the `ts` and `js` code blocks of Markdown files against the libraries' type declarations.
  *
  * The blocks of one page form one program, in which each block sees the names that earlier blocks declared. A sample
  * may use names that it does not declare, such as the reader's own functions, and packages that are not installed.
@@ -7,8 +7,9 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import spawn from 'cross-spawn';
+import { libraryTypes } from './library-types.ts';
 
-/** Inside the conformance package, whose dependencies include all published packages and kafkajs. */
+/** Inside the conformance package, whose dependencies include kafkajs and zod. */
 const directory = 'test/conformance/.cache/code-samples';
 /** Errors about undeclared names, about parameters that are untyped as a result, and about the rewritten imports. */
 const undeclared = /^TS(2304|2552|2582|2593|18004|7006|7031|2775)$/;
@@ -27,15 +28,20 @@ export function checkCodeSamples(pages: readonly string[]): string[] {
   mkdirSync(directory, { recursive: true });
   const programs = pages.map(programOf);
   programs.forEach((lines, i) => writeFileSync(join(directory, `${i}.ts`), lines.map(({ text }) => text).join('\n')));
-  const compilerOptions = { noEmit: true, noUncheckedIndexedAccess: false, noImplicitReturns: false };
+  const paths = Object.fromEntries(Array.from(libraryTypes(), ([name, entry]) => [name, [entry]]));
+  const compilerOptions = { paths, noEmit: true, noUncheckedIndexedAccess: false, noImplicitReturns: false };
   writeFileSync(
     join(directory, 'tsconfig.json'),
     JSON.stringify({ extends: '../../../../tsconfig.base.json', compilerOptions }),
   );
-  const { stdout, error } = spawn.sync('node_modules/.bin/tsc', ['-p', directory, '--pretty', 'false'], {
-    encoding: 'utf8',
-  });
-  if (error !== undefined) throw error;
+  const { stdout, error } = spawn.sync(
+    'node_modules/.bin/tsc',
+    ['-p', directory, '--pretty', 'false', '--singleThreaded'],
+    {
+      encoding: 'utf8',
+    },
+  );
+  if (error instanceof Error) throw error;
   const reported = stdout.matchAll(/code-samples\/(\d+)\.ts\((\d+),\d+\): error (TS\d+): (.*)/g);
   return Array.from(reported).flatMap(([, page, row, code = '', message = '']) => {
     const { line, language } = programs[Number(page)]?.[Number(row) - 1] ?? {};

@@ -13,7 +13,7 @@ import { cliReference } from './references/cli.ts';
 import { configurationReference } from './references/configuration.ts';
 import { errorReference } from './references/errors.ts';
 import { httpReferences } from './references/http.ts';
-import { typescriptReferences } from './references/typescript.ts';
+import { typescriptReference } from './references/typescript.ts';
 import { run } from '../portable.ts';
 
 const help = `npm run site               build the site into site/dist
@@ -26,10 +26,10 @@ const cache = 'site/.cache';
 
 console.log('Installing the site generator...');
 runInSite('npx', '--yes', workspace.packageManager, 'install', '--frozen-lockfile', '--reporter=silent');
+rmSync(cache, { recursive: true, force: true });
 console.log('Checking the code samples...');
 failOn(checkCodeSamples(sources));
 console.log('Generating the pages...');
-rmSync(cache, { recursive: true, force: true });
 await writePages();
 runInSite('node_modules/.bin/vitepress', 'build');
 failOn(brokenAnchors('site/dist'));
@@ -41,7 +41,6 @@ async function writePages(): Promise<void> {
   cpSync('site/index.md', join(cache, 'pages/index.md'));
   cpSync('docs/images', join(cache, 'pages/images'), { recursive: true });
   const { metrics, adminApi, openApi } = await httpReferences();
-  const { client, testing } = typescriptReferences(join(cache, 'types'));
   const references = {
     'Broker configuration': configurationReference('broker'),
     'Topic configuration': configurationReference('topic'),
@@ -50,8 +49,8 @@ async function writePages(): Promise<void> {
     Metrics: metrics,
     'Error codes': errorReference(),
     'Admin API': adminApi,
-    'Client API': client,
-    'Test kit API': testing,
+    'Client API': typescriptReference('@tidelog/client', cache),
+    'Test kit API': typescriptReference('@tidelog/testing', cache),
   };
   const items = Object.entries(references).map(([text, page]) => {
     const link = `/reference/${text.toLowerCase().replaceAll(' ', '-')}`;

@@ -9,11 +9,11 @@ const root = join(import.meta.dirname, '../..');
 /** The top-level paths that the linter and the formatter check. */
 const sourceRoots = ['packages', 'test', 'bench', 'scripts', 'examples', 'vitest.config.ts'];
 
-/** The kinds of tests in each level. Every kind except `static` is a project in vitest.config.ts. */
+/** The kinds of tests in each level. Every kind except `static` and `site` is a project in vitest.config.ts. */
 const levels = {
   check: ['static', 'unit'],
-  test: ['static', 'unit', 'integration', 'simulation', 'conformance'],
-  'test:all': ['static', 'unit', 'integration', 'simulation', 'conformance', 'long'],
+  test: ['static', 'unit', 'integration', 'simulation', 'conformance', 'site'],
+  'test:all': ['static', 'unit', 'integration', 'simulation', 'conformance', 'site', 'long'],
 } as const;
 
 export type Level = keyof typeof levels;
@@ -59,6 +59,7 @@ export function sourcePathsOf(patterns: readonly string[]): string[] {
 }
 
 function matches(kind: Kind, patterns: readonly string[]): boolean {
+  if (kind === 'site') return patterns.length === 0;
   return (kind === 'static' ? sourcePathsOf(patterns) : filesOf(kind, patterns)).length > 0;
 }
 
