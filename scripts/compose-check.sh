@@ -68,6 +68,7 @@ echo "compose build_s=$(since "$started") image_mb=$(docker image inspect -f '{{
 [ "$(docker image inspect -f '{{.Config.User}}' "$image")" = 1000:1000 ] || fail 'the image runs as root'
 writable=$(docker run --rm "$image" find /app /opt/kafka/bin ! -type l \( -writable -o -user 1000 \) -print -quit)
 [ -z "$writable" ] || fail "the image's user can modify $writable"
+scripts/release/check-image.sh "$image" >/dev/null
 
 # A node that is still starting or waiting for its quorum must stop promptly on SIGTERM, even as PID 1.
 for after in 0.5 3; do

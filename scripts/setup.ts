@@ -26,6 +26,7 @@ const forLongTestsOnly: readonly ToolName[] = [
   'postgres',
   'rclone',
   'seaweedfs',
+  'verdaccio',
   'windows-node',
   'wine',
 ];

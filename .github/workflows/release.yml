@@ -15,44 +15,33 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
         with: { node-version: 24, package-manager-cache: false }
-      - run: npm run test:all -- long packages
-
-  npm:
-    needs: [ci, packages]
-    runs-on: ubuntu-latest
-    environment: release
-    # npm uses the job's identity for trusted publishing and for the provenance statement.
-    permissions: { id-token: write }
-    steps:
-      - uses: actions/setup-node@v5
-        with: { node-version: 24, registry-url: 'https://registry.npmjs.org' }
-      - uses: actions/download-artifact@v5
-        with: { name: packages }
-      - name: Check that the tag matches the version
-        run: test -f "tidelog-${GITHUB_REF_NAME#v}.tgz"
-      - name: Publish the tarballs that CI tested
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Check that the tag matches the version and a dated section of the changelog
         run: |
-          for file in ./*.tgz; do
-            id=$(tar -xOzf "$file" package/package.json | jq -r '.name + "@" + .version')
-            # The kafkajs drop-in has its own version, which does not change in every release.
-            npm view "$id" version >/dev/null 2>&1 || npm publish "$file" --provenance
-          done
+          version=$(node -p "require('./packages/core/package.json').version")
+          test "$GITHUB_REF_NAME" = "v$version"
+          grep -E "^## $version \([0-9-]{10}\)$" CHANGELOG.md
+      - run: npm run test:all -- long packages release
 
   image:
-    needs: npm
+    needs: [ci, packages]
     runs-on: ubuntu-latest
+    timeout-minutes: 60
     environment: release
     permissions: { contents: read, packages: write }
+    # The image is tested from this temporary registry and then copied, so the published image is the tested one.
+    services:
+      registry: { image: 'registry:3', ports: ['5000:5000'] }
+    env:
+      CANDIDATE: localhost:5000/tidelog:candidate
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
+      - uses: azure/setup-helm@v4
+        with: { version: v4.2.0 }
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ github.token }}
+        with: { driver-opts: network=host }
       - id: metadata
         uses: docker/metadata-action@v5
         with:
@@ -66,5 +55,42 @@ jobs:
           push: true
           provenance: true
           sbom: true
-          tags: ${{ steps.metadata.outputs.tags }}
+          tags: ${{ env.CANDIDATE }}
           labels: ${{ steps.metadata.outputs.labels }}
+      - name: Test the image
+        run: |
+          scripts/release/check-image.sh "$CANDIDATE" --pull always --platform linux/amd64
+          scripts/release/check-image.sh "$CANDIDATE" --pull always --platform linux/arm64
+      - name: Package the chart
+        run: scripts/release/package-chart.sh "ghcr.io/${GITHUB_REPOSITORY,,}"
+      # Helm uses Docker's credentials too.
+      - uses: docker/login-action@v3
+        with:
+          registry: ghcr.io
+          username: ${{ github.actor }}
+          password: ${{ github.token }}
+      - name: Publish the image
+        env:
+          TAGS: ${{ steps.metadata.outputs.tags }}
+        run: for tag in $TAGS; do docker buildx imagetools create --tag "$tag" "$CANDIDATE"; done
+      - name: Publish the chart
+        run: helm push "tidelog-${GITHUB_REF_NAME#v}.tgz" "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
+
+  # This job is last, because npm never allows a published version to be replaced.
+  npm:
+    needs: image
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    environment: release
+    # npm uses the job's identity for trusted publishing and for the provenance statement.
+    permissions: { contents: read, id-token: write }
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v5
+        with: { node-version: 24, package-manager-cache: false }
+      - uses: actions/download-artifact@v5
+        with: { name: packages, path: release }
+      - name: Publish the tarballs that CI tested
+        env: { NPM_CONFIG_PROVENANCE: 'true' }
+        run: node scripts/release/publish.mjs release

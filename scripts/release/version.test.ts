@@ -15,7 +15,19 @@ test('the published packages except the kafkajs drop-in have the version that th
 });
 
 test('the Helm chart has the version that the code reports', () => {
-  expect(read('deploy/helm/tidelog/Chart.yaml')).toContain(`\nappVersion: ${tidelogVersion}\n`);
+  expect(read('deploy/helm/tidelog/Chart.yaml')).toContain(
+    `\nversion: ${tidelogVersion}\nappVersion: ${tidelogVersion}\n`,
+  );
+});
+
+test('the changelog has a section for the version that the code reports', () => {
+  expect(read('CHANGELOG.md')).toContain(`\n## ${tidelogVersion} (`);
+});
+
+test('no changeset describes a change to a version that has not been released', () => {
+  const isUnreleased = read('CHANGELOG.md').includes(`\n## ${tidelogVersion} (unreleased)`);
+  const changesets = glob('.changeset/*.md', { cwd: root }).filter((path) => !path.endsWith('README.md'));
+  expect(isUnreleased ? changesets : []).toEqual([]);
 });
 
 test('no source file repeats the version', () => {

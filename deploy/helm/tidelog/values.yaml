@@ -17,7 +17,7 @@ commonAnnotations: {}
 extraDeploy: []
 
 image:
-  # No image is published. Build deploy/Dockerfile and push the image to your registry.
+  # To install the chart from a clone, build deploy/Dockerfile and push the image to your registry.
   registry: ''
   repository: tidelog
   # Quote a tag such as 1.0 or 0123, which YAML would change to another number.

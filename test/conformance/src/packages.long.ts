@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { build } from 'esbuild';
-import { checkManifest } from '../../../scripts/release/check-manifest.ts';
 import { packAll } from '../../../scripts/release/pack.ts';
 import { must } from '@tidelog/core';
 import { ProcessCluster } from '@tidelog/harness';
@@ -26,12 +25,9 @@ const project = join(directory, 'project');
 /** A project that installs @tidelog/kafkajs under the name kafkajs. */
 const migratedProject = join(directory, 'changed-over');
 
-let tarballs: readonly string[];
-
 beforeAll(async () => {
   const files = await packAll(join(directory, 'release'));
-  tarballs = [...files.values()];
-  installWithTestTools(project, tarballs);
+  installWithTestTools(project, [...files.values()]);
   install(migratedProject, [must(files.get('@tidelog/testing')), `kafkajs@file:${files.get('@tidelog/kafkajs')}`]);
   symlinkSync(kafkajs, join(migratedProject, 'node_modules/kafkajs-original'));
 });
@@ -255,14 +251,6 @@ test('the smoke test that CI runs on other operating systems passes', () => {
   expect(run(process.execPath, '--test', '--test-reporter=tap', 'smoke-test.mjs')).toContain('# pass 6');
 });
 
-test("the tutorial's tests pass with its service", () => {
-  const tutorial = readFileSync(join(root, 'docs/start/tutorial.md'), 'utf8');
-  for (const [, file = '', code = ''] of tutorial.matchAll(/Save this as `(.*?)`:\n\n```js\n(.*?)```/gs)) {
-    writeFileSync(join(project, file), code);
-  }
-  expect(run(process.execPath, '--test', '--test-reporter=tap', 'billing.test.mjs')).toContain('# pass 3');
-});
-
 test('tidelog-testing passes the bootstrap servers to any command', () => {
   const program = `console.log(/^127.0.0.1:\\d+$/.test(process.env.KAFKA_BOOTSTRAP_SERVERS))`;
   expect(run(command('tidelog-testing'), '--', process.execPath, '-e', program)).toBe('true\n');
@@ -317,10 +305,6 @@ test('npx tidelog dev runs a cluster that stops when npx does, and leaves a code
   await ended;
   for (const profile of ['server', 'tools'])
     expect(globSync(`${profile}-*/command.cache`, { cwd: cache })).toHaveLength(1);
-});
-
-test('publint and arethetypeswrong accept every package', () => {
-  expect(tarballs.flatMap(checkManifest)).toEqual([]);
 });
 
 test('one command installs the packages into an empty directory', () => {

@@ -84,6 +84,8 @@ const tools = {
   helm: { download: fromCondaForge('helm', 'kubernetes-helm', '4.2.0') },
   rclone: { download: fromCondaForge('rclone', 'rclone', '1.73.3') },
   seaweedfs: { download: fromCondaForge('weed', 'seaweedfs', '4.18') },
+  /** An npm registry. */
+  verdaccio: { download: { ...fromNpm('verdaccio', '6.10.4'), path: 'node_modules/.bin/verdaccio' } },
   wine: { programs: [{ probe: ['wine', '--version'], debian: 'wine' }] },
   /** The Windows build of Node.js. Version 26 does not start on Wine 8. npm needs --force on another platform. */
   'windows-node': {
