@@ -168,7 +168,7 @@ export class SocketWalks {
 function withQueue(request: object): object {
   if ('queue' in request) return { ...request, queue };
   if (!('queues' in request) || !Array.isArray(request.queues)) return request;
-  return { ...request, queues: request.queues.map(withQueue) };
+  return { ...request, queues: request.queues.map((one) => (typeof one === 'string' ? queue : withQueue(one))) };
 }
 
 /** Sends about the first 200 bytes in pieces of up to 16 bytes. */
