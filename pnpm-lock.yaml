@@ -508,9 +508,6 @@ importers:
       '@tidelog/security':
         specifier: workspace:*
         version: link:../security
-      avsc:
-        specifier: 5.7.9
-        version: 5.7.9
       diff:
         specifier: 10.0.1
         version: 10.0.1
@@ -539,6 +536,9 @@ importers:
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../testing
+      avsc:
+        specifier: 5.7.9
+        version: 5.7.9
 
   packages/controller:
     dependencies:
