@@ -106,6 +106,16 @@ test('an incomplete handshake times out', async () => {
   await listener.stop();
 });
 
+test('a client that disconnects during the handshake is logged without a warning', async () => {
+  const { connect, listener, log } = await start();
+  const leaving = connect();
+  leaving.send(Buffer.from([0x16, 0x03]));
+  leaving.socket.end();
+  await until(() => log.lines.some(({ message }) => message.includes('disconnected during the handshake')));
+  expect(log.warnings).toEqual([]);
+  await listener.stop();
+});
+
 test('TLS renegotiation is rejected (CVE-2011-1473)', async () => {
   const { principalFor, listener, log } = await start();
   const stream = connectTls({ ...client, host: '127.0.0.1', port: listener.port, maxVersion: 'TLSv1.2' });

@@ -52,7 +52,8 @@ export function tlsHandshake({
     };
     const reject = (kind: string, why: string): void => {
       const fields = { listener: listenerName, remoteAddress };
-      log.write('warn', `tls-${kind}`, fields, `TLS handshake failed: ${why}`);
+      // Any client that exits or times out can disconnect during a handshake.
+      log.write(kind === 'disconnected' ? 'info' : 'warn', `tls-${kind}`, fields, `TLS handshake failed: ${why}`);
     };
     const open = (peer: TlsPeer | undefined): void => {
       pendingAuthentications.remove(pending);
