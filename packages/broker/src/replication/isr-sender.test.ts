@@ -39,3 +39,21 @@ test('an AlterPartition request has at most 5,000 partitions, and later requests
   await until(() => completed.size === 10_001, 'all proposals');
   expect(sizes).toEqual([5000, 5000, 1]);
 });
+
+test('a controller failover is retried without a warning, unlike a denied request', async () => {
+  const errors: number[] = [ErrorCode.NETWORK_EXCEPTION, ErrorCode.NOT_CONTROLLER];
+  const send = () => {
+    const errorCode = errors.shift() ?? ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+    return errorCode === ErrorCode.NETWORK_EXCEPTION
+      ? Promise.reject(new Error('closed'))
+      : Promise.resolve({ errorCode });
+  };
+  const warning = Promise.withResolvers();
+  const logger = { ...silentLogger, warn: warning.resolve };
+  const deps = { world: createNodeWorld(), logger, metrics: noMetrics, nodeId: 1, brokerEpoch: () => 1 };
+  const sender = new IsrSender({ ...deps, controller: { send } as unknown as ControllerChannel });
+  const pending = { before: [], isr: [], leaderEpoch: 0, partitionEpoch: 0, recovering: false };
+  sender.send({ core: { leader: { inSync: { pending } } } } as unknown as Replica, pending);
+  expect(await warning.promise).toMatchObject({ reason: 'CLUSTER_AUTHORIZATION_FAILED' });
+  sender.close();
+});

@@ -31,7 +31,6 @@ export class IsrSender {
   readonly #deps: IsrSenderDeps;
   readonly #counters: Readonly<Record<'shrinks' | 'expands' | 'failed', Counter>>;
   readonly #sender: BatchSender<IsrChange>;
-  #closed = false;
 
   constructor(deps: IsrSenderDeps) {
     this.#deps = deps;
@@ -59,7 +58,6 @@ export class IsrSender {
   }
 
   close(): void {
-    this.#closed = true;
     this.#sender.close();
   }
 
@@ -69,12 +67,12 @@ export class IsrSender {
     const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: topicsOf(batch) };
     return controller.send(AlterPartition, request).then(
       (response) => this.#onResponse(batch, response),
-      (cause: unknown) => this.#onFailure(batch, String(cause)),
+      (cause: unknown) => this.#onFailure(batch, ErrorCode.NETWORK_EXCEPTION, String(cause)),
     );
   }
 
   #onResponse(batch: readonly IsrChange[], response: ResponseOf<typeof AlterPartition>): readonly IsrChange[] {
-    if (response.errorCode !== ErrorCode.NONE) return this.#onFailure(batch, errorName(response.errorCode));
+    if (response.errorCode !== ErrorCode.NONE) return this.#onFailure(batch, response.errorCode);
     const results = new Map<string, (typeof response.topics)[number]['partitions'][number]>();
     for (const { topicId, partitions } of response.topics) {
       for (const partition of partitions) results.set(`${topicId}:${partition.partitionIndex}`, partition);
@@ -97,9 +95,10 @@ export class IsrSender {
     return retries;
   }
 
-  #onFailure(batch: readonly IsrChange[], reason: string): readonly IsrChange[] {
-    const fields = { reason, partitions: batch.length };
-    if (!this.#closed) this.#deps.logger.warn(fields, 'AlterPartition request failed; retrying');
+  #onFailure(batch: readonly IsrChange[], error: number, reason = errorName(error)): readonly IsrChange[] {
+    // A controller failover is part of every rolling restart.
+    const level = error === ErrorCode.NOT_CONTROLLER || error === ErrorCode.NETWORK_EXCEPTION ? 'info' : 'warn';
+    this.#deps.logger[level]({ reason, partitions: batch.length }, 'AlterPartition request failed; retrying');
     return batch;
   }
 
