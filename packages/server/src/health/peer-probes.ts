@@ -14,6 +14,8 @@ type Outcome = Required<Pick<BrokerPeer, 'probe'>> & Pick<BrokerPeer, 'clockLead
 
 /** Shorter than the time for which `tidelog doctor` and the console wait for a report. */
 const timeoutMs: Millis = 1500;
+/** On a busy node, the TLS and SASL handshakes can outlast a probe. They then continue for the next one. */
+const setup = { connectTimeoutMs: 3 * timeoutMs, reconnectBackoffMs: 0, logger: silentLogger };
 /** Larger than a jumbo frame. Idle partitions exchange only small packets, so they show no MTU or bandwidth fault. */
 const padding = Buffer.alloc(12_288);
 const software = { clientSoftwareName: 'tidelog', clientSoftwareVersion: '1' };
@@ -38,22 +40,24 @@ export class PeerProbes {
     const key = addressText(address);
     const reused = this.#connections.get(key);
     const clientId = `node-${nodeId}-health`;
-    const connection = reused ?? new Connection({ ...address, world, logger: silentLogger, clientId, security });
+    const connection = reused ?? new Connection({ ...address, ...setup, world, clientId, security });
     this.#connections.set(key, connection);
     let hasResponded = false;
     try {
       // A request quota can delay each request until the peer recognizes a node, so each has its own timeout.
-      if (reused === undefined) await connection.versions(timeoutMs);
-      else await connection.send(ApiVersions, software, { timeoutMs, maxVersion: 3 });
+      await connection.versions(timeoutMs);
+      if (reused !== undefined) await connection.send(ApiVersions, software, { timeoutMs, maxVersion: 3 });
       hasResponded = true;
       const outcome: Outcome =
         peerId === undefined || this.#isDenied ? { probe: { kind: 'ok' } } : await this.#identify(connection, peerId);
       if (outcome.probe?.kind === 'ok') this.#reached.add(key);
       return outcome;
     } catch (error) {
-      connection.close();
-      this.#connections.delete(key);
       const result = probeResultOf(error);
+      if (result.kind !== 'timeout') {
+        connection.close();
+        this.#connections.delete(key);
+      }
       const probe = result.kind === 'timeout' && hasResponded ? { ...result, isLargeRequest: true } : result;
       // An old connection can fail although the peer has restarted. Only a new one shows the peer's state.
       if (reused !== undefined && probe.kind === 'failed') return await this.probe(address, peerId);
