@@ -1,5 +1,6 @@
 import { toProperties } from '@tidelog/config';
 import { BucketError, Chunks, createNodeWorld, DiskError, MemoryDisk, must, silentLogger } from '@tidelog/core';
+import { Connection } from '@tidelog/net';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { nodeConfigOf } from './config/node-config.ts';
@@ -49,4 +50,16 @@ test('only a new node fails to start if it may not read the directory of a file:
   await bucket.put('key', Chunks.of(Buffer.from('content')));
   expect(String(await bucket.get('key'))).toBe('content');
   bucket.close();
+});
+
+test('the commit of an upload does not use the connection of the heartbeats, which it would delay', async () => {
+  using send = vi.spyOn(Connection.prototype, 'send');
+  const connectionsOf = (name: string) =>
+    send.mock.contexts.filter((_, call) => send.mock.calls[call]?.[0].name === name);
+  await using cluster = await BackedUpCluster.create(new MemoryBucket());
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ orders: { partitions: 1, config: { 'segment.bytes': 1024 * 1024 } } });
+  for (const letter of 'ab') await cluster.produce('orders', [letter.repeat(300_000)]);
+  while (connectionsOf('AlterRemotePointers').length === 0) await cluster.backedUp();
+  expect(connectionsOf('BrokerHeartbeat').includes(connectionsOf('AlterRemotePointers')[0])).toBe(false);
 });
