@@ -6,6 +6,7 @@ import { dirname, join, normalize } from 'node:path';
 import {
   BucketError,
   DiskError,
+  mapConcurrently,
   type Bucket,
   type BucketCallOptions,
   type Disk,
@@ -22,6 +23,8 @@ import { partsOf } from './object-body.ts';
 const uploadsDirectory = '.uploads';
 /** An unfinished upload of this age belongs to a process that has crashed. */
 const abandonedAfterMs: Millis = 24 * 60 * 60 * 1000;
+/** On a busy broker, each sequential disk operation waits for a whole event loop iteration. */
+const concurrentStats = 16;
 
 function isMissing(error: unknown): boolean {
   return error instanceof DiskError && error.code === 'ENOENT';
@@ -148,10 +151,11 @@ export class FileBucket implements Bucket {
       (key.startsWith(prefix) || prefix.startsWith(`${key}/`)) && (`${key}/` > after || after.startsWith(`${key}/`));
     const keys = (await this.#disk.listAsync(join(this.#root, folder))).map((name) => folder + name);
     const entries: ListedObject[] = [];
-    for (const key of keys.filter((one) => one !== uploadsDirectory && mayMatch(one))) {
+    const candidates = keys.filter((one) => one !== uploadsDirectory && mayMatch(one));
+    await mapConcurrently(candidates, concurrentStats, async (key) => {
       const stat = await this.#disk.statAsync(join(this.#root, key));
       if (stat !== undefined) entries.push({ key: stat.isDirectory ? `${key}/` : key, size: stat.size });
-    }
+    });
     for (const entry of entries.sort((a, b) => (a.key < b.key ? -1 : 1))) {
       if (entry.key.endsWith('/')) yield* this.#walk(entry.key, prefix, after);
       else if (entry.key.startsWith(prefix) && entry.key > after) yield entry;
