@@ -1,11 +1,12 @@
 /** Tests for batching, retries, seeks, subscription changes and group members without partitions. */
 import { silentLogger, type LogFields } from '@tidelog/core';
 import { OffsetFetch } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Kafka, routeTo, type Message } from '../index.ts';
 import { committedOffset, filledTopic } from '../testing/filled-topic.ts';
 import { readValues } from '../testing/read-all.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
+import { UnassignedWatch } from './unassigned-watch.ts';
 
 const shared = shareCluster({ brokers: 1 });
 const offsetsOf = (messages: readonly Message[]): number[] => messages.map(({ offset }) => offset);
@@ -98,13 +99,15 @@ test.each(['none', 'classic', 'consumer'] as const)(
   },
 );
 
-test('a member without partitions logs why, and stops once the group has reached the end', async () => {
+test('a member without partitions logs why after a delay, and stops once the group has reached the end', async () => {
   const options = { ...(await filledTopic(shared.kafka, 'spare', 2)), stopAtEnd: true };
   const [started, explained] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()];
   await using owner = shared.kafka.consumer(options);
   const owning = owner.run(() => (started.resolve(), explained.promise)).then(() => owner.commit());
   await started.promise;
   const world = shared.kafka.cluster.world;
+  using check = vi.spyOn(UnassignedWatch.prototype, 'check');
+  const checksAtWarning = explained.promise.then(() => check.mock.calls.length);
   const timers = {
     after: (ms: number, act: () => void) => world.timers.after(ms === 1000 ? 20 : ms, act),
     endOfTurn: (act: () => void) => world.timers.endOfTurn(act),
@@ -114,6 +117,7 @@ test('a member without partitions logs why, and stops once the group has reached
   await kafka.consumer(options).run(() => undefined);
   expect(await committedOffset(kafka, 'spare')).toBe(2);
   expect(await explained.promise).toContain('waiting for partitions');
+  expect(await checksAtWarning).toBeGreaterThan(10);
   await owning;
 });
 

@@ -25,8 +25,8 @@ export interface UnassignedWatchOptions {
 }
 
 export const unassignedCheckMs: Millis = 1000;
-/** How many consecutive checks must find no partitions before the consumer logs a warning. */
-const checksBeforeWarning = 3;
+/** Exceeds an ordinary handover, which takes a heartbeat interval of 5 seconds for each of the two members. */
+const checksBeforeWarning = 15;
 
 export class UnassignedWatch {
   readonly #options: UnassignedWatchOptions;
