@@ -113,7 +113,8 @@ export class ProgressMonitor {
     const { world, settings, replicas, fetchers, image, mayLead, onProgressChanged } = this.#deps;
     const { 'self.healing.enable': isEnabled, 'self.healing.timeout.ms': timeoutMs } = settings.current;
     this.#now += this.#intervalMs;
-    const check = { now: this.#now, timeoutMs, isEnabled, standingOf: (id: number) => this.#standingOf(id) };
+    const standingOf = (id: number): FollowerStanding => this.#standingOf(id);
+    const check = { now: this.#now, timeoutMs, isEnabled, isBusy: this.#summary.mayRollSlowly, standingOf };
     const startedAt = world.clock.monotonic();
     this.#summary.begin(check, { eventLoopDelayMs: startedAt - this.#dueAt });
     this.#eventLoopLag.observe(Math.max(0, startedAt - this.#dueAt));

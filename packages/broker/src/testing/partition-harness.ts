@@ -31,6 +31,7 @@ export class PartitionHarness {
   readonly standings = new Map<number, FollowerStanding>();
   mayLead = true;
   isHealingEnabled = true;
+  isBusy = false;
   #assignment: PartitionAssignment;
   #log: LogPosition;
   #now = 1000;
@@ -130,7 +131,13 @@ export class PartitionHarness {
     const standingOf = (id: number): FollowerStanding => this.standings.get(id) ?? 'trusted';
     const effects = Array.from({ length: ms / 500 }, () => {
       this.wait(500);
-      const check = { now: this.#now, timeoutMs: 4000, isEnabled: this.isHealingEnabled, standingOf };
+      const check = {
+        now: this.#now,
+        timeoutMs: 4000,
+        isEnabled: this.isHealingEnabled,
+        isBusy: this.isBusy,
+        standingOf,
+      };
       return this.core.leader?.isIdle === false ? this.step({ type: 'progressChecked', check }) : '';
     });
     return effects.filter((text) => text !== '').join(', ');

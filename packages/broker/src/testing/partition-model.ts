@@ -102,7 +102,13 @@ export class ModelReplica {
   }
 
   checkProgress(): void {
-    const check = { now: this.#model.now, timeoutMs: 20, isEnabled: true, standingOf: () => 'trusted' as const };
+    const check = {
+      now: this.#model.now,
+      timeoutMs: 20,
+      isEnabled: true,
+      isBusy: false,
+      standingOf: () => 'trusted' as const,
+    };
     this.step({ type: 'progressChecked', check });
   }
 

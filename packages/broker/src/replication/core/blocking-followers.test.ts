@@ -26,6 +26,14 @@ test('a follower that blocks commits for the timeout leaves the ISR, and the wri
   expect(leader.commitIsr()).toBe('hw 10, NONE');
 });
 
+test('a leader with a busy event loop gives a follower twice the timeout', () => {
+  const leader = leaderWithRecords();
+  leader.isBusy = true;
+  leader.fetch(2, 10);
+  expect(leader.checkProgress(8000)).toBe('');
+  expect(leader.checkProgress(500)).toBe('probation 3, alter isr [1,2]');
+});
+
 test('a slow follower leaves the ISR although its offset advances', () => {
   const leader = leaderWithRecords();
   leader.fetch(2, 10);

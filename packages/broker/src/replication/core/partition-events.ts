@@ -95,6 +95,8 @@ export type FollowerStanding = 'trusted' | 'suspect' | 'diskStalled';
 export interface ProgressCheck extends SampleTime {
   /** self.healing.enable */
   readonly isEnabled: boolean;
+  /** True if the leader's own event loop was recently delayed. */
+  readonly isBusy: boolean;
   readonly standingOf: (brokerId: number) => FollowerStanding;
 }
 

@@ -67,3 +67,12 @@ test('a write delay just below the timeout is a fault if it recurs', () => {
   expect([isStalled(3000, 3000), isStalled(3500, 3500), isStalled(7000, 2500)]).toEqual([false, false, false]);
   expect([isStalled(7500, 3000), isStalled(60_000, 3000)]).toEqual([true, false]);
 });
+
+test('an event loop delay of 100 ms predicts slow segment rolls for two timeouts', () => {
+  const summary = new ProgressSummary(1);
+  const after = (now: number, eventLoopDelayMs: number): boolean => {
+    summary.begin({ now, timeoutMs: 4000 }, { eventLoopDelayMs });
+    return summary.mayRollSlowly;
+  };
+  expect([after(0, 99), after(500, 100), after(8000, 0), after(8500, 0)]).toEqual([false, true, true, false]);
+});

@@ -17,6 +17,8 @@ export const emptyProgressReport: ProgressReport = {
 };
 
 const stallsPerFault = 3;
+/** Rolling and syncing a segment takes about this many sequential disk operations, and so event loop iterations. */
+const iterationsPerRoll = 40;
 /** The fraction of the timeout from which a disk delay is a fault if it recurs. */
 const longDelay = 0.75;
 
@@ -31,6 +33,7 @@ export class ProgressSummary {
   /** The latest time at which each broker was slow. */
   readonly #slowAt = new Map<number, Millis>();
   #busyAt: Millis = -Infinity;
+  #slowRollAt: Millis = -Infinity;
   /** The current series of event loop stalls, which ends after two timeouts without one. */
   #stalls = { count: 0, latestAt: -Infinity };
   /** The current series of long disk delays, which ends in the same way. */
@@ -47,11 +50,17 @@ export class ProgressSummary {
     this.#localId = localId;
   }
 
+  /** True if the event loop was recently so busy that a segment roll would exceed the timeout. */
+  get mayRollSlowly(): boolean {
+    return this.#isRecent(this.#slowRollAt);
+  }
+
   begin(time: SampleTime, { eventLoopDelayMs }: { readonly eventLoopDelayMs: Millis }): void {
     this.#time = time;
     this.#diskStalled = false;
     for (const set of [this.#unresponsive, this.#lagging, this.#behind]) set.clear();
     for (const [brokerId, at] of this.#slowAt) if (time.now - at >= time.timeoutMs) this.#slowAt.delete(brokerId);
+    if (eventLoopDelayMs >= time.timeoutMs / iterationsPerRoll) this.#slowRollAt = time.now;
     if (eventLoopDelayMs >= time.timeoutMs / 16) this.#busyAt = time.now;
     // The delay of a timer understates a stall by up to one interval, so it has a lower threshold than other delays.
     if (eventLoopDelayMs < time.timeoutMs / 4) return;
