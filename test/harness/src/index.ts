@@ -9,6 +9,7 @@ export {
   tidelogBundle,
   tidelogCheckout,
   tidelogCommand,
+  tidelogInstalled,
   tidelogSource,
   type Runtime,
 } from './runtimes.ts';

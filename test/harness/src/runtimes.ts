@@ -39,6 +39,11 @@ export function tidelogBundle(nodeFlags: readonly string[] = []): Runtime {
   return tidelog([join(repositoryRoot, 'packages/cli/bin/tidelog.mjs')], nodeFlags);
 }
 
+/** Runs the `tidelog` package that is installed in a project. */
+export function tidelogInstalled(project: string): Runtime {
+  return tidelog([join(project, 'node_modules/tidelog/bin/tidelog.mjs')], []);
+}
+
 /** Runs Apache Kafka. `javaArguments` must include its class path. */
 export function apacheKafka(javaArguments: readonly string[]): Runtime {
   const java = ['java', ...javaArguments];

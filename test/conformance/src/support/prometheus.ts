@@ -1,6 +1,4 @@
-/**
- * Runs a Prometheus server that scrapes a cluster every second and evaluates Tidelog's alert rules with short delays.
- */
+/** Runs a Prometheus server that scrapes a cluster and evaluates Tidelog's alert rules. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,6 +16,16 @@ interface Alert {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+interface Series {
+  readonly metric: Sample['metric'];
+  readonly values: readonly Sample['value'][];
+}
+
+interface PrometheusOptions {
+  /** `fast` scrapes every second and shortens the alerts' delays. `production` has the timing of deploy/. */
+  readonly timing?: 'fast' | 'production';
+}
+
 export class Prometheus implements AsyncDisposable {
   readonly #directory: string;
   readonly #port: number;
@@ -30,13 +38,14 @@ export class Prometheus implements AsyncDisposable {
     this.#child = spawn('prometheus', [...args, `--web.listen-address=127.0.0.1:${port}`], { stdio: 'ignore' });
   }
 
-  static async start(cluster: ProcessCluster): Promise<Prometheus> {
+  static async start(cluster: ProcessCluster, { timing = 'fast' }: PrometheusOptions = {}): Promise<Prometheus> {
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-prometheus-'));
     const rules = readFileSync(join(import.meta.dirname, '../../../../deploy/alerts.yml'), 'utf8');
     // Shorten the `for` durations of up to a minute, and keep their order, which decides what an alert suppresses.
     // The others would fire merely because the machine is loaded.
     const shortened = rules.replaceAll('for: 30s', 'for: 5s').replaceAll('for: 1m', 'for: 10s');
-    writeFileSync(join(directory, 'alerts.yml'), shortened);
+    writeFileSync(join(directory, 'alerts.yml'), timing === 'fast' ? shortened : rules);
+    const interval = timing === 'fast' ? '1s' : '5s';
     // Tidelog's cluster label, and the labels that the Strimzi operator adds to its scrape targets.
     const targets = cluster.nodes.map(({ nodeId, httpPort }) => ({
       targets: [`127.0.0.1:${httpPort}`],
@@ -50,7 +59,7 @@ export class Prometheus implements AsyncDisposable {
       },
     }));
     const config = {
-      global: { scrape_interval: '1s', evaluation_interval: '1s' },
+      global: { scrape_interval: interval, evaluation_interval: interval },
       rule_files: ['alerts.yml'],
       scrape_configs: [{ job_name: 'tidelog', static_configs: targets }],
     };
@@ -70,6 +79,15 @@ export class Prometheus implements AsyncDisposable {
   async firing(): Promise<string[]> {
     const { alerts } = await this.#get<{ readonly alerts: readonly Alert[] }>('alerts');
     return alerts.filter(({ state }) => state === 'firing').map(({ labels }) => labels['alertname'] ?? '');
+  }
+
+  /** Returns each time at which an alert began to fire, in milliseconds since the Unix epoch. */
+  async fired(): Promise<{ readonly name: string; readonly time: number }[]> {
+    const query = encodeURIComponent('(ALERTS{alertstate="firing"} unless ALERTS offset 1s)[1h:1s]');
+    const { result } = await this.#get<{ readonly result: readonly Series[] }>(`query?query=${query}`);
+    return result.flatMap(({ metric, values }) =>
+      values.map(([seconds]) => ({ name: metric['alertname'] ?? '', time: seconds * 1000 })),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -72,6 +72,14 @@ export class LoopVolume implements Disposable {
     execFileSync('mount', ['-o', 'remount,abort', this.#inner]);
   }
 
+  /** Stops the file system without writing its page cache or its journal, until `remount` is called. */
+  cutPower(): void {
+    // Node.js has no ioctl. This one is EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH.
+    const shutdown = 'fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), 0x8004587D, struct.pack("I", 2))';
+    const script = `import fcntl, os, struct, sys; assert os.path.ismount(sys.argv[1]); ${shutdown}`;
+    execFileSync('python3', ['-I', '-c', script, this.#inner]);
+  }
+
   /** Requires that no process uses the volume. */
   remount(): void {
     execFileSync('umount', [this.#inner]);
