@@ -231,10 +231,7 @@ test.for([true, false])('compactsForSpace=%s on a nearly full disk without appen
   expect(JSON.stringify(fixture.world.disk.list(log.path))).not.toContain('.deleted');
 });
 
-test.each([
-  { used: 0.3, keepsFiles: true },
-  { used: 0.7, keepsFiles: false },
-])('replaced segments do not fill a disk of which $used is used', async ({ used, keepsFiles }) => {
+test('replaced segments do not fill a disk that has no space for a second copy of the log', async () => {
   const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], segmentBytes: 5000 } });
   const { world, store } = fixture;
   const log = fixture.log();
@@ -244,12 +241,32 @@ test.each([
     await fixture.write();
   }
   log.updateHighWatermark(log.logEndOffset);
-  world.disk.capacityBytes = Math.round(world.disk.usedBytes() / used);
+  world.disk.capacityBytes = Math.round(world.disk.usedBytes() / 0.7);
   await world.run(store.logDirs.refresh());
   await clean(fixture);
   await world.settle();
-  expect(world.disk.list(log.path).some((name) => name.endsWith('.deleted'))).toBe(keepsFiles);
+  expect(world.disk.list(log.path).some((name) => name.endsWith('.deleted'))).toBe(false);
   expect(checkpointOf(fixture)).toEqual({ 't-0': 19 });
+});
+
+test('a late read does not open a replaced segment, whose file name the next cleaning reuses', async () => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], minCleanableDirtyRatio: 0 } });
+  const { world } = fixture;
+  const log = fixture.log();
+  // A busy disk delays the removal of the replaced files.
+  using _removal = vi.spyOn(world.disk, 'removeAsync').mockResolvedValue();
+  using rename = vi.spyOn(Segment.prototype, 'setSuffix');
+  for (const size of [100, 300]) {
+    const records = [{ key: Buffer.from('a'), value: Buffer.alloc(size), timestamp: world.clock.wall() }];
+    for (let i = 0; i < 2; i++) fixture.append(log, Chunks.of(buildBatch({ records })));
+    await fixture.write();
+    log.roll();
+    log.updateHighWatermark(log.logEndOffset);
+    rename.mockClear();
+    expect(await clean(fixture)).toBe(true);
+    const old = rename.mock.contexts[rename.mock.calls.findIndex(([suffix]) => suffix === '.deleted')] as Segment;
+    await expect(world.run(old.read(0, 1))).rejects.toMatchObject({ code: 'ENOENT' });
+  }
 });
 
 test('a scrub continues after a cleaning has removed its segment', async () => {

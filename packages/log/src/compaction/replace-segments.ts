@@ -6,7 +6,7 @@
  *   1  .cleaned -> .swap, .log file last      while a .cleaned file exists, startup discards both kinds
  *   2  old files -> .deleted                  from here on, startup completes the swap
  *   3  .swap -> final name, .log file first   so that startup after a crash still finds the indexes
- *   4  sync the directory; remove the old files after file.delete.delay.ms, so that reads in flight finish
+ *   4  remove the old files, and sync         reads in flight keep their open file, or retry on the new segment
  */
 import { must } from '@tidelog/core';
 import { suffixes } from '../core/segment-names.ts';
@@ -25,10 +25,8 @@ export async function replaceSegments(state: LogState, old: readonly Segment[], 
   renameSegment(state, fresh, { suffix: '', logFirst: true });
   state.segments.replaceCompacted(old, fresh);
   const toRemove = old.flatMap((segment) => segment.paths());
-  // During the delay, the cleaner can copy every log on the disk, which fits only if half of the disk is free.
-  const { headroom, space } = state.directory.freeSpace;
-  const delayMs = state.isCompactionUrgent || headroom < space.total / 2 ? 0 : state.config.fileDeleteDelayMs;
-  state.files.commit(async () => removeLater(state, toRemove, delayMs));
+  // With file.delete.delay.ms, the cleaner would need free space for everything that it copies meanwhile.
+  state.files.commit(async () => removeLater(state, toRemove, 0));
   await state.files.settled();
   await state.context.world.disk.syncDirectory(state.path);
 }

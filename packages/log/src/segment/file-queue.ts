@@ -9,6 +9,7 @@
  * - Reads, writes and syncs of an open file do not occupy the queue, so an append waits only if its file is not open.
  */
 import { DiskError, type DiskFile, type Logger, type OpenMode, type World } from '@tidelog/core';
+import { suffixes } from '../core/segment-names.ts';
 import type { PendingReads } from './pending-reads.ts';
 import type { FileHandles } from './file-handles.ts';
 
@@ -120,6 +121,8 @@ export class FileQueue {
 
   /** Runs an operation on a file from the handle cache, which opens the file through this queue if necessary. */
   use<T>(path: string, mode: OpenMode, operation: (file: DiskFile) => Promise<T>): Promise<T> {
+    // The cleaner reuses the names of deleted files, so a cached handle would later return another segment's data.
+    if (path.endsWith(suffixes.deleted)) return Promise.reject(new DiskError('ENOENT', path));
     const schedule = (open: () => Promise<DiskFile>): Promise<DiskFile> =>
       this.run(() => this.#log.directory.openFiles.run(open));
     return this.#log.context.handles.use({ path, mode, schedule }, operation);
