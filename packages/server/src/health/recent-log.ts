@@ -11,6 +11,7 @@ const keptMs: Millis = 120_000;
 /** The limit applies to each level, so that denied clients cannot displace errors. */
 const maxEntriesPerLevel = 10;
 const maxTextLength = 600;
+const keptInfo = /^(access denied$|TLS handshake failed)/;
 const keptFields = (
   'principal user host remoteAddress listener listenerName clientId operation resource rule topic partition group ' +
   'queue schedule path error reason'
@@ -31,7 +32,7 @@ export class RecentLog {
   /** Returns a logger that writes to `logger` and records the entries. */
   tap(logger: ServerLogger): ServerLogger {
     const at = (level: LogEntry['level']) => (fields: LogFields, message: string) => {
-      if (level !== 'info' || message === 'access denied') this.#record(level, fields, message);
+      if (level !== 'info' || keptInfo.test(message)) this.#record(level, fields, message);
       logger[level](fields, message);
     };
     const methods = { info: at('info'), warn: at('warn'), error: at('error') };
