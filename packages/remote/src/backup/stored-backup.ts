@@ -88,8 +88,8 @@ async function listBackup(bucket: Bucket): Promise<CheckpointName[]> {
   const other = (await bucket.list('')).objects.find(({ key }) => parseKey(key)?.kind !== 'generation');
   if (other === undefined) return [];
   throw new NoCheckpointError(
-    `the prefix has objects such as ${other.key}, but no checkpoint. Unless the URL is wrong or the checkpoints are ` +
-      `missing, the backup has an unknown format. ${useWritingVersion}`,
+    `the prefix has objects such as ${other.key}, but no checkpoint. Check remote.storage.url. If it is correct, ` +
+      'the checkpoints are missing, or another version of Tidelog has written the backup in an unknown format',
   );
 }
 
