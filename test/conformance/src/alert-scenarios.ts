@@ -87,6 +87,7 @@ const alertsByCause: Readonly<Record<string, Readonly<Record<string, number>>>> 
   'open-transaction': { TidelogConsumersStalled: 15 },
   'group-blocked': { TidelogConsumersStalled: 15 },
   'group-rebalancing': { TidelogConsumersStalled: 10 },
+  'frequent-rebalances': { TidelogConsumersStalled: 10 },
   'group-stalled': { TidelogConsumersStalled: 10 },
   'dead-letters-failing': { TidelogQueueStalled: 5 },
   'queue-without-workers': { TidelogQueueStalled: 10 },

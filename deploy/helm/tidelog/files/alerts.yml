@@ -279,7 +279,7 @@ groups:
       - alert: TidelogConsumersStalled
         expr: >-
           group by (kafka_cluster) (
-            cluster:tidelog_findings{job="tidelog",cause=~"group-stalled|group-rebalancing"} > 0
+            cluster:tidelog_findings{job="tidelog",cause=~"group-stalled|group-rebalancing|frequent-rebalances"} > 0
             or min_over_time(cluster:tidelog_findings{job="tidelog",cause=~"open-transaction|group-blocked"}[5m]) > 0
           )
         for: 10m

@@ -300,7 +300,7 @@ const clientSituations: readonly Situation[] = [
   {
     name: 'a group that keeps rebalancing',
     inflict: async (cluster) => (await joinGroup(cluster)).rejoin,
-    expected: [is('group-rebalancing', /billing keeps rebalancing/, /log of its coordinator/)],
+    expected: [is('frequent-rebalances', /billing keeps rebalancing/, /log of its coordinator/)],
   },
   {
     name: 'a group without members',

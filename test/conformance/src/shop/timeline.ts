@@ -8,7 +8,21 @@ interface Entry {
   readonly isWarning: boolean;
 }
 
+interface LogLine {
+  readonly time?: number;
+  readonly level?: number;
+  readonly message?: string;
+  readonly cause?: string;
+  readonly severity?: string;
+}
+
 const pinoWarnLevel = 40;
+/** The findings that are true while a node restarts. */
+const restartCauses = ['node-down', 'broker-fenced', 'under-replicated'];
+
+function isProblem({ message = '', cause = '', severity }: LogLine): boolean {
+  return message.startsWith('health finding raised') && severity !== 'info' && !restartCauses.includes(cause);
+}
 
 export class Timeline {
   readonly #entries: Entry[] = [];
@@ -22,12 +36,12 @@ export class Timeline {
     this.#entries.push({ time, source, text, isWarning: true });
   }
 
-  /** Adds a node's log. A denied request counts as a warning, and so does a line that is not JSON. */
+  /** Adds a node's log. Denied requests, health findings and lines that are not JSON count as warnings too. */
   addLog(node: NodeProcess): void {
     for (const text of node.output().split('\n').slice(0, -1)) {
-      const line = (text.startsWith('{') ? JSON.parse(text) : {}) as { time?: number; level?: number };
+      const line = (text.startsWith('{') ? JSON.parse(text) : {}) as LogLine;
       const { time = 0, level = pinoWarnLevel } = line;
-      const isWarning = level >= pinoWarnLevel || text.includes('access denied');
+      const isWarning = level >= pinoWarnLevel || text.includes('access denied') || isProblem(line);
       this.#entries.push({ time, source: `node-${node.nodeId}`, text, isWarning });
     }
   }

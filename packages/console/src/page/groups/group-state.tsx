@@ -10,6 +10,7 @@ const problems: Readonly<Record<string, string>> = {
   'group-slow': 'slow',
   'records-skipped': 'missed records',
   'group-rebalancing': 'rebalancing',
+  'frequent-rebalances': 'rebalances often',
   'dead-letters-failing': 'dead letters failing',
   'queue-without-workers': 'not consuming',
   'group-without-members': 'not consuming',

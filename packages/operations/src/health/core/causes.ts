@@ -308,6 +308,12 @@ export const causes = {
     advice: 'Its consumer may be stuck: check its log. This is normal if it never commits or waits for new records.',
     isSensitive: true,
   },
+  'frequent-rebalances': {
+    severity: 'info',
+    summary: 'A consumer group rebalances often, but keeps up',
+    advice: 'This is normal during a deploy. The log of its coordinator names the member and the reason.',
+    isSensitive: true,
+  },
   'authentication-failed': {
     severity: 'info',
     summary: 'Clients recently failed to authenticate',

@@ -82,17 +82,23 @@ function orphanFinding(held: readonly Blockage[], examination: Examination): Fin
 }
 
 function groupFinding(report: GroupReport, stallMs: number, blockages: readonly Blockage[]): Finding | undefined {
-  const { groupId: group, members, rebalancingMs, awaited, recentRebalances, lagging, uncommitted } = report;
+  const { groupId: group, rebalancingMs, awaited, recentRebalances } = report;
   if (rebalancingMs >= stallMs / 3) {
     const waiting = awaited.length === 0 ? '' : ` and waits for ${someOf(awaited)}`;
     const problem = `Group ${group} has been rebalancing for ${duration(rebalancingMs)}${waiting}.`;
     const remedy = 'The coordinator removes a member that does not rejoin within its max.poll.interval.ms.';
     return finding('group-rebalancing', problem, { group, remedy });
   }
-  if (recentRebalances >= repeatedRebalances) {
-    const times = `at least ${recentRebalances} times in the last ${duration(rebalanceWindowMs(stallMs))}`;
-    return finding('group-rebalancing', `Group ${group} keeps rebalancing: ${times}.`, { group });
-  }
+  const lag = lagFinding(report, stallMs, blockages);
+  if (recentRebalances < repeatedRebalances) return lag;
+  // A rolling deploy also rebalances repeatedly, so this is only a note while the group keeps up.
+  const cause = lag === undefined ? 'frequent-rebalances' : 'group-rebalancing';
+  const times = `at least ${recentRebalances} times in the last ${duration(rebalanceWindowMs(stallMs))}`;
+  return finding(cause, `Group ${group} keeps rebalancing: ${times}.`, { group });
+}
+
+function lagFinding(report: GroupReport, stallMs: number, blockages: readonly Blockage[]): Finding | undefined {
+  const { groupId: group, members, lagging, uncommitted } = report;
   // A lag of one record is usually a transaction marker, which some consumers never commit.
   const behind = lagging.filter((one) => one.lag > 1 || members === 0);
   const stalled = behind.filter(({ stalledMs, isMemberSlow }) => stalledMs >= stallMs && isMemberSlow !== true);

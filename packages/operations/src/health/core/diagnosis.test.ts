@@ -395,6 +395,16 @@ test.each([
   expect(diagnoseNode(report(1, { groups: [{ ...group, lagging }] }))).toMatchObject([{ cause, group: 'billing' }]);
 });
 
+test.each([
+  [1000, 'info'],
+  [60_000, 'warning'],
+])('repeated rebalances after %i ms without progress have the severity %s', (stalledMs, severity) => {
+  const lagging = [{ partition: 'orders-0', offset: 5, lag: 9, stalledMs, member: 'app' }];
+  const group = { groupId: 'billing', members: 1, rebalancingMs: 0, recentRebalances: 3, awaited: [], uncommitted: [] };
+  const problem = expect.stringContaining('keeps rebalancing');
+  expect(diagnoseNode(report(1, { groups: [{ ...group, lagging }] }))).toMatchObject([{ severity, problem }]);
+});
+
 const remote = {
   bucket: 'ok',
   checkpointAgeMs: 4000,
