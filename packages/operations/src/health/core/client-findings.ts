@@ -92,7 +92,9 @@ function groupFinding(report: GroupReport, stallMs: number, blockages: readonly 
   const lag = lagFinding(report, stallMs, blockages);
   if (recentRebalances < repeatedRebalances) return lag;
   // A rolling deploy also rebalances repeatedly, so this is only a note while the group keeps up.
-  const cause = lag === undefined ? 'frequent-rebalances' : 'group-rebalancing';
+  // Each restart of a consumer resets the time without progress, so the age of the lag counts too.
+  const keepsUp = lag === undefined && (report.lagMs ?? 0) < stallMs && report.uncommitted.length === 0;
+  const cause = keepsUp ? 'frequent-rebalances' : 'group-rebalancing';
   const times = `at least ${recentRebalances} times in the last ${duration(rebalanceWindowMs(stallMs))}`;
   return finding(cause, `Group ${group} keeps rebalancing: ${times}.`, { group });
 }

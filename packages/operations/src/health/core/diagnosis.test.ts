@@ -396,13 +396,16 @@ test.each([
 });
 
 test.each([
-  [1000, 'info'],
-  [60_000, 'warning'],
-])('repeated rebalances after %i ms without progress have the severity %s', (stalledMs, severity) => {
-  const lagging = [{ partition: 'orders-0', offset: 5, lag: 9, stalledMs, member: 'app' }];
+  [{ lagMs: 1000 }, 'info'],
+  [{ lagMs: 60_000 }, 'warning'],
+  [{ uncommitted: ['orders-1'] }, 'warning'],
+])('repeated rebalances of a group with %o have the severity %s', (progress, severity) => {
+  const lagging = [{ partition: 'orders-0', offset: 5, lag: 9, stalledMs: 1000, member: 'app' }];
   const group = { groupId: 'billing', members: 1, rebalancingMs: 0, recentRebalances: 3, awaited: [], uncommitted: [] };
   const problem = expect.stringContaining('keeps rebalancing');
-  expect(diagnoseNode(report(1, { groups: [{ ...group, lagging }] }))).toMatchObject([{ severity, problem }]);
+  expect(diagnoseNode(report(1, { groups: [{ ...group, lagging, ...progress }] }))).toMatchObject([
+    { severity, problem },
+  ]);
 });
 
 const remote = {
