@@ -141,5 +141,6 @@ test('the alerts select every cause that a node can detect, except notes', () =>
   // Only a client detects the first. The alerts for the others use metrics that name the group.
   const exempt = ['cannot-connect', 'group-slow', 'records-skipped'] satisfies Cause[];
   const problems = Object.entries(causes).flatMap(([cause, { severity }]) => (severity === 'info' ? [] : cause));
-  expect(new Set([...selected, ...exempt])).toEqual(new Set(problems));
+  // This note becomes a problem if it outlasts a deploy, which only the alert's delay can show.
+  expect(new Set([...selected, ...exempt])).toEqual(new Set([...problems, 'frequent-rebalances']));
 });
