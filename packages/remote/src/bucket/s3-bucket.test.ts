@@ -10,6 +10,8 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { checkBucket, openBucket, type BucketSettings } from './open-bucket.ts';
 
 const world = createNodeWorld();
+/** On a busy machine, the timeout of the startup check could otherwise end it before the responses arrive. */
+const withoutTimeout = { timers: { ...world.timers, after: () => ({ cancel: () => undefined }) } };
 const crcHeader = 'x-amz-checksum-crc32c';
 
 beforeEach(() => void vi.stubEnv('AWS_ACCESS_KEY_ID', 'key').stubEnv('AWS_SECRET_ACCESS_KEY', 'secret'));
@@ -45,7 +47,7 @@ test.each([
   [301, 'PermanentRedirect', 'remote.storage.region'],
 ])('the startup check fails with advice on HTTP %i %s', async (status, code, advice) => {
   const { bucket } = await openScripted((_, response) => fail(response, status, code));
-  await expect(checkBucket(bucket, world, silentLogger)).rejects.toThrow(new RegExp(`${code}.*${advice}`));
+  await expect(checkBucket(bucket, withoutTimeout, silentLogger)).rejects.toThrow(new RegExp(`${code}.*${advice}`));
 });
 
 test.each([
@@ -54,7 +56,7 @@ test.each([
 ])('the startup check only warns if the store %s', async (_, respond) => {
   const { bucket, requests } = await openScripted((__, response) => respond(response));
   const warn = vi.fn();
-  await checkBucket(bucket, world, { ...silentLogger, warn });
+  await checkBucket(bucket, withoutTimeout, { ...silentLogger, warn });
   expect([warn.mock.calls.length, requests.length, bucket.failure?.kind]).toEqual([1, 5, 'unavailable']);
 });
 
