@@ -80,7 +80,11 @@ async function loseSegment(site: Site, { isBackedUp }: { readonly isBackedUp: bo
     await site.until('the log grows', () => log.highWatermark > baseOffset);
     return baseOffset;
   };
-  if (!isBackedUp) for (const { id } of production.nodes) rejected.add(id);
+  if (!isBackedUp) {
+    for (const { id } of production.nodes) rejected.add(id);
+    // Retention cannot delete this segment, so losing the next one leaves a hole instead of moving the log start.
+    await rollAndGrow();
+  }
   const offset = await rollAndGrow();
   await rollAndGrow();
   site.stopLoad();
