@@ -91,11 +91,12 @@ function groupFinding(report: GroupReport, stallMs: number, blockages: readonly 
   }
   const lag = lagFinding(report, stallMs, blockages);
   if (recentRebalances < repeatedRebalances) return lag;
+  const windowMs = rebalanceWindowMs(stallMs);
   // A rolling deploy also rebalances repeatedly, so this is only a note while the group keeps up.
-  // Each restart of a consumer resets the time without progress, so the age of the lag counts too.
-  const keepsUp = lag === undefined && (report.lagMs ?? 0) < stallMs && report.uncommitted.length === 0;
+  // Each restart of a consumer resets the time without progress, so a lag from before the window counts too.
+  const keepsUp = lag === undefined && (report.lagMs ?? 0) < windowMs && report.uncommitted.length === 0;
   const cause = keepsUp ? 'frequent-rebalances' : 'group-rebalancing';
-  const times = `at least ${recentRebalances} times in the last ${duration(rebalanceWindowMs(stallMs))}`;
+  const times = `at least ${recentRebalances} times in the last ${duration(windowMs)}`;
   return finding(cause, `Group ${group} keeps rebalancing: ${times}.`, { group });
 }
 

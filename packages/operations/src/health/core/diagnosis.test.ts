@@ -396,8 +396,8 @@ test.each([
 });
 
 test.each([
-  [{ lagMs: 1000 }, 'info'],
-  [{ lagMs: 60_000 }, 'warning'],
+  [{ lagMs: 60_000 }, 'info'],
+  [{ lagMs: 120_000 }, 'warning'],
   [{ uncommitted: ['orders-1'] }, 'warning'],
 ])('repeated rebalances of a group with %o have the severity %s', (progress, severity) => {
   const lagging = [{ partition: 'orders-0', offset: 5, lag: 9, stalledMs: 1000, member: 'app' }];
