@@ -7,7 +7,8 @@
  *   wall clock over an hour ahead ─▶ pending ─▶ clock set back, clock confirmed or protection expired ─▶ removed
  *
  * A wall clock that is set back by more than an hour may be wrong too. Its timestamps would make new data look old to
- * every correct clock, so the last known time keeps running, and the broker takes its timestamps from that time.
+ * every correct clock, so the last known time keeps running, and the broker takes its timestamps from that time. For
+ * timestamps the later time is the safe one, so it includes the pending jumps that at least one other node shares.
  *
  *   wall clock over an hour behind ─▶ setback ─▶ clock corrected, clock confirmed or protection expired ─▶ removed
  */
@@ -66,7 +67,7 @@ export class AgingTime {
 
   /** Returns false if `wall` shows no setback. This needs no reading of the monotonic clock. */
   mayBeSetBack(wall: Millis): boolean {
-    return this.#known !== undefined && wall < this.#known.time - jumpMs;
+    return this.#known !== undefined && wall < this.#known.time + leadSince(this.#jumps, -Infinity) - jumpMs;
   }
 
   /** Resumes from a checkpointed time. If there are several checkpoints, the latest trusted time wins. */
@@ -80,16 +81,25 @@ export class AgingTime {
   jumpsAt({ wall, monotonic }: Clocks): ClockJumps {
     const { time, at } = this.#known ?? { time: wall, at: monotonic };
     const lead = wall - (time + monotonic - at);
-    const found = withLead(this.#jumps, lead, wall);
-    const jumps = found.slice(-pendingJumpsMax).filter((jump) => remainingMs(jump, found, wall) > 0);
+    const sharedJumps = this.#jumps.filter(({ isShared }) => isShared);
+    const behindMs = Math.max(0, leadSince(sharedJumps, -Infinity) - lead);
     const since = this.#setback?.since ?? monotonic;
-    const isSetBack = lead < -jumpMs;
-    const isAccepted = isSetBack && monotonic - since >= Math.min(-lead, protectionMaxMs);
+    const isAccepted = behindMs > jumpMs && monotonic - since >= Math.min(behindMs, protectionMaxMs);
     // While the wall clock is behind, the last known time keeps running, so that a later correction does not look like
     // a forward jump.
-    this.#restart(lead >= 0 || isAccepted ? wall - leadSince(jumps, -Infinity) : wall - lead, monotonic, jumps);
-    if (isSetBack && !isAccepted) this.#setback = { ms: Math.round(-lead), since };
+    const setbackMs = isAccepted ? 0 : behindMs;
+    const now = wall + setbackMs;
+    const found = withLead(this.#jumps, lead + setbackMs, now);
+    const jumps = found.slice(-pendingJumpsMax).filter((jump) => remainingMs(jump, found, now) > 0);
+    this.#restart(now - leadSince(jumps, -Infinity), monotonic, jumps);
+    if (setbackMs > jumpMs) this.#setback = { ms: Math.round(setbackMs), since };
     return jumps;
+  }
+
+  /** Marks the pending jumps as shared if another node agrees with the wall clock. */
+  shareJumps(otherWalls: readonly Millis[], clocks: Clocks): void {
+    if (otherWalls.some((wall) => AgingTime.agree(wall, clocks.wall)))
+      this.#jumps = this.jumpsAt(clocks).map((jump) => ({ ...jump, isShared: true }));
   }
 
   /** Accepts the wall clock as correct, even if it is earlier than the last known time. */
@@ -146,5 +156,5 @@ function withLead(jumps: ClockJumps, lead: Millis, wall: Millis): ClockJumps {
   if (leadMs <= jumpMs) return withLead(earlier, lead, wall);
   // If the clock was set partly back, move the jump's detection time back too. Otherwise that time would be in the
   // future.
-  return [...earlier, { at: change < -jumpMs ? last.at + change : last.at, leadMs }];
+  return [...earlier, { ...last, at: change < -jumpMs ? last.at + change : last.at, leadMs }];
 }

@@ -59,19 +59,19 @@ export function decodeEpochs(text: string): EpochStart[] | undefined {
 
 /**
  * The first entry is the aging time, followed by `untrusted` if that applies. Each further entry is the time and the
- * size of a pending clock jump.
+ * size of a pending clock jump, followed by `shared` if that applies.
  */
 export function encodeAging({ time, jumps, isTrusted }: AgingCheckpoint): string {
   return encodeLines([
     isTrusted ? String(time) : `${time} untrusted`,
-    ...jumps.map(({ at, leadMs }) => `${at} ${leadMs}`),
+    ...jumps.map(({ at, leadMs, isShared }) => `${at} ${leadMs}${isShared === true ? ' shared' : ''}`),
   ]);
 }
 
 export function decodeAging(text: string): AgingCheckpoint | undefined {
   const [[time, mark] = [], ...fields] = decodeLines(text)?.map((line) => line.split(' ')) ?? [];
   if (!isCount(time) || !fields.every(([at, leadMs]) => isCount(at) && isCount(leadMs))) return undefined;
-  const jumps = fields.map(([at, leadMs]) => ({ at: Number(at), leadMs: Number(leadMs) }));
+  const jumps = fields.map(([at, ms, flag]) => ({ at: Number(at), leadMs: Number(ms), isShared: flag === 'shared' }));
   return { time: Number(time), jumps, isTrusted: mark === undefined };
 }
 

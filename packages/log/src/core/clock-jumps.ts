@@ -9,6 +9,8 @@ export interface ClockJump {
   readonly at: Millis;
   /** The size of the jump. */
   readonly leadMs: Millis;
+  /** True if another node has reported the new time too. Setting the clock back does not undo such a jump. */
+  readonly isShared?: boolean;
 }
 
 export type ClockJumps = readonly ClockJump[];

@@ -371,3 +371,37 @@ test('a broker whose clock starts in the past takes its timestamps from most nod
   world.wallStart += 30 * dayMs;
   expect([store.aging.timestampOf(later), store.aging.isUnconfirmed]).toEqual([later, false]);
 });
+
+test.each([0.5, 1, 30])('a setback by %s days does not undo a jump that another node shares', async (days) => {
+  const { fixture, world, recordsAfter } = await afterDowntime(2 * hourMs);
+  const hoursAhead = () => (fixture.store.aging.timestampOf(world.clock.wall()) - world.clock.wall()) / hourMs;
+  fixture.store.aging.compareAll([world.clock.wall(), undefined]);
+  world.wallStart -= days * dayMs;
+  expect(hoursAhead()).toBeCloseTo(24 * days, 0);
+  await fixture.restart();
+  expect(hoursAhead()).toBeCloseTo(24 * days, 0);
+  world.wallStart += days * dayMs;
+  expect(hoursAhead()).toBe(0);
+  // One other node does not confirm the jump for retention.
+  expect(await recordsAfter(0)).toBe(1);
+  expect(await recordsAfter(3 * hourMs)).toBe(0);
+});
+
+test("a setback is detected after a new node has started from another node's wrong clock", async () => {
+  const { world, store } = await LogFixture.open();
+  const correct = world.clock.wall();
+  store.aging.compareAll([correct - 50 * dayMs, correct]);
+  world.wallStart -= 20 * dayMs;
+  expect(store.aging.timestampOf(world.clock.wall())).toBe(correct);
+  await world.advance(7 * dayMs);
+  expect(store.aging.timestampOf(world.clock.wall())).toBe(world.clock.wall());
+});
+
+test('timestamps follow the correction of a wrong date that a node had after a downtime', async () => {
+  const { fixture, world, stopFor } = await afterDowntime(dayMs);
+  fixture.store.aging.followMajority([world.clock.wall(), undefined]);
+  await stopFor(31 * dayMs);
+  fixture.store.aging.followMajority([world.clock.wall() - 30 * dayMs, undefined]);
+  world.wallStart -= 30 * dayMs;
+  expect(fixture.store.aging.timestampOf(world.clock.wall())).toBe(world.clock.wall());
+});

@@ -60,8 +60,8 @@ export class AgingClock {
 
   /** How much longer the process must run until all pending jumps are accepted without a confirmation. */
   get remainingMs(): Millis {
-    const { wallNow, jumps } = this.#read();
-    return Math.max(0, ...jumps.map((jump) => remainingMs(jump, jumps, wallNow)));
+    const { wallNow, jumps, setbackMs } = this.#read();
+    return Math.max(0, ...jumps.map((jump) => remainingMs(jump, jumps, wallNow + setbackMs)));
   }
 
   /** False while this machine's wall clock is the only source of the time. */
@@ -77,10 +77,11 @@ export class AgingClock {
     const { wallNow, jumps, setbackMs } = this.#read();
     if (!this.#time.isTrusted && jumps.length === 0) return undefined;
     const time = wallNow + setbackMs - leadSince(jumps, -Infinity);
+    // Round up to minutes, so that clock drift does not change the file.
+    const roundUp = (ms: Millis): Millis => Math.ceil(ms / minuteMs) * minuteMs;
     return {
       time: Math.floor(time / checkpointStepMs) * checkpointStepMs,
-      // Round up to minutes, so that clock drift does not change the file.
-      jumps: jumps.map(({ at, leadMs }) => ({ at: Math.round(at), leadMs: Math.ceil(leadMs / minuteMs) * minuteMs })),
+      jumps: jumps.map((jump) => ({ ...jump, at: Math.round(jump.at), leadMs: roundUp(jump.leadMs) })),
       isTrusted: this.#time.isTrusted,
     };
   }
@@ -119,6 +120,7 @@ export class AgingClock {
     const { length } = reported.filter((wall) => AgingTime.agree(wall, clocks.wall));
     if (length * 2 > otherWalls.length) this.confirm(`${length} of ${otherWalls.length} other nodes agree`);
     else if (reported.length > 0) this.compare(Math.min(...reported));
+    this.#time.shareJumps(reported, this.#clocks());
   }
 
   /** Returns true if another node's time is so much later than this broker's timestamps that one of them is wrong. */
@@ -133,6 +135,7 @@ export class AgingClock {
    */
   followMajority(otherWalls: readonly (Millis | undefined)[]): void {
     const latestFirst = otherWalls.filter((wall) => wall !== undefined).sort((a, b) => b - a);
+    this.#time.shareJumps(latestFirst, this.#clocks());
     const half = Math.floor((otherWalls.length + 1) / 2);
     const time = latestFirst[half];
     if (time === undefined || !this.isBehind(time)) return;
@@ -187,8 +190,8 @@ export class AgingClock {
   #jumpsAt(clocks: Clocks): ClockJumps {
     const jumps = this.#time.jumpsAt(clocks);
     const isSetBack = this.#time.setbackMs > 0;
-    if (jumps.length > this.#pendingJumps) this.#warn(jumps, clocks.wall);
-    else if (isSetBack && !this.#wasSetBack) this.#warnOfSetback();
+    if (isSetBack && !this.#wasSetBack) this.#warnOfSetback();
+    else if (jumps.length > this.#pendingJumps) this.#warn(jumps, clocks.wall);
     else if (jumps.length === 0 && !isSetBack && (this.#pendingJumps > 0 || this.#wasSetBack)) {
       this.#seen.clear();
       this.#logger.info({}, 'the protection against the clock jump has ended; all data ages by the wall clock again');

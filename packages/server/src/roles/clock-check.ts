@@ -58,8 +58,9 @@ export async function checkClock(deps: ClockCheckDeps): Promise<boolean> {
 export async function checkClockSetback(deps: ClockCheckDeps): Promise<void> {
   const { aging } = deps.store;
   const controller = controllerTime(deps);
-  if (controller === undefined || !aging.isBehind(controller.time)) return;
-  aging.followMajority(await otherClocks(deps, controller));
+  if (controller === undefined) return;
+  // During a pending jump, only the other nodes can tell a setback from a correction.
+  if (aging.leadMs > 0 || aging.isBehind(controller.time)) aging.followMajority(await otherClocks(deps, controller));
 }
 
 /** Returns the times of the other brokers and the active controller, or undefined for an unreachable node. */
