@@ -329,7 +329,7 @@ export function readMarker(records: Chunks, at: number, header: BatchHeader): Tr
 }
 
 /** Returns true for an empty batch, and for a marker that a download has written in place of a lost record. */
-export function isFiller({ recordCount, isControl, maxTimestamp }: BatchHeader): boolean {
+function isFiller({ recordCount, isControl, maxTimestamp }: BatchHeader): boolean {
   return recordCount === 0 || (isControl && maxTimestamp === -1);
 }
 

@@ -4,8 +4,8 @@
  */
 import { defaultMaxRecordsBytes } from '@tidelog/protocol';
 
-export type CleanupPolicy = 'delete' | 'compact';
-export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
+type CleanupPolicy = 'delete' | 'compact';
+type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 type MessageTimestampType = 'CreateTime' | 'LogAppendTime';
 
 export interface LogConfig {

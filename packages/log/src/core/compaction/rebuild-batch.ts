@@ -12,6 +12,7 @@ import {
   writeVarlong,
   type BatchHeader,
 } from '@tidelog/protocol';
+import { writeInt64 } from '../index-entries.ts';
 
 /** The size of the base offset and length fields, which the batch length excludes. */
 const lengthOverhead = 12;
@@ -62,9 +63,9 @@ export function rebuildBatch({ head, header, records, recordCount, maxTimestamp,
   if (recordCount === 0) attributes &= ~(codecBits | horizonBit);
   else if (horizon !== undefined) attributes |= horizonBit;
   batch.writeInt16BE(attributes, 21);
-  if (recordCount === 0) writeInt64(batch, 27, -1);
-  else if (horizon !== undefined) writeInt64(batch, 27, horizon);
-  if (header.timestampType === 'CreateTime') writeInt64(batch, 35, maxTimestamp);
+  if (recordCount === 0) writeInt64(batch, -1, 27);
+  else if (horizon !== undefined) writeInt64(batch, horizon, 27);
+  if (header.timestampType === 'CreateTime') writeInt64(batch, maxTimestamp, 35);
   batch.writeUInt32BE(crc32c(batch.subarray(21)), 17);
   return batch;
 }
@@ -101,9 +102,4 @@ function rebased({ payload, ranges }: KeptRecords, shift: number): Buffer {
 function reset(cursor: { at: number }, at: number): { at: number } {
   cursor.at = at;
   return cursor;
-}
-
-function writeInt64(bytes: Buffer, at: number, value: number): void {
-  bytes.writeInt32BE(Math.floor(value / 0x1_0000_0000), at);
-  bytes.writeUInt32BE(value >>> 0, at + 4);
 }
