@@ -51,9 +51,10 @@ export async function readCommitted(runtime: ClusterRuntime, leader: Replica, fr
       continue;
     }
     misses = 0;
-    const aborts = outcome.abortedTransactions?.() ?? leader.log?.abortedTransactions({ from: offset, to: end });
-    const visible = new VisibleBatches(aborts ?? []);
     const batches = [...batchesOf(outcome.records)].filter(({ header }) => header.baseOffset < end);
+    // A read can skip an abort marker. Listing that transaction would hide its producer's later records.
+    const range = { from: Math.max(offset, batches[0]?.header.baseOffset ?? 0), to: end };
+    const visible = new VisibleBatches(outcome.abortedTransactions?.() ?? leader.log?.abortedTransactions(range) ?? []);
     for (const { header, bytes } of batches.filter((batch) => visible.has(batch.header, batch.bytes))) {
       for (const record of recordsOf(bytes, header)) if (record.offset >= offset) records.push(record);
     }
