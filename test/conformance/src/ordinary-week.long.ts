@@ -68,13 +68,17 @@ const days: Record<string, (week: Week) => Promise<void>> = {
     await shop.deploy(2, 'sales', 'billing', 'mailer');
   },
 
-  async 'Thursday: a rolling restart'({ cluster }) {
-    for (const node of cluster.processes.nodes) {
-      await cluster.run(`brokers can-stop ${node.nodeId} --wait 10m`);
-      expect.soft(await node.signal('SIGTERM'), `the exit code of node ${node.nodeId}`).toBe(0);
-      node.spawn();
-      await node.ready();
-    }
+  async 'Thursday: a rolling restart'(week) {
+    const { cluster, timeline } = week;
+    await timeline.restart(async () => {
+      for (const node of cluster.processes.nodes) {
+        await cluster.run(`brokers can-stop ${node.nodeId} --wait 10m`);
+        expect.soft(await node.signal('SIGTERM'), `the exit code of node ${node.nodeId}`).toBe(0);
+        node.spawn();
+        await node.ready();
+      }
+      await awaitHealthy(week);
+    });
   },
 
   async 'Friday: all brokers lose power while orders are in flight'(week) {

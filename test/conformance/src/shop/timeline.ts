@@ -8,6 +8,11 @@ interface Entry {
   readonly isWarning: boolean;
 }
 
+interface Period {
+  readonly from: number;
+  to: number;
+}
+
 interface LogLine {
   readonly time?: number;
   readonly level?: number;
@@ -20,13 +25,10 @@ const pinoWarnLevel = 40;
 /** The findings that are true while a node restarts. */
 const restartCauses = ['node-down', 'broker-fenced', 'under-replicated'];
 
-function isProblem({ message = '', cause = '', severity }: LogLine): boolean {
-  return message.startsWith('health finding raised') && severity !== 'info' && !restartCauses.includes(cause);
-}
-
 export class Timeline {
   readonly #entries: Entry[] = [];
-  readonly #faults: { readonly from: number; to: number }[] = [];
+  readonly #faults: Period[] = [];
+  readonly #restarts: Period[] = [];
 
   note(source: string, text: string): void {
     this.#entries.push({ time: Date.now(), source, text, isWarning: false });
@@ -41,29 +43,46 @@ export class Timeline {
     for (const text of node.output().split('\n').slice(0, -1)) {
       const line = (text.startsWith('{') ? JSON.parse(text) : {}) as LogLine;
       const { time = 0, level = pinoWarnLevel } = line;
-      const isWarning = level >= pinoWarnLevel || text.includes('access denied') || isProblem(line);
+      const isWarning = level >= pinoWarnLevel || text.includes('access denied') || this.#isProblem(line);
       this.#entries.push({ time, source: `node-${node.nodeId}`, text, isWarning });
     }
   }
 
   /** Permits warnings while `injectAndRecover` runs. */
-  async fault(injectAndRecover: () => Promise<void>): Promise<void> {
-    const fault = { from: Date.now(), to: Infinity };
-    this.#faults.push(fault);
-    this.note('test', 'the fault begins');
-    await injectAndRecover();
-    this.note('test', 'the fault is over');
-    fault.to = Date.now();
+  fault(injectAndRecover: () => Promise<void>): Promise<void> {
+    return this.#record('fault', this.#faults, injectAndRecover);
+  }
+
+  /** Permits the findings that report a stopped node, but no other warning, while `restartNodes` runs. */
+  restart(restartNodes: () => Promise<void>): Promise<void> {
+    return this.#record('restart', this.#restarts, restartNodes);
   }
 
   warningsOutsideFaults(): string[] {
-    const isInFault = (time: number): boolean => this.#faults.some(({ from, to }) => from <= time && time <= to);
-    return format(this.#entries.filter(({ time, isWarning }) => isWarning && !isInFault(time)));
+    return format(this.#entries.filter(({ time, isWarning }) => isWarning && !isDuring(this.#faults, time)));
   }
 
   toString(): string {
     return format(this.#entries).join('\n');
   }
+
+  #isProblem({ time = 0, message = '', cause = '', severity }: LogLine): boolean {
+    if (restartCauses.includes(cause) && isDuring(this.#restarts, time)) return false;
+    return message.startsWith('health finding raised') && severity !== 'info';
+  }
+
+  async #record(name: string, periods: Period[], run: () => Promise<void>): Promise<void> {
+    const period = { from: Date.now(), to: Infinity };
+    periods.push(period);
+    this.note('test', `the ${name} begins`);
+    await run();
+    this.note('test', `the ${name} is over`);
+    period.to = Date.now();
+  }
+}
+
+function isDuring(periods: readonly Period[], time: number): boolean {
+  return periods.some(({ from, to }) => from <= time && time <= to);
 }
 
 function format(entries: readonly Entry[]): string[] {
