@@ -67,3 +67,19 @@ test('an offset that was committed while the wall clock was set back survives th
   expect(fetched?.groups?.[0]?.topics[0]?.partitions[0]?.committedOffset).toBe(5);
   expect(cluster.violation).toBeUndefined();
 });
+
+// One of the three runs has the wrong clock on the active controller.
+test.each([1, 2, 3])('node %i has current timestamps although its clock stopped during a downtime', async (stale) => {
+  const random = new SeededRandom(1);
+  const settings = { ...pickSettings(random), ...withoutOptionalFeatures, brokers: 3 };
+  const cluster = new SimCluster({ random, settings, onLine: () => undefined });
+  for (const node of cluster.nodes) node.start();
+  await cluster.runUntil(() => false, 10_000);
+  for (const node of cluster.nodes) node.kill();
+  for (const { id, wall } of cluster.nodes) if (id !== stale) wall.offsetMs += weekMs;
+  for (const node of cluster.nodes) node.start();
+  await cluster.runUntil(() => false, 20_000);
+  const aging = cluster.nodes.find(({ id }) => id === stale)?.node?.store.aging;
+  expect((aging?.timestampOf(0) ?? 0) / weekMs).toBeCloseTo(1);
+  expect(cluster.violation).toBeUndefined();
+});

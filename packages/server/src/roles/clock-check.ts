@@ -1,7 +1,6 @@
 /**
  * Checks this broker's wall clock against other nodes before time-based retention runs. The active controller publishes
- * its time in the metadata log. Other brokers are queried only after a clock jump, if no earlier reading is stored, or
- * if the controller's time is much later than this broker's.
+ * its time in the metadata log. Other brokers are queried only if that time is not enough to judge this broker's clock.
  */
 import type { Broker } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
@@ -59,8 +58,10 @@ export async function checkClockSetback(deps: ClockCheckDeps): Promise<void> {
   const { aging } = deps.store;
   const controller = controllerTime(deps);
   if (controller === undefined) return;
-  // During a pending jump, only the other nodes can tell a setback from a correction.
-  if (aging.leadMs > 0 || aging.isBehind(controller.time)) aging.followMajority(await otherClocks(deps, controller));
+  // The active controller finds no other node's current time in the metadata log. During a pending jump, only the other
+  // nodes can tell a setback from a correction.
+  const isInDoubt = controller.source !== 'otherNode' || aging.leadMs > 0 || aging.isBehind(controller.time);
+  if (isInDoubt) aging.followMajority(await otherClocks(deps, controller));
 }
 
 /** Returns the times of the other brokers and the active controller, or undefined for an unreachable node. */
