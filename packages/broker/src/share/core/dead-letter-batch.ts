@@ -119,6 +119,8 @@ export class DeadLetterBatch {
     if (typeof original !== 'object') return { key: null, value: null, timestamp, headers };
     // A record that was copied back from a dead-letter topic still has the headers of its previous failure.
     const kept = Array.from(original.headers).filter(({ key }) => !key.toString().startsWith(headerPrefix));
-    return { key: original.key, value: original.value, timestamp, headers: [...kept, ...headers] };
+    // A copy is never older than its record. Otherwise a broker whose clock is behind would make it expire early.
+    const copiedAt = timestamp < 0 ? timestamp : Math.max(timestamp, original.timestamp);
+    return { key: original.key, value: original.value, timestamp: copiedAt, headers: [...kept, ...headers] };
   }
 }
