@@ -78,7 +78,9 @@ test.each([1, 2, 3])('node %i has current timestamps although its clock stopped 
   for (const node of cluster.nodes) node.kill();
   for (const { id, wall } of cluster.nodes) if (id !== stale) wall.offsetMs += weekMs;
   for (const node of cluster.nodes) node.start();
-  await cluster.runUntil(() => false, 20_000);
+  await cluster.runUntil(() => cluster.nodes.every(({ node }) => node?.broker?.broker.state === 'running'), 20_000);
+  // The check takes one round trip.
+  await cluster.runUntil(() => false, 200);
   const aging = cluster.nodes.find(({ id }) => id === stale)?.node?.store.aging;
   expect((aging?.timestampOf(0) ?? 0) / weekMs).toBeCloseTo(1);
   expect(cluster.violation).toBeUndefined();
