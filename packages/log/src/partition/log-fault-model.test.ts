@@ -64,6 +64,8 @@ class Run {
   #epoch = 0;
   #serial = 0;
   #isDead = false;
+  /** True if the log has records but no topic ID. A broker never uses such a log again, so the run ends. */
+  #isStray = false;
   #hasDeletedOnFullDisk = false;
   /**
    * True if a restart may have lost a producer snapshot. That can happen on a full disk, where retention deletes
@@ -127,7 +129,7 @@ class Run {
       await this.#step();
       if (this.#isDead) {
         await this.#restart();
-        if (!(await this.#adoptRecoveredHistory())) return;
+        if (!(await this.#adoptRecoveredHistory()) || this.#isStray) return;
       } else this.#adoptLogEnd();
       const { logStartOffset, logEndOffset, recoveryPoint } = this.#log;
       this.trace.push(`(${logStartOffset}..${logEndOffset}, recovery point ${recoveryPoint})`);
@@ -243,9 +245,11 @@ class Run {
   /** Opens the store and the log. Returns the error if the log is offline. */
   async #open(): Promise<Error | undefined> {
     await this.#fixture.openStore();
-    // A broker sets aside a log that has lost its topic ID. This test keeps it, and needs space to write the ID.
-    if (this.#fixture.store.get('t', 0)?.topicId === zeroUuid) {
+    const found = this.#fixture.store.get('t', 0);
+    if (found?.topicId === zeroUuid) {
       expect(this.#durable, 'the durable records of a log that lost its topic ID').toBe(0);
+      this.#isStray ||= found.logEndOffset > 0;
+      // The fixture writes the ID again, which needs space.
       this.#disk.capacityBytes = Infinity;
     }
     try {
