@@ -103,7 +103,12 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])(
     };
     const [small, expanding] = [batchOf(10), batchOf(30)];
     await produce(broker, { topicId, records: small });
+    // Stop the clock, so that only a batch's size can make Produce yield.
+    const { clock } = broker.world;
+    const now = clock.monotonic();
+    const stoppedClock = vi.spyOn(clock, 'monotonic').mockReturnValue(now);
     const pending = [small, expanding].map((records) => produce(broker, { topicId, records }));
+    stoppedClock.mockRestore();
     expect(broker.replicas.get('events', 0)?.log?.nextOffset).toBe(20);
     expect(await Promise.all(pending)).toMatchObject([{ baseOffset: 10 }, { baseOffset: 20 }]);
   },
