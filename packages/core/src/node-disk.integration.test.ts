@@ -1,10 +1,11 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { testDiskContract } from './testing/disk-contract.ts';
 import { NodeDisk } from './node-disk.ts';
+import { SeededRandom } from './random.ts';
 
 const makeRoot = (): string => mkdtempSync(join(tmpdir(), 'tidelog-disk-'));
 
@@ -111,4 +112,22 @@ test('operations that hang in one directory leave threads for another', ({ skip 
   `;
   const options = { encoding: 'utf8', timeout: 50_000, killSignal: 'SIGKILL' } as const;
   expect(spawnSync(process.execPath, ['--input-type=module', '-e', program], options).stdout).toBe('pending 50');
+});
+
+test('a cached read fills exactly the given buffer, or reports failure', (context) => {
+  const directory = makeRoot();
+  const file = new NodeDisk().open(join(directory, 'file'), 'write');
+  onTestFinished(() => {
+    file.close();
+    rmSync(directory, { recursive: true });
+  });
+  const content = new SeededRandom(1).bytes(50_000);
+  file.write([content], 0);
+  const memory = Buffer.alloc(30_000);
+  const into = memory.subarray(1000, 21_000);
+  if (file.readCached?.(123, into) !== true)
+    context.skip('this platform or file system lacks RWF_NOWAIT. Run the test on Linux with ext4 or XFS');
+  const expected = Buffer.concat([Buffer.alloc(1000), content.subarray(123, 20_123), Buffer.alloc(9000)]);
+  expect(memory.equals(expected)).toBe(true);
+  expect(file.readCached?.(40_000, into)).toBe(false);
 });
