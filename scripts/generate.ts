@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { generatePerformanceFiles } from '../bench/src/report/generate.ts';
 import { generateFiles } from './metadata-codec/generate.ts';
-import { project, runStep } from './test/steps.ts';
+import { project, runSteps } from './test/steps.ts';
 
 for (const [path, content] of [...(await generateFiles()), ...generatePerformanceFiles()]) {
   writeFileSync(path, content);
@@ -21,6 +21,7 @@ for (const name of [
   'scripts/dashboards/dashboards',
   'scripts/dashboards/chart-files',
 ]) {
-  const { failed } = await runStep({ ...project('unit', `${name}.test.ts`, '--update'), name });
+  const step = project({ kind: 'unit', patterns: [`${name}.test.ts`] }, '--update');
+  const { failed } = await runSteps([{ ...step, name }]);
   if (failed.length > 0) process.exitCode = 1;
 }

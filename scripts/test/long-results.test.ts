@@ -14,7 +14,7 @@ test('the results file omits deleted test files and those that have never run', 
 });
 
 test('a file with a skipped test is not recorded as passed', () => {
-  const skipped = [{ file: 'helm.long.ts', reason: 'no Helm' }];
+  const skipped = [{ kind: 'long', file: 'helm.long.ts', reason: 'no Helm' }];
   expect(outcomeOf({ passed: 5, failed: [], skipped })).toBe('skipped');
-  expect(outcomeOf({ passed: 5, failed: ['one'], skipped })).toBe('failed');
+  expect(outcomeOf({ passed: 5, failed: [{ name: 'one', kind: 'long', patterns: [] }], skipped })).toBe('failed');
 });

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { formatResults, leastRecentFirst, outcomeOf, type LongResults } from './long-results.ts';
 import { filesOf } from './selection.ts';
-import { project, runStep, secondsSince } from './steps.ts';
+import { project, runSteps, secondsSince } from './steps.ts';
 import { combine, type Results } from './summary.ts';
 
 const resultsFile = 'test/conformance/long-results.json';
@@ -24,7 +24,8 @@ export async function runLongTests(patterns: readonly string[], budgetSeconds: n
     // The first file runs even if it exceeds the budget. Otherwise, short runs would never reach the longest files.
     if (ran.length > 0 && secondsSince(startedAt) + (readResults()[name]?.seconds ?? 0) > budgetSeconds) continue;
     const [date, fileStartedAt] = [new Date().toISOString(), performance.now()];
-    const results = await runStep({ ...project('long', `test/conformance/src/${name}.long.ts`), name });
+    const step = project({ kind: 'long', patterns: [`test/conformance/src/${name}.long.ts`] });
+    const results = await runSteps([{ ...step, name }]);
     ran.push(results);
     const result = { result: outcomeOf(results), seconds: secondsSince(fileStartedAt), commit, date };
     writeFileSync(resultsFile, formatResults(namesOf([]), { ...readResults(), [name]: result }));

@@ -1,29 +1,51 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { filesOf, select } from './selection.ts';
+import { parse } from 'yaml';
+import { filesOf, mainTests, remainingOf, select, type Selection } from './selection.ts';
 import { glob } from '../portable.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-test('npm test selects every test file once, except the long scenarios', () => {
-  const all = glob('{{packages,test}/*/src,bench/src,scripts}/**/*.{test,conformance}.ts', { cwd: root });
-  const selected = select('test', []).kinds.flatMap((kind) => filesOf(kind));
-  expect(selected.sort()).toEqual(all.sort());
+const filesIn = (selections: readonly Selection[]): string[] =>
+  selections.flatMap(({ kind, patterns, excluded = [] }) =>
+    filesOf(kind, patterns).filter((file) => !excluded.includes(file)),
+  );
+
+test('npm test and the remaining tests together run every test file once, except the long scenarios', () => {
+  const all = glob('{packages,test,bench,scripts}/**/*.{test,conformance}.{ts,tsx}', {
+    cwd: root,
+    exclude: ['**/node_modules/**', '**/dist/**'],
+  });
+  const [quick, ci] = [filesIn(select('test', [])), select('test:ci', [])];
+  expect(quick).toEqual(expect.arrayContaining(mainTests));
+  expect([...quick, ...filesIn(remainingOf(ci))].sort()).toEqual(all.sort());
 });
 
-test('a kind selects only its own tests', () => {
-  expect(select('test', ['conformance', 'unit'])).toEqual({ kinds: ['unit', 'conformance'], patterns: [] });
+test('the jobs of the GitHub workflow run each remaining kind once', () => {
+  const { jobs } = parse(readFileSync(join(root, '.github/workflows/ci.yml'), 'utf8')) as {
+    jobs: { remaining: { strategy: { matrix: { kinds: string[] } } } };
+  };
+  const kinds = jobs.remaining.strategy.matrix.kinds.flatMap((filters) => filters.split(' '));
+  const expected = remainingOf(select('test:ci', [])).map(({ kind }) => kind);
+  expect(kinds.sort()).toEqual(expected.sort());
+});
+
+test('a kind selects all of its own tests', () => {
+  expect(select('test', ['conformance', 'integration'])).toEqual([
+    { kind: 'integration', patterns: [] },
+    { kind: 'conformance', patterns: [] },
+  ]);
 });
 
 test("a path is relative to the caller's directory, and selects the kinds that have tests there", () => {
-  expect(select('test:all', ['server'], join(root, 'packages'))).toEqual({
-    kinds: ['static', 'unit', 'integration'],
-    patterns: ['packages/server'],
-  });
+  expect(select('test:all', ['server'], join(root, 'packages'))).toEqual(
+    ['static', 'unit', 'integration'].map((kind) => ({ kind, patterns: ['packages/server'] })),
+  );
 });
 
 test('a part of a file name selects no static checks', () => {
-  expect(select('test:all', ['helm.long']).kinds).toEqual(['long']);
+  expect(select('test:all', ['helm.long'])).toMatchObject([{ kind: 'long' }]);
 });
 
 test.each([

@@ -1,4 +1,4 @@
-/** Defines the three test levels, and selects the tests of a level that match the filters on the command line. */
+/** Defines the test levels, and selects the tests of a level that match the filters on the command line. */
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { projects } from '../../vitest.config.ts';
@@ -9,29 +9,58 @@ const root = join(import.meta.dirname, '../..');
 /** The top-level paths that the linter and the formatter check. */
 const sourceRoots = ['packages', 'test', 'bench', 'scripts', 'examples', 'vitest.config.ts'];
 
-/** The kinds of tests in each level. Every kind except `static` and `site` is a project in vitest.config.ts. */
+const ciKinds = ['static', 'unit', 'integration', 'simulation', 'conformance', 'site'] as const;
+
+/** The kinds that each level's filters can select. All except `static` and `site` are projects in vitest.config.ts. */
 const levels = {
   check: ['static', 'unit'],
-  test: ['static', 'unit', 'integration', 'simulation', 'conformance', 'site'],
-  'test:all': ['static', 'unit', 'integration', 'simulation', 'conformance', 'site', 'long'],
+  test: ciKinds,
+  'test:ci': ciKinds,
+  'test:all': [...ciKinds, 'long'],
 } as const;
+
+/**
+ * The files that `npm test` runs besides the unit tests. They need only Node.js, and never skip a test on Linux.
+ * CI finds all other test files by their names.
+ */
+export const mainTests = [
+  'test/conformance/src/leader-failure.integration.test.ts',
+  'packages/client/src/consumer/consumer.integration.test.ts',
+  'packages/client/src/producer/producer.integration.test.ts',
+  'packages/client/src/producer/transaction.integration.test.ts',
+  'packages/client/src/queue/queue.integration.test.ts',
+  'packages/kafkajs/src/kafkajs.integration.test.ts',
+  'packages/server/src/formats.integration.test.ts',
+  'packages/server/src/registry-endpoint.integration.test.ts',
+  'packages/server/src/restore/restore-topic.integration.test.ts',
+  'packages/testing/src/application-tests.integration.test.ts',
+  'test/simulation/src/durability/durable-writes.test.ts',
+  'test/simulation/src/seeds.test.ts',
+];
 
 export type Level = keyof typeof levels;
 export type Kind = (typeof levels)[Level][number];
 
+/** The selected tests of one kind. */
 export interface Selection {
-  /** The kinds that have something to run. */
-  readonly kinds: readonly Kind[];
+  readonly kind: Kind;
   /** A file is selected if its path from the repository's root contains one of these, or if there are none. */
   readonly patterns: readonly string[];
+  /** The paths of files to leave out. */
+  readonly excluded?: readonly string[];
 }
 
 /**
  * Applies filters to a level. A filter is a kind, a path relative to `directory`, or a part of a test file's path.
+ * Without filters, `npm test` selects only the unit tests and the main tests.
  *
  * @throws Error if a filter selects nothing, so that a typo cannot look like a passing run.
  */
-export function select(level: Level, filters: readonly string[], directory = root): Selection {
+export function select(level: Level, filters: readonly string[], directory = root): Selection[] {
+  if (level === 'test' && filters.length === 0) {
+    const main = ciKinds.map((kind) => ({ kind, patterns: filesOf(kind, mainTests) }));
+    return [{ kind: 'unit', patterns: [] }, ...main.filter(({ patterns }) => patterns.length > 0)];
+  }
   const isKind = (filter: string): boolean => levels['test:all'].some((kind) => kind === filter);
   const named = filters.filter(isKind);
   const patterns = filters.filter((filter) => !isKind(filter)).map((filter) => patternOf(filter, directory));
@@ -42,7 +71,18 @@ export function select(level: Level, filters: readonly string[], directory = roo
     patterns.find((pattern) => !required.some((kind) => matches(kind, [pattern]))) ??
     named.find((name) => !kinds.some((kind) => kind === name));
   if (unmatched !== undefined) throw new Error(`The filter "${unmatched}" selects no test of "npm run ${level}".`);
-  return { kinds, patterns };
+  return kinds.map((kind) => ({ kind, patterns }));
+}
+
+/**
+ * Removes the tests that `npm test` runs.
+ *
+ * @throws Error if no test remains.
+ */
+export function remainingOf(selections: readonly Selection[]): Selection[] {
+  const remaining = selections.filter(({ kind }) => kind !== 'unit');
+  if (remaining.length === 0) throw new Error('--remaining selects no test, because "npm test" runs all unit tests.');
+  return remaining.map((selection) => ({ ...selection, excluded: mainTests }));
 }
 
 /** Returns the matching test files of one kind, relative to the repository's root. */

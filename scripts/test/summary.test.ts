@@ -1,30 +1,54 @@
 import { expect, test } from 'vitest';
-import { combine, forbidSkips, formatSummary } from './summary.ts';
+import { combine, forbidSkips, formatProgress, formatSummary } from './summary.ts';
 
-const noKcat = 'kcat is not installed. Run "npm run setup"';
-const results = combine([
-  { passed: 2, failed: [], skipped: [{ file: 'test/tls.conformance.ts', reason: noKcat }] },
-  { passed: 3, failed: [], skipped: [{ file: 'test/kcat.conformance.ts', reason: noKcat }] },
-  { passed: 0, failed: [], skipped: [{ file: 'src/reference.test.ts', reason: 'Set TIDELOG_KAFKA_MESSAGES' }] },
+const reason = 'kcat is not installed. Run "npm run setup"';
+const withSkips = combine([
+  { passed: 2, failed: [], skipped: [{ kind: 'conformance', file: 'test/tls.conformance.ts', reason }] },
+  { passed: 3, failed: [], skipped: [{ kind: 'conformance', file: 'test/kcat.conformance.ts', reason }] },
 ]);
+const failed = [
+  { name: 'a.test.ts: one', kind: 'unit', patterns: ['a.test.ts'] },
+  { name: 'a.test.ts: two', kind: 'unit', patterns: ['a.test.ts'] },
+  { name: 'seeds.test.ts: three', kind: 'simulation', patterns: ['seeds.test.ts'] },
+  { name: 'lint', kind: 'static', patterns: [] },
+];
 
 test('a run without failures and skips is summarized in one line', () => {
-  expect(formatSummary({ passed: 3, failed: [], skipped: [] })).toEqual(['3 passed, 0 failed']);
+  expect(formatSummary({ passed: 3, failed: [], skipped: [] }, 'npm test')).toEqual(['3 passed, 0 failed']);
 });
 
 test('the summary groups the skipped tests by their reason, and ends with the counts', () => {
-  expect(formatSummary(results)).toEqual([
-    `Skipped 2 tests: ${noKcat}.`,
+  expect(formatSummary(withSkips, 'npm test')).toEqual([
+    `Skipped 2 tests: ${reason}.`,
     '  in kcat.conformance.ts, tls.conformance.ts',
-    'Skipped 1 test: Set TIDELOG_KAFKA_MESSAGES.',
-    '  in reference.test.ts',
     '',
-    '5 passed, 0 failed, 3 skipped',
+    '5 passed, 0 failed, 2 skipped',
   ]);
 });
 
-test('CI fails every skipped test, except the comparisons with reference files that it did not provide', () => {
-  const lines = formatSummary(forbidSkips(results));
-  expect(lines[0]).toBe(`Failed: test/tls.conformance.ts: CI allows no skipped tests (${noKcat})`);
-  expect(lines.at(-1)).toBe('5 passed, 2 failed, 1 skipped');
+test('the summary lists the failures and the commands that repeat them', () => {
+  expect(formatSummary({ passed: 1, failed, skipped: [] }, 'npm test')).toEqual([
+    ...failed.map(({ name }) => `Failed: ${name}`),
+    '',
+    'To repeat the failures:',
+    '  npm test -- unit simulation a.test.ts seeds.test.ts',
+    '  npm test -- static',
+    '',
+    '1 passed, 4 failed',
+  ]);
+});
+
+test('CI fails every skipped test', () => {
+  const lines = formatSummary(forbidSkips(withSkips), 'npm test');
+  expect(lines[0]).toBe(`Failed: test/tls.conformance.ts: CI allows no skipped tests (${reason})`);
+  expect(lines.at(-1)).toBe('5 passed, 2 failed');
+});
+
+test('a progress line has the elapsed time and the state of each running step', () => {
+  const report = { passed: 1, failed, skipped: [], files: { done: 3, total: 9 } };
+  const steps = [
+    { name: 'unit', report },
+    { name: 'lint', report: undefined },
+  ];
+  expect(formatProgress(65.7, steps)).toBe('1:05  unit 3/9 files (4 failed), lint');
 });

@@ -1,24 +1,35 @@
-/** The summary that ends a test run: the failures, the skipped tests with their reasons, and the counts. */
+/** Formats the progress of a test run and its summary: the skipped tests, the failures and the counts. */
 import { basename } from 'node:path';
 
 export interface Results {
   readonly passed: number;
-  /** The names of the tests and steps that failed. */
-  readonly failed: readonly string[];
+  readonly failed: readonly Failure[];
   readonly skipped: readonly SkippedTest[];
 }
 
-interface SkippedTest {
+/** The results of a vitest run so far. */
+export interface StepReport extends Results {
+  readonly files: { readonly done: number; readonly total: number };
+}
+
+/** The command-line filters that select a step or a test file. */
+export interface Filters {
+  readonly kind: string;
+  readonly patterns: readonly string[];
+}
+
+/** A test, a test file or a step that failed. */
+export interface Failure extends Filters {
+  readonly name: string;
+}
+
+export interface SkippedTest {
+  readonly kind: string;
   readonly file: string;
   /** Why the test was skipped, and how to enable it. */
   readonly reason: string;
 }
 
-/**
- * Six tests compare Tidelog with reference files that are not in the repository. They skip themselves only if the
- * variable that names those files is unset, which CI may choose.
- */
-const needsReferenceFiles = /\bSet TIDELOG_KAFKA_(MESSAGES|CONFIGS)\b/;
 const maxListedFailures = 20;
 
 export function combine(all: readonly Results[]): Results {
@@ -31,22 +42,45 @@ export function combine(all: readonly Results[]): Results {
 
 /** Counts the skipped tests as failures, as CI does. */
 export function forbidSkips({ passed, failed, skipped }: Results): Results {
-  const forbidden = skipped.filter(({ reason }) => !needsReferenceFiles.test(reason));
-  return {
-    passed,
-    failed: [...failed, ...forbidden.map(({ file, reason }) => `${file}: CI allows no skipped tests (${reason})`)],
-    skipped: skipped.filter((test) => !forbidden.includes(test)),
-  };
+  const forbidden = skipped.map(({ kind, file, reason }) => ({
+    name: `${file}: CI allows no skipped tests (${reason})`,
+    kind,
+    patterns: [file],
+  }));
+  return { passed, failed: [...failed, ...forbidden], skipped: [] };
 }
 
-/** Returns the lines of the summary. The last one is `N passed, N failed`, with `, N skipped` if any were skipped. */
-export function formatSummary({ passed, failed, skipped }: Results): string[] {
-  const lines = failed.slice(0, maxListedFailures).map((name) => `Failed: ${name}`);
-  if (failed.length > maxListedFailures) lines.push(`Failed: ${failed.length - maxListedFailures} more`);
+/** Returns a line about the running steps, such as `1:20  unit 120/480 files, lint`. */
+export function formatProgress(
+  seconds: number,
+  steps: readonly { readonly name: string; readonly report: StepReport | undefined }[],
+): string {
+  const parts = steps.map(({ name, report }) => {
+    if (report === undefined) return name;
+    const { files, failed } = report;
+    return `${name} ${files.done}/${files.total} files${failed.length === 0 ? '' : ` (${failed.length} failed)`}`;
+  });
+  return `${Math.floor(seconds / 60)}:${String(Math.floor(seconds % 60)).padStart(2, '0')}  ${parts.join(', ')}`;
+}
+
+/**
+ * Returns the lines of the summary. The last one is `N passed, N failed`, with `, N skipped` if any were skipped.
+ * `command` is the command to suggest for repeating the failures, such as `npm test`.
+ */
+export function formatSummary({ passed, failed, skipped }: Results, command: string): string[] {
+  const lines: string[] = [];
   for (const [reason, tests] of Map.groupBy(skipped, (test) => test.reason)) {
     const files = new Set(tests.map(({ file }) => basename(file)));
     lines.push(`Skipped ${tests.length} ${tests.length === 1 ? 'test' : 'tests'}: ${reason}.`);
     lines.push(`  in ${[...files].sort().join(', ')}`);
+  }
+  lines.push(...failed.slice(0, maxListedFailures).map(({ name }) => `Failed: ${name}`));
+  if (failed.length > maxListedFailures) lines.push(`Failed: ${failed.length - maxListedFailures} more`);
+  if (failed.length > 0) lines.push('', 'To repeat the failures:');
+  // A pattern narrows every kind in its command, so the kinds that failed as a whole get a command of their own.
+  for (const group of Map.groupBy(failed, ({ patterns }) => patterns.length > 0).values()) {
+    const filters = new Set([...group.map(({ kind }) => kind), ...group.flatMap(({ patterns }) => patterns)]);
+    lines.push(`  ${command} -- ${[...filters].join(' ')}`);
   }
   const skippedCount = skipped.length === 0 ? '' : `, ${skipped.length} skipped`;
   const counts = `${passed} passed, ${failed.length} failed${skippedCount}`;

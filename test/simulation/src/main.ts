@@ -191,7 +191,7 @@ function help(): string {
     "--liveness 'name'         require progress during each permanent fault that matches, or 'all'",
     '--liveness any            the same for one permanent fault, which the seed chooses',
     '  --ordinary              after the faults and with the settings of the seed, not the defaults',
-    '--update-mutation-seeds   record a detecting seed for each mutation, which speeds up npm test',
+    '--update-mutation-seeds   record a detecting seed for each mutation, which speeds up CI',
     '',
     'To reduce a failing run:',
     "  --faults 'kill,pause' --fault-seconds 20 --settings '{\"partitions\":1}'",

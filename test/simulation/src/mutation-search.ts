@@ -1,5 +1,5 @@
 /**
- * Finds a seed that detects a mutation. mutation-seeds.json records one seed for each mutation, so that `npm test`
+ * Finds a seed that detects a mutation. mutation-seeds.json records one seed for each mutation, so that its test
  * needs only one run. A change in timing can make a recorded seed miss the bug. The tests then search, which is correct
  * but slow, until `npm run explore -- simulate --update-mutation-seeds` records new seeds.
  */

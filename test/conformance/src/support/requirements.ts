@@ -1,4 +1,4 @@
-/** Skips the tests that this machine cannot run. `npm test` lists them with their reasons, and CI fails them. */
+/** Skips the tests that this machine cannot run. The summary lists them with their reasons, and CI fails them. */
 import { findTool, type ToolName } from '@tidelog/harness';
 import type { TestOptions } from 'vitest';
 
