@@ -100,11 +100,11 @@ export class FormattedNodes implements AsyncDisposable {
   }
 }
 
-/** Runs a CLI command in this process. */
+/** Runs a CLI command in this process. A usage error is thrown instead of printed. */
 export async function runCommand(add: (program: Command) => void, ...args: readonly string[]): Promise<void> {
   // Test files share a process, so an earlier command may have left its exit code.
   process.exitCode = undefined;
-  const program = new Command('tidelog').exitOverride();
+  const program = new Command('tidelog').exitOverride().configureOutput({ outputError: () => undefined });
   add(program);
   await program.parseAsync(args, { from: 'user' });
 }
