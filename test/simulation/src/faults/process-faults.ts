@@ -107,7 +107,8 @@ const clockJump: Fault = {
   name: 'clock jump',
   inject({ cluster, random, note }) {
     const node = cluster.nodes[random.below(cluster.nodes.length)];
-    if (node === undefined) return false;
+    // A broker ignores only its latest jump, so further jumps would make it trust a wrong date.
+    if (node === undefined || node.correctDate !== undefined) return false;
     const ms = Math.round((random.next() - 0.5) * 2 * hourMs);
     note(`the wall clock of node ${node.id} jumps by ${ms} ms`);
     node.wall.offsetMs += ms;
