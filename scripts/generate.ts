@@ -1,7 +1,8 @@
 /**
  * `npm run generate`: regenerates the metadata record types and codec from packages/metadata/metadata.proto, the
  * performance figures in the documentation from bench/results, the public API reports, the Grafana dashboards, the
- * Helm chart's copies of the dashboards and alerts, and the serdes' copy of the built-in Protobuf types.
+ * Helm chart's copies of the dashboards and alerts, the serdes' copy of the built-in Protobuf types, and the
+ * compatibility page.
  */
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -17,6 +18,7 @@ for (const [path, content] of [...(await generateFiles()), ...generatePerformanc
 // These files are test snapshots. The chart copies the dashboards, so it comes last.
 for (const name of [
   'packages/registry/src/formats/protobuf/built-in-files',
+  'test/conformance/src/compatibility',
   'scripts/public-api/public-api',
   'scripts/dashboards/dashboards',
   'scripts/dashboards/chart-files',

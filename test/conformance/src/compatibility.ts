@@ -1,18 +1,12 @@
 /**
  * Generates docs/start/compatibility.md, which compares the API versions that Tidelog supports with those of Apache
  * Kafka 4.4. The versions are read from the ApiVersions responses of a running node's listeners.
- *
- *    node --conditions=source test/conformance/src/compatibility.ts
  */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { createNodeWorld, must, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
 import { apis, ApiVersions, DescribeQuorum, unsupportedApis, type Api } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { composeTable } from './compose-services.ts';
-
-export const compatibilityFile: string = join(import.meta.dirname, '../../../docs/start/compatibility.md');
 
 type Served = ReadonlyMap<number, string>;
 
@@ -197,8 +191,3 @@ const foot = `## Storage, configuration and clients
 | Configuration | Kafka's keys and defaults. See [Configuration](../operate/configuration.md). |
 | Tested clients | kcat (librdkafka), kafkajs, @platformatic/kafka, Kafka's Java clients and tools, Streams, Connect. |
 `;
-
-if (import.meta.filename === process.argv[1]) {
-  writeFileSync(compatibilityFile, await compatibilityPage());
-  process.exit(0);
-}
