@@ -1,15 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { limitConfigs } from './broker/limit-configs.ts';
-import { brokerDefinition, configDefinitions, type ConfigTable } from './config-tables.ts';
+import type { ConfigDefinition } from './config-definition.ts';
+import { brokerDefinition, configDefinitions, type ConfigDefinitions } from './config-tables.ts';
 import { nearestKey } from './nearest-key.ts';
 
-const file = process.env['TIDELOG_KAFKA_CONFIGS'];
-const skipReason =
-  "Kafka's configuration tables are not in the repository. Set TIDELOG_KAFKA_CONFIGS as CONTRIBUTING.md describes";
+/** Only broker keys have an update mode, and only topic keys have synonyms. */
+interface KeyFacts extends Partial<Pick<ConfigDefinition, 'type' | 'default' | 'internal' | 'update'>> {
+  readonly synonyms?: readonly string[];
+}
+
+const text = readFileSync(new URL('testdata/kafka-facts.json', import.meta.url), 'utf8');
+const kafka = JSON.parse(text) as Record<keyof ConfigDefinitions, Record<string, KeyFacts>>;
+const tables = Object.keys(configDefinitions) as (keyof ConfigDefinitions)[];
 
 /** Tidelog's own keys, which Kafka does not have. */
-const own = new Set([
+const tidelogKeys = new Set([
   ...Object.keys(limitConfigs),
   'flush.before.ack',
   'log.flush.before.ack',
@@ -84,59 +90,34 @@ const readOnlyInTidelog = new Set([
   'sasl.mechanism.inter.broker.protocol',
 ]);
 
-/** Returns the table rows between two headings of the reference file. */
-function rows(from: RegExp, to: RegExp): string[][] {
-  const text = readFileSync(file as string, 'utf8');
-  const part = text.slice(text.search(from), text.search(to));
-  return part
-    .split('\n')
-    .filter((line) => line.startsWith('| ') && !line.startsWith('| Name'))
-    .map((line) => line.split('|').map((cell) => cell.trim()));
-}
-
-function compare(table: ConfigTable, expected: string[][]): void {
-  const here = [...table.values()].filter((key) => !own.has(key.name));
-  expect(here.map((key) => key.name).sort()).toEqual(
-    expected.map(([, name = '']) => name.replace(' *(internal)*', '')).sort(),
-  );
-  for (const [, label = '', type, fallback = ''] of expected) {
-    const name = label.replace(' *(internal)*', '');
-    const key = table.get(name);
-    const absent = key?.default === null ? 'null' : '<required>';
-    const text = key?.default === '' ? '""' : (key?.default ?? absent);
-    expect([name, key?.type.toUpperCase(), key?.internal]).toEqual([name, type, label !== name]);
-    // Kafka applies no backpressure by default.
-    if (name === 'queued.max.request.bytes') continue;
-    const plain = fallback.replace(/ \(.*\)$/, '').replace('2147483647.0', '2.147483647E9');
-    expect([name, text.replace('.0', '')]).toEqual([name, plain.replace('.0', '')]);
-  }
-}
-
-test("broker keys match Kafka's types, defaults and update modes", ({ skip }) => {
-  skip(file === undefined, skipReason);
-  const expected = rows(/^## 1\./m, /^## 3\./m);
-  compare(configDefinitions.broker, expected);
-  for (const [, name = '', , , , , update] of expected) {
-    const key = configDefinitions.broker.get(name.replace(' *(internal)*', ''));
-    const unlessReadOnly = dynamicInTidelog.has(name) ? 'cluster-wide' : update;
-    expect([name, key?.update]).toEqual([name, readOnlyInTidelog.has(name) ? 'read-only' : unlessReadOnly]);
-  }
+test.for(tables)("the %s table has Kafka's keys and the listed Tidelog keys", (table) => {
+  const declared = [...configDefinitions[table].keys()].filter((name) => !tidelogKeys.has(name));
+  const unknown = declared.filter((name) => !(name in kafka[table]));
+  expect(unknown, 'Kafka does not have these keys. Add them to tidelogKeys in this file').toEqual([]);
+  const missing = Object.keys(kafka[table]).filter((name) => !declared.includes(name));
+  expect(missing, 'Kafka has these keys. Declare them, and do not list them in tidelogKeys').toEqual([]);
 });
 
-test("topic keys and their synonyms match Kafka's", ({ skip }) => {
-  skip(file === undefined, skipReason);
-  const expected = rows(/^## 4\./m, /^Rules \(`LogConfig/m);
-  compare(configDefinitions.topic, expected);
-  for (const [, name = '', , , , , synonyms = ''] of expected) {
-    const key = configDefinitions.topic.get(name.replace(' *(internal)*', ''));
-    expect(key?.synonyms.map((synonym) => synonym.name).join(' , ')).toBe(synonyms);
+test.for(tables)("the definitions of %s keys match Kafka's", (table) => {
+  for (const [name, key] of configDefinitions[table]) {
+    const facts = kafka[table][name];
+    if (facts === undefined) continue;
+    const declared = {
+      type: key.type,
+      default: key.default,
+      internal: key.internal,
+      ...(table === 'broker' && { update: key.update }),
+      ...(table === 'topic' && { synonyms: key.synonyms.map((synonym) => synonym.name) }),
+    };
+    expect.soft(declared, `Declare ${name} as Kafka does, or list the deliberate difference in this file`).toEqual({
+      internal: false,
+      ...facts,
+      ...(dynamicInTidelog.has(name) && { update: 'cluster-wide' }),
+      ...(readOnlyInTidelog.has(name) && { update: 'read-only' }),
+      // Kafka applies no backpressure by default.
+      ...(name === 'queued.max.request.bytes' && { default: key.default }),
+    });
   }
-});
-
-test("group and client metrics keys match Kafka's", ({ skip }) => {
-  skip(file === undefined, skipReason);
-  compare(configDefinitions.group, rows(/^## 5\./m, /^## 6\./m));
-  compare(configDefinitions.clientMetrics, rows(/^## 6\./m, /^## 7\./m));
 });
 
 test('every synonym is a broker key, and every key has a one-line description', () => {

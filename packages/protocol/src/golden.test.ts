@@ -46,7 +46,8 @@ function wireHashes(): Record<string, Record<string, string>> {
 test('schemas and encoded samples match the recorded hashes', () => {
   const found = wireHashes();
   if (process.env['TIDELOG_GOLDEN'] === '1') writeFileSync(path, `${JSON.stringify(found, null, 1)}\n`);
-  expect(found).toEqual(JSON.parse(readFileSync(path, 'utf8')));
+  const fix = 'If the wire format is meant to change, run this test with TIDELOG_GOLDEN=1';
+  expect(found, fix).toEqual(JSON.parse(readFileSync(path, 'utf8')));
 });
 
 interface Golden {

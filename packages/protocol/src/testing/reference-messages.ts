@@ -1,7 +1,8 @@
 /**
  * Flattens Apache Kafka's JSON message definitions (not part of this repository) and Tidelog's declarations to one line
- * per message, version and field, so that tests can compare them.
+ * per message, version and field, so that tests can compare their digests.
  */
+import { createHash } from 'node:crypto';
 import { isDefault } from '../schema/codec.ts';
 import type { Message } from '../schema/message.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from '../schema/plan.ts';
@@ -26,6 +27,26 @@ export interface ReferenceMessage {
   readonly flexibleVersions?: string;
   readonly fields?: readonly ReferenceField[];
   readonly commonStructs?: readonly { readonly name: string; readonly fields: readonly ReferenceField[] }[];
+}
+
+/** The part of a Kafka definition that testdata/kafka-facts.json records. */
+export interface MessageFacts {
+  /** The key of an API, or the record type of a coordinator record. */
+  readonly apiKey: number | undefined;
+  /** The digest of the fields of each valid version. */
+  readonly versions: Readonly<Record<number, string>>;
+}
+
+/** Reduces a Kafka definition to its facts. The definition must have a valid version. */
+export function factsOf(message: ReferenceMessage): MessageFacts {
+  const [min = 0, max = min] = message.validVersions.split('-').map(Number);
+  const versions: Record<number, string> = {};
+  for (let version = min; version <= max; version++) versions[version] = digest(referenceLines(message, version));
+  return { apiKey: message.apiKey, versions };
+}
+
+function digest(lines: readonly string[]): string {
+  return createHash('sha256').update(lines.join('\n')).digest('hex').slice(0, 12);
 }
 
 /** Returns one line per field of a Kafka definition: `<path> <type> [nullable] [tag n] [flexible] = <default>`. */
@@ -83,22 +104,24 @@ function withoutTidelogFields(lines: readonly string[]): string[] {
   return lines.filter((line) => !names.some((name) => line.startsWith(`${name} `) || line.startsWith(`${name}.`)));
 }
 
-/** Returns the lines that differ between the declaration and Kafka's definition, for all versions. */
-export function compareWithReference(message: Message, reference: ReferenceMessage | undefined): string[] {
-  if (reference === undefined) return [`${message.name}: not found in the Kafka definitions`];
-  const { min, max } = message.versions;
-  const range = min === max ? `${min}` : `${min}-${max}`;
-  if (reference.validVersions !== range)
-    return [`${message.name}: versions ${range}, expected ${reference.validVersions}`];
-  return versionsOf(message).flatMap((version) => {
-    const expected = referenceLines(reference, version);
-    const declared = withoutTidelogFields(declaredLines(message, version));
-    const missing = expected.filter((line, i) => declared[i] !== line);
-    const extra = declared.filter((line, i) => expected[i] !== line);
-    return [...missing.map((line) => `- ${line}`), ...extra.map((line) => `+ ${line}`)].map(
-      (line) => `${message.name} v${version} ${line}`,
-    );
-  });
+/** Describes how a declaration differs from Kafka's definition. Returns undefined if all versions match. */
+export function compareWithFacts(message: Message, facts: MessageFacts | undefined): string | undefined {
+  const { name } = message;
+  const fix = 'Change the declaration, or update the Kafka facts to a newer release.';
+  if (facts === undefined) return `Kafka has no message named ${name}. ${fix}`;
+  const declared = versionsOf(message).join(', ');
+  const expected = Object.keys(facts.versions).join(', ');
+  if (declared !== expected) return `${name} declares versions ${declared}, but Kafka has ${expected}. ${fix}`;
+
+  const linesOf = (version: number): string[] => withoutTidelogFields(declaredLines(message, version));
+  const wrong = versionsOf(message).filter((version) => digest(linesOf(version)) !== facts.versions[version]);
+  const [first] = wrong;
+  if (first === undefined) return undefined;
+  return [
+    `${name} differs from Kafka's definition in v${wrong.join(', v')}.`,
+    `Compare these declared fields of v${first}, and their order, with ${name}.json in Kafka's source:`,
+    ...linesOf(first).map((line) => `  ${line}`),
+  ].join('\n');
 }
 
 function within(range: string | undefined, version: number): boolean {
