@@ -80,6 +80,12 @@ export async function createCluster(options: ClusterOptions = {}): Promise<TestC
 
 async function start(runtime: ClusterRuntime): Promise<void> {
   await Promise.all(runtime.nodes.map((node) => node.start()));
+  // A broker that was ready before the others may not list them in its Metadata responses yet.
+  const newest = runtime.image?.offset ?? -1;
+  await waitUntil(runtime, {
+    what: 'the brokers to know each other',
+    check: () => runtime.responsiveBrokers().every(({ replicas }) => replicas.image.offset >= newest) || undefined,
+  });
   await runtime.schemaIds.restore(() => must(runtime.nodes[0]?.running?.registry).store());
   await createTopics(runtime, runtime.options.topics ?? {});
 }

@@ -157,7 +157,7 @@ test('a restored topic whose checkpoint is lost does not start with fewer record
   bucket.intercept = ({ operation, key }) => {
     if (operation === 'get' && key.includes(origin) && ++reads > 1) throw new BucketError('notFound', key, 'lost');
   };
-  expect(await cluster.restoreTopic('orders', { newName: 'copy', at })).toBe('');
+  expect(await cluster.beginTopicRestore('orders', { newName: 'copy', at })).toBe('');
   const count = cluster.keys('checkpoint').length;
   await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(count + 2);
   expect(backupOfCopy()?.endOffsets).toEqual([3]);
@@ -340,7 +340,7 @@ test('a restored topic whose download was interrupted before its markers still c
   await cluster.backedUp();
   const { promise: isHeld, resolve: release } = Promise.withResolvers<void>();
   cluster.bucket.intercept = ({ operation }) => (operation === 'get' && replicaOf('copy') ? isHeld : undefined);
-  expect(await cluster.restoreTopic('orders', { newName: 'copy' })).toBe('');
+  expect(await cluster.beginTopicRestore('orders', { newName: 'copy' })).toBe('');
   await eventually(() => replicaOf('copy')?.log).toBeDefined();
   const log = must(replicaOf('copy')?.log);
   const append = log.append.bind(log);

@@ -2,7 +2,7 @@
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
 import { Chunks, createNodeWorld, MemoryDisk, must, silentLogger, type Disk, type World } from '@tidelog/core';
-import type { PartitionImage } from '@tidelog/metadata';
+import { LeaderRecoveryState, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { Connection } from '@tidelog/net';
 import { acceptLoss, type AcceptedLoss, type AcceptLossOptions } from '@tidelog/operations';
 import {
@@ -16,7 +16,7 @@ import {
 import { parseKey, type MemoryBucket, type ParsedKey } from '@tidelog/remote';
 import { freePorts, type LogLine } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import { nodeConfigOf } from '../config/node-config.ts';
 import { recoverQuorum } from '../recovery/quorum-recovery.ts';
 import { adoptStray, findStrays, type AdoptedLog } from '../recovery/stray-adoption.ts';
@@ -34,6 +34,16 @@ export const clusterId = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** Retries an assertion until it passes. */
 export function eventually<T>(read: () => T): ReturnType<typeof expect.poll<T>> {
   return expect.poll(read, { interval: 5 });
+}
+
+/** Unlike `eventually`, this also works in a hook. */
+async function until(holds: () => boolean): Promise<void> {
+  await vi.waitUntil(holds, { timeout: 60_000, interval: 5 });
+}
+
+/** Returns the metadata of the nodes that are running. */
+function imagesOf(nodes: Iterable<TestNode>): MetadataImage[] {
+  return [...nodes].flatMap(({ running }) => running?.broker?.broker.replicas.image ?? []);
 }
 
 /** A topic config with which every few records fill a segment, and no uploaded segment stays on disk. */
@@ -128,6 +138,7 @@ export class BackedUpCluster implements AsyncDisposable {
     this.#disks.delete(id);
   }
 
+  /** Starts the nodes, by default all, and waits until each has the metadata of the others' registration. */
   async start(...ids: readonly number[]): Promise<void> {
     const nodes = (ids.length === 0 ? this.ids : ids).map((nodeId) => {
       const node = new TestNode({
@@ -144,6 +155,9 @@ export class BackedUpCluster implements AsyncDisposable {
       return node;
     });
     await Promise.all(nodes.map((node) => node.start()));
+    const offsets = (): number[] => imagesOf(nodes).map(({ offset }) => offset);
+    const newest = Math.max(...offsets());
+    await until(() => offsets().every((offset) => offset >= newest));
   }
 
   /** Runs the restore on one node. By default, it promotes the cluster and does not check for a live one. */
@@ -187,13 +201,30 @@ export class BackedUpCluster implements AsyncDisposable {
     await eventually(() => [...this.#nodes.values()].every(isCurrent)).toBe(true);
   }
 
-  /** Returns the error message, which is empty after a success. */
+  /** Returns the error message, or an empty string once every running node writes in the new generation. */
   async promote({ isForced = false } = {}): Promise<string> {
-    return (await this.send(PromoteCluster, { isForced })).errorMessage;
+    const { errorMessage, generation } = await this.send(PromoteCluster, { isForced });
+    const isPromoted = ({ running }: TestNode): boolean =>
+      running === undefined || (running.backup?.ownership.generation ?? -1) >= generation;
+    if (errorMessage === '') await until(() => [...this.#nodes.values()].every(isPromoted));
+    return errorMessage;
   }
 
-  /** Returns the error message, which is empty after a success. */
+  /** Returns the error message, or an empty string once every running node sees all partitions as recovered. */
   async restoreTopic(name: string, options: Partial<RequestInputOf<typeof RestoreTopic>> = {}): Promise<string> {
+    const errorMessage = await this.beginTopicRestore(name, options);
+    const isRecovered = ({ topics }: MetadataImage): boolean => {
+      const partitions = [...(topics.get(options.newName ?? name)?.partitions.values() ?? [])];
+      return (
+        partitions.length > 0 && partitions.every((one) => one.leaderRecoveryState === LeaderRecoveryState.RECOVERED)
+      );
+    };
+    if (errorMessage === '') await until(() => imagesOf(this.#nodes.values()).every(isRecovered));
+    return errorMessage;
+  }
+
+  /** Like `restoreTopic`, but does not wait for the leaders to download the records. */
+  async beginTopicRestore(name: string, options: Partial<RequestInputOf<typeof RestoreTopic>> = {}): Promise<string> {
     return (await this.send(RestoreTopic, { name, newName: name, configs: [], ...options })).errorMessage;
   }
 
