@@ -13,3 +13,10 @@ test('timers fire in order and not before their deadlines, unless an earlier one
   expect(fired).toEqual(['first', 'second']);
   expect(clock.monotonic() - startedAt).toBeGreaterThanOrEqual(1000);
 });
+
+test('a pause of the process counts for at most 100 ms', () => {
+  const clock = new FastForwardTime();
+  const before = clock.monotonic();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);
+  expect(clock.monotonic() - before).toBeCloseTo(100);
+});

@@ -3,6 +3,8 @@ import { DeadlineQueue, NodeClock, NodeTimers, type Clock, type Millis, type Tim
 /** Far below every timeout, because an idle event loop may still be waiting for another thread. */
 const jumpMs = 20;
 const minIdleMs = 0.5;
+/** The most real time that counts between two readings, so that a pause of the process expires no timeout. */
+const maxStepMs = 100;
 
 /**
  * A clock that follows the real time while the event loop is busy, and jumps forward while it is idle. Unlike
@@ -11,15 +13,20 @@ const minIdleMs = 0.5;
 export class FastForwardTime implements Clock {
   readonly #real = new NodeClock();
   readonly #pending = new DeadlineQueue<() => void>();
+  readonly #wallOffsetMs: Millis = this.#real.wall() - this.#real.monotonic();
   #skippedMs: Millis = 0;
+  #readAt: Millis = this.#real.monotonic();
   #isTicking = false;
 
   monotonic(): Millis {
-    return this.#real.monotonic() + this.#skippedMs;
+    const now = this.#real.monotonic();
+    this.#skippedMs -= Math.max(0, now - this.#readAt - maxStepMs);
+    this.#readAt = now;
+    return now + this.#skippedMs;
   }
 
   wall(): Millis {
-    return this.#real.wall() + this.#skippedMs;
+    return Math.floor(this.#wallOffsetMs + this.monotonic());
   }
 
   /** Returns timers on this clock for one node or client. */
