@@ -1,4 +1,5 @@
-import { Chunks, createNodeWorld, type World } from '@tidelog/core';
+import { Chunks, type World } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { defaultLogConfig, type PartitionLog } from '@tidelog/log';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import {
@@ -23,7 +24,7 @@ let standalone: StandaloneBroker;
 afterEach(() => standalone.stop());
 
 test('a heartbeat reports a metadata offset only after that offset is fully applied', async () => {
-  const real = createNodeWorld();
+  const real = createLoopWorld();
   let clockStepMs = 0;
   let tookMs = 0;
   // Each clock read advances the time, so that the broker needs many event loop iterations to apply one metadata delta.
@@ -181,7 +182,7 @@ test.each([
   ['is superseded', () => ({ isSuperseded: true })],
   ['reaches neither the controller nor its follower', () => expect.unreachable('the heartbeat is lost')],
 ])('a leader that %s fails the requests that are waiting, and resumes afterward', async (_, onHeartbeat) => {
-  const real = createNodeWorld();
+  const real = createLoopWorld();
   let skippedMs = 0;
   const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + skippedMs };
   standalone = await StandaloneBroker.start({ ...real, clock });
@@ -242,7 +243,7 @@ test('a superseded broker keeps leading a partition that has no other ISR member
 });
 
 test('a broker without a session is unready, and lets clients retry requests that need the controller', async () => {
-  const real = createNodeWorld();
+  const real = createLoopWorld();
   let skippedMs = 0;
   const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + skippedMs };
   const node = (standalone = await StandaloneBroker.start({ ...real, clock }));
@@ -270,7 +271,7 @@ test('a broker without a session is unready, and lets clients retry requests tha
 });
 
 test('a leader without a session withdraws only from replicated partitions, once no follower fetches', async () => {
-  const real = createNodeWorld();
+  const real = createLoopWorld();
   let skippedMs = 0;
   const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + skippedMs };
   const leader = (standalone = await StandaloneBroker.start({ ...real, clock }));

@@ -1,7 +1,7 @@
 import type { LookupAddress } from 'node:dns';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { addressesInHosts, NameResolver, namesToQuery } from './node-lookup.ts';
+import { pause } from './testing/loop-time.ts';
 
 const at = (address: string): LookupAddress[] => [{ address, family: 4 }];
 
@@ -43,7 +43,7 @@ test('during a stall, the operating system still decides on a name that DNS does
 
 test('a name bypasses a queue of lookups that are slow but not stalled', async () => {
   const resolver = new NameResolver({
-    system: () => sleep(20, at('10.0.0.1')),
+    system: () => pause(20).then(() => at('10.0.0.1')),
     direct: () => Promise.resolve(at('10.0.0.2')),
   });
   const results = await Promise.all(Array.from({ length: 50 }, (_, i) => resolver.resolve(`broker-${i}`, {})));

@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { expect, test } from 'vitest';
+import { pause } from './testing/loop-time.ts';
 
 const until = async (condition: () => boolean): Promise<void> => {
-  for (let i = 0; i < 2000 && !condition(); i++) await new Promise((resolve) => setTimeout(resolve, 10));
+  for (let i = 0; i < 2000 && !condition(); i++) await pause(10);
   expect(condition()).toBe(true);
 };
 

@@ -2,11 +2,12 @@ import { expect, test } from 'vitest';
 import { testNetworkContract } from './testing/network-contract.ts';
 import { gather, NodeNetwork } from './node-network.ts';
 import { SeededRandom } from './random.ts';
+import { pause } from './testing/loop-time.ts';
 
 testNetworkContract('node network', () => ({
   network: new NodeNetwork(),
   host: '127.0.0.1',
-  advance: () => new Promise((resolve) => setTimeout(resolve, 5)),
+  advance: () => pause(5),
 }));
 
 test('gather() preserves the bytes, coalesces small buffers and does not copy large ones', () => {

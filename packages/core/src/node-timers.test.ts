@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { NodeClock, NodeRandom, NodeTimers } from './node-timers.ts';
+import { pause } from './testing/loop-time.ts';
 
 /** Waits for three event loop iterations. A timer would be unreliable: on a busy machine it can fire before them. */
 async function nextTurn(): Promise<void> {
@@ -74,14 +75,15 @@ test('a timer fires once, and a canceled timer does not fire', async () => {
   const seen: string[] = [];
   timers.after(1, () => seen.push('fired'));
   timers.after(1, () => seen.push('cancelled')).cancel();
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await pause(20);
   expect(seen).toEqual(['fired']);
 });
 
 test('the clock is monotonic and random numbers stay within their range', () => {
   const clock = new NodeClock();
   expect(clock.monotonic()).toBeLessThanOrEqual(clock.monotonic());
-  expect(Math.abs(clock.wall() - Date.now())).toBeLessThan(1000);
+  expect(Date.now()).toBeLessThanOrEqual(clock.wall());
+  expect(clock.wall()).toBeLessThanOrEqual(Date.now());
   const random = new NodeRandom();
   const seen = new Set<number>();
   for (let i = 0; i < 5000; i++) {

@@ -5,6 +5,7 @@ import { testNetworkContract } from './testing/network-contract.ts';
 import { NodeNetwork } from './node-network.ts';
 import { testCa, testClient, testNode } from './testing/certificates.ts';
 import type { ListeningSocket, Network, Socket } from './world.ts';
+import { pause } from './testing/loop-time.ts';
 
 const node = new NodeNetwork();
 const trusting = { ca: testCa };
@@ -23,7 +24,7 @@ const secured: Network = {
 testNetworkContract('node network with TLS', () => ({
   network: secured,
   host: 'localhost',
-  advance: () => new Promise((resolve) => setTimeout(resolve, 5)),
+  advance: () => pause(5),
 }));
 
 interface Outcome {
@@ -55,7 +56,7 @@ test('reads from a TLS client are limited per event loop iteration', async () =>
 });
 
 /** Starts a TLS listener that records each connection's certificate subject or error code. */
-async function listen(tls: () => TlsOptions = () => ({ ...mutual, handshakeTimeout: 200 })) {
+async function listen(tls: () => TlsOptions) {
   const outcomes: Outcome[] = [];
   const sockets: Socket[] = [];
   let text = '';
@@ -75,7 +76,7 @@ async function listen(tls: () => TlsOptions = () => ({ ...mutual, handshakeTimeo
 }
 
 const until = async (condition: () => boolean): Promise<void> => {
-  for (let i = 0; i < 2000 && !condition(); i++) await new Promise((resolve) => setTimeout(resolve, 5));
+  for (let i = 0; i < 2000 && !condition(); i++) await pause(5);
   expect(condition()).toBe(true);
 };
 
@@ -114,7 +115,8 @@ test.each([
   ['nothing', '', 'ERR_TLS_HANDSHAKE_TIMEOUT'],
   ['half a handshake', '16030102010001fc0303', 'ERR_TLS_HANDSHAKE_TIMEOUT'],
 ])('the listener closes the connection with an error if the client sends %s', async (_, hex, code) => {
-  const { listening, outcomes, close } = await listen();
+  const handshakeTimeout = code === 'ERR_TLS_HANDSHAKE_TIMEOUT' ? 200 : 600_000;
+  const { listening, outcomes, close } = await listen(() => ({ ...mutual, handshakeTimeout }));
   const client = connect(listening.port, '127.0.0.1').on('error', () => undefined);
   client.write(Buffer.from(hex, 'hex'));
   await until(() => outcomes.length === 1);

@@ -126,10 +126,10 @@ test('an unreachable peer causes a connect error, and the next attempt waits for
   await listener.stop();
   const connection = connectionTo(port, { reconnectBackoffMs: 40, reconnectBackoffMaxMs: 80 });
   expect(await codeOf(connection.send(Heartbeat, beat('x')))).toBe('connect');
-  const before = performance.now();
+  const before = world.clock.monotonic();
   expect(await codeOf(connection.send(Heartbeat, beat('x')))).toBe('connect');
   expect(await codeOf(connection.send(Heartbeat, beat('x')))).toBe('connect');
-  expect(performance.now() - before).toBeGreaterThan(90);
+  expect(world.clock.monotonic() - before).toBeGreaterThan(90);
   await start({ port });
   expect((await connection.send(Heartbeat, beat('back'))).errorCode).toBe(4);
 });
@@ -160,11 +160,10 @@ test('a request that timed out while it waited for the connection is never sent'
 });
 
 test('in-flight requests fail when the connection breaks, and all requests fail after close()', async () => {
-  const { listener } = await start();
+  const { listener, bench } = await start();
   const connection = connectionTo(portOf(listener));
   const inFlight = codeOf(connection.send(Heartbeat, beat('wait')));
-  await until(() => listener.connectionCount === 1);
-  await sleep(20);
+  await until(() => bench.started.length === 1);
   await listener.stop({ graceMs: 0 });
   expect(await inFlight).toBe('closed');
   const waiting = codeOf(connection.send(Heartbeat, beat('x')));

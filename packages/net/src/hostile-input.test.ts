@@ -155,8 +155,7 @@ test('a frame that arrives below the minimum rate closes its connection, and a f
   const slow = started.connect();
   const steady = started.connect();
   const big = requestFrame(Heartbeat, 0, { groupId: `now${'x'.repeat(20_000)}`, generationId: 0, memberId: '' }, 3);
-  // Every 500 bytes that the steady client sends extend its deadline by 500 ms, so a pause of the test process cannot
-  // make it time out.
+  // Every 500 bytes that the steady client sends extend its deadline by 500 ms.
   for (let i = 0; i < 40 && !slow.closed; i++) {
     slow.send(big.subarray(i, i + 1));
     steady.send(big.subarray(i * 500, i * 500 + 500));
@@ -248,10 +247,10 @@ test('the listener limits total connections, connections per IP address and the 
     await serves(started);
   }
   const clients = Array.from({ length: 7 }, () => rate.connect());
-  const before = performance.now();
+  const before = world.clock.monotonic();
   for (const client of clients) client.heartbeat('now');
   await until(() => clients.every(({ frames }) => frames.length === 1));
-  expect(performance.now() - before).toBeGreaterThan(100);
+  expect(world.clock.monotonic() - before).toBeGreaterThan(100);
 });
 
 test('an idle connection is closed, but one that waits for a response is not', async () => {

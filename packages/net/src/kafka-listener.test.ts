@@ -4,7 +4,7 @@ import { Chunks } from '@tidelog/core';
 import { afterEach, expect, test } from 'vitest';
 import { bind, handler, noResponse, type NoResponse } from './handler.ts';
 import type { KafkaListener } from './kafka-listener.ts';
-import { requestFrame, sleep, startListener, until, type RawClient } from './testing/wire.ts';
+import { requestFrame, sleep, startListener, until, world, type RawClient } from './testing/wire.ts';
 
 const running: KafkaListener[] = [];
 const start: typeof startListener = async (options) => {
@@ -265,13 +265,13 @@ test('the request context exposes the header and the peer, and reports a disconn
 test('a throttled connection gets its response immediately, and its next request is delayed', async () => {
   const { connect, bench } = await start();
   const client = connect();
-  const before = performance.now();
+  const before = world.clock.monotonic();
   client.heartbeat('slow', 1);
   client.heartbeat('now', 2);
   await until(() => client.frames.length === 1);
   expect(bench.started).toEqual(['slow']);
   await until(() => client.frames.length === 2);
-  expect(performance.now() - before).toBeGreaterThan(450);
+  expect(world.clock.monotonic() - before).toBeGreaterThan(450);
 });
 
 test('stop() completes in-flight requests within the grace period, reads no new ones and closes', async () => {

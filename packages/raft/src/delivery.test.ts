@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import type { Steps } from '@tidelog/core';
+import { pause } from '@tidelog/core/testing';
 import type { CommittedBatch, RaftListener } from './raft-listener.ts';
 import { memoryWorld, openNode, Recorder, type Fixture } from './testing/node-fixture.ts';
 
@@ -51,7 +52,7 @@ class SlowListener implements RaftListener {
   }
 
   async until(line: string): Promise<void> {
-    while (!this.lines.includes(line)) await new Promise((resolve) => setTimeout(resolve, 1));
+    while (!this.lines.includes(line)) await pause(1);
   }
 }
 
@@ -59,7 +60,7 @@ test('delivery to a slow listener yields to the event loop and keeps batches in 
   const { node } = await leaderWith(10);
   const listener = new SlowListener((_, lines) => {
     busyFor(3);
-    if (lines.length === 1) setTimeout(() => lines.push('timer fired'), 0);
+    if (lines.length === 1) world.timers.after(0, () => lines.push('timer fired'));
   });
   node.subscribe(listener);
   await listener.until('batch 10');
@@ -111,6 +112,6 @@ test('no batches are delivered after shutdown', async () => {
   await node.shutdown();
   const delivered = listener.lines.length;
   expect(delivered).toBeLessThan(11);
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await pause(20);
   expect(listener.lines.length).toBe(delivered);
 });

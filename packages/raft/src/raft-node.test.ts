@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { metadataTopicId, randomUuid, SeededRandom, silentLogger, zeroUuid, type LogFields } from '@tidelog/core';
+import { pause } from '@tidelog/core/testing';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import type { RequestOf, Vote } from '@tidelog/protocol';
 import { parseRejectedVotes } from './rpc/describe-quorum.ts';
@@ -208,7 +209,7 @@ test.each([
   const { node, failures } = fixture;
   const recorder = new Recorder();
   node.subscribe(recorder);
-  while (lines.length === 0) await new Promise((resolve) => setTimeout(resolve, 1));
+  while (lines.length === 0) await pause(1);
   expect(lines[0]).toContain(advice);
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   const described = node.handlers.describeQuorum({ topics }, { apiVersion: 2, listenerName: 'CONTROLLER' });
@@ -228,7 +229,7 @@ test('a failed fsync stops a sole voter and the unsynced record is not committed
   await recorder.until(({ leaders }) => leaders.length > 0);
   world.disk.fault = (operation, path) => (operation === 'sync' && path.endsWith('.log') ? 'EIO' : undefined);
   node.append([Buffer.from('a')], { epoch: 1 });
-  while (failures.length === 0) await new Promise((resolve) => setTimeout(resolve, 1));
+  while (failures.length === 0) await pause(1);
   expect(recorder.values).toEqual([]);
   expect(failures).toHaveLength(1);
 });
@@ -243,7 +244,7 @@ test('a node syncs the unsynced records of a killed process at startup', async (
   const payload = { kind: 'values', values: [Buffer.from('a')] } as const;
   const batch = encodeBatch({ baseOffset: 0, lastOffset: 0, epoch: 1, controls: [], payload }, 0);
   log.append(batch, { origin: 'raft', leaderEpoch: 1, wallNow: 0 });
-  while (log.logEndOffset === 0) await new Promise((resolve) => setTimeout(resolve, 1));
+  while (log.logEndOffset === 0) await pause(1);
   world.disk.killProcess();
 
   const ids = [1, 2, 3];

@@ -3,7 +3,8 @@
  * authenticated and an anonymous client. The test fails if an API is missing from the access table.
  */
 import { batchOf, pause, StandaloneBroker, until } from '@tidelog/broker/testing';
-import { createNodeWorld, randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
+import { randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { newPartition } from '@tidelog/metadata';
 import {
   AclOperationCode,
@@ -39,7 +40,7 @@ const admin = { principal: 'User:admin' };
 let standalone: StandaloneBroker;
 
 beforeAll(async () => {
-  const world = createNodeWorld();
+  const world = createLoopWorld();
   const options = { world, logger: silentLogger, superUsers: [admin.principal], allowEveryoneIfNoAclFound: false };
   standalone = await StandaloneBroker.start(
     world,

@@ -1,5 +1,6 @@
 import { MarkerWriter, type MarkerJob, type MarkerWriterDeps, type TransactionMarker } from '@tidelog/coordinator';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { Demotion } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, WriteTxnMarkers, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
@@ -31,7 +32,7 @@ class Peer implements PeerConnections {
   }
 }
 
-const world = createNodeWorld();
+const world = createLoopWorld();
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTA';
 
 /** Returns a MarkerWriter for a cluster in which broker 1 leads partition 0 of topic `t`. */

@@ -1,6 +1,6 @@
 import { testSettings } from '@tidelog/config/testing';
 import { TransactionVerifier } from '@tidelog/coordinator';
-import { createNodeWorld } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
 import { errorName, InitProducerId } from '@tidelog/protocol';
@@ -10,7 +10,7 @@ import { pause } from '../testing/client.ts';
 import { StandaloneBroker } from '../testing/standalone-broker.ts';
 import { TestController } from '../testing/test-controller.ts';
 
-const world = createNodeWorld();
+const world = createLoopWorld();
 const transactionalId = 'id';
 const maxElements = 1000;
 const oldId = 'TTTTTTTTTTTTTTTTTTTTTA';

@@ -75,9 +75,9 @@ test('a waiting fetch completes as soon as data arrives', async () => {
 });
 
 test('a fetch without data returns an empty response after max wait', async () => {
-  const start = performance.now();
+  const start = broker.world.clock.monotonic();
   const response = await fetch(broker, { topicId, offset: 0, maxWaitMs: 60 });
-  expect(performance.now() - start).toBeGreaterThan(50);
+  expect(broker.world.clock.monotonic() - start).toBeGreaterThan(50);
   expect([response.errorCode, response.records?.byteLength]).toEqual([ErrorCode.NONE, 0]);
 });
 

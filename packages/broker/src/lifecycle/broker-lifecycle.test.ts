@@ -1,4 +1,5 @@
-import { createNodeWorld, silentLogger, type LogFields, type Millis, type World } from '@tidelog/core';
+import { silentLogger, type LogFields, type Millis, type World } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import type { ControllerChannel } from '@tidelog/net';
 import { BrokerHeartbeat, ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -47,17 +48,16 @@ test('a rejected registration is logged at most once per second for each error c
   let errorCode: ErrorCode = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
   let registrations = 0;
   const lifecycle = lifecycleWith({
-    world: createNodeWorld(),
+    world: createLoopWorld(),
     logger: { ...silentLogger, warn: ({ error }: LogFields) => void reasons.push(error) },
     respond: async () => {
       registrations++;
       return { errorCode, brokerEpoch: -1 };
     },
   });
-  const before = performance.now();
   lifecycle.start();
   await until(() => registrations >= 5, 'some attempts');
-  expect(reasons.length).toBeLessThanOrEqual(Math.ceil((performance.now() - before) / 1000));
+  expect(reasons.length).toBe(1);
   errorCode = ErrorCode.REQUEST_TIMED_OUT;
   await until(() => reasons.at(-1) === 'REQUEST_TIMED_OUT', 'the second error to be logged');
   lifecycle.stop();
@@ -67,7 +67,7 @@ test('a rejected registration is logged at most once per second for each error c
 test('the heartbeat timeout is half of the session timeout', async () => {
   const timeouts: (Millis | undefined)[] = [];
   const lifecycle = lifecycleWith({
-    world: createNodeWorld(),
+    world: createLoopWorld(),
     logger: silentLogger,
     respond: async (api, timeoutMs) => {
       if (api.key === BrokerHeartbeat.key) timeouts.push(timeoutMs);
@@ -83,7 +83,7 @@ test('the heartbeat timeout is half of the session timeout', async () => {
 });
 
 test('after a stall, a broker leads again only when a newer heartbeat confirms that it is caught up', async () => {
-  const real = createNodeWorld();
+  const real = createLoopWorld();
   let stalledMs = 0;
   const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + stalledMs };
   const world: World = { ...real, clock };

@@ -1,6 +1,7 @@
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { createNodeWorld, must, randomUuid, silentLogger } from '@tidelog/core';
+import { must, randomUuid, silentLogger } from '@tidelog/core';
+import { createLoopWorld, pause } from '@tidelog/core/testing';
 import { defaultLogConfig, LogStore, type PartitionLog } from '@tidelog/log';
 import { DirectoryId, emptyMetadataImage, type PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
@@ -15,7 +16,7 @@ const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const first = 'EEEEEEEEEEEEEEEEEEEEEQ';
 const second = 'FFFFFFFFFFFFFFFFFFFFFQ';
 const gone = 'GGGGGGGGGGGGGGGGGGGGGQ';
-const world = createNodeWorld();
+const world = createLoopWorld();
 const root = `${tmpdir()}/tidelog-replica-logs-${randomUuid(world.random)}`;
 let store: LogStore | undefined;
 let reported: string[] = [];
@@ -78,7 +79,7 @@ function openLog(logs: ReplicaLogs, image: Partial<PartitionImage> = {}): Partit
 }
 
 async function reports(): Promise<string[]> {
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await pause(20);
   return reported;
 }
 

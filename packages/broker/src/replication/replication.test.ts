@@ -157,7 +157,6 @@ test('a disconnected follower leaves the ISR and rejoins after it has caught up'
   cluster.disconnect(3, 1);
   const response = await produce(cluster.broker(1), { topicId, values: ['without 3'] });
   expect(response.errorCode).toBe(ErrorCode.NONE);
-  // Poll, because a pause of the test process can briefly remove other followers from the ISR too.
   await until(() => String(isr()) === '1,2', 'broker 3 to leave the ISR');
   cluster.reconnect(3, 1);
   await until(() => isr().length === 3, 'the ISR to grow');
@@ -312,7 +311,7 @@ test('a consumer is redirected to the follower in its rack and reads committed r
 test('a sessionless follower fetch does not return early for an unchanged high watermark', async () => {
   await start({ settings: { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' } });
   await produce(cluster.broker(1), { topicId });
-  const startedAt = performance.now();
+  const startedAt = cluster.broker(1).world.clock.monotonic();
   const replicaState = { replicaId: 2, replicaEpoch: -1 };
   const response = await fetch(cluster.broker(1), {
     topicId,
@@ -322,7 +321,7 @@ test('a sessionless follower fetch does not return early for an unchanged high w
     sessionEpoch: -1,
   });
   expect(response.errorCode).toBe(ErrorCode.NONE);
-  expect(performance.now() - startedAt).toBeGreaterThan(150);
+  expect(cluster.broker(1).world.clock.monotonic() - startedAt).toBeGreaterThan(150);
 });
 
 test('a retried ISR proposal does not overwrite a newer one', async () => {

@@ -89,7 +89,7 @@ test('a partition whose log could not be created on a full disk recovers when sp
   broker.world.disk.writeFault = 'ENOSPC';
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-  await new Promise((resolve) => setTimeout(resolve, 1100));
+  await pause(1100);
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   broker.world.disk.writeFault = undefined;
   await until(() => broker.replicas.get('events', 0)?.role === 'leader', 'the log to be created');
@@ -101,7 +101,7 @@ test('a follower catches up after its disk was temporarily full', async () => {
   await produce(cluster.broker(1), { topicId });
   cluster.broker(2).world.disk.writeFault = 'ENOSPC';
   await produce(cluster.broker(1), { topicId, acks: 1 });
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  await pause(100);
   expect(cluster.broker(2).replicas.get('events', 0)?.logEndOffset).toBe(1);
   cluster.broker(2).world.disk.writeFault = undefined;
   await until(() => cluster.broker(2).replicas.get('events', 0)?.logEndOffset === 2, 'the follower to catch up');
@@ -285,11 +285,10 @@ test('a follower with a full disk logs at most one error per second and backs of
   await produce(cluster.broker(1), { topicId });
   cluster.broker(2).world.disk.writeFault = 'ENOSPC';
   const fetchesBefore = cluster.fetches;
-  const before = performance.now();
   await produce(cluster.broker(1), { topicId, acks: 1 });
   await pause(700);
   expect(new Set(errors)).toEqual(new Set(['failed to append to the partition log']));
-  expect(errors.length).toBeLessThanOrEqual(Math.ceil((performance.now() - before) / 1000));
+  expect(errors.length).toBe(1);
   // Retries follow after 20, 40, 80, 160 and 320 ms. A fixed 20 ms backoff would cause 35 fetches.
   expect(cluster.fetches - fetchesBefore).toBeLessThan(20);
   cluster.broker(2).world.disk.writeFault = undefined;

@@ -1,6 +1,7 @@
 /** Helpers that send simple client requests to a test broker. */
 import { Fetch, ListOffsets, Produce, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
-import { createNodeWorld, type Chunks } from '@tidelog/core';
+import { NodeClock, type Chunks } from '@tidelog/core';
+import { pause } from '@tidelog/core/testing';
 import { batchOf } from './records.ts';
 import type { RequestOptions, TestBroker } from './test-broker.ts';
 
@@ -68,14 +69,12 @@ export async function listOffset(broker: TestBroker, topic: string, timestamp: n
   return response.topics[0]?.partitions[0]?.offset ?? -99;
 }
 
-const { clock, timers } = createNodeWorld();
+const clock = new NodeClock();
 
-export function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => timers.after(ms, resolve));
-}
+export { pause };
 
 /** Polls until the condition holds. The default timeout is generous to allow for a heavily loaded machine. */
-export async function until(holds: () => boolean, what: string, timeoutMs = 20_000): Promise<void> {
+export async function until(holds: () => boolean, what: string, timeoutMs = 50_000): Promise<void> {
   const start = clock.monotonic();
   while (!holds()) {
     if (clock.monotonic() - start > timeoutMs) throw new Error(`timed out waiting for ${what}`);

@@ -1,4 +1,5 @@
-import { createNodeWorld, silentLogger, type Millis } from '@tidelog/core';
+import { silentLogger, type Millis } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -7,7 +8,7 @@ import { TopicCreation } from './topic-creation.ts';
 test('a topic is auto-created again after all requests that waited for it have timed out', async () => {
   let requestCount = 0;
   const creation = new TopicCreation({
-    world: createNodeWorld(),
+    world: createLoopWorld(),
     logger: silentLogger,
     controller: {
       send: (api) => {
@@ -31,7 +32,7 @@ test('a topic is auto-created again after all requests that waited for it have t
 test('auto-creation uses a longer CreateTopics timeout than the requests that wait for the topic', async () => {
   const timeouts: (Millis | undefined)[] = [];
   const creation = new TopicCreation({
-    world: createNodeWorld(),
+    world: createLoopWorld(),
     logger: silentLogger,
     controller: {
       send: (_api, _request, options) => {
@@ -52,7 +53,7 @@ test('a lack of brokers is a warning only after the cluster has had time to star
   const warnedAt: Millis[] = [];
   const topics = [{ name: 'early', errorCode: ErrorCode.INVALID_REPLICATION_FACTOR }];
   const creation = new TopicCreation({
-    world: { ...createNodeWorld(), clock: { monotonic: () => now, wall: () => now } },
+    world: { ...createLoopWorld(), clock: { monotonic: () => now, wall: () => now } },
     logger: { ...silentLogger, warn: () => warnedAt.push(now) },
     controller: { send: () => Promise.resolve({ topics } as never) },
     image: () => emptyMetadataImage,

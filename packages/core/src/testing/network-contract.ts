@@ -93,7 +93,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     const under = make();
     const listening = await under.network.listen({ host: under.host, port: 0 }, () => undefined);
     await listening.close();
-    const probe = new Probe(under.network.connect({ host: under.host, port: listening.port, timeoutMs: 2000 }));
+    const probe = new Probe(under.network.connect({ host: under.host, port: listening.port, timeoutMs: 60_000 }));
     await untilOf(under)(() => probe.closed);
     expect(probe.opened).toBe(false);
     expect(probe.reason).toBeInstanceOf(Error);
@@ -122,7 +122,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     await listening.close();
     client.socket.write([Buffer.from('still here')]);
     await until(() => accepted[0]?.bytes() === 10);
-    const late = new Probe(under.network.connect({ host: under.host, port: listening.port, timeoutMs: 2000 }));
+    const late = new Probe(under.network.connect({ host: under.host, port: listening.port, timeoutMs: 60_000 }));
     await until(() => late.closed);
     client.socket.destroy();
     accepted[0]?.socket.destroy();

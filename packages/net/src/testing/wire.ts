@@ -3,7 +3,8 @@
  * handlers use real APIs with simple messages. Heartbeat responds immediately or when the test releases it, and Produce
  * is pipelined.
  */
-import { createNodeWorld, noMetrics, type LogFields, type Logger, type Metrics, type Socket } from '@tidelog/core';
+import { noMetrics, type LogFields, type Logger, type Metrics, type Socket } from '@tidelog/core';
+import { createLoopWorld, pause } from '@tidelog/core/testing';
 import {
   ApiVersions,
   Heartbeat,
@@ -20,7 +21,7 @@ import { bind, handler, noResponse, type BoundHandler } from '../handler.ts';
 import { KafkaListener, type KafkaListenerOptions } from '../kafka-listener.ts';
 import type { RequestContext } from '../request-context.ts';
 
-export const world = createNodeWorld();
+export const world = createLoopWorld();
 
 interface LogLine extends LogFields {
   readonly level: string;
@@ -230,14 +231,14 @@ export function framed(body: Buffer): Buffer {
   return Buffer.concat([length, body]);
 }
 
-export const sleep = (ms: number): Promise<void> => new Promise((resolve) => world.timers.after(ms, resolve));
+export const sleep = pause;
 
-/** Polls until the condition holds. The timeout is a generous 20 seconds to allow for a heavily loaded machine. */
+/** Polls until the condition holds. Fails after 20 seconds of loop time. */
 export async function until(condition: () => boolean, what = 'the condition'): Promise<void> {
   const deadline = world.clock.monotonic() + 20_000;
   for (let i = 0; world.clock.monotonic() < deadline; i++) {
     if (condition()) return;
-    await sleep(i < 20 ? 1 : 5);
+    await pause(i < 20 ? 1 : 5);
   }
   throw new Error(`timed out waiting for ${what}`);
 }

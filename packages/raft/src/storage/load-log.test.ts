@@ -1,4 +1,5 @@
 import { metadataTopicId, must, silentLogger, zeroUuid } from '@tidelog/core';
+import { pause } from '@tidelog/core/testing';
 import { defaultLogConfig, LogStore, type PartitionLog } from '@tidelog/log';
 import { expect, test } from 'vitest';
 import { VoterSet } from '../core/voter-set.ts';
@@ -22,7 +23,7 @@ test.each([
   const store = await open();
   const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
   for (const [offset, epoch] of epochs.entries()) append(log, offset, epoch);
-  while (log.logEndOffset < epochs.length) await new Promise((resolve) => setTimeout(resolve, 1));
+  while (log.logEndOffset < epochs.length) await pause(1);
   await log.flush();
   await store.checkpoint();
   const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
@@ -46,7 +47,7 @@ test('a log start offset that a crash moved back to a deleted snapshot advances 
   const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
   const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
   for (const [offset, epoch] of [1, 1, 2, 2, 3].entries()) append(log, offset, epoch);
-  while (log.logEndOffset < 5) await new Promise((resolve) => setTimeout(resolve, 1));
+  while (log.logEndOffset < 5) await pause(1);
   log.updateHighWatermark(2);
   log.incrementLogStartOffset(2, 'covered by a snapshot that no longer exists');
   const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
@@ -80,7 +81,7 @@ test('loading the log does not iterate over epochs that have no records', async 
   const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
   const far = 2_000_000_000;
   for (const [offset, epoch] of [1, 1, 3, far].entries()) append(log, offset, epoch);
-  while (log.logEndOffset < 4) await new Promise((resolve) => setTimeout(resolve, 1));
+  while (log.logEndOffset < 4) await pause(1);
   const endOffsetForEpoch = log.endOffsetForEpoch.bind(log);
   let lookups = 0;
   log.endOffsetForEpoch = (epoch) => {
@@ -101,7 +102,7 @@ test("a log whose end matches a fetched snapshot's offset but not its epoch is r
   const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
   const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
   for (const [offset, epoch] of [1, 1, 3, 3].entries()) append(log, offset, epoch);
-  while (log.logEndOffset < 4) await new Promise((resolve) => setTimeout(resolve, 1));
+  while (log.logEndOffset < 4) await pause(1);
   const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
   const id = { offset: 4, epoch: 2 };
   await snapshots.create({ id, lastContainedLogTimestamp: 0, kraftVersion: 0, voters: VoterSet.none, records: [] });

@@ -3,7 +3,8 @@ import type { Replica } from '@tidelog/broker';
 import { TestCluster, until } from '@tidelog/broker/testing';
 import { ConfigResourceType } from '@tidelog/config';
 import { type TestSettings } from '@tidelog/config/testing';
-import { BucketError, Chunks, must, createNodeWorld, silentLogger, type Timers } from '@tidelog/core';
+import { BucketError, Chunks, must, silentLogger, type Timers } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import type { PartitionLog, RetentionHold } from '@tidelog/log';
 import { initialRemotePointer, remoteStorageFeature, type PartitionImage, type RemotePointer } from '@tidelog/metadata';
 import { batchesOf, buildBatch, ErrorCode, readBatchHeader, recordsOf, type BatchInput } from '@tidelog/protocol';
@@ -44,7 +45,7 @@ export class TieredCluster {
 
   static async start({ replicas, topic, broker }: TieredClusterOptions): Promise<TieredCluster> {
     const parts = { bucket: new MemoryBucket(), ownership: { generation: 1 }, deadlines: new Set<() => void>() };
-    const world = createNodeWorld();
+    const world = createLoopWorld();
     const after: Timers['after'] = (delayMs, expire) => {
       const isBackoff = delayMs < 5000;
       if (isBackoff) return world.timers.after(0, expire);
