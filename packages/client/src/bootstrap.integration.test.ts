@@ -1,3 +1,4 @@
+import { createLoopWorld } from '@tidelog/core/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { parseBrokers } from './bootstrap.ts';
@@ -17,7 +18,7 @@ test('ignores a security protocol prefix, such as the one that Testcontainers re
 });
 
 test('a connection error shows an IPv6 address in brackets', async () => {
-  await using kafka = new Kafka({ brokers: '[::1]:1', timeoutMs: 200 });
+  await using kafka = new Kafka({ brokers: '[::1]:1', timeoutMs: 200, world: createLoopWorld() });
   await expect(kafka.cluster.connect()).rejects.toThrow('at [::1]:1');
 });
 

@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import { silentLogger, type OpenStream } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka, RetryLater, type KafkaOptions } from './index.ts';
@@ -61,7 +62,12 @@ test('a connection is closed after idleTimeoutMs', async () => {
   let isClosed = false;
   const openStream: OpenStream = ({ host, port }, onOpen) =>
     connect({ host, port }, onOpen).once('close', () => (isClosed = true));
-  await using kafka = new Kafka({ brokers: cluster.bootstrap, openStream, idleTimeoutMs: 20 });
+  await using kafka = new Kafka({
+    brokers: cluster.bootstrap,
+
+    idleTimeoutMs: 20,
+    world: createLoopWorld({ openStream }),
+  });
   await kafka.admin.listTopics();
   await expect.poll(() => isClosed).toBe(true);
 });

@@ -4,6 +4,7 @@
  */
 import { connect } from 'node:net';
 import { createNodeWorld, silentLogger, type OpenStream } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { ErrorCode, Fetch, OffsetFetch, OffsetForLeaderEpoch, type Api, type ResponseOf } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { parseBrokers } from './bootstrap.ts';
@@ -244,7 +245,11 @@ test('retries a fetch after a corrupt response, a closed connection or a timeout
       values.slice(at, at + 10).map((value) => ({ value })),
     );
   }
-  await using reader = new Kafka({ brokers: servers.bootstrap, openStream, requestTimeoutMs: 500 });
+  await using reader = new Kafka({
+    brokers: servers.bootstrap,
+    world: createLoopWorld({ openStream }),
+    requestTimeoutMs: 500,
+  });
   const seen: string[] = [];
   const options = { topics: ['noisy'], stopAtEnd: true, partitionFetchBytes: 20_000 };
   for await (const { value } of reader.consumer(options)) seen.push(String(value));

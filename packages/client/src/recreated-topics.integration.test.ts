@@ -1,5 +1,6 @@
 /** Tests running producers and consumers whose topic is created late, deleted or recreated. */
 import { silentLogger } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { expect, test } from 'vitest';
 import { Kafka } from './kafka.ts';
 import { shareCluster } from './testing/shared-cluster.ts';
@@ -9,7 +10,7 @@ const patiently = { timeout: 60_000 };
 
 /** Returns a client with its own metadata cache, which the shared client's admin calls do not update. */
 function separateClient(): Kafka {
-  return new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
+  return new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, world: createLoopWorld() });
 }
 
 /** Deletes a topic and waits until the broker has applied the deletion. */

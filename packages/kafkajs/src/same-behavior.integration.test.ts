@@ -147,6 +147,7 @@ describe.each(libraries)('the consumer of %s', (_, library) => {
       state.hadBatch = false;
     });
     await consumer.run({
+      // oxlint-disable-next-line no-restricted-globals -- This makes the handler slow. Slower is harmless.
       eachMessage: () => new Promise((done) => setTimeout(done, 2)).then(() => void state.handled++),
     });
     expect(await ended.promise).toBe(30);

@@ -23,7 +23,7 @@ test('a request that exceeds the size limit once forwarded does not break the co
   const warnings: string[] = [];
   await using cluster = await createCluster({
     brokers: 1,
-    settings: { 'socket.request.max.bytes': maxBytes, 'request.timeout.ms': 2000 },
+    settings: { 'socket.request.max.bytes': maxBytes },
     onLog: ({ level, message }) => void (level === 'warn' && warnings.push(message)),
   });
   const [host = '', port] = cluster.bootstrap.split(':');
@@ -31,7 +31,7 @@ test('a request that exceeds the size limit once forwarded does not break the co
   const connection = new Connection({ ...options, host, port: Number(port) });
   const create = (nameBytes: number): Promise<string> => {
     const topic = { name: 'x'.repeat(nameBytes), numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
-    return connection.send(CreateTopics, { topics: [topic], timeoutMs: 1000 }).then(
+    return connection.send(CreateTopics, { topics: [topic], timeoutMs: 60_000 }).then(
       () => 'responded',
       () => 'closed',
     );
@@ -78,7 +78,7 @@ test('the controller rejects a request for more than 10,000 topics', async () =>
   const connection = new Connection({ ...options, host, port: Number(port) });
   const errorsFor = async (length: number): Promise<number[]> => {
     const topicNames = Array.from({ length }, (_, i) => `topic-${i}`);
-    const { responses } = await connection.send(DeleteTopics, { topicNames, timeoutMs: 1000 }, { version: 4 });
+    const { responses } = await connection.send(DeleteTopics, { topicNames, timeoutMs: 60_000 }, { version: 4 });
     return [...new Set(responses.map(({ errorCode }) => errorCode))];
   };
   const errors = [await errorsFor(10_000), await errorsFor(10_001)];

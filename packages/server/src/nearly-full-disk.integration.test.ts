@@ -1,5 +1,6 @@
 import { statfsSync } from 'node:fs';
 import { Kafka } from '@tidelog/client';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { createCluster, freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 
@@ -14,7 +15,7 @@ test('a nearly full broker loses leadership, and if all brokers are full only pr
   // Free space is below this threshold but above half of it, so followers still replicate from their leaders.
   const { bavail, bsize } = statfsSync(cluster.directory);
   const moreThanIsFree = Math.round(bavail * bsize * 1.4);
-  await using kafka = new Kafka(cluster.bootstrap);
+  await using kafka = new Kafka({ brokers: cluster.bootstrap, world: createLoopWorld() });
   const { admin } = kafka;
   await admin.createTopics({ events: { partitions: 3, replicationFactor: 3 } });
   const leaders = async (): Promise<number[]> => {

@@ -1,5 +1,5 @@
 import { combinedNodeSettings, toProperties } from '@tidelog/config';
-import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type World } from '@tidelog/core';
+import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type Logger, type World } from '@tidelog/core';
 import { defaultLogConfig } from '@tidelog/log';
 import { Connection } from '@tidelog/net';
 import { freePorts } from '@tidelog/testing';
@@ -14,6 +14,7 @@ function start(
   on: World,
   settings: Readonly<Record<string, string>>,
   signal = new AbortController().signal,
+  logger: Logger = silentLogger,
 ): Promise<TidelogNode> {
   const texts = {
     'process.roles': 'controller',
@@ -28,7 +29,7 @@ function start(
   return TidelogNode.start({
     world: on,
     texts: new Map(Object.entries(texts)),
-    logger: { ...silentLogger, open: () => Promise.resolve() },
+    logger: { ...logger, open: () => Promise.resolve() },
     metrics: new MetricsRegistry(),
     format: true,
     signal,
@@ -119,7 +120,11 @@ test('a broker that stops before it has registered does not claim the clean shut
   // The predecessor's session blocks the registration, as it does for a few seconds after a power failure.
   const on = { ...world(), random: new SeededRandom(3) };
   const successor = { ...settings, listeners: `PLAINTEXT://127.0.0.1:${otherPort}` };
-  await expect(start(on, successor, AbortSignal.timeout(1000))).rejects.toThrow('timeout');
+  const abort = new AbortController();
+  const warn: Logger['warn'] = ({ error }) => {
+    if (error === 'DUPLICATE_BROKER_REGISTRATION') abort.abort(new Error('stopped by the test'));
+  };
+  await expect(start(on, successor, abort.signal, { ...silentLogger, warn })).rejects.toThrow('stopped by the test');
   await predecessor.stop();
   await controller.stop();
   expect(JSON.parse(on.disk.readFile('/data/.kafka_cleanshutdown').toString())).toMatchObject({ brokerEpoch: -1 });

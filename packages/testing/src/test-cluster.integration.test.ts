@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { pause } from '@tidelog/core/testing';
 import { WireClient } from '@tidelog/harness';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -10,7 +10,7 @@ async function until(what: string, holds: () => boolean | Promise<boolean>): Pro
   const deadline = Date.now() + 60_000;
   while (!(await holds())) {
     if (Date.now() > deadline) throw new Error(`timed out after 60 seconds waiting for ${what}`);
-    await sleep(10);
+    await pause(10);
   }
 }
 
@@ -156,9 +156,9 @@ test('a starting broker does not serve Metadata requests until it has loaded the
   // Without a quorum, the node cannot determine which metadata records are committed.
   const alone = cluster.restart(one);
   const codes = new Set<number | undefined>();
-  for (const until = Date.now() + 700; Date.now() < until; await sleep(20)) {
+  for (let attempt = 0; attempt < 10; attempt++, await pause(20)) {
     const request = client.metadata(one, 't').catch(() => undefined);
-    const response = await Promise.race([request, sleep(50)]);
+    const response = await Promise.race([request, pause(50)]);
     if (response !== undefined) codes.add(response.topics[0]?.errorCode);
   }
   expect([...codes]).toEqual([]);

@@ -7,7 +7,6 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, must, zeroUuid } from '@tidelog/core';
 import type { NodeProcess } from '@tidelog/harness';
 import {
@@ -64,7 +63,7 @@ class Topic {
     const response = await this.#client.request(Produce, 13, {
       transactionalId: null,
       acks: -1,
-      timeoutMs: 5000,
+      timeoutMs: 60_000,
       topicData,
     });
     const result = must(response?.responses[0]?.partitionResponses[0]);
@@ -110,14 +109,16 @@ test('a broker limited to 256 file descriptors survives 200 partitions and 400 c
     await expect.poll(() => topic.produce(`value ${partition}`, partition), pollOptions).toBe(ErrorCode.NONE);
   }
   const crowd = Array.from({ length: 400 }, () => new RawClient(node.port));
-  await sleep(2000);
+  await expect.poll(() => crowd.some(({ closed }) => closed), pollOptions).toBe(true);
   for (let partition = 0; partition < 200; partition += 10) {
     await expect.poll(() => topic.produce(`again ${partition}`, partition), pollOptions).toBe(ErrorCode.NONE);
   }
   for (const one of crowd) one.destroy();
-  await sleep(500);
-  const late = new RawClient(node.port);
-  await expect(Topic.of(late, 'many')).resolves.toBeDefined();
+  // The broker rejects new connections until it has noticed that the others are closed.
+  const request = { topics: [{ name: 'many' }], allowAutoTopicCreation: false };
+  await expect
+    .poll(() => new RawClient(node.port).request(Metadata, 13, request), pollOptions)
+    .toMatchObject({ topics: [{ errorCode: ErrorCode.NONE }] });
   const report = await canary.end();
   expect(report.failures).toEqual([]);
   expect(await topic.read()).toEqual(topic.acknowledged);

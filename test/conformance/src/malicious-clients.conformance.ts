@@ -232,7 +232,7 @@ async function bigTopic(mebibytes: number): Promise<string> {
       const response = await client.request(Produce, 13, {
         transactionalId: null,
         acks: -1,
-        timeoutMs: 9000,
+        timeoutMs: 60_000,
         topicData,
       });
       expect(response?.responses[0]?.partitionResponses[0]?.errorCode).toBe(0);

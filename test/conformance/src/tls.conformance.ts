@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, string, topic } from '@tidelog/client';
 import { testCa, testClient, testNode } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { createCluster, type LogLine } from '@tidelog/testing';
 import { Kafka as KafkaJs, logLevel } from 'kafkajs';
 import { expect, test } from 'vitest';
@@ -43,7 +44,7 @@ test('kafkajs and @tidelog/client exchange records over mutual TLS', async () =>
   expect(seen.toSorted()).toEqual(['kafkajs from kafkajs', 'tidelog from tidelog']);
   expect(warnings).toEqual([]);
 
-  await using plaintext = new Kafka({ brokers, timeoutMs: 1000 });
+  await using plaintext = new Kafka({ brokers, timeoutMs: 1000, world: createLoopWorld() });
   await expect(plaintext.admin.listTopics()).rejects.toThrow();
   expect(warnings[0]?.message).toContain('the client sent plaintext to a TLS port');
 });

@@ -1,4 +1,5 @@
 import { Kafka, type PlainRecord } from '@tidelog/client';
+import { pause } from '@tidelog/core/testing';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
@@ -26,7 +27,7 @@ async function consumed(line: string, readMs = 0): Promise<Buffer> {
   const pieces: Buffer[] = [];
   using _ = vi.spyOn(process.stdout, 'write').mockImplementation((piece) => {
     pieces.push(Buffer.from(piece));
-    setTimeout(() => process.stdout.emit('drain'), readMs);
+    void pause(readMs).then(() => process.stdout.emit('drain'));
     return false;
   });
   await runCommand(addConsume, 'consume', ...line.split(' '), '--bootstrap-server', cluster.bootstrap);

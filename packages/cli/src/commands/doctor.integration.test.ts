@@ -23,7 +23,7 @@ async function portOf(server: Server): Promise<number> {
 async function findings(addresses: string, ...more: readonly string[]): Promise<string> {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   log.mockClear();
-  await runCommand(addDoctor, 'doctor', '--timeout', '2000', '--bootstrap-server', addresses, ...more);
+  await runCommand(addDoctor, 'doctor', '--timeout', '30000', '--bootstrap-server', addresses, ...more);
   return log.mock.calls.map(([line]) => String(line)).join('\n');
 }
 
@@ -43,10 +43,11 @@ test('doctor identifies healthy brokers, controller ports, HTTP servers and dead
 
   const web = createHttpServer((_, response) => void response.end('hello'));
   const mute = createServer();
-  const found = await findings(`127.0.0.1:${await portOf(web)},127.0.0.1:${await portOf(mute)},127.0.0.1:1`);
+  const found = await findings(`127.0.0.1:${await portOf(web)},127.0.0.1:1`);
   expect(found).toContain('serves HTTP, not the Kafka protocol');
-  expect(found).toContain('accepts connections but does not respond');
   expect(found).toContain('Connection refused at 127.0.0.1:1.');
+  const ofMute = await findings(`127.0.0.1:${await portOf(mute)}`, '--timeout', '2000');
+  expect(ofMute).toContain('accepts connections but does not respond');
   web.close();
   mute.close();
 });

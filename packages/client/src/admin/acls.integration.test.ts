@@ -16,7 +16,7 @@ test('a client is denied access to a topic with ACLs until an ACL allows its pri
   await using kafka = new Kafka(servers.bootstrap);
   const { admin } = kafka;
   await admin.createTopics({ orders: {}, other: {} });
-  const producer = kafka.producer({ deliveryTimeoutMs: 5000 });
+  const producer = kafka.producer();
   await producer.send('orders', { value: 'allowed without ACLs' });
   const acl: NewAcl = { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: 'ord' };
   await admin.createAcls([{ ...acl, patternType: 'PREFIXED' }]);

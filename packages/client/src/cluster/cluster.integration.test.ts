@@ -1,5 +1,6 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { createNodeWorld, SeededRandom, silentLogger, type OpenStream } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import {
   CreateTopics,
   DescribeCluster,
@@ -94,7 +95,7 @@ test('the client reconnects when a different broker is listening at the expected
 });
 
 test('times out with the bootstrap address in the message when the cluster is unreachable', async () => {
-  await using kafka = new Kafka({ brokers: '127.0.0.1:1', timeoutMs: 300 });
+  await using kafka = new Kafka({ brokers: '127.0.0.1:1', timeoutMs: 300, world: createLoopWorld() });
   const failure = kafka.cluster.request(routeTo.anyBroker, DescribeCluster, {
     includeClusterAuthorizedOperations: false,
   });
@@ -115,7 +116,7 @@ test('aborting the signal rejects a pending call immediately with the abort reas
 });
 
 test('topicMetadata rejects for an unknown topic and auto-creates it when create is set', async () => {
-  await using kafka = new Kafka(servers.bootstrap);
+  await using kafka = new Kafka({ brokers: servers.bootstrap, world: createLoopWorld() });
   await expect(kafka.cluster.topicMetadata('..')).rejects.toMatchObject({
     code: 'INVALID_TOPIC_EXCEPTION',
     retriable: false,

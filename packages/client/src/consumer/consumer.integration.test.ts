@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import { Chunks, type OpenStream } from '@tidelog/core';
+import { createLoopWorld, pause } from '@tidelog/core/testing';
 import {
   batchesOf,
   buildBatch,
@@ -101,7 +102,7 @@ test('pause, seek, close and invalid records take effect within data that is alr
   const reading = loop((value) => {
     if (value === 0) {
       consumer.pause('steps');
-      setTimeout(() => consumer.resume('steps'), 100);
+      void pause(100).then(() => consumer.resume('steps'));
     }
     if (value === 2 && seen.length === 3) consumer.seek('steps', 0, 1);
   });
@@ -156,7 +157,7 @@ test('fetching stays within maxBufferedBytes and serves all partitions fairly', 
   let read = 0;
   let most = 0;
   for await (const _ of consumer) {
-    await new Promise((done) => void setTimeout(done, 2));
+    await pause(2);
     most = Math.max(most, held);
     held -= recordBytes;
     read++;
@@ -219,7 +220,7 @@ test('sends the next fetch before delivering the first message of a response', a
 
 test('a member whose cached metadata expired while idle reads the partitions that it is assigned later', async () => {
   const metadataMaxAgeMs = 50;
-  await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs });
+  await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs, world: createLoopWorld() });
   await using other = new Kafka(servers.bootstrap);
   await createTopic(other, 'standby');
   await produce(other, 'standby', ['a']);
@@ -227,14 +228,14 @@ test('a member whose cached metadata expired while idle reads the partitions tha
   expect((await read(first, 1)).map(valueOf)).toEqual(['a']);
   const reading = read(kafka.consumer({ group: 'standby', topics: ['standby'], protocol: 'consumer' }), 1);
   // Wait for the periodic refresh to evict the unused topic.
-  while (kafka.cluster.metadata.image.topics.size === 0) await new Promise((resolve) => setTimeout(resolve, 10));
-  while (kafka.cluster.metadata.image.topics.size > 0) await new Promise((resolve) => setTimeout(resolve, 10));
+  while (kafka.cluster.metadata.image.topics.size === 0) await pause(10);
+  while (kafka.cluster.metadata.image.topics.size > 0) await pause(10);
   await first.close();
   expect((await reading).map(valueOf)).toEqual(['a']);
 });
 
 test('a classic member finds its offset in a newly assigned topic whose cached metadata has expired', async () => {
-  await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs: 50 });
+  await using kafka = new Kafka({ brokers: servers.bootstrap, metadataMaxAgeMs: 50, world: createLoopWorld() });
   await using other = new Kafka(servers.bootstrap);
   const options = { group: 'by name', topics: ['named'], protocol: 'classic' } as const;
   await createTopic(other, 'named', 2);
@@ -244,8 +245,8 @@ test('a classic member finds its offset in a newly assigned topic whose cached m
   const second = other.consumer({ ...options, commit: 'manual' });
   await read(second, 1);
   const third = read(kafka.consumer(options), 1);
-  while (kafka.cluster.metadata.image.topics.size === 0) await new Promise((resolve) => setTimeout(resolve, 10));
-  while (kafka.cluster.metadata.image.topics.size > 0) await new Promise((resolve) => setTimeout(resolve, 10));
+  while (kafka.cluster.metadata.image.topics.size === 0) await pause(10);
+  while (kafka.cluster.metadata.image.topics.size > 0) await pause(10);
   await second.close();
   expect((await third).map(valueOf)).toEqual(['a']);
   await first.close();
@@ -263,7 +264,7 @@ test('aborting the signal ends batches(), even while waiting, and the next loop 
     for await (const { messages } of consumer.batches({ maxMessages: 1, signal: abort.signal })) {
       seen.push(...messages.map(valueOf));
       if (count === 1) abort.abort();
-      else setTimeout(() => abort.abort(), 50);
+      else void pause(50).then(() => abort.abort());
     }
   }
   expect(seen).toEqual(['a', 'b']);
@@ -417,7 +418,7 @@ describe.each(['consumer', 'classic'] as const)('consumer group with the %s prot
 async function until(isTrue: () => boolean, what: string): Promise<void> {
   for (let i = 0; i < 600; i++) {
     if (isTrue()) return;
-    await new Promise((done) => void setTimeout(done, 100));
+    await pause(100);
   }
   throw new Error(`timed out after 60 s waiting until ${what}`);
 }

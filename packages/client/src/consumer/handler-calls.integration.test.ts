@@ -1,6 +1,7 @@
 /** Tests for handlers that compute, hang, use their signal, or call `stop`, `close` and `commit` themselves. */
 import { once } from 'node:events';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { expect, test } from 'vitest';
 import { Kafka, type Consumer, type HandlerContext, type KafkaError } from '../index.ts';
 import { committedOffset, filledTopic } from '../testing/filled-topic.ts';
@@ -92,7 +93,7 @@ test.each([
   ['consumer', 'run'],
   ['classic', 'loop'],
 ] as const)('a %s member leaves its group while its %s is stuck, then rejoins', async (protocol, way) => {
-  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, world: createLoopWorld() });
   const options = await filledTopic(kafka, `stuck-${protocol}`, 3);
   const [lost, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const seen = new Set<number>();
@@ -118,7 +119,7 @@ async function untilAborted(_: unknown, { signal }: HandlerContext): Promise<voi
 }
 
 test('a handler that throws after its timeout has failed, so its message is dead-lettered', async () => {
-  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, world: createLoopWorld() });
   const options = await filledTopic(kafka, 'timed-out', 1);
   const errors: unknown[] = [];
   const consumer = kafka.consumer({ ...options, processingTimeoutMs: 40, stopAtEnd: true });

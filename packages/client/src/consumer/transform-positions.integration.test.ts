@@ -1,6 +1,6 @@
 /** A batch that the handler has received is committed exactly once, wherever its partition started. */
-import { setTimeout } from 'node:timers/promises';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/core';
+import { createLoopWorld, pause } from '@tidelog/core/testing';
 import { ErrorCode, OffsetFetch } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { routeTo } from '../cluster/target.ts';
@@ -58,7 +58,7 @@ function beforeNextCommit({ cluster }: Kafka, outcome: Case[2], act: () => Promi
   });
 }
 
-test.for(cases)('from %s, offset %s: a batch that is %s with %s in between', { timeout: 30_000 }, async (parts) => {
+test.for(cases)('from %s, offset %s: a batch that is %s with %s in between', async (parts) => {
   const [from, offset, outcome, event] = parts;
   const name = parts.join('-').replaceAll(' ', '_');
   const output = `${name}-output`;
@@ -155,7 +155,7 @@ test('closing the client waits for the commit of a starting offset', async () =>
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
   await kafka.admin.createTopics({ [name]: { partitions: 1 } });
   const consumer = kafka.consumer({ group: name, topics: [name], from: 'latest', maxFetchWaitMs: 20 });
-  beforeNextCommit(kafka, 'committed', () => Promise.race([kafka.close(), setTimeout(100)]));
+  beforeNextCommit(kafka, 'committed', () => Promise.race([kafka.close(), pause(100)]));
   await consumer.transform(kafka.producer({ transactionalId: name }), () => undefined);
   expect(await shared.kafka.admin.listConsumerGroupOffsets([name])).toMatchObject({
     [name]: { [name]: { 0: { offset: 0 } } },
@@ -179,7 +179,7 @@ async function recording(name: string) {
   };
   const committed = async () => (await admin.listConsumerGroupOffsets([name]))[name]?.[name]?.[0]?.offset;
   const worker = (options: Partial<ConsumerOptions> = {}) => {
-    const world = createNodeWorld();
+    const world = createLoopWorld();
     let skippedMs = 0;
     const clock = { monotonic: () => world.clock.monotonic() + skippedMs, wall: () => world.clock.wall() };
     const common = { brokers: shared.servers.bootstrap, logger: silentLogger, retryBackoffMs: 10 };
@@ -235,7 +235,7 @@ test('the starting offset is not committed while onAssigned can still choose ano
   await send('ab');
   const onAssigned = async (): Promise<void> => {
     await eventually(() => expect(consumer.lag()).toMatchObject([{ processed: 2 }]));
-    await setTimeout(200);
+    await pause(200);
     if ((await committed()) === undefined) consumer.seek('chosen', 0, 1);
   };
   const { consumer, run } = worker({ from: 'latest', stopAtEnd: true, onAssigned });
@@ -266,7 +266,7 @@ test.for(['idle', 'paused'])('without state, the offset of a partition that is %
   if (mode === 'paused') consumer.pause(name);
   // Deleting the offset stands in for its expiry, which takes at least a minute.
   await shared.kafka.admin.deleteConsumerGroupOffsets(name, { [name]: [0] });
-  await setTimeout(50);
+  await pause(50);
   skipTime(600_000);
   await eventually(async () => expect(await committed()).toBe(1));
   await consumer.close();
@@ -311,7 +311,7 @@ test('a paused input topic that was deleted does not block the others', async ()
   const running = run();
   await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 1 }, { committed: 1 }]));
   consumer.pause('paused');
-  await setTimeout(100);
+  await pause(100);
   await shared.kafka.admin.deleteTopics(['paused']);
   await shared.kafka.admin.deleteConsumerGroupOffsets('active', { active: [0] });
   skipTime(600_000);
@@ -333,7 +333,7 @@ test('the position in a deleted topic is not committed for its successor by a re
   const running = run();
   await eventually(() => expect(consumer.lag()).toMatchObject([{ committed: 1 }]));
   consumer.pause('successor');
-  await setTimeout(100);
+  await pause(100);
   await shared.kafka.admin.deleteTopics(['successor']);
   await shared.kafka.admin.createTopics({ successor: { partitions: 1 } });
   await send('bc');
@@ -389,7 +389,7 @@ test("an earlier loop's delayed commit does not overwrite the offset of a batch"
   vi.spyOn(kafka.cluster, 'request').mockImplementation(async (target, api, body, options) => {
     if (api.name !== 'OffsetCommit') return await request(target, api, body, options);
     onSent();
-    await setTimeout(500);
+    await pause(500);
     return await request(target, api, body, options);
   });
   for await (const { offset } of consumer) {
@@ -500,7 +500,7 @@ test.for(['older', 'newer'])('a producer whose client has %s metadata commits fo
     if (age === 'older') return;
     // The consumer's client must not learn of the recreation from a fetch.
     consumer.pause(name);
-    await setTimeout(100);
+    await pause(100);
     await recreate();
     abort.abort();
   };

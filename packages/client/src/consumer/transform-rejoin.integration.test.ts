@@ -1,6 +1,6 @@
 /** A member loses and regains a partition while its TxnOffsetCommit is in flight (simulation seed 25002263). */
-import { setTimeout } from 'node:timers/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { pause } from '@tidelog/core/testing';
 import {
   ConsumerGroupHeartbeat,
   ErrorCode,
@@ -17,9 +17,6 @@ import { Producer } from '../producer/producer.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import { Consumer } from './consumer.ts';
 import type { ConsumerOptions } from './options.ts';
-
-const timeout = 30_000;
-vi.setConfig({ testTimeout: 2 * timeout });
 
 /** Delays the first TxnOffsetCommit and fakes a fencing error, until the member has refetched its offsets. */
 class SlowCommit extends Cluster {
@@ -93,9 +90,9 @@ test('with from: latest and no committed offset, a reassigned partition returns 
   await using copier = await start('no-offset', { from: 'latest' });
   const { cluster, consumer } = copier;
   cluster.whenCommitting = copier.write;
-  cluster.whenBack = () => expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(2);
+  cluster.whenBack = () => expect.poll(() => consumer.lag()[0]?.processed).toBe(2);
   const running = copier.transform();
-  await expect.poll(() => copier.handled, { timeout }).toEqual(['a', 'b']);
+  await expect.poll(() => copier.handled).toEqual(['a', 'b']);
   await consumer.close();
   await running;
 });
@@ -121,9 +118,9 @@ test('with from: latest and an out-of-range committed offset, an aborted positio
     return response;
   });
   const running = copier.transform();
-  await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(2);
+  await expect.poll(() => consumer.lag()[0]?.processed).toBe(2);
   await copier.write();
-  await expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(4);
+  await expect.poll(() => consumer.lag()[0]?.processed).toBe(4);
   expect(handled).toEqual(['a', 'b']);
   await consumer.close();
   await running;
@@ -133,7 +130,7 @@ test('a lost and reassigned partition is not revoked until its in-flight transac
   const seen: string[] = [];
   await using copier = await start('revoked', { onRevoked: () => void seen.push('revoked') });
   copier.cluster.whenBack = async () => {
-    await Promise.race([copier.consumer.close(), setTimeout(200)]);
+    await Promise.race([copier.consumer.close(), pause(200)]);
     seen.push('offset sent');
   };
   await copier.write();

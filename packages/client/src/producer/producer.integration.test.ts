@@ -1,4 +1,5 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { CreateTopics } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -134,7 +135,7 @@ test('no record is lost, duplicated or reordered while leaders are killed', asyn
 });
 
 test('send times out with the broker address in the error when the cluster is unreachable', async () => {
-  await using kafka = new Kafka({ brokers: '127.0.0.1:1', timeoutMs: 300 });
+  await using kafka = new Kafka({ brokers: '127.0.0.1:1', timeoutMs: 300, world: createLoopWorld() });
   const producer = kafka.producer({ deliveryTimeoutMs: 300 });
   const sent = producer.send('nowhere', { value: 'x' });
   await expect(sent).rejects.toMatchObject({ code: 'TIMED_OUT', message: expect.stringContaining('127.0.0.1:1') });

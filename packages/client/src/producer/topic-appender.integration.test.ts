@@ -1,4 +1,5 @@
 import { silentLogger } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka } from '../index.ts';
@@ -25,7 +26,7 @@ test('a record waiting for metadata or buffer space is unaffected by reuse of it
 
 test("each record's wait for buffer space counts toward its own delivery timeout from the start", async () => {
   await using servers = await createCluster();
-  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger, world: createLoopWorld() });
   await kafka.admin.createTopics({ crowded: { partitions: 1 } });
   await kafka.cluster.topicMetadata('crowded');
   servers.kill(1);

@@ -1,4 +1,5 @@
 import { coordinatorPartition, createNodeWorld, must, silentLogger } from '@tidelog/core';
+import { pause } from '@tidelog/core/testing';
 import {
   DescribeTransactions,
   EndTxn,
@@ -162,7 +163,7 @@ class FaultyCluster extends Cluster {
     }
     if (api.name !== Produce.name || !this.isShortOfReplicas) return await super.requestOnce<A>(...args);
     this.isShortOfReplicas = false;
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    await pause(100);
     const { topicData } = request as RequestInputOf<typeof Produce>;
     const rejected = { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, currentLeader: { leaderId: -1, leaderEpoch: -1 } };
     const responses = topicData.map(({ name, topicId, partitionData }) => {
@@ -476,7 +477,7 @@ test('the producer retries transactional batches that were sent after a rejected
   await kafka.admin.createTopics({ overtaken: {} });
   await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: 'overtaken' });
-  const turn = (): Promise<unknown> => new Promise((resolve) => setTimeout(resolve, 10));
+  const turn = (): Promise<unknown> => pause(10);
   for (const values of [['a'], ['b', 'c']]) {
     await producer.transaction(async (transaction) => {
       cluster.isShortOfReplicas = values.length > 1;

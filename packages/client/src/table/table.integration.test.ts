@@ -1,4 +1,5 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createLoopWorld } from '@tidelog/core/testing';
 import { Produce, type RequestInputOf } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { describe, expect, test, vi } from 'vitest';
@@ -204,7 +205,7 @@ describe('reading and writing', () => {
   });
 
   test('during an outage, get returns the last values and sync times out', async () => {
-    await using kafka = client();
+    await using kafka = client({ world: createLoopWorld() });
     const table = await kafka.table(await create('outage', { a: 1 }));
     using held = holdRequests(kafka, 'Fetch');
     await held.first;
@@ -219,7 +220,7 @@ describe('reading and writing', () => {
 
   test('set waits for its write even if the broker reports no offset', async ({ skip }) => {
     skip(isApacheKafka(shared));
-    await using kafka = client();
+    await using kafka = client({ world: createLoopWorld() });
     const table = await kafka.table(await create('duplicate'));
     using held = holdRequests(kafka, 'Fetch');
     await held.first;
@@ -296,7 +297,8 @@ describe('loading', () => {
     const blocked = await create('blocked');
     const transaction = await openTransaction('blocked');
     await write('blocked', { acknowledged: 1 });
-    await expect(shared.kafka.table(blocked, { timeoutMs: 300 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+    await using kafka = client({ world: createLoopWorld() });
+    await expect(kafka.table(blocked, { timeoutMs: 300 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
     const loading = shared.kafka.table(blocked);
     await transaction.abort();
     await using table = await loading;
@@ -331,7 +333,7 @@ describe('loading', () => {
   });
 
   test('a missing topic is an error', async () => {
-    await using kafka = client({ timeoutMs: 200 });
+    await using kafka = client({ timeoutMs: 200, world: createLoopWorld() });
     const loading = kafka.table(numbers('missing'), { timeoutMs: Infinity });
     await expect(loading).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
   });

@@ -1,16 +1,23 @@
+import { Fetch, type RequestOf } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import prometheus from 'prom-client';
 import { expect, test } from 'vitest';
+import type { RequestEvent } from '../cluster/request-event.ts';
 import { Kafka } from '../index.ts';
 
 test('consumed records are counted for their topic even if the fetch request lists no topics', async () => {
   await using servers = await createCluster({ brokers: 1 });
   const register = new prometheus.Registry();
-  await using kafka = new Kafka({ brokers: servers.bootstrap, metrics: { ...prometheus, register } });
+  let hasEmptyFetch = false;
+  const onCompleted = ({ api, request }: RequestEvent): void => {
+    hasEmptyFetch ||= api.name === Fetch.name && (request as RequestOf<typeof Fetch>).topics.length === 0;
+  };
+  const metrics = { ...prometheus, register };
+  await using kafka = new Kafka({ brokers: servers.bootstrap, metrics, requestListener: { onCompleted } });
   await kafka.admin.createTopics({ late: {} });
   const messages = kafka.consumer({ topics: ['late'], maxFetchWaitMs: 50 }).batches();
   const reading = messages.next();
-  await new Promise((done) => void setTimeout(done, 200));
+  await expect.poll(() => hasEmptyFetch).toBe(true);
   await kafka.producer().send('late', { value: 'a' });
   await reading;
   await messages.return();

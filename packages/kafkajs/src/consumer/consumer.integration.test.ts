@@ -86,6 +86,7 @@ test('a partition paused by its handler resumes at the same message', async () =
       if (seen.length !== 2) return Promise.resolve();
       const resume = pause();
       expect(consumer.paused()).toEqual([{ topic: 'paused', partitions: [0] }]);
+      // oxlint-disable-next-line no-restricted-globals -- The handler has failed by then, whatever the delay.
       setTimeout(resume, 50);
       return Promise.reject(new Error('too many requests'));
     },

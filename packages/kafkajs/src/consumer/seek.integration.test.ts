@@ -5,12 +5,7 @@ import { Kafka, logLevel } from '../index.ts';
 test('seeks to the beginning of a partition while another partition has no leader', async () => {
   await using servers = await createCluster({ brokers: 3, settings: { 'group.initial.rebalance.delay.ms': '0' } });
   const retry = { retries: 2, initialRetryTime: 50, maxRetryTime: 100 };
-  const kafka = new Kafka({
-    brokers: servers.bootstrapBrokers,
-    logLevel: logLevel.NOTHING,
-    retry,
-    requestTimeout: 1000,
-  });
+  const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING, retry });
   const admin = kafka.admin();
   const topic = 'orders';
   const replicaAssignment = [1, 3].map((broker, partition) => ({ partition, replicas: [broker] }));

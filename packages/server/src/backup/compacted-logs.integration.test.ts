@@ -1,8 +1,8 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
 import { dirname } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import type { NodeSettings } from '@tidelog/config';
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
+import { pause } from '@tidelog/core/testing';
 import { batchesOf, buildBatch, ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
@@ -597,7 +597,7 @@ async function expectRepairAfterKill(cluster: BackedUpCluster, path: string, val
     using _isDelayed = vi.spyOn(prototype, 'shouldReplace').mockReturnValue(false);
     await cluster.start(3);
     await eventually(() => replicaOn(cluster, 3)?.role).toBe('follower');
-    await setTimeout(200);
+    await pause(200);
     cluster.kill(3);
   }
   await cluster.start(3);

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { Kafka } from '@tidelog/client';
 import { SettingsError } from '@tidelog/config';
+import { pause } from '@tidelog/core/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { connectionLimits, interBrokerConnectionLimits, listenerConnectionLimits } from './connection-limits.ts';
@@ -64,10 +65,7 @@ test('connection limits can be changed dynamically', async () => {
     const socket = connect({ host, port: Number(port) });
     sockets.push(socket.on('error', () => undefined));
     // A rejected connection is closed immediately; an accepted one stays open and waits for a request.
-    return Promise.race([
-      once(socket, 'close').then(() => true),
-      new Promise<false>((resolve) => void setTimeout(() => resolve(false), 100)),
-    ]);
+    return Promise.race([once(socket, 'close').then(() => true), pause(100).then(() => false)]);
   };
   expect(await isClosed()).toBe(false);
   await kafka.admin.alterConfig({ broker: null }, { 'max.connections.per.ip': 1 });
