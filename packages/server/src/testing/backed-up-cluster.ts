@@ -46,6 +46,14 @@ function imagesOf(nodes: Iterable<TestNode>): MetadataImage[] {
   return [...nodes].flatMap(({ running }) => running?.broker?.broker.replicas.image ?? []);
 }
 
+/** Returns a test of whether the topic exists and none of its leaders is recovering. */
+function hasRecovered(topic: string): (image: MetadataImage) => boolean {
+  return ({ topics }) => {
+    const states = [...(topics.get(topic)?.partitions.values() ?? [])].map((one) => one.leaderRecoveryState);
+    return states.length > 0 && !states.includes(LeaderRecoveryState.RECOVERING);
+  };
+}
+
 /** A topic config with which every few records fill a segment, and no uploaded segment stays on disk. */
 export const smallSegments = { 'internal.segment.bytes': 300, 'local.retention.bytes': 1 } as const;
 
@@ -213,13 +221,8 @@ export class BackedUpCluster implements AsyncDisposable {
   /** Returns the error message, or an empty string once every running node sees all partitions as recovered. */
   async restoreTopic(name: string, options: Partial<RequestInputOf<typeof RestoreTopic>> = {}): Promise<string> {
     const errorMessage = await this.beginTopicRestore(name, options);
-    const isRecovered = ({ topics }: MetadataImage): boolean => {
-      const partitions = [...(topics.get(options.newName ?? name)?.partitions.values() ?? [])];
-      return (
-        partitions.length > 0 && partitions.every((one) => one.leaderRecoveryState === LeaderRecoveryState.RECOVERED)
-      );
-    };
-    if (errorMessage === '') await until(() => imagesOf(this.#nodes.values()).every(isRecovered));
+    if (errorMessage === '')
+      await until(() => imagesOf(this.#nodes.values()).every(hasRecovered(options.newName ?? name)));
     return errorMessage;
   }
 
@@ -271,6 +274,8 @@ export class BackedUpCluster implements AsyncDisposable {
     const values: string[] = [];
     await using consumer = this.kafka.consumer({ topics: [topic], stopAtEnd: true });
     for await (const { value } of consumer) values.push(String(value));
+    // A leader serves its records before the controller has recorded the end of its recovery.
+    await until(() => imagesOf(this.#nodes.values()).some(hasRecovered(topic)));
     return values;
   }
 
