@@ -312,6 +312,8 @@ export class LogSyncer {
       await state.context.world.disk.syncDirectory(state.path);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
+      // The log was deleted in the meantime, which is not a failure of its directory.
+      if (state.status.isClosed) return;
       const offline = toOfflineError(error, 'syncing');
       state.directory.takeOffline(offline);
       throw offline;

@@ -28,6 +28,7 @@ export class LogRemover {
   readonly #pending = new Set<PendingRename>();
   /** The last pending rename of each name, by the path of its log directory and the name. */
   readonly #lastByPath = new Map<string, Promise<void>>();
+  readonly #holds = new WeakMap<LogState, AbortController>();
   #closed = false;
 
   constructor(context: LogContext, points: CleanPoints, directories: readonly DirectoryHealth[]) {
@@ -51,10 +52,24 @@ export class LogRemover {
     return this.#lastByPath.has(keyOf(directory, name));
   }
 
+  /**
+   * Delays the removal of a log until the result is disposed, so that its path cannot pass to a recreated log while the
+   * caller changes its files. `removed` aborts when the removal is requested.
+   */
+  hold(state: LogState): Disposable & { readonly removed: AbortSignal } {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const removal = new AbortController();
+    this.#holds.set(state, removal);
+    // Only an earlier rename can fail, and its caller reports that.
+    this.#freeName(state.directory, state.name, () => promise).catch(() => undefined);
+    return { removed: removal.signal, [Symbol.dispose]: resolve };
+  }
+
   /** Renames the directory of a closed log. Resolves when that is durable. Rejects with LogOfflineError. */
   async move(state: LogState, path: string): Promise<void> {
     const { directory, formerDirectory, name } = state;
     const { disk } = this.#context.world;
+    this.#holds.get(state)?.abort();
     const vacated = formerDirectory === undefined ? [] : [this.whenNameIsFree(formerDirectory, name)];
     const rename = async (): Promise<void> => {
       await Promise.allSettled([state.files.settled(), ...vacated]);

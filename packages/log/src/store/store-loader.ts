@@ -120,11 +120,18 @@ export async function loadOne(load: LoadDirectory, log: TopicPartition): Promise
   return { log: new PartitionLog(state, { ...unsaved, isMetadataUnsynced: metadata !== undefined }), state };
 }
 
-/** Opens a closed log again, as after an unclean shutdown. Throws DiskError. */
-export async function reload(closed: LogState, logStartOffset: number): Promise<OpenLog> {
+/** Opens a closed log again, as after an unclean shutdown. Throws DiskError, also if `removed` interrupts it. */
+export async function reload(closed: LogState, logStartOffset: number, removed: AbortSignal): Promise<OpenLog> {
   const { identity, config, context, directory, offsets, path } = closed;
   if ((await context.world.disk.statAsync(`${path}/${salvagedName}`)) !== undefined) await completeSalvage(closed);
   const state = new LogState(identity, config, context, directory, await prefetch(closed));
+  // File handles are cached by path, so a recreated log would share them.
+  const closeFiles = (): void => {
+    state.files.close();
+    for (const segment of state.segments.all) segment.close();
+  };
+  if (removed.aborted) closeFiles();
+  removed.addEventListener('abort', closeFiles);
   const { recoveryPoint, highWatermark } = offsets;
   const unsaved = await loadLog(state, { clean: false, recoveryPoint, logStartOffset, highWatermark });
   return { log: new PartitionLog(state, { ...unsaved, isMetadataUnsynced: true }), state };
