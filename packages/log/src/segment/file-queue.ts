@@ -121,6 +121,8 @@ export class FileQueue {
 
   /** Runs an operation on a file from the handle cache, which opens the file through this queue if necessary. */
   use<T>(path: string, mode: OpenMode, operation: (file: DiskFile) => Promise<T>): Promise<T> {
+    // The cached handle of this path may belong to a recreated log.
+    if (this.#isClosed) return Promise.reject(new DiskError('ENOENT', path));
     // The cleaner reuses the names of deleted files, so a cached handle would later return another segment's data.
     if (path.endsWith(suffixes.deleted)) return Promise.reject(new DiskError('ENOENT', path));
     const schedule = (open: () => Promise<DiskFile>): Promise<DiskFile> =>
