@@ -66,8 +66,8 @@ async function begin(state: LogState, { writer, syncer }: LogParts): Promise<Fin
   return async () => {
     if (!isCurrent()) return;
     await state.files.useOnce(segment.pathOf(suffixes.summary), async (file) => {
-      if (!isCurrent()) return;
-      await file.writeAsync([content], 0);
+      // Write in the queue, so that a roll cannot save its summary while this write is in flight.
+      await state.files.run(async () => (isCurrent() ? file.writeAsync([content], 0) : undefined));
       await file.sync();
     });
     await context.world.disk.syncDirectory(state.path);
