@@ -8,6 +8,7 @@ import { Segment } from '../segment/segment.ts';
 import { FreeSpaceMonitor } from '../shared/free-space-monitor.ts';
 import { readBack } from '../testing/compaction-model.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
+import { atEachStep } from '../testing/test-world.ts';
 
 const checkpoint = '/data/cleaner-offset-checkpoint';
 
@@ -467,3 +468,55 @@ test('an urgent cleaning removes the empty batches that an earlier one retained 
 function keyed(key: string, { world }: LogFixture) {
   return { key: Buffer.from(key), value: Buffer.alloc(1), timestamp: world.clock.wall() };
 }
+
+test.each<[string, (log: PartitionLog, fixture: LogFixture) => unknown]>([
+  ['a truncation', (log) => log.truncateTo(9)],
+  ['a leader change', (log) => log.assignEpoch(1, 11)],
+  ['a shutdown', (_, { store }) => void store.cleaner.stop()],
+  ['the deletion of the log', (_, { store }) => void store.delete('t', 0)],
+  ['a segment deletion', (log) => void (log.incrementLogStartOffset(10, 'test') && log.runRetention())],
+])('a cleaning stops after %s at any step', (_, change) =>
+  atEachStep(async (step) => {
+    const fixture = await LogFixture.open({
+      config: { cleanupPolicy: ['compact', 'delete'], segmentBytes: 800 },
+      store: { cleaner: { ioBufferBytes: 1000 } },
+    });
+    const { world, store } = fixture;
+    const log = fixture.log();
+    await put(fixture, log, 10);
+    log.roll();
+    await put(fixture, log, 1);
+    await world.run(log.flush());
+    const state = (): unknown => [log.sizeInBytes, log.compactionEnd];
+    let stateAfterChange: unknown;
+    let laterOperations = 0;
+    const hasChanged = await world.interleave(
+      step,
+      () => store.cleaner.cleanFilthiest(),
+      async () => {
+        await change(log, fixture);
+        stateAfterChange = state();
+        world.disk.fault = (operation, path) => {
+          if (
+            path.endsWith('.log.cleaned')
+              ? operation === 'write' || operation === 'sync'
+              : operation === 'read' && path.endsWith('.log')
+          )
+            laterOperations++;
+          return undefined;
+        };
+      },
+    );
+    if (hasChanged) expect(state()).toEqual(stateAfterChange);
+    expect(laterOperations).toBeLessThanOrEqual(1);
+    expect(log.cleanPoint ?? 0).toBeLessThanOrEqual(log.logEndOffset);
+    if (world.disk.stat(checkpoint)) expect(checkpointOf(fixture)['t-0']).toBe(store.get('t', 0)?.cleanPoint);
+    return hasChanged;
+  }),
+);
+
+test('the cleaner skips a log whose upload starts after the log was chosen', async () => {
+  const { fixture, log } = await filled();
+  const cleaned = fixture.store.cleaner.cleanFilthiest();
+  expect(await fixture.world.run(log.tier.withoutCleaning(() => cleaned))).toBe(false);
+});

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ReadOutcome } from '../core/outcomes.ts';
 import type { PartitionLog } from '../partition/partition-log.ts';
-import { LogFixture } from '../testing/log-fixture.ts';
+import { LogFixture, readAll } from '../testing/log-fixture.ts';
 
 const batchesInARead = 4;
 const value = 'x'.repeat(100_000);
@@ -86,4 +86,13 @@ test.each([
   expect(outcome).toMatchObject({ kind: 'data', firstOffset: 10 });
   expect(outcome.kind === 'data' && outcome.records.byteLength).toBeGreaterThan(300_000);
   expect(fixture.store.stats.bytesFromFiles).toBeLessThan(330_000);
+});
+
+test('data prefetched before a truncation inside that data is not served after it', async () => {
+  const { fixture, logs } = await filled();
+  const log = logs[0] as PartitionLog;
+  await read(fixture, log, 0);
+  await fixture.world.run(log.truncateTo(batchesInARead + 1));
+  for (let i = 0; i < batchesInARead; i++) await fixture.put(log, ['changed']);
+  expect((await readAll(fixture.world, log, batchesInARead)).bytes.length).toBeLessThan(2 * value.length);
 });

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
+import { atEachStep } from '../testing/test-world.ts';
 
 test('a log under constant writes is synced once per segment roll, not continuously', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 2000 } });
@@ -78,4 +79,44 @@ test('a segment that could not be opened for a sync is synced by the retry', asy
   world.disk.fault = undefined;
   await world.run(log.flush());
   expect((await fixture.crash()).logEndOffset).toBe(1);
+});
+
+test('a record that is written during a sync is acknowledged only after the next sync', async () => {
+  const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
+  const log = fixture.log();
+  await fixture.put(log, ['a']);
+  await fixture.world.run(log.flush());
+  await fixture.world.interleave(
+    0,
+    () => fixture.put(log, ['b']),
+    () => fixture.put(log, ['c']),
+  );
+  expect(fixture.events.slice(2)).toEqual(['written 2', 'written 3', 'appended 2', 'appended 3']);
+});
+
+test('a flush that starts during a sync waits for the next sync', () =>
+  atEachStep(async (step) => {
+    const fixture = await LogFixture.open();
+    const log = fixture.log();
+    await fixture.put(log, ['a']);
+    const appendAndFlush = async (): Promise<void> => {
+      fixture.append(log, batch(['b']));
+      await log.flush();
+      expect(log.recoveryPoint).toBe(2);
+    };
+    return fixture.world.interleave(step, () => log.flush(), appendAndFlush);
+  }));
+
+test('a sync that the deletion of its log interrupts does not advance the recovery point', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  await fixture.put(log, ['a']);
+  await fixture.world.run(log.flush());
+  await fixture.put(log, ['b']);
+  await fixture.world.interleave(
+    0,
+    () => log.flush(),
+    () => fixture.store.delete('t', 0),
+  );
+  expect(log.recoveryPoint).toBe(1);
 });

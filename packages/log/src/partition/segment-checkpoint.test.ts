@@ -1,5 +1,5 @@
 /** Tests that recovery reads only what was written after the last segment checkpoint, and needs no free space. */
-import { Chunks } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/core';
 import { buildEndTxnMarker } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
@@ -161,4 +161,28 @@ test('a full disk does not keep an outdated cleaner checkpoint or take the direc
     2,
     undefined,
   ]);
+});
+
+test('bytes that are appended during a checkpoint count toward the next one', async () => {
+  const fixture = await open();
+  const { world } = fixture;
+  const log = fixture.log();
+  await fill(fixture, log);
+  const finish = must(await world.run(log.beginSegmentCheckpoint()));
+  await fill(fixture, log);
+  await world.run(finish());
+  expect(await world.run(log.beginSegmentCheckpoint())).toBeDefined();
+});
+
+test('a checkpoint writes no file while a move has paused the log', async () => {
+  const fixture = await open();
+  const { world } = fixture;
+  const log = fixture.log();
+  await fill(fixture, log);
+  await log.whilePaused(async () => {
+    const files = world.disk.list(log.path);
+    void log.beginSegmentCheckpoint();
+    await world.settle();
+    expect(world.disk.list(log.path)).toEqual(files);
+  });
 });

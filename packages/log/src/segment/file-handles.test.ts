@@ -17,3 +17,21 @@ test('a cycle over slightly more files than the cache holds reopens few of them'
   handles.closeAll();
   expect(disk.openFiles).toBe(0);
 });
+
+test.each([undefined, 'EIO'] as const)(
+  'an open of a forgotten path leaves the next handle cached (error: %s)',
+  async (code) => {
+    const disk = new MemoryDisk();
+    const handles = new FileHandles(disk, 1);
+    const use = (after: Promise<void>): Promise<void> =>
+      handles.use({ path: '/0.log', mode: 'write', schedule: (open) => after.then(open) }, (file) => file.sync());
+    const delay = Promise.withResolvers<void>();
+    const first = use(delay.promise);
+    handles.forget('/0.log');
+    await use(Promise.resolve());
+    disk.fault = () => code;
+    delay.resolve();
+    await Promise.allSettled([first]);
+    expect([handles.cached('/0.log', 'write')?.path, disk.openFiles]).toEqual(['/0.log', 1]);
+  },
+);

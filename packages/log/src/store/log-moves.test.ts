@@ -3,6 +3,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';
 import { batch, LogFixture, readAll, type FixtureOptions } from '../testing/log-fixture.ts';
+import { atEachStep } from '../testing/test-world.ts';
 
 const partition = { topic: 't', partition: 0 };
 
@@ -355,4 +356,49 @@ test.each(['-moved', '/b/t-0'])('a log recreated during a delayed rename to %s k
   await deleted;
   expect([moving.names('/a'), moving.names('/b'), fixture.store.logDirs.hasOffline]).toEqual([['t-0'], [], false]);
   expect((await fixture.restart()).logEndOffset).toBe(1);
+});
+
+test('a move that is redirected at any step ends in the new destination', () =>
+  atEachStep(async (step) => {
+    const fixture = await LogFixture.open({ directories: ['/a', '/b', '/c'] });
+    const { moves } = fixture.store;
+    const log = fixture.log();
+    await fixture.world.run(log.filesSettled());
+    moves.start();
+    const visited: string[] = [];
+    moves.onMoved = () => void visited.push(log.path);
+    let expected = ['/b/t-0'];
+    const redirect = (): Promise<unknown> => {
+      expected = log.path === '/a/t-0' ? ['/c/t-0'] : ['/b/t-0', '/c/t-0'];
+      return moves.request(partition, '/c');
+    };
+    const hasChanged = await fixture.world.interleave(step, () => moves.request(partition, '/b'), redirect);
+    expect(visited).toEqual(expected);
+    return hasChanged;
+  }));
+
+test('a file that is rewritten at any step of a move arrives with its new content', () =>
+  atEachStep(async (step) => {
+    const fixture = await LogFixture.open({ directories: ['/a', '/b'] });
+    const { world, store } = fixture;
+    const log = fixture.log();
+    await fixture.put(log, ['a', 'b']);
+    await world.run(log.flush());
+    log.updateHighWatermark(2);
+    store.moves.start();
+    const hasChanged = await world.interleave(
+      step,
+      () => store.moves.request(partition, '/b'),
+      () => log.incrementLogStartOffset(1, 'test'),
+    );
+    expect(world.disk.readFile('/b/t-0/leader-epoch-checkpoint').toString()).toContain(`0 ${log.logStartOffset}`);
+    return hasChanged;
+  }));
+
+test('a request that fails to create its directory does not cancel a later move', async () => {
+  const moving = await Moving.open({ directories: ['/a', '/b', '/c'] });
+  moving.disk.fault = (_, path) => (path.startsWith('/b/') ? 'ENOSPC' : undefined);
+  await Promise.all(['/b', '/c'].map((path) => moving.moves.request(partition, path)));
+  await moving.finish();
+  expect(moving.log.path).toBe('/c/t-0');
 });

@@ -3,8 +3,10 @@
  * loop iteration. All randomness comes from the seed.
  */
 import {
+  assert,
   DeadlineQueue,
   MemoryDisk,
+  realTime,
   SeededRandom,
   type Network,
   type Timer,
@@ -49,6 +51,35 @@ export class TestWorld implements World {
     const begun = begin();
     this.#defer = quick;
     return begun;
+  }
+
+  /**
+   * Runs `task`, and runs `change` while the disk operation with the index `step` is in flight. That operation
+   * completes when the change has ended or waits for it. Returns false, without the change, if there is no such step.
+   */
+  async interleave(step: number, task: () => Promise<unknown>, change: () => unknown): Promise<boolean> {
+    const quick = this.#defer;
+    const held: (() => void)[] = [];
+    let started = 0;
+    this.#defer = (complete) => (started++ === step ? void held.push(complete) : quick(complete));
+    const untilIdle = async (): Promise<void> => {
+      for (let before = -1; before < started || this.#turn.length > 0;) {
+        before = started;
+        this.turn();
+        await new Promise<void>((resolve) => realTime.setImmediate(resolve));
+      }
+    };
+    const running = [task()];
+    await untilIdle();
+    const [complete] = held;
+    if (complete !== undefined) {
+      running.push(Promise.resolve(change()));
+      await untilIdle();
+      complete();
+    }
+    await Promise.all([untilIdle(), this.run(Promise.all(running))]);
+    this.#defer = quick;
+    return complete !== undefined;
   }
 
   /** Ends the current event loop iteration: runs its deferred callbacks and the timers that are due. */
@@ -109,4 +140,15 @@ export class TestWorld implements World {
       },
     };
   }
+}
+
+/** Repeats a scenario for each step of `TestWorld.interleave`. The scenario returns the result of that call. */
+export async function atEachStep(scenario: (step: number) => Promise<boolean>): Promise<void> {
+  let step = 0;
+  try {
+    while (await scenario(step)) step++;
+  } catch (cause) {
+    throw new Error(`the scenario failed at step ${step}`, { cause });
+  }
+  assert(step > 0, 'the task started no disk operation');
 }
