@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { zeroUuid } from '@tidelog/core';
+import { TestWorld } from '@tidelog/log/testing';
 import { memoryWorld } from '../testing/node-fixture.ts';
 import { VoterSet } from '../core/voter-set.ts';
+import { CommittedOffsetFile } from './committed-offset-file.ts';
 import { QuorumStateFile } from './quorum-state-file.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
@@ -100,4 +102,22 @@ test('a truncated, modified or overlong snapshot is rejected and deleted', async
   }
   await expect(install(Buffer.concat([bytes, bytes]))).rejects.toThrow('after the snapshot footer');
   expect(world.disk.list(directory)).toEqual([]);
+});
+
+test('a slow write of quorum-state does not overwrite a later one', async () => {
+  const world = new TestWorld();
+  world.disk.makeDirectory(directory);
+  const file = new QuorumStateFile(world.disk, directory, 1);
+  const write = (leaderEpoch: number) => () =>
+    file.write({ leaderId: 1, leaderEpoch, voted: voter, isAuthoritative: false }, { kraftVersion: 1, voterIds: [1] });
+  await world.interleave(0, write(1), write(2));
+  expect(file.read()?.leaderEpoch).toBe(2);
+});
+
+test('an offset that is committed during a write of committed-offset is written next', async () => {
+  const file = new CommittedOffsetFile(emptyDisk().disk, directory);
+  file.write(1);
+  file.write(2);
+  await file.settled();
+  expect(file.read()).toBe(2);
 });
