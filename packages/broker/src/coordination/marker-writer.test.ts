@@ -1,6 +1,6 @@
 import { MarkerWriter, type MarkerJob, type MarkerWriterDeps, type TransactionMarker } from '@tidelog/coordinator';
 import { silentLogger } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createLoopWorld, VirtualTime } from '@tidelog/core/testing';
 import { Demotion } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, WriteTxnMarkers, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
@@ -176,4 +176,33 @@ test('a transaction is complete only after its last marker, which waits for a le
   const partitions = new Map(Object.entries({ t: [0], u: [0] }));
   await new Promise((onWritten) => writer.write({ ...jobOf({ isCancelled: () => false, onWritten }), partitions }));
   expect(seen).toEqual(['t', 'u']);
+});
+
+test('a queued marker is not sent after the coordinator was replaced', async () => {
+  const time = new VirtualTime();
+  const controller = new TestController();
+  controller.createTopic({ name: 't', topicId, replicas: [[1]] });
+  const response = Promise.withResolvers<never>();
+  let requests = 0;
+  const send = (): Promise<never> => {
+    requests++;
+    return response.promise;
+  };
+  const writer = new MarkerWriter({
+    world: { ...world, clock: time.clock, timers: time.timers },
+    logger: silentLogger,
+    peers: { to: () => ({ send, close: () => undefined }) },
+    image: () => controller.image,
+    timeoutMs: 1000,
+    here: { nodeId: 2, markers: { write: () => [] } },
+  });
+  let isReplaced = false;
+  for (let i = 0; i < 2; i++) {
+    writer.write(jobOf({ isCancelled: () => isReplaced, onWritten: () => undefined }));
+    await time.advance(10);
+  }
+  isReplaced = true;
+  response.reject(new Error('timed out'));
+  await time.advance(100);
+  expect(requests).toBe(1);
 });

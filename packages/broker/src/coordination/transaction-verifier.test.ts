@@ -105,4 +105,5 @@ test('verifications above the limit for those in flight fail with a retriable er
   expect(errors[0]).not.toBe('COORDINATOR_NOT_AVAILABLE');
   expect(errors.at(-1)).toBe('COORDINATOR_NOT_AVAILABLE');
   expect(await admit()).toBe('NONE');
+  expect(await Promise.all([admit(true, topics), admit(true, topics)])).toEqual(['NONE', 'NONE']);
 });

@@ -23,3 +23,22 @@ test.each([false, true])('timeouts show isolation only to a broker that is not b
   await time.advance(1000);
   expect(monitor.isIsolated).toBe(!isBusy);
 });
+
+test('a poll does not show isolation if a heartbeat succeeds before it ends', async () => {
+  const time = new VirtualTime();
+  const monitor = new IsolationMonitor({
+    clock: time.clock,
+    peers: { to: () => ({ send: () => Promise.resolve({ brokers: [] } as never), close: () => undefined }) },
+    nodeId: 1,
+    sessionTimeoutMs: 9000,
+    followers: () => [2, 3],
+    isBusy: () => false,
+    onChecked: () => undefined,
+  });
+  monitor.onHeartbeat({ hasSucceeded: true });
+  await time.advance(9000);
+  monitor.onHeartbeat({ hasSucceeded: false });
+  monitor.onHeartbeat({ hasSucceeded: true });
+  await time.advance(1000);
+  expect(monitor.isIsolated).toBe(false);
+});

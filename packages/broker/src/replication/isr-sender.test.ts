@@ -1,4 +1,5 @@
 import { createNodeWorld, noMetrics, silentLogger } from '@tidelog/core';
+import { VirtualTime } from '@tidelog/core/testing';
 import type { ControllerChannel } from '@tidelog/net';
 import { ErrorCode, type AlterPartition, type RequestOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -56,4 +57,21 @@ test('a controller failover is retried without a warning, unlike a denied reques
   sender.send({ core: { leader: { inSync: { pending } } } } as unknown as Replica, pending);
   expect(await warning.promise).toMatchObject({ reason: 'CLUSTER_AUTHORIZATION_FAILED' });
   sender.close();
+});
+
+test('a proposal is not retried if the leader resigns during its request', async () => {
+  const time = new VirtualTime();
+  const pending = { before: [], isr: [], leaderEpoch: 0, partitionEpoch: 0, recovering: false };
+  const core: { leader?: object } = { leader: { inSync: { pending } } };
+  let requests = 0;
+  const send = (): Promise<never> => {
+    requests++;
+    delete core.leader;
+    return Promise.reject(new Error('closed'));
+  };
+  const world = { ...createNodeWorld(), clock: time.clock, timers: time.timers };
+  const deps = { world, logger: silentLogger, metrics: noMetrics, nodeId: 1, brokerEpoch: () => 1 };
+  new IsrSender({ ...deps, controller: { send } }).send({ core } as unknown as Replica, pending);
+  await time.advance(1000);
+  expect(requests).toBe(1);
 });

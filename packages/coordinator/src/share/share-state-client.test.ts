@@ -90,3 +90,13 @@ test('one write with 60,000 ranges is sent in parts, and ends at the first error
   expect([await send(), requests.length]).toEqual([ErrorCode.NONE, 6]);
   expect([await send(), requests.length]).toEqual([ErrorCode.FENCED_LEADER_EPOCH, 8]);
 });
+
+test('a client that is closed during a request does not retry it', async () => {
+  const { client, world } = setUp(() => {
+    client.close();
+    return ErrorCode.NOT_COORDINATOR;
+  });
+  const after = vi.spyOn(world.timers, 'after');
+  const { error } = await client.call({ operation: 'read', key: { groupId: 'g', topicId, partition: 0 } });
+  expect([error, after.mock.calls]).toEqual([ErrorCode.COORDINATOR_NOT_AVAILABLE, []]);
+});

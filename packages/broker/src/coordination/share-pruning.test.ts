@@ -1,0 +1,44 @@
+import { testSettings } from '@tidelog/config/testing';
+import { ShareCoordinator } from '@tidelog/coordinator';
+import { noMetrics, shareStateTopic, silentLogger } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { VirtualBroker } from '../testing/virtual-broker.ts';
+
+test.each([
+  ['nothing changes', 1],
+  ['the leader epoch changes', 0],
+  ['the replica is closed', 0],
+  ['the snapshot times out', 0],
+])('if %s during a pruning, the share state starts at offset %d', async (change, logStartOffset) => {
+  const virtual = await VirtualBroker.start();
+  const { world, broker, standalone } = virtual;
+  let backedUpOffset = 0;
+  broker.shareState.coordinator.close();
+  const coordinator = new ShareCoordinator({
+    world,
+    logger: silentLogger,
+    metrics: noMetrics,
+    replicas: broker.replicas,
+    settings: testSettings({
+      'share.coordinator.state.topic.prune.interval.ms': 1000,
+      'share.coordinator.write.timeout.ms': 1000,
+    }),
+    backedUpOffset: () => backedUpOffset,
+  });
+  const state = await virtual.createTopic(shareStateTopic);
+  const { topicId } = await virtual.createTopic('t');
+  await coordinator.call({
+    operation: 'initialize',
+    key: { groupId: 'g', topicId, partition: 0 },
+    stateEpoch: 1,
+    startOffset: 0,
+  });
+  if (change === 'the snapshot times out')
+    standalone.commit({ type: 'partitionChange', topicId: state.topicId, partitionId: 0, isr: [1, 2] });
+  await virtual.settle(1000);
+  if (change === 'the leader epoch changes') await virtual.elect(state, 1);
+  if (change === 'the replica is closed') state.close();
+  backedUpOffset = Infinity;
+  await virtual.settle(2000);
+  expect(standalone.store.get(shareStateTopic, 0)).toMatchObject({ logStartOffset, logEndOffset: 2 });
+});
