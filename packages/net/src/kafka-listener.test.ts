@@ -253,8 +253,7 @@ test('the request context exposes the header and the peer, and reports a disconn
   context?.onClose(() => calls++);
   context?.onDisconnect(() => disconnects++);
   client.socket.destroy();
-  await until(() => calls === 1);
-  expect(disconnects).toBe(1);
+  await until(() => calls === 1 && disconnects === 1);
   expect(context?.closed).toBe(true);
   context?.onClose(() => calls++);
   expect(calls).toBe(2);
