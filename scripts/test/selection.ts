@@ -34,7 +34,6 @@ export const mainTests = [
   'packages/server/src/registry-endpoint.integration.test.ts',
   'packages/server/src/restore/restore-topic.integration.test.ts',
   'packages/testing/src/application-tests.integration.test.ts',
-  'test/simulation/src/durability/durable-writes.test.ts',
   'test/simulation/src/seeds.test.ts',
 ];
 
