@@ -1,9 +1,11 @@
 /** Changes a node's role, listeners or snapshots while it waits for the disk. */
-import { metadataTopicId, must } from '@tidelog/core';
+import { metadataTopicId, must, silentLogger } from '@tidelog/core';
 import { delayNext } from '@tidelog/core/testing';
 import { ErrorCode, Fetch } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
+import { EffectPerformer } from './effect-performer.ts';
 import { MetadataLog } from './storage/metadata-log.ts';
+import { SnapshotStore } from './storage/snapshot-store.ts';
 import { Recorder } from './testing/node-fixture.ts';
 import { Quorum, shortTimeouts, staticVoters } from './testing/test-quorum.ts';
 
@@ -113,4 +115,56 @@ test('the appends that were queued after a failed write are dropped', async () =
   await append(5);
   await append(4);
   expect([lost, log.logEndOffset]).toEqual([[4], 5]);
+});
+
+test('retention waits for the log to commit the offset of the next snapshot', async () => {
+  const { quorum, node, log, snapshot, failures } = await setUp();
+  await snapshot(2);
+  const resume = delayNext(EffectPerformer.prototype, 'perform');
+  node.append([Buffer.from('d')], { epoch: 1 });
+  await quorum.time.advance(10);
+  await snapshot(5);
+  expect([log.highWatermark, log.logStartOffset < 4]).toEqual([4, true]);
+  resume();
+  await quorum.time.advance(10);
+  expect([log.logStartOffset, failures]).toEqual([5, []]);
+});
+
+test('retention deletes nothing if a fetched snapshot replaces the log while it reads the file sizes', async () => {
+  const { quorum, node, snapshot } = await setUp();
+  const messages: string[] = [];
+  const { fixture, recorder } = await quorum.open(2, undefined, {
+    logger: { ...silentLogger, info: (_, message) => void messages.push(message) },
+  });
+  await quorum.replicatedToAll('c');
+  await fixture.node.createSnapshot({ offset: 2, epoch: 1 }, []);
+  const resume = delayNext(SnapshotStore.prototype, 'stat');
+  const created = fixture.node.createSnapshot({ offset: 3, epoch: 1 }, []);
+  quorum.transport.unreachable.add(9092);
+  for (const offset of [5, 6]) {
+    node.append([Buffer.from('d')], { epoch: 1 });
+    await quorum.time.advance(10);
+    await snapshot(offset);
+  }
+  quorum.transport.unreachable.delete(9092);
+  await quorum.until(() => recorder.values.includes('below 6'));
+  messages.length = 0;
+  resume();
+  await created;
+  expect([messages, fixture.failures]).toEqual([[], []]);
+});
+
+test('a write of quorum-state is not retried after the log directory has failed', async () => {
+  const quorum = new Quorum(staticVoters(1, 2));
+  for (const id of [1, 2]) await quorum.open(id);
+  const { fixture, world, epoch } = await quorum.leader();
+  world.disk.fault = (_, path) => (path.includes('quorum-state') ? 'ENOSPC' : undefined);
+  const writes = vi.spyOn(world.disk, 'replaceFileAsync');
+  fixture.node.resign({ epoch, reason: 'test' });
+  await quorum.until(() => writes.mock.calls.length > 0);
+  world.disk.fault = (operation) => (operation === 'sync' ? 'EIO' : undefined);
+  must(fixture.store.get('__cluster_metadata', 0)).roll();
+  writes.mockClear();
+  await quorum.time.advance(2000);
+  expect([writes.mock.calls.length, fixture.failures]).toEqual([0, []]);
 });
