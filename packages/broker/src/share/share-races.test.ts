@@ -1,6 +1,6 @@
 /** Changes a share-partition while its leader or a coordinator waits for the disk or for a response. */
 import { ConfigResourceType } from '@tidelog/config';
-import { must, offsetsTopic, shareStateTopic } from '@tidelog/core';
+import { must, offsetsTopic, RateLimitedLog, shareStateTopic, zeroUuid } from '@tidelog/core';
 import { delayNext } from '@tidelog/core/testing';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
@@ -228,4 +228,37 @@ test('a dead letter in flight does not count for a record that is rejected again
   endProduce();
   await virtual.settle();
   expect(letters.logEndOffset).toBe(2);
+});
+
+test.each([
+  ['a state beyond the log end', 'g'],
+  ['a missing state', 'unknown'],
+])('a leader that is deposed during the read does not warn of %s', async (_, groupId) => {
+  const { virtual, replica, key, persister, initialize } = await setUp();
+  await initialize(9);
+  using warnings = vi.spyOn(RateLimitedLog.prototype, 'write');
+  const resume = delayNext(persister, 'read');
+  void new ShareMember(virtual.standalone, { ...key, groupId, memberId: 'a', partitions: 1 }).fetch();
+  await virtual.settle();
+  await virtual.elect(replica, 2);
+  resume();
+  await virtual.settle();
+  expect(warnings).not.toHaveBeenCalled();
+});
+
+test('a share-partition that closes during a read does not keep watching a recreated replica', async () => {
+  const { virtual, replica, member } = await setUp();
+  const resume = delayNext(replica, 'read');
+  void member('a').fetch();
+  await virtual.settle();
+  const change = { type: 'partitionChange', topicId: replica.topicId, partitionId: 0, leader: 2 } as const;
+  for (const replicas of [[2], [2, 1]]) {
+    virtual.standalone.commit({ ...change, replicas, isr: [2], directories: replicas.map(() => zeroUuid) });
+    await virtual.settle();
+  }
+  const recreated = must(virtual.broker.replicas.get('t', 0));
+  const [watch, unwatch] = [vi.spyOn(recreated, 'watch'), vi.spyOn(recreated, 'unwatch')];
+  resume();
+  await virtual.settle();
+  expect([watch.mock.calls.length, unwatch.mock.calls.length]).toEqual([1, 1]);
 });
