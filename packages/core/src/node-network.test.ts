@@ -35,6 +35,8 @@ test('a socket reads directly into the buffer from receiveBuffer() when one is p
   const received = Buffer.alloc(sent.length);
   let at = 0;
   let inPlace = 0;
+  // The kernel decides where the read that crosses byte 1,000,000 ends.
+  let providedFrom = 0;
   await new Promise<void>((resolve) => {
     const socket = network.connect({ host: '127.0.0.1', port: listening.port });
     socket.handle({
@@ -44,12 +46,14 @@ test('a socket reads directly into the buffer from receiveBuffer() when one is p
         if (chunk.buffer === received.buffer) inPlace += chunk.length;
         else received.set(chunk, at);
         at += chunk.length;
+        if (providedFrom < 1_000_000) providedFrom = at;
       },
       onEnd: () => socket.end(),
       onClose: () => resolve(),
     });
   });
   expect(received.equals(sent)).toBe(true);
-  expect(inPlace).toBeGreaterThan(900_000);
+  expect(providedFrom).toBeLessThan(2_000_000);
+  expect(inPlace).toBe(2_000_000 - providedFrom);
   await listening.close();
 });
