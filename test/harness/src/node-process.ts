@@ -87,7 +87,9 @@ export class NodeProcess implements AsyncDisposable {
     const limit = maxFiles === undefined ? [] : ['bash', '-c', `ulimit -n ${maxFiles}; exec "$0" "$@"`];
     const [program, ...args] = [...limit, ...this.runtime.server, this.propertiesFile];
     const output = openSync(join(this.directory, 'output.log'), 'a');
-    const env = { ...process.env, CLUSTER_ID: clusterId };
+    // The user's KAFKA_* variables would override the node's properties.
+    const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('KAFKA_'));
+    const env = { ...Object.fromEntries(inherited), CLUSTER_ID: clusterId };
     this.#child = spawn(program, args, { stdio: ['ignore', output, output], cwd: this.directory, env });
     closeSync(output);
   }
