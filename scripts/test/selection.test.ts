@@ -57,3 +57,7 @@ test.each([
 ])('rejects a filter that selects nothing: %j', (filters) =>
   expect(() => select('test', filters)).toThrow('selects no test'),
 );
+
+test.each(['unit', 'leader-failure'])('rejects --remaining if npm test runs everything that matches %s', (filter) =>
+  expect(() => remainingOf(select('test:ci', [filter]))).toThrow('selects no test'),
+);

@@ -79,8 +79,11 @@ export function select(level: Level, filters: readonly string[], directory = roo
  * @throws Error if no test remains.
  */
 export function remainingOf(selections: readonly Selection[]): Selection[] {
-  const remaining = selections.filter(({ kind }) => kind !== 'unit');
-  if (remaining.length === 0) throw new Error('--remaining selects no test, because "npm test" runs all unit tests.');
+  const remaining = selections.filter(({ kind, patterns }) => {
+    if (kind === 'static' || kind === 'site') return true;
+    return kind !== 'unit' && filesOf(kind, patterns).some((file) => !mainTests.includes(file));
+  });
+  if (remaining.length === 0) throw new Error('--remaining selects no test, because "npm test" runs all that match.');
   return remaining.map((selection) => ({ ...selection, excluded: mainTests }));
 }
 
