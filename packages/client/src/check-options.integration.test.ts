@@ -64,7 +64,6 @@ test('a connection is closed after idleTimeoutMs', async () => {
     connect({ host, port }, onOpen).once('close', () => (isClosed = true));
   await using kafka = new Kafka({
     brokers: cluster.bootstrap,
-
     idleTimeoutMs: 20,
     world: createLoopWorld({ openStream }),
   });
