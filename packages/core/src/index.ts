@@ -39,6 +39,7 @@ export { sleep } from './sleep.ts';
 export { Backlog, type SampleTime } from './backlog.ts';
 export { backoffMs, type Backoff } from './backoff.ts';
 export { TokenBucket, type TokenBucketOptions } from './token-bucket.ts';
+export { TransferSize } from './transfer-size.ts';
 export { unpooledCopy } from './unpooled-copy.ts';
 export { errorMessage, toError } from './errors.ts';
 export {

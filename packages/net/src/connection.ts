@@ -5,6 +5,9 @@
  *
  *    idle ─send─▶ backing off ─▶ connecting ─▶ ready ─▶ (broken or idle timeout) ─▶ idle
  *
+ * A request times out on silence: its timeout restarts whenever the connection transfers bytes, including those of
+ * earlier requests. On a slow link, a retry would take just as long.
+ *
  * A request timeout closes the TCP connection, for two reasons. Responses arrive in order, so all later requests are
  * stuck too. A timeout is also the only way to detect a dead network path. If a connection attempt fails, the queued
  * requests are rejected instead of being kept for the next attempt.
@@ -62,7 +65,12 @@ export interface SendOptions {
   readonly version?: number;
   /** Upper bound for the negotiated API version. */
   readonly maxVersion?: number | undefined;
+  /** The request fails when its connection has been silent for this long. */
   readonly timeoutMs?: Millis;
+  /** The request fails after this time even if it makes progress. */
+  readonly totalTimeoutMs?: Millis | undefined;
+  /** Called when a part of the response, or of an earlier one, has arrived. */
+  readonly onProgress?: (() => void) | undefined;
 }
 
 /** A request, or a function that builds the request for the negotiated API version. */
@@ -74,6 +82,9 @@ interface Waiting extends Waiter {
   /** The link that the request was sent on. Undefined while the request waits for a connection. */
   link: PeerLink | undefined;
 }
+
+/** Half of 128 kbit/s, because a retry can share the link with the rest of the first attempt. */
+const minUploadBytesPerMs = 8;
 
 const defaults = {
   requestTimeoutMs: 30_000,
@@ -96,6 +107,8 @@ export class Connection {
   #setup: Deadline | undefined;
   #idleCheck: Deadline | undefined;
   #lastUse: Millis = 0;
+  /** True from a timeout until the peer has responded to all requests in time. */
+  #isSlow = false;
   #closed = false;
 
   constructor(options: ConnectionOptions) {
@@ -121,8 +134,8 @@ export class Connection {
   }
 
   /** Returns the version ranges that the peer supports, by API key. */
-  versions(timeoutMs?: Millis): Promise<ReadonlyMap<number, SupportedVersions>> {
-    return this.#withLink('ApiVersions', timeoutMs, (link, waiter) => waiter.onResponse(link.versions));
+  versions(timeoutMs = this.#options.requestTimeoutMs): Promise<ReadonlyMap<number, SupportedVersions>> {
+    return this.#withLink('ApiVersions', { timeoutMs }, (link, waiter) => waiter.onResponse(link.versions));
   }
 
   /** Closes the connection permanently and rejects all pending requests. Their error ends with `reason`. */
@@ -145,7 +158,7 @@ export class Connection {
     request: RequestFor<A>,
     options: SendOptions,
   ): Promise<ResponseOf<A>> {
-    return this.#withLink(api.name, options.timeoutMs, (link, waiter) => {
+    return this.#withLink(api.name, options, (link, waiter) => {
       const version = this.#versionFor(link, api, options);
       link[by](api, version, requestFor(request, version), waiter);
     });
@@ -157,12 +170,22 @@ export class Connection {
    * Do not assign a function literal to a property here. V8 allocates such closures in the old generation, where each
    * would retain its request and response until the next full garbage collection.
    */
-  #withLink<T>(what: string, timeoutMs = this.#options.requestTimeoutMs, use: Waiting['use']): Promise<T> {
+  #withLink<T>(what: string, options: SendOptions, use: Waiting['use']): Promise<T> {
+    const { timeoutMs = this.#options.requestTimeoutMs, totalTimeoutMs = Infinity, onProgress } = options;
+    const { clock } = this.#options.world;
+    const startedAt = clock.monotonic();
     return new Promise((resolve, reject) => {
-      const deadline = this.#deadlines.after(timeoutMs, () => {
-        this.#onTimeout(waiting, `no response to ${what} from ${this.#peerName} within ${Math.round(timeoutMs)} ms`);
-      });
+      const check = (): void => {
+        const elapsedMs = clock.monotonic() - startedAt;
+        const silentMs = Math.min(elapsedMs, this.#link?.silentMs ?? Infinity);
+        const leftMs = Math.min(Math.max(timeoutMs, this.#uploadMs) - silentMs, totalTimeoutMs - elapsedMs);
+        const limitMs = Math.round(totalTimeoutMs - elapsedMs < 1 ? totalTimeoutMs : timeoutMs);
+        if (leftMs >= 1) deadline = this.#deadlines.after(leftMs, check);
+        else this.#onTimeout(waiting, `no response to ${what} from ${this.#peerName} within ${limitMs} ms`);
+      };
+      let deadline = this.#deadlines.after(Math.min(timeoutMs, totalTimeoutMs), check);
       const onResponse = (response: unknown): void => {
+        this.#isSlow &&= this.#link?.inFlight !== 0 || clock.monotonic() - startedAt > timeoutMs;
         this.#deadlines.cancel(deadline);
         resolve(response as T);
       };
@@ -170,12 +193,21 @@ export class Connection {
         this.#deadlines.cancel(deadline);
         reject(error);
       };
-      const waiting: Waiting = { use, link: undefined, onResponse, onError };
+      const waiting: Waiting = { use, link: undefined, onResponse, onError, onProgress };
       this.#enqueue(waiting);
     });
   }
 
+  /**
+   * An upload looks like silence once the kernel or a proxy has buffered it. If the peer accepts a new connection after
+   * a timeout, a large request therefore gets the time that it needs on the slowest supported link.
+   */
+  get #uploadMs(): Millis {
+    return this.#isSlow ? (this.#link?.oldestRequestBytes ?? 0) / minUploadBytesPerMs : 0;
+  }
+
   #onTimeout(waiting: Waiting, text: string): void {
+    this.#isSlow = true;
     this.#waiting.delete(waiting);
     waiting.onError(new NetworkError('timeout', text));
     waiting.link?.close(

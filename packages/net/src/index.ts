@@ -19,7 +19,7 @@ export type { ListenerTls } from './tls/transport-handshake.ts';
 export { NetworkBudgets } from './network-budgets.ts';
 export { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 export type { ConnectionSecurity } from './connection-security.ts';
-export { Connection, requestFor, type RequestFor } from './connection.ts';
+export { Connection, requestFor, type RequestFor, type SendOptions } from './connection.ts';
 export type { ExpectedPeers } from './peer-link.ts';
 export { Connections, type Endpoint } from './connections.ts';
 export { NetworkError, type NetworkErrorCode } from './network-error.ts';

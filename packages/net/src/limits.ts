@@ -28,7 +28,7 @@ export interface NetworkLimits extends ConnectionLimits {
   readonly unreadResponsesMaxBytes: number;
   /** Maximum total size of incomplete frames. Above it, the connection with the oldest one is closed. */
   readonly partialFramesMaxBytes: number;
-  /** Time allowed to receive a frame, extended by one second per `partialFrameMinBytesPerSecond` bytes received. */
+  /** The longest silence within a frame. Each `partialFrameMinBytesPerSecond` bytes restore one second of it. */
   readonly partialFrameTimeoutMs: Millis;
   readonly partialFrameMinBytesPerSecond: number;
   /**
@@ -58,7 +58,7 @@ export const defaultNetworkLimits: NetworkLimits = {
   unreadResponsesMaxBytes: 268_435_456,
   partialFramesMaxBytes: 268_435_456,
   partialFrameTimeoutMs: 30_000,
-  partialFrameMinBytesPerSecond: 65_536,
+  partialFrameMinBytesPerSecond: 1024,
   unauthenticatedFramesMaxBytes: 33_554_432,
   maxPendingAuthentications: 10_000,
   maxPendingAuthenticationsPerIp: 1000,

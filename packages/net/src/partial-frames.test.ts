@@ -98,3 +98,17 @@ test('a queue of stalled frames delays a large frame by at most 15 seconds', asy
   await time.advance(15_100);
   expect(honest).toMatchObject({ isPaused: false, isDropped: false });
 });
+
+test.each([
+  { bytesPerSecond: 4000, seconds: 200, isDropped: false },
+  { bytesPerSecond: 100, seconds: 35, isDropped: true },
+  { bytesPerSecond: 0, seconds: 31, isDropped: true },
+])('a frame that slows to $bytesPerSecond bytes per second: dropped is $isDropped', async (row) => {
+  const { time, start } = setUp();
+  const sender = start(2 * mebibyte, mebibyte);
+  for (let second = 0; second < row.seconds; second++) {
+    sender.receive(row.bytesPerSecond);
+    await time.advance(1000);
+  }
+  expect(sender.isDropped).toBe(row.isDropped);
+});

@@ -45,7 +45,7 @@ export interface PartialFrameLimits {
  */
 interface Partial {
   bytes: number;
-  beganAt: Millis;
+  expiresAt: Millis;
   /** The frame's entry in the queue ordered by start time. Undefined between frames. */
   entry: DeadlineEntry<PartialFrameHolder> | undefined;
   check: Deadline;
@@ -84,10 +84,11 @@ export class PartialFrames {
     if (partial !== undefined && (bytes === 0 || isNew)) this.#endFrame(holder, partial);
     if (bytes === 0) return;
     partial ??= this.#watch(holder);
-    if (partial.entry === undefined) {
-      partial.beganAt = this.#clock.monotonic();
-      partial.entry = this.#byBeginning.add(holder, partial.beganAt);
-    }
+    const now = this.#clock.monotonic();
+    const earnedMs = (1000 * (bytes - partial.bytes)) / this.#limits.partialFrameMinBytesPerSecond;
+    const earnedUntil = partial.entry === undefined || holder.isPaused ? Infinity : partial.expiresAt + earnedMs;
+    partial.expiresAt = Math.min(earnedUntil, now + this.#limits.partialFrameTimeoutMs);
+    partial.entry ??= this.#byBeginning.add(holder, now);
     this.#bytes += bytes - partial.bytes;
     partial.bytes = bytes;
     if (this.#bytes > this.maxBytes / 4) {
@@ -114,7 +115,7 @@ export class PartialFrames {
 
   #watch(holder: PartialFrameHolder): Partial {
     const check = this.#deadlines.after(this.#limits.partialFrameTimeoutMs, () => this.#check(holder));
-    const partial = { bytes: 0, beganAt: 0, entry: undefined, check };
+    const partial = { bytes: 0, expiresAt: 0, entry: undefined, check };
     this.#partials.set(holder, partial);
     return partial;
   }
@@ -138,12 +139,8 @@ export class PartialFrames {
     const partial = must(this.#partials.get(holder));
     if (partial.entry === undefined) return this.forget(holder);
     const now = this.#clock.monotonic();
-    if (holder.isPaused) partial.beganAt = now;
-    const { partialFrameTimeoutMs, partialFrameMinBytesPerSecond } = this.#limits;
-    const allowedMs = partialFrameTimeoutMs + (partial.bytes / partialFrameMinBytesPerSecond) * 1000;
-    const remainingMs = partial.beganAt + allowedMs - now;
+    const remainingMs = holder.isPaused ? this.#limits.partialFrameTimeoutMs : partial.expiresAt - now;
     if (remainingMs <= 0) return this.#drop(holder, 'slow');
-    // Check again within the base timeout, so that the next frame does not inherit this frame's extended deadline.
-    partial.check = this.#deadlines.after(Math.min(remainingMs, partialFrameTimeoutMs), () => this.#check(holder));
+    partial.check = this.#deadlines.after(remainingMs, () => this.#check(holder));
   }
 }

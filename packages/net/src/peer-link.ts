@@ -77,16 +77,20 @@ export interface PeerLinkOptions {
 export interface Waiter {
   onResponse(response: unknown): void;
   onError(error: Error): void;
+  readonly onProgress?: (() => void) | undefined;
 }
 
 interface InFlight {
   readonly correlationId: number;
   readonly api: Api;
   readonly version: number;
+  readonly bytes: number;
   readonly waiter: Waiter;
 }
 
 const responseMinBytes = 4;
+/** A socket has no event for a partial write, so a blocked socket is polled. */
+const uploadCheckMs: Millis = 250;
 const softwareName = 'tidelog';
 
 export class PeerLink {
@@ -103,6 +107,8 @@ export class PeerLink {
   /** True once the peer has responded to a request after version negotiation and authentication. */
   #hasServed = false;
   #authTimer: Timer | undefined;
+  #uploadCheck: Timer | undefined;
+  #progressAt: Millis = -Infinity;
   #versions: PeerVersions = new Map();
 
   constructor(options: PeerLinkOptions) {
@@ -112,7 +118,8 @@ export class PeerLink {
     this.#frames = new FrameReader({ minBytes: responseMinBytes, maxBytes: maxResponseBytes });
     const socket = world.network.connect({ host, port, timeoutMs: connectTimeoutMs, tls: security?.tls?.() });
     this.#socket = socket;
-    this.#outbox = new Outbox({ socket, flushScheduler, maxUnreadBytes: Infinity, onFlushed: () => undefined });
+    const onFlushed = (): void => this.#watchUpload();
+    this.#outbox = new Outbox({ socket, flushScheduler, maxUnreadBytes: Infinity, onFlushed });
     socket.handle({
       onOpen: () => this.#negotiate(ApiVersions.latestStable),
       onData: (chunk) => this.#onData(chunk),
@@ -131,6 +138,15 @@ export class PeerLink {
     return this.#inFlight.length;
   }
 
+  /** The time since the peer last sent bytes, or accepted bytes that were waiting for space in the socket. */
+  get silentMs(): Millis {
+    return this.#options.world.clock.monotonic() - this.#progressAt;
+  }
+
+  get oldestRequestBytes(): number {
+    return this.#inFlight[0]?.bytes ?? 0;
+  }
+
   /** The API versions that the peer supports. Empty until they have been negotiated. */
   get versions(): PeerVersions {
     return this.#versions;
@@ -138,8 +154,8 @@ export class PeerLink {
 
   /** Sends a request with the given version. Throws ProtocolError, and sends nothing, if it cannot be encoded. */
   send<A extends Api>(api: A, version: number, request: RequestInputOf<A>, waiter: Waiter): void {
-    const correlationId = this.#push(api, version, request);
-    this.#inFlight.push({ correlationId, api, version, waiter });
+    const correlationId = this.#nextCorrelationId;
+    this.#inFlight.push({ correlationId, api, version, waiter, bytes: this.#push(api, version, request) });
   }
 
   /** Sends a request that has no response. The waiter is notified when the kernel has taken all of its bytes. */
@@ -151,6 +167,7 @@ export class PeerLink {
     this.#unsent.add(waiter);
   }
 
+  /** Queues a request and returns the size of its body. */
   #push<A extends Api>(api: A, version: number, request: RequestInputOf<A>, onSent?: () => void): number {
     const body = api.request.encode(request, version);
     const correlationId = this.#nextCorrelationId;
@@ -162,7 +179,19 @@ export class PeerLink {
     const length = Buffer.allocUnsafe(4);
     length.writeInt32BE(header.byteLength + body.byteLength);
     this.#outbox.push([length, ...header.pieces, ...body.pieces], onSent && [onSent]);
-    return correlationId;
+    return body.byteLength;
+  }
+
+  #watchUpload(): void {
+    if (this.#socket.bufferedBytes === 0 || this.#uploadCheck !== undefined) return;
+    const { clock, timers } = this.#options.world;
+    const { sentBytes } = this.#socket;
+    const checkedAt = clock.monotonic();
+    this.#uploadCheck = timers.after(uploadCheckMs, () => {
+      this.#uploadCheck = undefined;
+      if (this.#socket.sentBytes !== sentBytes) this.#progressAt = Math.max(this.#progressAt, checkedAt);
+      this.#watchUpload();
+    });
   }
 
   /** Flushes the queued requests, then closes the link and rejects the in-flight requests with `error`. */
@@ -223,7 +252,11 @@ export class PeerLink {
     const { host, port, requestTimeoutMs, world } = this.#options;
     this.#state = 'authenticating';
     const tooLong = `SASL authentication with ${this.#peerName} timed out after ${requestTimeoutMs} ms`;
-    this.#authTimer = world.timers.after(requestTimeoutMs, () => this.#fail(new NetworkError('connect', tooLong)));
+    const check = (): void => {
+      if (this.silentMs >= requestTimeoutMs) this.#fail(new NetworkError('connect', tooLong));
+      else this.#authTimer = world.timers.after(Math.ceil(requestTimeoutMs - this.silentMs), check);
+    };
+    this.#authTimer = world.timers.after(requestTimeoutMs, check);
     authenticateClient({
       mechanism,
       server: { host, port },
@@ -260,17 +293,19 @@ export class PeerLink {
   }
 
   #onData(chunk: Buffer): void {
+    this.#progressAt = this.#options.world.clock.monotonic();
     this.#frames.push(chunk);
     try {
       while (this.#state !== 'closed') {
         const frame = this.#frames.next();
-        if (frame === undefined) return;
+        if (frame === undefined) break;
         this.#onFrame(frame);
       }
     } catch (error) {
       const text = errorMessage(error);
       this.#fail(new NetworkError('protocol', `${this.#peerName} sent an invalid response: ${text}`, error));
     }
+    if (this.#frames.partialBytes > 0) for (const { waiter } of this.#inFlight) waiter.onProgress?.();
   }
 
   #onFrame(frame: Chunks): void {
@@ -310,6 +345,7 @@ export class PeerLink {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
     this.#authTimer?.cancel();
+    this.#uploadCheck?.cancel();
     this.#outbox.discard();
     this.#socket.destroy();
     const inFlight = this.#inFlight;

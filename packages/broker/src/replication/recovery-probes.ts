@@ -43,12 +43,12 @@ export class RecoveryProbes {
   }
 
   /** Opens a new connection and sends a Fetch request on it, as a follower does, before the probe itself. */
-  async #probe(brokerId: number, timeoutMs: Millis): Promise<boolean> {
+  async #probe(brokerId: number, totalTimeoutMs: Millis): Promise<boolean> {
     const connection = this.#peers.to(brokerId, 'probe');
     try {
       const emptyFetch = { maxWaitMs: 0, minBytes: 0, topics: [], forgottenTopicsData: [] };
-      const fetched = await connection.send(Fetch, emptyFetch, { timeoutMs });
-      const probed = await connection.send(ProbeBroker, { padding: Buffer.alloc(paddingBytes) }, { timeoutMs });
+      const fetched = await connection.send(Fetch, emptyFetch, { totalTimeoutMs });
+      const probed = await connection.send(ProbeBroker, { padding: Buffer.alloc(paddingBytes) }, { totalTimeoutMs });
       return fetched.errorCode === ErrorCode.NONE && probed.errorCode === ErrorCode.NONE;
     } catch {
       // Any failure is a result: the broker stays demoted.

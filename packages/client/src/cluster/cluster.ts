@@ -1,6 +1,6 @@
 /** Request routing, retries and connection management, shared by producers, consumers and the admin client. */
 import { addressText, type Backoff, type Logger, type Millis, type TopicPartition, type World } from '@tidelog/core';
-import type { ConnectionSecurity, Endpoint, RequestFor } from '@tidelog/net';
+import type { ConnectionSecurity, Endpoint, RequestFor, SendOptions } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, InitProducerId, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
 import { asKafkaError, brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { AnyBroker, type Bootstrap } from './any-broker.ts';
@@ -33,7 +33,7 @@ export interface ClusterOptions {
    */
   readonly timeoutMs?: Millis | undefined;
   /**
-   * The time limit for a single request, in milliseconds (request.timeout.ms).
+   * How long a request waits on a connection that transfers nothing, in milliseconds (request.timeout.ms).
    * @defaultValue 30000
    */
   readonly requestTimeoutMs?: Millis | undefined;
@@ -75,11 +75,18 @@ export interface RequestOnceOptions {
    */
   readonly purpose?: ConnectionPurpose | undefined;
   /**
-   * The time limit for one attempt, in milliseconds. Include any time that the broker may delay the response, such as
-   * `maxWaitMs` in a Fetch request.
+   * How long one attempt waits on a connection that transfers nothing, in milliseconds. Include any time that the
+   * broker may delay the response, such as `maxWaitMs` in a Fetch request.
    * @defaultValue The client's `requestTimeoutMs`.
    */
   readonly requestTimeoutMs?: Millis | undefined;
+  /**
+   * The time limit for one attempt even if it makes progress, in milliseconds.
+   * @defaultValue No limit, or `requestTimeoutMs` if the client must look up the broker first.
+   */
+  readonly totalTimeoutMs?: Millis | undefined;
+  /** Called when a part of the response, or of an earlier one on the same connection, has arrived. */
+  readonly onProgress?: (() => void) | undefined;
   /** The highest API version to use. By default the client uses the highest that both sides support. */
   readonly maxVersion?: number | undefined;
   /** Stops waiting and rejects with the signal's reason. The broker may still process the request. */
@@ -104,7 +111,7 @@ interface RoutedPartition extends TopicPartition {
 }
 
 /** Options for {@link Cluster.request}. */
-export interface RequestOptions extends RequestOnceOptions {
+export interface RequestOptions extends Omit<RequestOnceOptions, 'totalTimeoutMs'> {
   /**
    * The time limit for all attempts together, in milliseconds.
    * @defaultValue The client's `timeoutMs`.
@@ -171,7 +178,7 @@ export class Cluster implements AsyncDisposable {
   readonly logger: Logger;
   /** The cached cluster metadata: brokers, topics and partition leaders. */
   readonly metadata: MetadataCache;
-  /** The default time limit for one attempt, in milliseconds (request.timeout.ms). */
+  /** How long a request waits on a connection that transfers nothing, in milliseconds (request.timeout.ms). */
   readonly requestTimeoutMs: Millis;
   /** The configured retry.backoff.ms, or undefined if the application has not set it. */
   readonly retryBackoffMs: Millis | undefined;
@@ -243,7 +250,7 @@ export class Cluster implements AsyncDisposable {
   ): Promise<void> {
     try {
       const endpoint = this.#known(target) ?? (await this.#find(target));
-      const sent = this.#connections.to(endpoint, options.purpose ?? 'general').post(api, request);
+      const sent = this.#connections.to(endpoint, options.purpose ?? 'general').post(api, request, options);
       await this.#watch(sent, target, endpoint, options);
     } catch (error) {
       throw this.#toKafkaError(error);
@@ -263,10 +270,10 @@ export class Cluster implements AsyncDisposable {
     request: RequestFor<A>,
     options: RequestOptions = {},
   ): Promise<ResponseOf<A>> {
-    const { retryOn = isTransient, requestTimeoutMs = this.requestTimeoutMs } = options;
+    const { retryOn = isTransient } = options;
     const deadline = this.retryDeadline(options);
     for (;;) {
-      const attempt = { ...options, requestTimeoutMs: Math.min(requestTimeoutMs, deadline.remainingMs) };
+      const attempt = { ...options, totalTimeoutMs: deadline.remainingMs };
       let response: ResponseOf<A> | undefined;
       try {
         response = await this.requestOnce(target, api, request, attempt);
@@ -395,9 +402,9 @@ export class Cluster implements AsyncDisposable {
     request: RequestFor<A>,
     options: RequestOnceOptions,
   ): Promise<ResponseOf<A>> {
-    const { purpose = 'general', maxVersion, requestTimeoutMs = this.requestTimeoutMs } = options;
+    const { purpose = 'general', requestTimeoutMs = this.requestTimeoutMs } = options;
     const sendTo = (endpoint: Endpoint): Promise<ResponseOf<A>> => {
-      const response = this.#exchange(endpoint, api, request, { purpose, timeoutMs: requestTimeoutMs, maxVersion });
+      const response = this.#exchange(endpoint, api, request, { ...options, purpose, timeoutMs: requestTimeoutMs });
       return this.#watch(response, target, endpoint, options);
     };
     const known = this.#known(target);
@@ -405,7 +412,7 @@ export class Cluster implements AsyncDisposable {
     // Requesting a producer ID from two brokers only wastes an ID.
     const hedged = api.key === InitProducerId.key;
     const found = target.kind === 'any' ? this.#any.send(sendTo, { hedged }) : this.#find(target).then(sendTo);
-    return within(this.world, requestTimeoutMs, found);
+    return within(this.world, options.totalTimeoutMs ?? requestTimeoutMs, found);
   }
 
   /** Closes the request's connection if its response is overdue and another broker has taken over. */
@@ -507,11 +514,7 @@ export class Cluster implements AsyncDisposable {
     endpoint: Endpoint,
     api: A,
     request: RequestFor<A>,
-    options: {
-      readonly purpose: ConnectionPurpose;
-      readonly timeoutMs?: Millis;
-      readonly maxVersion?: number | undefined;
-    },
+    options: SendOptions & { readonly purpose: ConnectionPurpose },
   ): Promise<ResponseOf<A>> {
     const { purpose } = options;
     const { requestListener, world } = this.#options;

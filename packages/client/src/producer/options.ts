@@ -60,7 +60,7 @@ export interface ProducerOptions {
   readonly maxBufferedBytes?: number | undefined;
   /**
    * The time limit for delivering a batch, including retries, in milliseconds (delivery.timeout.ms). A request that is
-   * in flight at the deadline is still awaited.
+   * in flight at the deadline is still awaited, for at most the client's `requestTimeoutMs`.
    *
    * Before it joins a batch, a record may also wait up to the client's `timeoutMs` for topic metadata, and up to this
    * limit for buffer space. The Java client uses max.block.ms for both.

@@ -189,12 +189,17 @@ export class ProduceSender {
   }
 
   async #send({ nodeId, parts }: PlannedRequest): Promise<void> {
-    const { acks, accumulator, transactions } = this.#options;
+    const { acks, accumulator, transactions, deliveryTimeoutMs } = this.#options;
+    const { world, requestTimeoutMs } = this.#cluster;
+    const sentAt = world.clock.monotonic();
+    const createdAt = parts.reduce((oldest, { batch }) => Math.min(oldest, batch.createdAt), sentAt);
+    const totalTimeoutMs = createdAt + deliveryTimeoutMs + requestTimeoutMs - sentAt;
     try {
       if (transactions?.mustAddPartitions === true) await transactions.addPartitions(parts.map(({ queue }) => queue));
       const request = this.#requestOf(parts);
       const routedPartitions = (): PartitionQueue[] => parts.map(({ queue }) => queue);
-      const options = { purpose: 'produce', maxVersion: transactions?.maxProduceVersion, routedPartitions };
+      const maxVersion = transactions?.maxProduceVersion;
+      const options = { purpose: 'produce', maxVersion, routedPartitions, totalTimeoutMs };
       if (acks === 0) {
         await this.#cluster.sendOneWay(routeTo.broker(nodeId), Produce, request, options);
         for (const part of parts) this.#deliver(part, -1, noAppendInfo);

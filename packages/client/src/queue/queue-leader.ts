@@ -72,7 +72,8 @@ export class QueueLeader {
     for (let hasCreated = false; ;) {
       try {
         // A request timeout would close the connection, which other calls share.
-        const sent = this.sendOnce(api, request, { signal, purpose });
+        const totalTimeoutMs = deadline.remainingMs + this.cluster.requestTimeoutMs;
+        const sent = this.sendOnce(api, request, { signal, purpose, totalTimeoutMs });
         return await within(this.cluster.world, deadline.remainingMs, sent);
       } catch (error) {
         if (!isRetriableError(error) || (isMissingQueue(error) && !create)) throw error;

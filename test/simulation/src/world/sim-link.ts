@@ -42,6 +42,14 @@ export const healthyLink: Readonly<LinkSettings> = {
   lookupMs: 0,
 };
 
+/** A link of limited capacity. Unlike `LinkSettings.bytesPerMs`, it queues the segments of all its connections. */
+export interface Bottleneck {
+  readonly bytesPerMs: number;
+  /** The unacknowledged bytes that each connection may have, which is also the size of its send buffer. */
+  readonly windowBytes: number;
+  readonly segmentBytes: number;
+}
+
 const retransmissionMs = 200;
 
 export class Link {
@@ -49,6 +57,9 @@ export class Link {
   readonly #random: Random;
   readonly #onHealed: (() => void)[] = [];
   #filter: PacketFilter | undefined;
+  #bottleneck: Bottleneck | undefined;
+  #busyUntil: Millis = 0;
+  #sentBytes = 0;
 
   constructor(random: Random) {
     this.#random = random;
@@ -56,6 +67,27 @@ export class Link {
 
   get isCut(): boolean {
     return this.settings.cut;
+  }
+
+  get bottleneck(): Bottleneck | undefined {
+    return this.#bottleneck;
+  }
+
+  /** The payload of all segments so far, including those that are still in transit. */
+  get sentBytes(): number {
+    return this.#sentBytes;
+  }
+
+  limit(bottleneck: Bottleneck): void {
+    this.#bottleneck = bottleneck;
+  }
+
+  /** Sends a segment and returns its arrival time. */
+  transmit(bytes: number, now: Millis): Millis {
+    this.#sentBytes += bytes;
+    if (this.#bottleneck === undefined) return now + this.delayMs(bytes);
+    this.#busyUntil = Math.max(this.#busyUntil, now) + bytes / this.#bottleneck.bytesPerMs;
+    return this.#busyUntil + this.delayMs(0);
   }
 
   /** Returns true if the packet cannot pass until the link heals. */

@@ -9,8 +9,7 @@ import type { Millis } from '@tidelog/core';
 import type { Scheduler } from '../scheduler.ts';
 import type { Link, Packet } from './sim-link.ts';
 
-const windowBytes = 131_072;
-const segmentBytes = 65_536;
+const defaultSizes = { windowBytes: 131_072, segmentBytes: 65_536 };
 
 export type Segment = { readonly kind: 'data'; readonly bytes: Buffer } | { readonly kind: 'end' };
 
@@ -36,6 +35,7 @@ export class Pipe {
   readonly #ends: PipeEnds;
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
+  #sentBytes = 0;
   #inWindow = 0;
   readonly #inFlight: InFlight[] = [];
   #lastArrival: Millis = 0;
@@ -56,6 +56,10 @@ export class Pipe {
 
   get queuedBytes(): number {
     return this.#queuedBytes;
+  }
+
+  get sentBytes(): number {
+    return this.#sentBytes;
   }
 
   get isHeld(): boolean {
@@ -127,10 +131,12 @@ export class Pipe {
 
   #pump(): void {
     if (!this.#open || this.#broken) return;
+    const { windowBytes, segmentBytes } = this.#forth.bottleneck ?? defaultSizes;
     while (this.#queuedBytes > 0 && this.#inWindow < windowBytes) {
       const capacity = Math.min(segmentBytes, windowBytes - this.#inWindow);
       const bytes = this.#take(this.#forth.nextSegmentSize(Math.min(capacity, this.#queuedBytes)));
       this.#inWindow += bytes.length;
+      this.#sentBytes += bytes.length;
       this.#send({ kind: 'data', bytes });
     }
     if (this.#queuedBytes > 0) return;
@@ -168,7 +174,7 @@ export class Pipe {
 
   #send(segment: Segment): void {
     const size = segment.kind === 'data' ? segment.bytes.length : 0;
-    this.#lastArrival = Math.max(this.#lastArrival, this.#scheduler.now + this.#forth.delayMs(size));
+    this.#lastArrival = Math.max(this.#lastArrival, this.#forth.transmit(size, this.#scheduler.now));
     this.#inFlight.push({ segment, packet: this.#ends.packetOf(size), at: this.#lastArrival });
     this.#arm();
   }

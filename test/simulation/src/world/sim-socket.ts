@@ -66,6 +66,10 @@ export class SimSocket implements Socket {
     return this.out.queuedBytes;
   }
 
+  get sentBytes(): number {
+    return this.out.sentBytes;
+  }
+
   get isClosed(): boolean {
     return this.#closed;
   }
