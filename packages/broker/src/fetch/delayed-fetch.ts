@@ -22,6 +22,8 @@ export interface DelayedFetchOptions {
   readonly candidates: () => readonly FetchPartition[];
   readonly minBytes: number;
   readonly maxBytes: number;
+  /** See `RoundOptions.catchUpMaxBytes`. */
+  readonly catchUpMaxBytes: number | undefined;
   /** Reserves response memory for a read and returns the bytes granted (see RequestContext.reserveResponse). */
   readonly reserve: (bytes: number) => number;
   readonly maxWaitMs: Millis;

@@ -25,6 +25,8 @@ export interface FetchPosition {
   readonly currentLeaderEpoch: number;
   readonly logStartOffset: number;
   readonly partitionMaxBytes: number;
+  /** See partial-batch.ts. */
+  readonly partialBatchBytes?: number;
 }
 
 export class FetchPartition implements ReplicaWatcher, ReadWaiter {
@@ -43,6 +45,9 @@ export class FetchPartition implements ReplicaWatcher, ReadWaiter {
   changes = 0;
   sentHighWatermark = -1;
   sentLogStartOffset = -1;
+  /** The request that skips this partition unless it lists it (see `FetchSession.candidates`), or -1. */
+  skippedRequest = -1;
+  watcherIndex = 0;
   readonly #owner: FetchOwner;
   #replica: Replica | undefined;
 
@@ -74,6 +79,7 @@ export class FetchPartition implements ReplicaWatcher, ReadWaiter {
     if (this.isFollowerFetch && !hasAdvanced) this.sentHighWatermark = -1;
     this.position = position;
     this.isUnreported = true;
+    this.skippedRequest = -1;
     this.dirty = true;
     this.changes++;
   }

@@ -55,7 +55,7 @@ function recordSent(result: PartitionResult, session: FetchSession): void {
   const isRegular = !isError && result.divergingEpoch === undefined && result.preferredReadReplica === undefined;
   const isClean = isRegular && result.records.byteLength === 0 && !result.hasUnsentData;
   if (isClean && partition.changes === result.changesAtRead) partition.dirty = false;
-  session.settle(partition, result.records.byteLength > 0);
+  session.settle(result);
 }
 
 function hintOf(result: PartitionResult, hints: LeaderHints | undefined): LeaderHint | undefined {

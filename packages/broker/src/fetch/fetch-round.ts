@@ -3,7 +3,7 @@
  * as the data is in memory. If a partition needs a disk read, the remaining partitions are read after it completes.
  * A round with very many partitions also yields to the event loop between slices.
  */
-import { Scheduler, type World } from '@tidelog/core';
+import { must, Scheduler, type World } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { FetchPartition } from './fetch-partition.ts';
 import type { PartitionReader, PartitionResult } from './partition-reader.ts';
@@ -26,6 +26,8 @@ export interface RoundOptions {
   readonly reader: PartitionReader;
   /** Reserves response memory and returns the bytes granted (see RequestContext.reserveResponse). */
   readonly reserve: (bytes: number) => number;
+  /** The bytes that a follower's lagging partitions share (see catch-up-window.ts). */
+  readonly catchUpMaxBytes?: number | undefined;
 }
 
 export class FetchRound {
@@ -36,14 +38,17 @@ export class FetchRound {
   readonly #partitions: readonly FetchPartition[];
   readonly #results: PartitionResult[] = [];
   #remaining: number;
+  #catchUpBytes: number | undefined;
+  #minOneBatch = true;
   #bytes = 0;
   #isUrgent = false;
 
-  constructor({ world, reader, reserve }: RoundOptions, partitions: readonly FetchPartition[], maxBytes: number) {
-    this.#world = world;
-    this.#reader = reader;
+  constructor(options: RoundOptions, partitions: readonly FetchPartition[], maxBytes: number) {
+    this.#world = options.world;
+    this.#reader = options.reader;
+    this.#catchUpBytes = options.catchUpMaxBytes;
     this.#partitions = partitions;
-    this.#reserve = reserve;
+    this.#reserve = options.reserve;
     this.#remaining = this.#maxBytes = maxBytes;
   }
 
@@ -60,7 +65,8 @@ export class FetchRound {
       }
       const partition = this.#partitions[i] as FetchPartition;
       partition.dirty = false;
-      const result = this.#reader.read(partition, { maxBytes: this.#remaining, minOneBatch: this.#bytes === 0 });
+      const limits = { maxBytes: this.#remaining, minOneBatch: this.#minOneBatch, catchUpBytes: this.#catchUpBytes };
+      const result = this.#reader.read(partition, limits);
       if (result instanceof Promise) {
         // The disk may be slow, so hold only the memory that this read can fill.
         this.#reserve(this.#bytes + Math.max(0, Math.min(this.#remaining, partition.position.partitionMaxBytes)));
@@ -85,6 +91,8 @@ export class FetchRound {
   #take(result: PartitionResult): void {
     const size = result.records.byteLength;
     this.#bytes += size;
+    if (result.isCatchUp === true) this.#catchUpBytes = size < this.#remaining ? must(this.#catchUpBytes) - size : 0;
+    else if (size > 0) this.#minOneBatch = false;
     this.#remaining = Math.max(0, this.#remaining - size);
     if (isUrgent(result) || result.isFromDisk) this.#isUrgent = true;
     if (mustRespond(result) || result.hasUnsentData) result.partition.dirty = true;

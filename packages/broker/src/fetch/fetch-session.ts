@@ -9,6 +9,7 @@ import { PartitionMap, type Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
 import type { DelayedFetch } from './delayed-fetch.ts';
 import { FetchPartition, type FetchOwner, type FetchPosition } from './fetch-partition.ts';
+import type { PartitionResult } from './partition-reader.ts';
 
 export interface FetchPartitionId {
   readonly topic: string;
@@ -37,6 +38,8 @@ export class FetchSession implements FetchOwner {
   lastUsedMs: Millis;
   /** The session epoch that the next incremental request must carry. */
   nextEpoch = 1;
+  /** The number of incremental requests so far. Unlike the epoch, it does not wrap around. */
+  #requests = 0;
   /** The request of this session that is currently reading or waiting for data. */
   waiting: DelayedFetch | undefined;
   readonly #partitions = new PartitionMap<FetchPartition>();
@@ -58,6 +61,7 @@ export class FetchSession implements FetchOwner {
 
   advanceEpoch(): void {
     this.nextEpoch = nextSessionEpoch(this.nextEpoch);
+    this.#requests++;
   }
 
   update(requested: RequestedPartition): void {
@@ -79,12 +83,17 @@ export class FetchSession implements FetchOwner {
     partition.attach(undefined);
   }
 
-  /** Returns the dirty partitions, which are the only ones that can have something to report. */
+  /**
+   * Returns the dirty partitions, which are the only ones that can have something to report.
+   *
+   * A follower can send a request before the previous response has arrived. That request keeps the old fetch offsets,
+   * so it skips the partitions whose records are in transit.
+   */
   candidates(): FetchPartition[] {
     const candidates: FetchPartition[] = [];
     for (const partition of this.#dirty) {
-      if (partition.dirty) candidates.push(partition);
-      else this.#dirty.delete(partition);
+      if (!partition.dirty) this.#dirty.delete(partition);
+      else if (partition.skippedRequest !== this.#requests) candidates.push(partition);
     }
     return candidates;
   }
@@ -96,9 +105,12 @@ export class FetchSession implements FetchOwner {
 
   /**
    * Updates the read order after a response: removes a clean partition, and moves one that returned data to the end.
+   * A partition keeps its place until its batch is complete, so that a follower holds few partial batches.
    */
-  settle(partition: FetchPartition, hasGivenData: boolean): void {
-    if (partition.dirty && !hasGivenData) return;
+  settle({ partition, records, endsInBatch }: PartitionResult): void {
+    const hasGivenData = records.byteLength > 0;
+    if (hasGivenData && this.isFollower) partition.skippedRequest = this.#requests + 1;
+    if (partition.dirty && (!hasGivenData || endsInBatch === true)) return;
     this.#dirty.delete(partition);
     if (partition.dirty && this.#find(partition) === partition) this.#dirty.add(partition);
   }

@@ -49,6 +49,8 @@ export const Fetch = api('Fetch', {
         partitionMaxBytes: int32(),
         replicaDirectoryId: uuid({ since: 17, tag: 0, ignorable: true }),
         highWatermark: int64({ since: 18, default: Number.MAX_SAFE_INTEGER, tag: 1, ignorable: true }),
+        // Specific to Tidelog: the bytes of the batch at the fetch offset that a follower has already received.
+        partialBatchBytes: int32({ since: 15, tag: 10_000 }),
       }),
     }),
     forgottenTopicsData: array(
@@ -63,6 +65,9 @@ export const Fetch = api('Fetch', {
     // The free space above log.min.free.space in the log directories of a follower.
     // This field is specific to Tidelog, so its tag is far above Kafka's.
     spareSpace: array({ directoryId: uuid(), bytes: int64() }, { since: 15, tag: 10_000 }),
+    // Specific to Tidelog: the bytes that a follower's lagging partitions share, or 0 for no limit. The leader can
+    // send a part of a batch to stay within it.
+    catchUpMaxBytes: int32({ since: 15, tag: 10_001 }),
   },
   response: {
     throttleTimeMs: int32({ default: 0 }),

@@ -67,6 +67,17 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     return this.#partitions.size;
   }
 
+  get inFlight(): number {
+    return this.#inFlight;
+  }
+
+  /** Returns the number of committed offsets that the partitions lack in total. */
+  lag(): number {
+    let lag = 0;
+    for (const one of this.#partitions.values()) lag += Math.max(0, one.leaderHighWatermark - one.replica.logEndOffset);
+    return lag;
+  }
+
   /** The number of successful Fetch responses so far. */
   get responses(): number {
     return this.#responses;
@@ -257,7 +268,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
         this.#changed.add(followed);
         continue;
       }
-      if (!followed.isCaughtUp && this.#options.isThrottled(replica)) {
+      if (!followed.isCaughtUp && followed.partialBatch.byteLength === 0 && this.#options.isThrottled(replica)) {
         if (followed.inSession) capacity--;
         this.#retryAfter(followed, this.#options.backoffMaxMs, request.now);
         continue;
@@ -267,6 +278,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
       followed.inSession = true;
       followed.sentOffset = replica.logEndOffset;
       followed.sentLogStartOffset = replica.logStartOffset;
+      followed.sentPartialBytes = followed.partialBatch.byteLength;
       followed.sentRequest = request.sequence;
       chosen.push(followed);
       capacity--;
@@ -300,7 +312,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
       // Ignore stale data: a later request has listed the partition again, or the partition's fetch position has
       // changed.
       if (followed?.inSession !== true || followed.sentRequest > sequence || followed.state !== 'ready') continue;
-      if (followed.replica.logEndOffset !== followed.sentOffset) {
+      if (followed.hasMoved) {
         this.#changed.add(followed);
         continue;
       }

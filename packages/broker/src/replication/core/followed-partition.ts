@@ -5,7 +5,7 @@
  *      │ └─diverging, out of range─▶ repairing ─▶ ready
  *      └──error──▶ backingOff ──deadline──▶ ready
  */
-import type { DeadlineEntry } from '@tidelog/core';
+import { Chunks, type DeadlineEntry } from '@tidelog/core';
 
 export type FollowedState = 'ready' | 'writing' | 'repairing' | 'backingOff';
 
@@ -20,6 +20,9 @@ export class FollowedPartition<R extends FollowedReplica> {
   sentOffset = -1;
   sentLogStartOffset = -1;
   sentRequest = -1;
+  /** The received part of the batch at the fetch offset (see partial-batch.ts), and its size as last sent. */
+  partialBatch: Chunks = Chunks.empty;
+  sentPartialBytes = 0;
   /** In the `writing` state, the log end offset that must be reached before the partition is ready again. */
   writingUpTo = -1;
   /** The high watermark in the leader's latest response, or -1 before the first response. */
@@ -71,8 +74,12 @@ export class FollowedPartition<R extends FollowedReplica> {
 
   /** True if the leader's session lacks the current position, so the next request must list this partition. */
   get needsSending(): boolean {
-    if (!this.inSession) return true;
-    return this.replica.logEndOffset !== this.sentOffset || this.replica.logStartOffset !== this.sentLogStartOffset;
+    return !this.inSession || this.hasMoved || this.replica.logStartOffset !== this.sentLogStartOffset;
+  }
+
+  /** True if records for the position that was last sent no longer fit. */
+  get hasMoved(): boolean {
+    return this.replica.logEndOffset !== this.sentOffset || this.partialBatch.byteLength !== this.sentPartialBytes;
   }
 }
 

@@ -251,7 +251,7 @@ export class LeaderState {
       const { brokerId, logEndOffset, isOnProbation } = follower;
       const isMember = this.inSync.committed.includes(brokerId);
       if (isMember) members.push(follower);
-      else if (this.#waitsFor(follower, now)) joining.push(follower);
+      else if (this.waitsFor(follower, now)) joining.push(follower);
       // An ISR member has all committed records, even before its first fetch in this leader epoch.
       follower.onProgressChecked(Math.max(logEndOffset, isMember ? this.highWatermark : 0), this.logEndOffset, check);
       hasProbationEnded ||= isOnProbation && !follower.isOnProbation;
@@ -291,7 +291,7 @@ export class LeaderState {
     if (this.followers.size > 0 && !this.hasEnoughReplicas) return;
     let candidate = this.logEndOffset;
     for (const follower of this.followers.values()) {
-      if (follower.logEndOffset < candidate && this.#waitsFor(follower, now)) candidate = follower.logEndOffset;
+      if (follower.logEndOffset < candidate && this.waitsFor(follower, now)) candidate = follower.logEndOffset;
     }
     if (candidate <= this.highWatermark) return;
     this.highWatermark = candidate;
@@ -299,7 +299,8 @@ export class LeaderState {
     this.#release(out);
   }
 
-  #waitsFor(follower: FollowerProgress, now: Millis): boolean {
+  /** Returns true if the high watermark waits for the follower, which is in the ISR or about to join it. */
+  waitsFor(follower: FollowerProgress, now: Millis): boolean {
     if (this.inSync.maximal.includes(follower.brokerId)) return true;
     if (follower.isOnProbation) return false;
     if (!follower.isCaughtUp(this.logEndOffset, now, this.#options.replicaLagTimeMaxMs)) return false;
