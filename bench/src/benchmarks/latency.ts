@@ -1,18 +1,20 @@
 /**
- * Measures end-to-end latency at a fixed rate of keyed 1 KiB records, on three nodes with replication factor 3,
+ * Measures end-to-end latency and memory at a fixed rate of keyed 1 KiB records, on three nodes with three replicas,
  * `min.insync.replicas=2` and acks=all. The same client process runs against Tidelog and Apache Kafka alternately.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '@tidelog/core';
 import type { Benchmark } from '../support/benchmark.ts';
+import { productLabels, products } from '../support/broker-process.ts';
 import {
   compareClusters,
   createSharedTopic,
   watchSlowWrites,
   type ClusterComparison,
 } from '../support/cluster-comparison.ts';
-import type { LiveCluster } from '../support/live-cluster.ts';
+import { LiveCluster } from '../support/live-cluster.ts';
 import { compare, type Compared, type Measurement, type Series } from '../support/measurement.ts';
+import { alternate } from '../support/rounds.ts';
 import { TrafficGenerator, type TrafficSample } from '../support/traffic-generator.ts';
 import { warmUp } from '../support/warm-up.ts';
 
@@ -21,6 +23,7 @@ interface Workload {
   readonly producers: number;
   /** Records per second of all producers together. */
   readonly rate: number;
+  readonly runMs: number;
 }
 
 /** A topic on one cluster. */
@@ -28,9 +31,8 @@ interface Target extends Pick<LiveCluster, 'name' | 'pids' | 'bootstrap'> {
   readonly topic: string;
 }
 
-const keyedLoad: Workload = { partitions: 100, producers: 4, rate: 5000 };
-const lightLoad: Workload = { partitions: 3, producers: 1, rate: 200 };
-const runMs = 10_000;
+const keyedLoad: Workload = { partitions: 100, producers: 4, rate: 5000, runMs: 10_000 };
+const lightLoad: Workload = { partitions: 3, producers: 1, rate: 200, runMs: 10_000 };
 
 /** Runs the keyed workload on clusters that have just started. It exercises produce, replication and fetch. */
 export async function warmUpNewClusters(comparison: ClusterComparison): Promise<void> {
@@ -51,6 +53,23 @@ export const keyed: Benchmark<ClusterComparison> = {
   run: (comparison) => compareLatency(comparison, keyedLoad, 90_000),
 };
 
+/** Starts its own clusters, because a process keeps much of the memory that an earlier workload needed. */
+export const memory: Benchmark = {
+  name: 'memory',
+  description: 'the memory of new brokers at 5,000 records per second, compared with Apache Kafka',
+  rounds: 1,
+  async run(context) {
+    const contenders = products(context).map((product) => ({ name: productLabels[product.name], product }));
+    const compared = await alternate(contenders, context, async ({ product }) => {
+      await using stack = new AsyncDisposableStack();
+      const clusters = [stack.use(await LiveCluster.start(product))];
+      const { systems, measure } = await prepare(stack, { ...context, clusters }, { ...keyedLoad, runMs: 60_000 });
+      return await measure(must(systems[0]));
+    });
+    return [peakMemory(compared, 'Memory of a broker at 5,000 records/s')];
+  },
+};
+
 async function compareLatency(comparison: ClusterComparison, load: Workload, maxKafkaMs: number) {
   await using stack = new AsyncDisposableStack();
   const { systems, measure } = await prepare(stack, comparison, load);
@@ -67,15 +86,18 @@ async function compareLatency(comparison: ClusterComparison, load: Workload, max
 
 function measurementsOf(compared: readonly Series<TrafficSample>[]): Measurement[] {
   const [synced, unsynced, kafka] = compared;
-  const memory = { name: 'No fsync: memory of the largest broker', unit: 'MiB' };
   const generatorLoads = compared.flatMap(({ samples }) => samples.map(({ generatorLoad }) => generatorLoad));
   return [
     ...latencyAndCpu([unsynced, kafka], 'No fsync'),
-    compare([unsynced, kafka], ({ residentBytes }) => residentBytes / (1 << 20), memory),
+    peakMemory([unsynced, kafka], 'No fsync: memory of the largest broker'),
     ...latencyAndCpu([synced, kafka], 'Tidelog with fsync, Kafka without'),
     ...latencyAndCpu([synced, { ...must(unsynced), name: 'Tidelog without fsync' }], 'Tidelog with fsync'),
     { name: 'Load generator CPU, highest of all runs', unit: 'cores', values: generatorLoads, quantile: 1 },
   ];
+}
+
+function peakMemory(compared: Compared<TrafficSample>, name: string): Measurement {
+  return compare(compared, ({ residentBytes }) => residentBytes / (1 << 20), { name, unit: 'MiB' });
 }
 
 function latencyAndCpu(compared: Compared<TrafficSample>, name: string): Measurement[] {
@@ -93,7 +115,7 @@ async function prepare(stack: AsyncDisposableStack, { clusters, scaled, note }: 
   const generator = stack.use(new TrafficGenerator());
   const traffic = { producers: load.producers, consumers: 1, rate: scaled(load.rate), leadInMs: scaled(1000) };
   const measure = async (target: Target): Promise<TrafficSample> => {
-    const sample = await generator.run(target, { ...traffic, topic: target.topic }, () => sleep(scaled(runMs)));
+    const sample = await generator.run(target, { ...traffic, topic: target.topic }, () => sleep(scaled(load.runMs)));
     note(`${target.name}: p50 ${sample.p50Ms.toFixed(1)} ms, p99 ${sample.p99Ms.toFixed(1)} ms`);
     return sample;
   };

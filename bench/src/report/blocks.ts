@@ -19,7 +19,7 @@ const headlines = [
   ],
   ['startup', 'Time from start to the first acknowledged record'],
   ['startup', 'Memory of an idle broker with 100 partitions'],
-  ['keyed', 'No fsync: memory of the largest broker', 'Memory of a broker at 5,000 records/s'],
+  ['memory', 'Memory of a broker at 5,000 records/s'],
 ] as const;
 
 export interface Report {
