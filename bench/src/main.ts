@@ -5,6 +5,7 @@ import { clients } from './benchmarks/clients.ts';
 import { clusterScale } from './benchmarks/cluster-scale.ts';
 import { failover } from './benchmarks/failover.ts';
 import { keyed, light, memory, warmUpNewClusters } from './benchmarks/latency.ts';
+import { network } from './benchmarks/network.ts';
 import { queues } from './benchmarks/queues.ts';
 import { soak } from './benchmarks/soak.ts';
 import { startup } from './benchmarks/startup.ts';
@@ -22,7 +23,7 @@ import { LiveCluster } from './support/live-cluster.ts';
 
 /** These share two clusters. `keyed` runs late, because Kafka's latency under load depends most on its warm-up. */
 const comparisons = [light, produce, keyed, consume];
-const standalone = [startup, memory, testKit, clients, queues, failover, clusterScale, tieredStorage, soak];
+const standalone = [startup, memory, network, testKit, clients, queues, failover, clusterScale, tieredStorage, soak];
 const benchmarks = [...comparisons, ...standalone];
 
 const help = `Usage: npm run bench -- [options]

@@ -100,12 +100,18 @@ function peakMemory(compared: Compared<TrafficSample>, name: string): Measuremen
   return compare(compared, ({ residentBytes }) => residentBytes / (1 << 20), { name, unit: 'MiB' });
 }
 
-function latencyAndCpu(compared: Compared<TrafficSample>, name: string): Measurement[] {
+export function latencyAndCpu(compared: Compared<TrafficSample>, name: string): Measurement[] {
   const cpu = { name: `${name}: broker CPU`, unit: 'µs/record' };
+  return [
+    ...latencyPercentiles(compared, name),
+    compare(compared, ({ cpuSeconds, count }) => (1e6 * cpuSeconds) / count, cpu),
+  ];
+}
+
+export function latencyPercentiles(compared: Compared<TrafficSample>, name: string): Measurement[] {
   return [
     compare(compared, ({ p50Ms }) => p50Ms, { name: `${name}: latency, p50`, unit: 'ms' }),
     compare(compared, ({ p99Ms }) => p99Ms, { name: `${name}: latency, p99`, unit: 'ms' }),
-    compare(compared, ({ cpuSeconds, count }) => (1e6 * cpuSeconds) / count, cpu),
   ];
 }
 

@@ -17,6 +17,10 @@ const headlines = [
     'Tidelog with fsync, Kafka without: latency, p50',
     'Latency at 5,000 records/s, p50, Tidelog with fsync and Kafka without',
   ],
+  ['network', '2 ms between brokers: latency, p50', 'Latency at 200 records/s with 2 ms between brokers, p50'],
+  ['network', 'Catch-up at 100 Mbit/s: latency, p50', 'Latency while a replica catches up at 100 Mbit/s, p50'],
+  ['network', 'Catch-up at 100 Mbit/s: copy rate', 'Copy rate of a replica that catches up at 100 Mbit/s'],
+  ['network', 'Producer at 60 ms: throughput', 'Producer 60 ms from the broker, one partition'],
   ['startup', 'Time from start to the first acknowledged record'],
   ['startup', 'Memory of an idle broker with 100 partitions'],
   ['memory', 'Memory of a broker at 5,000 records/s'],
@@ -33,11 +37,13 @@ export function reportOf(results: Results): Report {
   const charts = new Map<string, string>();
   const blocks = new Map<string, string>();
   if (Object.keys(results).length === 0) return { blocks, charts };
-  const summary = summaryOf(results);
+  const { brokers = [], clients = [] } = Object.groupBy(summaryOf(results).map(withoutDetails), ({ baseline }) =>
+    baseline === undefined || baseline.name === kafkaLabel ? 'brokers' : 'clients',
+  );
   const path = 'images/performance-summary.svg';
-  charts.set(path, chartOf(summary.filter(({ baseline }) => baseline !== undefined)));
+  charts.set(path, chartOf(brokers.filter(({ baseline }) => baseline !== undefined)));
   blocks.set('summary chart', `![A bar chart that compares Tidelog and ${kafkaLabel} in the table below](../${path})`);
-  blocks.set('summary', tableOf(summary.map(withoutDetails)));
+  blocks.set('summary', `${tableOf(brokers)}\n\n${tableOf(clients)}`.trim());
   blocks.set('environment', environmentOf(Object.values(results)));
   blocks.set('warm-up', warmUpOf(results));
   blocks.set('kafka wins', kafkaWinsOf(results));
@@ -55,9 +61,9 @@ function summaryOf(results: Results): Measurement[] {
   return headlines.flatMap(([benchmark, name, label = name]) => {
     const run = results[benchmark];
     if (run === undefined) return [];
-    const found = run.measurements.find((measurement) => measurement.name === name);
-    if (found === undefined) throw new Error(`the summary needs "${name}" in the results of ${benchmark}`);
-    return [{ ...found, name: label }];
+    const found = run.measurements.filter((measurement) => measurement.name === name);
+    if (found.length === 0) throw new Error(`the summary needs "${name}" in the results of ${benchmark}`);
+    return found.map((measurement) => ({ ...measurement, name: label }));
   });
 }
 

@@ -60,6 +60,22 @@ test('the summary shows only the benchmarks that have been recorded', () => {
   expect(rows).toEqual(['| Latency at 200 records/s, p50 | 1 ms | 2 ms | 0.5× |']);
 });
 
+test('the summary lists every other client in a second table, and the chart shows only Kafka', () => {
+  const brokers = [
+    versusKafka('2 ms between brokers: latency, p50', 'ms', 1, 2),
+    versusKafka('Catch-up at 100 Mbit/s: latency, p50', 'ms', 1, 2),
+    versusKafka('Catch-up at 100 Mbit/s: copy rate', 'MiB/s', 1, 2),
+  ];
+  const producer = { name: 'Producer at 60 ms: throughput', unit: 'MiB/s', values: [1] };
+  const clients = ['librdkafka', 'kafkajs'].map((name) => ({ ...producer, baseline: { name, values: [2] } }));
+  const { blocks, charts } = reportOf({ network: runOf('2027-01-01', ...brokers, ...clients) });
+  expect(blocks.get('summary')?.split('\n\n')).toEqual([
+    expect.stringContaining('| Measurement | Tidelog | Apache Kafka | Ratio |'),
+    expect.stringMatching(/librdkafka.*\n.*kafkajs/),
+  ]);
+  expect([...charts.values()].join('')).not.toContain('kafkajs');
+});
+
 test('warns about the benchmarks in which Kafka was not warmed up', () => {
   const run = (jitShare?: number) => runOf('2027-01-01', { ...versusKafka('time', 'ms', 1, 2), jitShare });
   const { blocks } = reportOf({ cold: run(0.2), warm: run(0.031), failover: run() });

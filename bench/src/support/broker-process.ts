@@ -3,9 +3,10 @@
  * flags of its start script. Both get the same settings and otherwise keep their defaults, except that a single
  * Tidelog node does not sync before it acknowledges, so that both have the same durability.
  */
-import type { NodeSettings } from '@tidelog/config';
+import type { NodeAddress, NodeSettings } from '@tidelog/config';
 import { apacheKafka, ProcessCluster, tidelogBundle, type NodeProcess, type Runtime } from '@tidelog/harness';
 import type { BenchmarkContext } from './benchmark.ts';
+import type { EmulatedNetwork } from './emulated-network.ts';
 import { findKafka, javaArguments, type KafkaJars } from './kafka-jars.ts';
 import { kafkaLabel } from './measurement.ts';
 
@@ -43,17 +44,30 @@ export async function prepareBroker(product: Product, settings: NodeSettings = {
   return cluster.node(1);
 }
 
-/** Returns three nodes that are formatted but not started. */
-export function prepareCluster(product: Product, settings: NodeSettings = {}): Promise<ProcessCluster> {
-  return prepare(3, runtimeOf(product), {
+/** Returns three nodes that are formatted but not started. Without a network, they use the loopback interface. */
+export async function prepareCluster(
+  product: Product,
+  settings: NodeSettings = {},
+  network?: EmulatedNetwork,
+): Promise<ProcessCluster> {
+  const cluster = await prepare(network?.allocateAddresses() ?? 3, runtimeOf(product), {
     'default.replication.factor': 3,
     'min.insync.replicas': 2,
     'offsets.topic.replication.factor': 3,
     ...settings,
   });
+  for (const node of cluster.nodes) {
+    const launcher = network?.launcherOf(node.nodeId) ?? [];
+    node.runtime = { ...node.runtime, server: [...launcher, ...node.runtime.server] };
+  }
+  return cluster;
 }
 
-async function prepare(brokers: number, runtime: Runtime, settings: NodeSettings): Promise<ProcessCluster> {
+async function prepare(
+  brokers: number | readonly Required<NodeAddress>[],
+  runtime: Runtime,
+  settings: NodeSettings,
+): Promise<ProcessCluster> {
   const cluster = await ProcessCluster.prepare({ brokers, runtime, settings });
   await cluster.format();
   return cluster;

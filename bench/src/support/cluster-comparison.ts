@@ -25,6 +25,8 @@ interface Plan<System, Sample> {
   readonly systems: readonly System[];
   /** The limit of Kafka's warm-up on this workload, which follows that of the new clusters. */
   readonly maxKafkaMs: number;
+  /** How long Tidelog warms up on this workload. Defaults to 10 seconds. */
+  readonly tidelogMs?: number;
   readonly measure: (system: System) => Promise<Sample>;
   readonly report: (compared: readonly Series<Sample>[]) => Measurement[];
 }
@@ -32,10 +34,10 @@ interface Plan<System, Sample> {
 /** Warms up the systems and measures them alternately. Adds Kafka's JIT share in the median round to the results. */
 export async function compareClusters<System extends Contender, Sample>(
   comparison: ClusterComparison,
-  { systems, maxKafkaMs, measure, report }: Plan<System, Sample>,
+  { systems, maxKafkaMs, tidelogMs = 10_000, measure, report }: Plan<System, Sample>,
 ): Promise<Measurement[]> {
   const { clusters, rounds, note } = comparison;
-  await warmUp(systems, { ...comparison, tidelogMs: 10_000, maxKafkaMs }, measure);
+  await warmUp(systems, { ...comparison, tidelogMs, maxKafkaMs }, measure);
   note('the warm-up has ended');
   const jitShares: number[] = [];
   const compared = await alternate(systems, { rounds }, async (system) => {

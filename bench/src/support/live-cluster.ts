@@ -4,6 +4,7 @@ import { connectTo, type ProcessCluster } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { DescribeQuorum, ErrorCode, Metadata } from '@tidelog/protocol';
 import { prepareCluster, productLabels, type Product } from './broker-process.ts';
+import type { EmulatedNetwork } from './emulated-network.ts';
 
 export interface LiveNode {
   readonly id: number;
@@ -27,12 +28,16 @@ export class LiveCluster implements AsyncDisposable {
   }
 
   /** Starts the cluster and resolves when every broker's metadata lists all three brokers. */
-  static async start(product: Product, settings: Readonly<Record<string, string | number>> = {}) {
-    const cluster = new LiveCluster(await prepareCluster(product, settings));
+  static async start(
+    product: Product,
+    settings: Readonly<Record<string, string | number>> = {},
+    network?: EmulatedNetwork,
+  ) {
+    const cluster = new LiveCluster(await prepareCluster(product, settings, network));
     for (const node of cluster.#processes.nodes) {
-      const { nodeId: id, port, httpPort } = node;
+      const { nodeId: id, host, port, httpPort } = node;
       node.spawn();
-      cluster.#running.set(id, { id, pid: node.pid, port, httpPort, connection: connectTo(port) });
+      cluster.#running.set(id, { id, pid: node.pid, port, httpPort, connection: connectTo(port, {}, host) });
     }
     try {
       await cluster.#waitForAllBrokers();
@@ -58,7 +63,7 @@ export class LiveCluster implements AsyncDisposable {
   }
 
   get bootstrap(): string {
-    return this.running.map(({ port }) => `127.0.0.1:${port}`).join(',');
+    return this.running.map(({ id }) => this.#processes.node(id).bootstrap).join(',');
   }
 
   get pids(): number[] {

@@ -18,14 +18,14 @@ import {
 import type { TestCluster } from '@tidelog/testing';
 
 /**
- * Opens a connection to a local port. After a failure, the connection retries every 2 ms, so that reconnect backoff
+ * Opens a connection to a broker. After a failure, the connection retries every 2 ms, so that reconnect backoff
  * does not distort measurements.
  */
-export function connectTo(port: number, security: ConnectionSecurity = {}): Connection {
+export function connectTo(port: number, security: ConnectionSecurity = {}, host = '127.0.0.1'): Connection {
   return new Connection({
     world: createNodeWorld(),
     logger: silentLogger,
-    host: '127.0.0.1',
+    host,
     port,
     security,
     clientId: 'bench',
