@@ -6,7 +6,7 @@
  * nothing however often its session fetches.
  */
 import type { ReadWaiter } from '@tidelog/remote';
-import type { Replica, ReplicaChange, ReplicaWatcher } from '../replication/replica.ts';
+import type { Replica, ReplicaChange, ReplicaWatch, ReplicaWatcher } from '../replication/replica.ts';
 
 /** The session or request that contains a partition. It is notified when the partition becomes dirty or readable. */
 export interface FetchOwner {
@@ -30,6 +30,10 @@ export interface FetchPosition {
 }
 
 export class FetchPartition implements ReplicaWatcher, ReadWaiter {
+  readonly #owner: FetchOwner;
+  #replica: Replica | undefined;
+  #watch: ReplicaWatch | undefined;
+  #skippedRequest = -1;
   readonly topicId: string;
   /** The topic name. In a fetch by topic ID, it is empty until the ID has been resolved. */
   topic: string;
@@ -45,11 +49,6 @@ export class FetchPartition implements ReplicaWatcher, ReadWaiter {
   changes = 0;
   sentHighWatermark = -1;
   sentLogStartOffset = -1;
-  /** The request that skips this partition unless it lists it (see `FetchSession.candidates`), or -1. */
-  skippedRequest = -1;
-  watcherIndex = 0;
-  readonly #owner: FetchOwner;
-  #replica: Replica | undefined;
 
   constructor(
     name: { readonly topic: string; readonly topicId: string; readonly partition: number },
@@ -71,6 +70,15 @@ export class FetchPartition implements ReplicaWatcher, ReadWaiter {
     return this.#replica;
   }
 
+  get skippedRequest(): number {
+    return this.#skippedRequest;
+  }
+
+  /** Leaves the partition out of the response to a later request, unless that request lists it. */
+  skip(request: number): void {
+    this.#skippedRequest = request;
+  }
+
   move(position: FetchPosition): void {
     const { fetchOffset, currentLeaderEpoch } = this.position;
     const hasAdvanced = position.fetchOffset > fetchOffset && position.currentLeaderEpoch === currentLeaderEpoch;
@@ -79,7 +87,7 @@ export class FetchPartition implements ReplicaWatcher, ReadWaiter {
     if (this.isFollowerFetch && !hasAdvanced) this.sentHighWatermark = -1;
     this.position = position;
     this.isUnreported = true;
-    this.skippedRequest = -1;
+    this.#skippedRequest = -1;
     this.dirty = true;
     this.changes++;
   }
@@ -87,9 +95,9 @@ export class FetchPartition implements ReplicaWatcher, ReadWaiter {
   /** Watches the given replica instead of the previous one. Pass undefined to stop watching. */
   attach(replica: Replica | undefined): void {
     if (replica === this.#replica) return;
-    this.#replica?.unwatch(this);
+    this.#replica?.unwatch(this.#watch);
     this.#replica = replica;
-    replica?.watch(this);
+    this.#watch = replica?.watch(this);
   }
 
   /** Called when a download for this partition has ended, which may be after its fetch has completed. */

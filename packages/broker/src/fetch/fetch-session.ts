@@ -109,7 +109,7 @@ export class FetchSession implements FetchOwner {
    */
   settle({ partition, records, endsInBatch }: PartitionResult): void {
     const hasGivenData = records.byteLength > 0;
-    if (hasGivenData && this.isFollower) partition.skippedRequest = this.#requests + 1;
+    if (hasGivenData && this.isFollower) partition.skip(this.#requests + 1);
     if (partition.dirty && (!hasGivenData || endsInBatch === true)) return;
     this.#dirty.delete(partition);
     if (partition.dirty && this.#find(partition) === partition) this.#dirty.add(partition);

@@ -313,10 +313,9 @@ test('a replica does not notify watchers that unregister during the notification
   const replica = must(broker.replicas.get('watched', 0));
   let notified = 0;
   const onReplicaChanged = (): void => {
-    if (notified++ === 0) for (const watcher of watchers) replica.unwatch(watcher);
+    if (notified++ === 0) for (const watch of watches) replica.unwatch(watch);
   };
-  const watchers = Array.from({ length: 20_000 }, () => ({ onReplicaChanged }));
-  for (const watcher of watchers) replica.watch(watcher);
+  const watches = Array.from({ length: 20_000 }, () => replica.watch({ onReplicaChanged }));
   await produce(broker, { topicId: id });
   expect(notified).toBe(1);
 });

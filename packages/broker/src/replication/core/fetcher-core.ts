@@ -268,7 +268,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
         this.#changed.add(followed);
         continue;
       }
-      if (!followed.isCaughtUp && followed.partialBatch.byteLength === 0 && this.#options.isThrottled(replica)) {
+      if (!followed.isCaughtUp && followed.partialBatch.bytes === 0 && this.#options.isThrottled(replica)) {
         if (followed.inSession) capacity--;
         this.#retryAfter(followed, this.#options.backoffMaxMs, request.now);
         continue;
@@ -278,7 +278,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
       followed.inSession = true;
       followed.sentOffset = replica.logEndOffset;
       followed.sentLogStartOffset = replica.logStartOffset;
-      followed.sentPartialBytes = followed.partialBatch.byteLength;
+      followed.partialBatch.onReported();
       followed.sentRequest = request.sequence;
       chosen.push(followed);
       capacity--;

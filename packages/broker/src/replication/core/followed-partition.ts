@@ -5,7 +5,8 @@
  *      │ └─diverging, out of range─▶ repairing ─▶ ready
  *      └──error──▶ backingOff ──deadline──▶ ready
  */
-import { Chunks, type DeadlineEntry } from '@tidelog/core';
+import type { DeadlineEntry } from '@tidelog/core';
+import { PartialBatch } from './partial-batch.ts';
 
 export type FollowedState = 'ready' | 'writing' | 'repairing' | 'backingOff';
 
@@ -20,9 +21,7 @@ export class FollowedPartition<R extends FollowedReplica> {
   sentOffset = -1;
   sentLogStartOffset = -1;
   sentRequest = -1;
-  /** The received part of the batch at the fetch offset (see partial-batch.ts), and its size as last sent. */
-  partialBatch: Chunks = Chunks.empty;
-  sentPartialBytes = 0;
+  readonly partialBatch: PartialBatch = new PartialBatch();
   /** In the `writing` state, the log end offset that must be reached before the partition is ready again. */
   writingUpTo = -1;
   /** The high watermark in the leader's latest response, or -1 before the first response. */
@@ -79,7 +78,7 @@ export class FollowedPartition<R extends FollowedReplica> {
 
   /** True if records for the position that was last sent no longer fit. */
   get hasMoved(): boolean {
-    return this.replica.logEndOffset !== this.sentOffset || this.partialBatch.byteLength !== this.sentPartialBytes;
+    return this.replica.logEndOffset !== this.sentOffset || this.partialBatch.isUnreported;
   }
 }
 

@@ -1,17 +1,17 @@
-import { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { batchOf, valuesIn } from '../../testing/records.ts';
-import { joinBatch, splitBatch } from './partial-batch.ts';
+import { PartialBatch, splitBatch } from './partial-batch.ts';
 
 const value = Array.from({ length: 100 }, (_, index) => index).join();
 
 /** Fetches until the follower has records, and returns their values. `logAt` gives the leader's log for each fetch. */
 function transfer(maxBytes: number, logAt: (fetch: number) => Chunks): string[] {
-  const followed = { partialBatch: Chunks.empty };
+  const partial = new PartialBatch();
   for (let fetch = 0; fetch < 1000; fetch++) {
-    const { records } = joinBatch(followed, splitBatch(logAt(fetch), followed.partialBatch.byteLength, maxBytes));
+    const { records } = partial.join(splitBatch(logAt(fetch), partial.bytes, maxBytes));
     if (records.byteLength === 0) continue;
-    expect(followed.partialBatch.byteLength).toBe(0);
+    expect(partial.bytes).toBe(0);
     return valuesIn(records);
   }
   return [];

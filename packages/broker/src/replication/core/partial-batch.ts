@@ -21,22 +21,37 @@ export function splitBatch(
   return { records: Chunks.join([headerOf(records), records.slice(start, end)]), endsInBatch: end < size };
 }
 
-/** Collects the parts of a batch in `partialBatch`. The result has no records until the last part has arrived. */
-export function joinBatch<Data extends { readonly records: Chunks | null }>(
-  followed: { partialBatch: Chunks },
-  data: Data,
-): Data {
-  let { records } = data;
-  if (records === null || records.byteLength < batchHeaderLength) return data;
-  const earlier = followed.partialBatch;
-  if (earlier.byteLength > 0) {
-    const isSameBatch = headerOf(earlier).toBuffer().equals(headerOf(records).toBuffer());
-    records = isSameBatch ? Chunks.join([earlier, records.slice(batchHeaderLength)]) : Chunks.empty;
+/** The parts that a follower has received of the batch at its fetch offset. */
+export class PartialBatch {
+  #parts = Chunks.empty;
+  #reportedBytes = 0;
+
+  get bytes(): number {
+    return this.#parts.byteLength;
   }
-  const isPartial = records.byteLength < (readBatchHeader(records)?.sizeInBytes ?? 0);
-  followed.partialBatch = isPartial ? records : Chunks.empty;
-  if (isPartial) records = Chunks.empty;
-  return records === data.records ? data : { ...data, records };
+
+  /** True if the size differs from the one that the leader has. */
+  get isUnreported(): boolean {
+    return this.bytes !== this.#reportedBytes;
+  }
+
+  onReported(): void {
+    this.#reportedBytes = this.bytes;
+  }
+
+  /** Passes complete batches through. For a split batch, the result has no records until the last part has arrived. */
+  join<Data extends { readonly records: Chunks | null }>(data: Data): Data {
+    let { records } = data;
+    if (records === null || records.byteLength < batchHeaderLength) return data;
+    if (this.bytes > 0) {
+      const isSameBatch = headerOf(this.#parts).toBuffer().equals(headerOf(records).toBuffer());
+      records = isSameBatch ? Chunks.join([this.#parts, records.slice(batchHeaderLength)]) : Chunks.empty;
+    }
+    const isPartial = records.byteLength < (readBatchHeader(records)?.sizeInBytes ?? 0);
+    this.#parts = isPartial ? records : Chunks.empty;
+    if (isPartial) records = Chunks.empty;
+    return records === data.records ? data : { ...data, records };
+  }
 }
 
 function headerOf(batch: Chunks): Chunks {
