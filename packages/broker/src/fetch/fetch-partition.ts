@@ -6,7 +6,7 @@
  * nothing however often its session fetches.
  */
 import type { ReadWaiter } from '@tidelog/remote';
-import type { Replica, ReplicaChange, ReplicaWatch, ReplicaWatcher } from '../replication/replica.ts';
+import type { Replica, ReplicaChange, ReplicaWatcher } from '../replication/replica.ts';
 
 /** The session or request that contains a partition. It is notified when the partition becomes dirty or readable. */
 export interface FetchOwner {
@@ -32,7 +32,7 @@ export interface FetchPosition {
 export class FetchPartition implements ReplicaWatcher, ReadWaiter {
   readonly #owner: FetchOwner;
   #replica: Replica | undefined;
-  #watch: ReplicaWatch | undefined;
+  #unwatch: (() => void) | undefined;
   #skippedRequest = -1;
   readonly topicId: string;
   /** The topic name. In a fetch by topic ID, it is empty until the ID has been resolved. */
@@ -95,9 +95,9 @@ export class FetchPartition implements ReplicaWatcher, ReadWaiter {
   /** Watches the given replica instead of the previous one. Pass undefined to stop watching. */
   attach(replica: Replica | undefined): void {
     if (replica === this.#replica) return;
-    this.#replica?.unwatch(this.#watch);
+    this.#unwatch?.();
     this.#replica = replica;
-    this.#watch = replica?.watch(this);
+    this.#unwatch = replica?.watch(this);
   }
 
   /** Called when a download for this partition has ended, which may be after its fetch has completed. */

@@ -313,9 +313,9 @@ test('a replica does not notify watchers that unregister during the notification
   const replica = must(broker.replicas.get('watched', 0));
   let notified = 0;
   const onReplicaChanged = (): void => {
-    if (notified++ === 0) for (const watch of watches) replica.unwatch(watch);
+    if (notified++ === 0) for (const unwatch of unwatches) unwatch();
   };
-  const watches = Array.from({ length: 20_000 }, () => replica.watch({ onReplicaChanged }));
+  const unwatches = Array.from({ length: 20_000 }, () => replica.watch({ onReplicaChanged }));
   await produce(broker, { topicId: id });
   expect(notified).toBe(1);
 });

@@ -257,7 +257,8 @@ test('a share-partition that closes during a read does not keep watching a recre
     await virtual.settle();
   }
   const recreated = must(virtual.broker.replicas.get('t', 0));
-  const [watch, unwatch] = [vi.spyOn(recreated, 'watch'), vi.spyOn(recreated, 'unwatch')];
+  const unwatch = vi.fn<() => void>();
+  const watch = vi.spyOn(recreated, 'watch').mockReturnValue(unwatch);
   resume();
   await virtual.settle();
   expect([watch.mock.calls.length, unwatch.mock.calls.length]).toEqual([1, 1]);
