@@ -115,6 +115,14 @@ export function findReplica(deps: ProduceDeps, batch: PartitionAppend, context: 
   return deps.replicas.get(topic.name, index) ?? deps.replicas.errorOf(topic.name, index);
 }
 
+/** Returns true while the log is backlogged. A waiting request pauses its connection, which slows the producer. */
+export function mustWaitForDisk(deps: ProduceDeps, state: ProduceState, topic: string, index: number): boolean {
+  const { request, context } = state;
+  const replica = deps.replicas.get(topic, index);
+  if (replica?.log?.isBacklogged !== true || replica.role !== 'leader' || context.closed) return false;
+  return deps.world.clock.monotonic() < context.receivedAt + request.timeoutMs;
+}
+
 /** Checks that the partition has exactly one complete batch with magic 2 and a codec that the API version allows. */
 export function checkBatchFormat({ records, header }: PartitionAppend, version: number): BatchError | undefined {
   if (records === null || header === undefined) return invalid('the partition data contains no record batch');

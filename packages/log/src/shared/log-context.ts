@@ -56,9 +56,7 @@ export interface ProducerRules {
 }
 
 interface LogLimits {
-  /** The maximum accepted but unwritten bytes per log. Further appends are rejected. */
-  readonly pendingBytesMax: number;
-  /** The maximum accepted but unwritten bytes across all logs. */
+  /** The maximum accepted but unwritten bytes across all logs. Further appends are rejected. */
   readonly pendingBytesTotalMax: number;
   /** The accepted but unwritten bytes that each directory may have even if the total is exceeded. */
   readonly pendingBytesPerDirectory: number;

@@ -52,7 +52,6 @@ export function createContext(
       transactionVerification: config.transactionVerification ?? true,
     },
     limits: {
-      pendingBytesMax: 64 * mebibyte,
       pendingBytesTotalMax,
       pendingBytesPerDirectory: pendingBytesTotalMax / options.logDirs.length,
     },
