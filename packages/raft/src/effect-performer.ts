@@ -131,7 +131,7 @@ export class EffectPerformer {
 
   #send(correlation: number, to: PeerAddress, request: SentRequest): void {
     const { send, step, logger } = this.#options;
-    send(to, request).then(
+    send(to, request, () => step({ kind: 'responseProgressed', correlation })).then(
       (response) => step({ kind: 'responseReceived', correlation, response }),
       (error: unknown) => {
         const detail = errorMessage(error);

@@ -12,7 +12,7 @@ import type { FetchRequest, SentRequest, SentResponse } from './core/messages.ts
 import type { PeerAddress } from './core/replica-key.ts';
 import { decodeBatches, encodeBatch } from './storage/batch-codec.ts';
 
-export type Send = (to: PeerAddress, request: SentRequest) => Promise<SentResponse>;
+export type Send = (to: PeerAddress, request: SentRequest, onProgress: () => void) => Promise<SentResponse>;
 
 export interface HistoryCheckOptions {
   readonly log: PartitionLog;
@@ -30,8 +30,8 @@ export async function withHistoryCheck({ log, committedOffset, send, onConflict 
   const own = outcome.kind === 'data' ? decodeBatches(outcome.records)[0] : undefined;
   if (own === undefined) throw new Error(`failed to read the metadata log at offset ${offset}`);
   let isChecked = false;
-  const check = async (to: PeerAddress, request: FetchRequest): Promise<SentResponse> => {
-    const response = await send(to, probeFor(own, to, request));
+  const check = async (to: PeerAddress, request: FetchRequest, onProgress: () => void): Promise<SentResponse> => {
+    const response = await send(to, probeFor(own, to, request), onProgress);
     if (response.kind !== 'fetch' || response.error !== ErrorCode.NONE) return response;
     const [leaders] = response.batches;
     // Compare only if the leader has this offset in the same or an earlier epoch. Normal log truncation detects the
@@ -42,10 +42,12 @@ export async function withHistoryCheck({ log, committedOffset, send, onConflict 
       throw new Error(detail);
     }
     isChecked = true;
-    return send(to, request);
+    return send(to, request, onProgress);
   };
-  return (to, request) =>
-    isChecked || request.kind !== 'fetch' || to.nodeId < 0 ? send(to, request) : check(to, request);
+  return (to, request, onProgress) =>
+    isChecked || request.kind !== 'fetch' || to.nodeId < 0
+      ? send(to, request, onProgress)
+      : check(to, request, onProgress);
 }
 
 function probeFor({ lastOffset, epoch }: LogBatch, to: PeerAddress, request: FetchRequest): FetchRequest {

@@ -6,7 +6,7 @@
  * While the node cannot write its state, it is *suspended*: it sends nothing and rejects requests, so the other voters
  * treat it as crashed. The process keeps running and reports the cause in `state().diskFault`.
  */
-import { assert, noMetrics, toError, type Chunks, type DiskError } from '@tidelog/core';
+import { assert, noMetrics, toError, TransferSize, type Chunks, type DiskError } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState } from './core/events.ts';
@@ -24,7 +24,7 @@ import {
   type ResponseTo,
   type SnapshotBytes,
 } from './handlers.ts';
-import { withHistoryCheck } from './history-check.ts';
+import { withHistoryCheck, type Send } from './history-check.ts';
 import { BatchTooLargeError, NotLeaderError } from './not-leader-error.ts';
 import type { RaftListener } from './raft-listener.ts';
 import { RaftMetrics } from './raft-metrics.ts';
@@ -127,7 +127,7 @@ export class RaftNode {
    */
   async start(): Promise<void> {
     assert(this.#running === undefined, 'the Raft node is already started');
-    const { world, metadataDir, log, config, clusterId, transport, logger } = this.#options;
+    const { world, metadataDir, log, config, logger } = this.#options;
     new ConflictMarker(world.disk, metadataDir).check();
     const { core, bytesSinceSnapshot } = await this.#load();
     const onConflict = (detail: string): void => void this.#stopOnConflict(detail);
@@ -135,7 +135,7 @@ export class RaftNode {
       log,
       onConflict,
       committedOffset: core.log.committedOffset,
-      send: (to, request) => sendRequest({ transport, clusterId, timeoutMs: config.requestTimeoutMs }, to, request),
+      send: this.#sender(),
     });
     const step: EffectLoop['step'] = (input) => loop.step(input);
     const onError = (error: unknown): void => this.#fail(error);
@@ -352,6 +352,24 @@ export class RaftNode {
     const outcome = await log.read(range);
     // Check leadership again: during the read, a new leader may have caused the log to be truncated and rewritten.
     return outcome.kind === 'data' && leads() ? outcome.records : undefined;
+  }
+
+  /** Limits fetches to what the link delivers in time, because the leader resigns unless it keeps receiving them. */
+  #sender(): Send {
+    const { world, config, clusterId, transport } = this.#options;
+    const size = new TransferSize(config.fetchTimeoutMs / 2);
+    return async (to, request, onProgress) => {
+      const options = { transport, clusterId, timeoutMs: config.requestTimeoutMs };
+      if (!('maxBytes' in request)) return await sendRequest(options, to, request);
+      const sentAt = world.clock.monotonic();
+      const maxBytes = Math.min(request.maxBytes, size.bytes);
+      const response = await sendRequest({ ...options, onProgress }, to, { ...request, maxBytes });
+      let bytes = response.kind === 'fetchSnapshot' ? response.bytes.length : 0;
+      if (response.kind === 'fetch')
+        for (const { payload } of response.batches) if (payload.kind === 'encoded') bytes += payload.bytes.byteLength;
+      size.record(bytes, world.clock.monotonic() - sentAt);
+      return response;
+    };
   }
 
   async #readSnapshot(range: { id: OffsetAndEpoch; position: number; maxBytes: number }): Promise<SnapshotBytes> {

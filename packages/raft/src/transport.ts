@@ -20,4 +20,6 @@ export interface TransportCall<A extends Api> {
   readonly api: A;
   readonly request: RequestInputOf<A>;
   readonly timeoutMs: number;
+  /** Called when a part of the response has arrived. */
+  readonly onProgress?: (() => void) | undefined;
 }

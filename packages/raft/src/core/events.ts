@@ -50,6 +50,8 @@ export type RaftInput =
   | { readonly kind: 'quorumStatePersisted'; readonly tookMs: number }
   | { readonly kind: 'requestReceived'; readonly token: number; readonly request: ServedRequest }
   | { readonly kind: 'responseReceived'; readonly correlation: number; readonly response: SentResponse }
+  /** A part of the response to a Fetch or FetchSnapshot request has arrived. */
+  | { readonly kind: 'responseProgressed'; readonly correlation: number }
   /** A request failed. The peer may or may not have processed it. */
   | { readonly kind: 'requestFailed'; readonly correlation: number; readonly detail: string }
   | { readonly kind: 'snapshotCreated'; readonly id: OffsetAndEpoch }

@@ -3,7 +3,7 @@
  * log where it has diverged from the leader's (KIP-595, KIP-320).
  *
  * The follower considers the leader lost as soon as the leader reports that it no longer leads, a few fetches in a row
- * fail, or no fetch succeeds within `controller.quorum.fetch.timeout.ms`.
+ * fail, or no fetch makes progress within `controller.quorum.fetch.timeout.ms`.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import { learnLeader } from './election.ts';
@@ -70,6 +70,13 @@ export function fetchRequest({ local, log, role, config }: Member): FetchRequest
     maxWaitMs: role.role === 'follower' ? config.fetchMaxWaitMs : 0,
     highWatermark: log.highWatermark,
   };
+}
+
+/** Restarts the timeouts while a large response is arriving. */
+export function onFetchProgress({ inFlight, role, now, config }: Member, correlation: number): void {
+  const call = inFlight.extend(correlation, now + config.requestTimeoutMs);
+  if (role.role !== 'follower' || role.isLeaderLost || call?.to.nodeId !== role.leader.nodeId) return;
+  role.fetchDeadline = Math.max(role.fetchDeadline, now + config.fetchTimeoutMs);
 }
 
 export function onFetchResponse(member: Member, call: InFlightRequest, response: FetchResponse): void {

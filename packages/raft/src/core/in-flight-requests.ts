@@ -48,6 +48,13 @@ export class InFlightRequests {
     return call;
   }
 
+  /** Postpones the timeout of a request and returns it, unless it has timed out or was cleared. */
+  extend(correlation: number, timeoutAt: number): InFlightRequest | undefined {
+    const call = this.#calls.get(correlation);
+    if (call !== undefined) this.#calls.set(correlation, { ...call, timeoutAt });
+    return call;
+  }
+
   /** Removes and returns an in-flight request. Returns undefined if it has timed out or was cleared. */
   finish(correlation: number): InFlightRequest | undefined {
     const call = this.#calls.get(correlation);

@@ -20,7 +20,14 @@ import {
 } from './end-quorum.ts';
 import type { RaftEffect, RaftInput } from './events.ts';
 import { handleFetch, handleFetchSnapshot } from './fetch.ts';
-import { onFetchResponse, onLeaderUnreachable, pauseFetching, pollFollower, pollUnattached } from './follower.ts';
+import {
+  onFetchProgress,
+  onFetchResponse,
+  onLeaderUnreachable,
+  pauseFetching,
+  pollFollower,
+  pollUnattached,
+} from './follower.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
 import { append, handleBeginQuorumEpoch, onBeginQuorumEpochResponse, pollLeader } from './leader.ts';
 import type { LogBatch } from './log-batch.ts';
@@ -178,6 +185,8 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
         if (call !== undefined) this.#onResponse(call, input.response);
         return;
       }
+      case 'responseProgressed':
+        return onFetchProgress(member, input.correlation);
       case 'requestFailed': {
         const call = member.inFlight.finish(input.correlation);
         if (call !== undefined) this.#onFailure(call, input.detail);

@@ -33,14 +33,15 @@ export interface SendOptions {
   readonly transport: Transport;
   readonly clusterId: string;
   readonly timeoutMs: number;
+  readonly onProgress?: () => void;
 }
 
 export async function sendRequest(
-  { transport, clusterId, timeoutMs }: SendOptions,
+  { transport, clusterId, ...options }: SendOptions,
   to: Destination,
   request: SentRequest,
 ): Promise<SentResponse> {
-  const call = { to, timeoutMs };
+  const call = { to, ...options };
   switch (request.kind) {
     case 'vote':
       return readVoteResponse(

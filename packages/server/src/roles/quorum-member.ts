@@ -107,10 +107,10 @@ class RaftTransport implements Transport {
   }
 
   async send<A extends Api>(call: TransportCall<A>): Promise<ResponseOf<A>> {
-    const { to, api, request, timeoutMs } = call;
+    const { to, api, request, ...options } = call;
     const { longPolls, others, traffic } = this.#options;
     traffic.requests++;
-    const response = await (api.key === Fetch.key ? longPolls : others).send(to, api, request, { timeoutMs });
+    const response = await (api.key === Fetch.key ? longPolls : others).send(to, api, request, options);
     traffic.responses++;
     return response;
   }
