@@ -87,10 +87,13 @@ export function queueHandlers(parts: QueueRequestDeps): BoundHandler[] {
   ];
 }
 
-const handleAddJobs: Handle<typeof AddJobs> = async (deps, { queue: name, requestId, records, isRetry }, context) => {
+const handleAddJobs: Handle<typeof AddJobs> = async (deps, request, context) => {
+  const { queue: name, requestId, previousRequestId, records, isRetry } = request;
   const queue = await open(deps, context, name, 'WRITE');
   checkRange('requestId', requestId, 2 ** 52);
   charge(deps, context, 'producer_byte_rate', records.byteLength);
+  if (previousRequestId !== 0 && queue.core.addReceipts.find(previousRequestId) === undefined)
+    return { errorCode: ErrorCode.OPERATION_NOT_ATTEMPTED, duplicates: [] };
   context.chargeWrite();
   const jobs = parseJobs(records, { maxJobs: maxJobsPerRequest, maxBytes: queue.maxJobBytes });
   const receiptOffset = queue.core.addReceipts.find(requestId);

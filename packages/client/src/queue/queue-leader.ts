@@ -4,7 +4,7 @@ import { ErrorCode, ListQueues, type Api, type ResponseOf } from '@tidelog/proto
 import type { Admin } from '../admin/admin.ts';
 import { settle } from '../admin/items.ts';
 import { deleteTopicById } from '../admin/topics.ts';
-import type { Cluster, RequestOnceOptions } from '../cluster/cluster.ts';
+import type { Cluster, RequestOnceOptions, RequestOptions } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
@@ -21,7 +21,7 @@ const topicConfig = {
   'delete.retention.ms': 600_000,
 };
 
-interface SendOptions extends QueueCallOptions, Pick<RequestOnceOptions, 'purpose'> {
+interface SendOptions extends QueueCallOptions, Pick<RequestOptions, 'purpose' | 'retry'> {
   /** Creates a missing queue instead of failing with `UNKNOWN_TOPIC_OR_PARTITION`. */
   readonly create?: boolean;
   /** Called before a retry. The failed attempt may have taken effect. */

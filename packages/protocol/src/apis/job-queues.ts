@@ -72,11 +72,13 @@ export const AddJobs = api('AddJobs', {
   // One uncompressed batch of job records. The leader sets their timestamps.
   // `requestId` is random. A request with the ID of a recent one adds nothing and gets the same response.
   // In a retry, a job is not reported as a duplicate if the stored job has the same `addId` in its header.
+  // A pipelined request names its predecessor, and fails with OPERATION_NOT_ATTEMPTED unless that was applied.
   request: {
     queue: string(),
     requestId: int64({ default: 0 }),
     records: records(),
     isRetry: boolean({ default: false }),
+    previousRequestId: int64({ default: 0, tag: 0 }),
   },
   // The indexes of the records that were not added.
   response: { ...result, duplicates: array(int32()) },
