@@ -2,14 +2,15 @@
  * Fills the partition buffers. Keeps one Fetch request in flight per broker, using incremental fetch sessions. A
  * broker's fetch loop runs only while one of its partitions has buffer space, so a paused consumer sends no fetches.
  */
-import type { Millis } from '@tidelog/core';
-import { ErrorCode, errorName, Fetch, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import { errorMessage, TransferSize, type Millis } from '@tidelog/core';
+import { ErrorCode, errorName, Fetch, type RequestInputOf, type ResponseOf, type ShareFetch } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
 import type { AssignedPartitions } from './assigned-partitions.ts';
 import { FetchSession, type SessionRequest } from './core/fetch-session.ts';
+import { unresponsiveAfterMs } from './health.ts';
 import type { FetchedPartition, PartitionBuffer } from './partition-buffer.ts';
 
 export interface FetcherOptions {
@@ -45,6 +46,9 @@ const fetchMaxBytes = 16 * 1024 * 1024;
  * will need more data soon, so a long poll for the idle partitions must not delay the next fetch.
  */
 const shortWaitMs: Millis = 50;
+/** How long the download of a response may take, in addition to the broker's wait. */
+export const downloadMs: Millis = 2000;
+const warningIntervalMs: Millis = 60_000;
 const corruptTries = 3;
 /**
  * The time limit for closing a fetch session. A failure is harmless, because brokers can evict an unused session after
@@ -57,6 +61,7 @@ export class Fetcher {
   readonly #busy = new Set<number>();
   /** The fetch sessions by node ID. */
   readonly #sessions = new Map<number, FetchSession<PartitionBuffer>>();
+  readonly #responseSizes = new Map<number, TransferSize>();
   readonly #corrupt = new Map<PartitionBuffer, number>();
   readonly #partitionMaxBytes: number;
   readonly #maxWaitMs: Millis;
@@ -64,6 +69,7 @@ export class Fetcher {
   #fetchedBytes = 0;
   /** The sum of `maxBytes` over all in-flight fetches. */
   #requestedBytes = 0;
+  #warnedAt: Millis = -Infinity;
   #isRefreshing = false;
   #isClosed = false;
 
@@ -164,7 +170,10 @@ export class Fetcher {
     const { cluster, purpose } = this.#options;
     const session = this.#sessions.get(nodeId) ?? new FetchSession<PartitionBuffer>();
     this.#sessions.set(nodeId, session);
-    const request = this.#requestFor(buffers, session.next(buffers));
+    const size = this.#responseSizes.get(nodeId) ?? new TransferSize(downloadMs + this.#maxWaitMs);
+    this.#responseSizes.set(nodeId, size);
+    const request = this.#requestFor(buffers, session.next(buffers), size.bytes);
+    const sentAt = cluster.world.clock.monotonic();
     this.#requestedBytes += request.maxBytes;
     let response: ResponseOf<typeof Fetch>;
     try {
@@ -173,7 +182,11 @@ export class Fetcher {
         buffers.map(({ topic, partition, fetch }) => {
           return { topic: topic.name, partition, isFollowerRead: fetch.preferredReplica === nodeId };
         });
-      const options = { purpose, requestTimeoutMs, routedPartitions, waitMs: request.maxWaitMs };
+      const onProgress = (): void => {
+        const now = cluster.world.clock.monotonic();
+        if (now - sentAt > downloadMs) for (const { fetch } of buffers) fetch.onProgress(now);
+      };
+      const options = { purpose, requestTimeoutMs, routedPartitions, onProgress, waitMs: request.maxWaitMs };
       response = await cluster.requestOnce(routeTo.broker(nodeId), Fetch, request, options);
       if (!session.onResponse(response)) return;
       if (response.errorCode !== ErrorCode.NONE) throw brokerError('Fetch request failed', response.errorCode);
@@ -182,7 +195,8 @@ export class Fetcher {
       if (!isRetriableError(error)) throw error;
       session.failed();
       cluster.logger.debug({ nodeId, err: error }, 'fetch request failed; retrying');
-      for (const buffer of buffers) this.#backOff(buffer);
+      this.#responseSizes.delete(nodeId);
+      for (const buffer of buffers) this.#backOff(buffer, errorMessage(error));
       return;
     } finally {
       this.#requestedBytes -= request.maxBytes;
@@ -191,6 +205,7 @@ export class Fetcher {
     this.#fetches++;
     // Read the clock first, so that even the shortest backoff after a partition error ends later.
     const now = cluster.world.clock.monotonic();
+    size.record(recordBytesOf(response), now - sentAt);
     for (const { topic, topicId, partitions } of response.responses) {
       const name = topic === '' ? cluster.metadata.image.nameOf(topicId) : topic;
       // The topic ID is unknown, because the topic was evicted from the metadata cache. Skip its records and reset the
@@ -219,8 +234,9 @@ export class Fetcher {
   #requestFor(
     buffers: readonly PartitionBuffer[],
     { updated, forgotten, ...session }: SessionRequest<PartitionBuffer>,
+    linkBytes: number,
   ): Request & { readonly maxBytes: number } {
-    const { isReadCommitted, rackId, buffers: all, maxBufferedBytes } = this.#options;
+    const { isReadCommitted, rackId, buffers: all, maxBufferedBytes, minFetchBytes: minBytes = 1 } = this.#options;
     // The broker fills the response in request order. Put the least recently served partitions first for fairness.
     const ordered = updated.toSorted((one, other) => one.fetch.lastServed - other.fetch.lastServed);
     const topics = byTopic(ordered, ({ partition, leaderEpoch: currentLeaderEpoch, position: fetchOffset = 0 }) => {
@@ -238,8 +254,8 @@ export class Fetcher {
     return {
       ...session,
       maxWaitMs: isNew ? 0 : hasFullBuffer ? Math.min(shortWaitMs, this.#maxWaitMs) : this.#maxWaitMs,
-      minBytes: this.#options.minFetchBytes ?? 1,
-      maxBytes: Math.max(1, Math.min(fetchMaxBytes, Math.floor(freeBytes))),
+      minBytes,
+      maxBytes: Math.max(1, Math.min(fetchMaxBytes, minBytes + linkBytes, Math.floor(freeBytes))),
       isolationLevel: isReadCommitted ? 1 : 0,
       topics,
       forgottenTopicsData: byTopic(forgotten, ({ partition }) => partition),
@@ -280,7 +296,7 @@ export class Fetcher {
         if (currentLeader.leaderId >= 0) {
           cluster.metadata.image.updateLeader(buffer.topic.name, buffer.partition, currentLeader);
         }
-        this.#backOff(buffer);
+        this.#backOff(buffer, errorName(errorCode));
     }
   }
 
@@ -302,14 +318,16 @@ export class Fetcher {
       this.#options.cluster.logger.warn({ partition: buffer.name, err: error }, 'fetched a corrupt batch; retrying');
       // Stop the consumer after repeated checksum failures, which mean that the log itself is corrupt.
       if (tries >= corruptTries) this.#options.onFailure(error);
-      else this.#backOff(buffer);
+      else this.#backOff(buffer, error.message);
     }
   }
 
   /** Backs off the partition after a fetch error and refreshes its leader. */
-  #backOff(buffer: PartitionBuffer): void {
+  #backOff(buffer: PartitionBuffer, reason: string): void {
     const { cluster } = this.#options;
-    buffer.fetch.backOff(cluster.world.clock.monotonic() + cluster.backoff.baseMs);
+    const now = cluster.world.clock.monotonic();
+    buffer.fetch.onFailure(now, reason);
+    buffer.fetch.backOff(now + cluster.backoff.baseMs);
     cluster.metadata.invalidate(buffer.topic.name);
     this.#refresh();
   }
@@ -318,6 +336,7 @@ export class Fetcher {
   #refresh(): void {
     if (this.#isRefreshing || this.#isClosed) return;
     this.#isRefreshing = true;
+    this.#warnIfFailing();
     const { cluster, buffers } = this.#options;
     const topics = new Set(buffers.all.map(({ topic }) => topic.name));
     const resume = (): void => {
@@ -328,6 +347,23 @@ export class Fetcher {
     };
     cluster.refreshLeaders(topics).then(resume, resume);
   }
+
+  #warnIfFailing(): void {
+    const { cluster, buffers } = this.#options;
+    const now = cluster.world.clock.monotonic();
+    for (const { name: partition, isReadable, fetch } of buffers.all) {
+      const { since = now, reason } = fetch.failure ?? {};
+      if (!isReadable || now - since <= unresponsiveAfterMs || now - this.#warnedAt < warningIntervalMs) continue;
+      this.#warnedAt = now;
+      cluster.logger.warn({ partition, reason }, `fetches have failed for ${Math.round((now - since) / 1000)} s`);
+    }
+  }
+}
+
+export function recordBytesOf({ responses }: ResponseOf<typeof Fetch> | ResponseOf<typeof ShareFetch>): number {
+  let bytes = 0;
+  for (const { partitions } of responses) for (const { records } of partitions) bytes += records?.byteLength ?? 0;
+  return bytes;
 }
 
 function byTopic<T>(buffers: readonly PartitionBuffer[], of: (buffer: PartitionBuffer) => T) {

@@ -56,7 +56,7 @@ export function healthOf(inputs: HealthInputs): ConsumerHealth {
   for (const { name, fetch, isReadable, bufferedBytes } of buffers) {
     const { lastResponseAt } = fetch;
     // A partition that is paused or has buffered records is not expected to be fetching.
-    if (!isReadable || bufferedBytes > 0 || now - lastResponseAt <= unresponsiveAfterMs) continue;
+    if (!isReadable || bufferedBytes > 0 || now - fetch.lastProgressAt <= unresponsiveAfterMs) continue;
     problems.push(`No fetch response for ${name} for ${secondsSince(lastResponseAt)} s`);
   }
   return { isHealthy: problems.length === 0, problems };

@@ -39,8 +39,9 @@ export interface ProducerOptions {
    */
   readonly lingerMs?: Millis | undefined;
   /**
-   * The maximum batch size in bytes, before compression (batch.size).
-   * @defaultValue 65536 (64 KiB)
+   * The maximum batch size in bytes, before compression (batch.size). Lower it for the topics of share consumers, which
+   * download a whole batch even if they acquire only one of its records.
+   * @defaultValue 64 to 512 KiB, depending on the speed of the link. 64 KiB if the producer is not idempotent.
    */
   readonly batchBytes?: number | undefined;
   /**

@@ -3,7 +3,7 @@
  * completes or retries the batches. It checks for sendable batches at the end of any event loop iteration that changed
  * the producer's state, and whenever a linger, backoff or delivery timer fires.
  */
-import { backoffMs, Chunks, sleep, toError, zeroUuid, type Millis, type Timer } from '@tidelog/core';
+import { backoffMs, Chunks, sleep, toError, TransferSize, zeroUuid, type Millis, type Timer } from '@tidelog/core';
 import {
   compress,
   compressAsync,
@@ -31,6 +31,7 @@ export interface ProduceSenderOptions {
   /** The transaction manager. Undefined for a non-transactional producer. */
   readonly transactions: TransactionManager | undefined;
   readonly deliveryTimeoutMs: Millis;
+  readonly baseBatchBytes: number;
   /** Called when buffer space may have been freed. */
   readonly onSpaceFreed: () => void;
   /** Called when records from `enqueue` fail. They have no promise that could report the failure. */
@@ -48,6 +49,7 @@ export class ProduceSender {
   readonly #options: ProduceSenderOptions;
   readonly #cluster: Cluster;
   readonly #refreshBackoff: RefreshBackoff;
+  readonly #requestSizes = new Map<number, TransferSize>();
   #identity: ProducerIdAndEpoch | undefined;
   #isInitializing = false;
   #isPlanned = false;
@@ -70,6 +72,11 @@ export class ProduceSender {
   /** Uses a transaction's producer ID and epoch for all following batches. */
   adopt(identity: ProducerIdAndEpoch): void {
     this.#identity = identity;
+  }
+
+  /** Requests the producer ID early, so that the request shares a round trip with the lookup of the first topic. */
+  prepare(): void {
+    if (this.#needsIdentity) void this.#initProducerId();
   }
 
   /** Schedules a check for sendable batches at the end of this event loop iteration. */
@@ -95,18 +102,21 @@ export class ProduceSender {
   }
 
   #plan(): void {
-    const { accumulator } = this.#options;
+    const { accumulator, baseBatchBytes } = this.#options;
     if (this.#fatal !== undefined) return this.stop(this.#fatal);
     this.#options.onSpaceFreed();
     if (accumulator.isEmpty) return;
     const { world } = this.#cluster;
     const now = world.clock.monotonic();
     const identity = this.#identity;
-    const plan = accumulator.plan({ now, identity, leaderOf: (queue) => this.#leaderOf(queue) });
+    const linkBytesOf = (nodeId: number): number => Math.max(baseBatchBytes, this.#requestSizeOf(nodeId).bytes);
+    const plan = accumulator.plan({ now, identity, linkBytesOf, leaderOf: (queue) => this.#leaderOf(queue) });
     for (const part of plan.expired) this.#fail(part.batch, this.#expired(part));
     for (const { queue, batch } of plan.orphaned) this.#fail(batch, removedPartitionError(queue));
     if (plan.expired.length + plan.orphaned.length > 0) this.#options.onSpaceFreed();
     for (const request of plan.requests) void this.#send(request);
+    // A plan has one request per broker, so filling the window takes several plans.
+    if (plan.requests.length > 0 && accumulator.hasUnsent) this.wake();
     for (const batch of plan.toCompress) void this.#compress(batch);
     if (plan.toRefresh.size > 0 && !this.#needsIdentity) this.#findLeaders(plan.toRefresh);
     if (plan.wakeAt < this.#wakesAt) this.#wakeBy(plan.wakeAt, now);
@@ -123,6 +133,13 @@ export class ProduceSender {
       this.#wakesAt = Infinity;
       this.wake();
     });
+  }
+
+  /** Requests must be acknowledged well within their timeout, because buffers can hide the progress of an upload. */
+  #requestSizeOf(nodeId: number): TransferSize {
+    let size = this.#requestSizes.get(nodeId);
+    if (!size) this.#requestSizes.set(nodeId, (size = new TransferSize(this.#cluster.requestTimeoutMs / 4)));
+    return size;
   }
 
   get #needsIdentity(): boolean {
@@ -206,7 +223,10 @@ export class ProduceSender {
       } else {
         this.#onResponse(parts, await this.#cluster.requestOnce(routeTo.broker(nodeId), Produce, request, options));
       }
+      const bytes = parts.reduce((sum, { batch }) => sum + batch.byteLength, 0);
+      this.#requestSizeOf(nodeId).record(bytes, world.clock.monotonic() - sentAt);
     } catch (error) {
+      this.#requestSizes.delete(nodeId);
       this.#onRequestFailed(nodeId, parts, error);
     } finally {
       accumulator.ended(nodeId);
@@ -260,6 +280,7 @@ export class ProduceSender {
       case 'delivered':
         return this.#deliver(part, response.baseOffset, response);
       case 'split':
+        if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) queue.onTooLarge(batch);
         return accumulator.split(part, splitBatch(batch));
       case 'rejected':
         accumulator.settled(part, { delivered: false });

@@ -367,6 +367,7 @@ export class Producer implements AsyncDisposable {
         onLost: (error) => this.#onLost(1, error),
       });
       this.#appenders.set(name, appender);
+      this.#sender.prepare();
     }
     return appender;
   }

@@ -11,6 +11,8 @@ export interface ProducerSettings extends AccumulatorSettings {
   /** The wire value of acks: -1 means all. */
   readonly acks: -1 | 0 | 1;
   readonly isIdempotent: boolean;
+  /** The batch size that applies even on a slow link, and after which the sticky partitioner switches. */
+  readonly baseBatchBytes: number;
   readonly allowAutoTopicCreation: boolean;
   readonly transactionalId: string | null;
   readonly transactionTimeoutMs: Millis;
@@ -57,6 +59,9 @@ export function settingsOf(options: ProducerOptions): ProducerSettings {
   const maxInFlight = atLeast(1, 'maxInFlight', options.maxInFlight ?? maxIdempotentInFlight);
   if (isIdempotent && maxInFlight > maxIdempotentInFlight)
     throw invalid(`maxInFlight must be at most ${maxIdempotentInFlight} for an idempotent producer`);
+  const maxRequestBytes = atLeast(1, 'maxRequestBytes', options.maxRequestBytes ?? 1_048_576);
+  // Without idempotence, a batch above a topic's max.message.bytes can be reordered, or lost with acks=0.
+  const defaultBatchBytes = Math.min(isIdempotent ? 524_288 : 65_536, maxRequestBytes);
   return {
     acks: acks === 'all' ? -1 : acks,
     isIdempotent,
@@ -68,9 +73,10 @@ export function settingsOf(options: ProducerOptions): ProducerSettings {
     headers: options.headers,
     codec: compression,
     maxInFlight,
-    batchBytes: atLeast(1, 'batchBytes', options.batchBytes ?? 65_536),
+    batchBytes: atLeast(1, 'batchBytes', options.batchBytes ?? defaultBatchBytes),
+    baseBatchBytes: options.batchBytes ?? 65_536,
     lingerMs: atLeast(0, 'lingerMs', options.lingerMs ?? 0),
-    maxRequestBytes: atLeast(1, 'maxRequestBytes', options.maxRequestBytes ?? 1_048_576),
+    maxRequestBytes,
     maxBufferedBytes: atLeast(1, 'maxBufferedBytes', options.maxBufferedBytes ?? 33_554_432),
     deliveryTimeoutMs: atLeast(1, 'deliveryTimeoutMs', options.deliveryTimeoutMs ?? 120_000),
   };

@@ -42,7 +42,7 @@ export interface TopicAppenderOptions {
   readonly accumulator: Accumulator;
   readonly partitioner: Partitioner | undefined;
   readonly allowAutoTopicCreation: boolean;
-  readonly batchBytes: number;
+  readonly baseBatchBytes: number;
   readonly maxRecordBytes: number;
   readonly deliveryTimeoutMs: Millis;
   /** Resolves when buffer space is available. */
@@ -87,7 +87,7 @@ export class TopicAppender {
     this.#name = name;
     this.#options = options;
     this.#world = options.cluster.world;
-    this.#sticky = new StickyPartition(options.batchBytes, () => this.#world.random.next());
+    this.#sticky = new StickyPartition(options.baseBatchBytes, () => this.#world.random.next());
     this.refresh();
   }
 

@@ -1,8 +1,9 @@
 /** Runs the `ShareSession` with one broker on a dedicated connection, and performs its effects. */
-import type { Millis, Uuid } from '@tidelog/core';
+import { TransferSize, type Millis, type Uuid } from '@tidelog/core';
 import { ShareAcknowledge, ShareFetch } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
+import { downloadMs, recordBytesOf } from '../consumer/fetcher.ts';
 import { unresponsiveAfterMs } from '../consumer/health.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Acknowledgements, AcknowledgeType } from './core/acknowledgements.ts';
@@ -35,6 +36,7 @@ export class ShareChannel {
   readonly #host: ShareChannelHost;
   readonly #nodeId: number;
   readonly #purpose: string;
+  readonly #responseSize: TransferSize;
   /** One promise per set of acknowledgements, instead of one per record. */
   readonly #outcomes = new Map<Acknowledgements, PromiseWithResolvers<void>>();
   /** When the oldest request since the last successful response was sent, and the latest error. */
@@ -44,6 +46,7 @@ export class ShareChannel {
     this.#host = host;
     this.#nodeId = nodeId;
     this.#purpose = `share ${host.memberId} ${nodeId}`;
+    this.#responseSize = new TransferSize(downloadMs + host.maxFetchWaitMs);
     const { world, backoff } = host.cluster;
     this.session = new ShareSession({ nodeId, autoRenew: host.autoRenew, random: world.random, backoff });
   }
@@ -135,13 +138,17 @@ export class ShareChannel {
       ...common,
       maxWaitMs: fetch.mayWait ? maxFetchWaitMs : 0,
       minBytes: 1,
-      maxBytes: maxFetchBytes,
+      maxBytes: Math.min(maxFetchBytes, this.#responseSize.bytes),
       maxRecords: fetch.maxRecords,
       batchSize: fetch.maxRecords,
       shareAcquireMode: recordLimitMode,
       forgottenTopicsData: byTopicId(forgotten.map(({ topicId, partition }) => [topicId, partition])),
     };
-    return cluster.requestOnce(target, ShareFetch, request, options);
+    const sentAt = cluster.world.clock.monotonic();
+    return cluster.requestOnce(target, ShareFetch, request, options).then((response) => {
+      this.#responseSize.record(recordBytesOf(response), cluster.world.clock.monotonic() - sentAt);
+      return response;
+    });
   }
 
   #perform(effect: SessionEffect): void {

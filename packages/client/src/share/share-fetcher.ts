@@ -144,7 +144,8 @@ export class ShareFetcher {
     if (error.fatal || permanentErrors.has(error.code)) return onFailure(error);
     const isExpected =
       error.retriable && error.code !== 'CORRUPT_MESSAGE' && error.code !== 'SHARE_SESSION_LIMIT_REACHED';
-    if (isExpected) cluster.logger.debug({ group, err: error }, 'share fetch failed; retrying');
+    const isBrief = this.problems(cluster.world.clock.monotonic()).length === 0;
+    if (isExpected && isBrief) cluster.logger.debug({ group, err: error }, 'share fetch failed; retrying');
     else this.#log.write('warn', 'fetch', { group, err: error }, 'share fetch failed; retrying');
     this.#refreshMetadata();
   }

@@ -1,8 +1,10 @@
 /** Tests that clients use the capacity of distant and slow links, and send each byte once. */
-import type { KafkaOptions } from '@tidelog/client';
+import type { Kafka, KafkaOptions } from '@tidelog/client';
+import { must, silentLogger } from '@tidelog/core';
 import { describe, expect, test } from 'vitest';
 import { LinkedCluster, type LinkShape } from './linked-cluster.ts';
 
+const distant = { rttMs: 60, mbitPerSecond: 100 };
 const slow = { rttMs: 300, mbitPerSecond: 0.128 };
 const proxied = { ...slow, windowBytes: 4_000_000 };
 const overrides = {
@@ -47,11 +49,13 @@ describe('a transfer that takes longer than the request timeout', () => {
     expect(sentPerByte).toBeLessThan(2.05);
   });
 
-  test('is downloaded once', async () => {
+  test('is downloaded once, by a consumer that stays healthy', async () => {
     const { cluster, near, far, measure } = await start(slow);
     await cluster.run(() => near.producer().send('t', recordsOf(1, 700_000)));
     const consumer = far.consumer({ topics: ['t'], stopAtEnd: true });
+    const health = cluster.sleep(35_000).then(() => consumer.health());
     const { sentPerByte } = await measure(700_000, () => consumer.run(() => undefined));
+    expect((await health).problems).toEqual([]);
     expect(sentPerByte).toBeCloseTo(1, 1);
   });
 
@@ -71,5 +75,118 @@ describe('a transfer that takes longer than the request timeout', () => {
     forth.cut();
     const { ms } = await measure(0, () => failed.promise);
     expect(ms / 1000).toBeCloseTo(30, 0);
+  });
+});
+
+type Send = (records: ReturnType<typeof recordsOf>) => Promise<unknown>;
+
+const senders: Record<string, (kafka: Kafka) => Send> = {
+  'single records': (kafka) => {
+    const producer = kafka.producer();
+    return (records) => Promise.all(records.map((record) => producer.send('t', record)));
+  },
+  'an array': (kafka) => {
+    const producer = kafka.producer();
+    return (records) => producer.send('t', records);
+  },
+  'atomic groups, as @tidelog/kafkajs sends them': (kafka) => {
+    const producer = kafka.producer();
+    const atomicOf = (index: number) => (index % 4 === 0 ? 'first' : 'next');
+    return (records) => Promise.all(records.map((one, at) => producer.send('t', { ...one, atomic: atomicOf(at) })));
+  },
+  'a transaction': (kafka) => {
+    const producer = kafka.producer({ transactionalId: 'id' });
+    return (records) => producer.transaction((open) => Promise.all(records.map((record) => open.send('t', record))));
+  },
+  'queue jobs': (kafka) => (records) => kafka.queue('jobs').add(records.map(({ value }) => 'x'.repeat(value.length))),
+};
+
+test.for(Object.entries(senders))('a backlog of %s fills a distant link', async ([, senderOf]) => {
+  const { cluster, far, measure } = await start(distant);
+  const send = senderOf(far);
+  await cluster.run(() => send(recordsOf(1, 10)));
+  const { linkShare, sentPerByte } = await measure(10_000_000, () => send(recordsOf(1000, 10_000)));
+  expect(linkShare).toBeGreaterThan(0.75);
+  expect(sentPerByte).toBeLessThan(1.05);
+});
+
+test.for([1, 12])('a producer fills a slow link behind a proxy, with %i partitions', async (partitions) => {
+  const { far, measure } = await start(proxied, partitions);
+  const { linkShare } = await measure(1_500_000, () => far.producer().send('t', recordsOf(300, 5000)));
+  expect(linkShare).toBeGreaterThan(0.9);
+});
+
+test('a producer adapts its batches to a small max.message.bytes, and keeps their order', async () => {
+  const { cluster, near, far, measure } = await start(distant);
+  await cluster.run(() => near.admin.createTopics({ small: { config: { 'max.message.bytes': 20_000 } } }));
+  const { sentPerByte } = await measure(3_000_000, async () => {
+    const sent = await far.producer().send('small', recordsOf(1000, 3000));
+    expect(sent.map(({ offset }) => offset)).toEqual([...sent.keys()]);
+  });
+  expect(sentPerByte).toBeLessThan(1.1);
+});
+
+test('a pipelined add stores no job after a rejected request', async () => {
+  const { cluster, far } = await start(distant);
+  const queue = far.queue('jobs');
+  const values = Array.from({ length: 2000 }, (_, index) => 'x'.repeat(index === 700 ? 2_000_000 : 1));
+  await cluster.run(async () => {
+    await queue.setUp();
+    await expect(queue.add(values)).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' });
+    await cluster.sleep(1000);
+    expect(await queue.counts()).toMatchObject({ pending: 500 });
+  });
+});
+
+test('a pipelined add reports only real duplicates after its connection breaks', async () => {
+  const { cluster, far } = await start({ ...distant, mbitPerSecond: 2 });
+  const queue = far.queue<number>('jobs');
+  await cluster.run(async () => {
+    await queue.add(3200, { id: String });
+    const adding = queue.add([...Array(4000).keys()], { id: String });
+    await cluster.sleep(250);
+    cluster.sim.network.resetSome(must(cluster.sim.nodes[0]?.owner), 1);
+    expect((await adding).filter(({ isDuplicate }) => isDuplicate)).toEqual([{ id: '3200', isDuplicate: true }]);
+    expect(await queue.counts()).toMatchObject({ pending: 4000 });
+  });
+});
+
+test.for([
+  { ...slow, records: 200 },
+  { rttMs: 60, mbitPerSecond: 2, records: 2000 },
+])('a consumer fills a link of $mbitPerSecond Mbit/s, and delivers steadily', async ({ records, ...shape }) => {
+  const { cluster, near, far, measure } = await start(shape, 12);
+  await cluster.run(() => near.producer({ batchBytes: 50_000 }).send('t', recordsOf(records, 5000)));
+  const times = [cluster.now];
+  const consumer = far.consumer({ topics: ['t'], stopAtEnd: true });
+  const { linkShare } = await measure(records * 5000, () => consumer.run(() => void times.push(cluster.now)));
+  expect(times).toHaveLength(1 + records);
+  expect(linkShare).toBeGreaterThan(0.8);
+  expect(Math.max(...times.map((time, index) => time - (times[index - 1] ?? time)))).toBeLessThan(10_000);
+});
+
+test('a consumer whose fetches keep failing logs a warning', async () => {
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) };
+  const { cluster, near, far, back } = await start(distant, 1, { logger, requestTimeoutMs: 3000 });
+  await cluster.run(() => near.producer().send('t', recordsOf(1, 5000)));
+  back.drop(({ bytes }) => bytes > 4000);
+  await cluster.run(() => Promise.race([far.consumer({ topics: ['t'] }).run(() => undefined), cluster.sleep(30_000)]));
+  expect(warnings).toEqual([expect.stringContaining('fetches have failed for')]);
+});
+
+describe('round trips of a new client', () => {
+  const rttMs = 300;
+  const firstRecord = (kafka: Kafka, group: string): Promise<unknown> =>
+    new Promise((resolve) => void kafka.consumer({ group, topics: ['t'] }).run(resolve));
+
+  test.for([
+    { to: 'its first send', roundTrips: 6, run: (kafka: Kafka) => kafka.producer().send('t', { value: 'x' }) },
+    { to: "its group's first record", roundTrips: 13, run: (kafka: Kafka) => firstRecord(kafka, 'far') },
+  ])('$roundTrips to $to', async ({ roundTrips, run }) => {
+    const { cluster, near, far, measure } = await start({ ...distant, rttMs });
+    await cluster.run(() => Promise.all([near.producer().send('t', { value: 'x' }), firstRecord(near, 'near')]));
+    const { ms } = await measure(0, () => run(far));
+    expect(Math.round(ms / rttMs)).toBe(roundTrips);
   });
 });

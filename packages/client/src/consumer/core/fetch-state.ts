@@ -10,6 +10,8 @@ export class FetchState {
   #lastServed = 0;
   #backoffUntil: Millis = 0;
   #lastResponseAt: Millis;
+  #progressAt: Millis = -Infinity;
+  #failure: { readonly since: Millis; readonly reason: string } | undefined;
   #blockedSince: Millis | undefined;
 
   constructor(now: Millis) {
@@ -54,6 +56,16 @@ export class FetchState {
     return this.#lastResponseAt;
   }
 
+  /** Like `lastResponseAt`, but a part of a slow response counts too. */
+  get lastProgressAt(): Millis {
+    return Math.max(this.#lastResponseAt, this.#progressAt);
+  }
+
+  /** When the fetches began to fail, and the latest reason. Undefined after a successful fetch. */
+  get failure(): { readonly since: Millis; readonly reason: string } | undefined {
+    return this.#failure;
+  }
+
   /** How long an open transaction had kept the end offset at its current value, as of the last response. */
   get blockedMs(): Millis {
     return this.#lastResponseAt - (this.#blockedSince ?? this.#lastResponseAt);
@@ -91,7 +103,16 @@ export class FetchState {
   onResponse(now: Millis): void {
     if (this.#endOffset === undefined || this.isBackingOff(now)) return;
     this.#lastResponseAt = now;
+    this.#failure = undefined;
     if (this.#endOffset < this.#highWatermark) this.#blockedSince ??= now;
+  }
+
+  onProgress(now: Millis): void {
+    if (this.#failure === undefined) this.#progressAt = now;
+  }
+
+  onFailure(now: Millis, reason: string): void {
+    this.#failure = { since: this.#failure?.since ?? now, reason };
   }
 
   onValidated(leaderEpoch: number): void {

@@ -5,10 +5,11 @@
  *
  * A batch is sent when it is full, its linger time has elapsed, a flush is in progress, or the buffer is full.
  */
-import type { Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
 import { Batch, maxSizeOf, type ProducerIdAndEpoch, type Receipt, type RecordParts } from './batch.ts';
 import type { PartitionQueue } from './partition-queue.ts';
+import { splitBatch } from './produce-retries.ts';
 
 export interface AccumulatorSettings {
   readonly codec: Codec;
@@ -49,6 +50,8 @@ export interface PlanContext {
   readonly now: Millis;
   /** Returns the node ID of the partition's leader, or undefined if it is unknown. */
   readonly leaderOf: (queue: PartitionQueue) => number | undefined;
+  /** Returns the request size that suits the link to a broker, before compression. */
+  readonly linkBytesOf: (nodeId: number) => number;
   /** The producer ID and epoch. Undefined if the producer is not idempotent. */
   readonly identity: ProducerIdAndEpoch | undefined;
 }
@@ -56,6 +59,7 @@ export interface PlanContext {
 interface Draft {
   readonly parts: Sendable[];
   bytes: number;
+  uncompressedBytes: number;
 }
 
 export class Accumulator {
@@ -98,6 +102,10 @@ export class Accumulator {
     return this.#active.size === 0;
   }
 
+  get hasUnsent(): boolean {
+    return this.#active.values().some(({ head }) => head !== undefined);
+  }
+
   /** Calls back once all current batches are delivered or failed, or immediately if there are none. */
   whenSettled(callback: () => void): void {
     const batches = [...this.#active].flatMap((queue) => queue.batches);
@@ -109,7 +117,7 @@ export class Accumulator {
 
   /** Appends a record to the partition's open batch or starts a new one. Reads the clock only for a new batch. */
   append(queue: PartitionQueue, record: RecordParts, now: () => Millis, receipt?: Receipt, codec = this.codec): void {
-    const { batchBytes } = this.#settings;
+    const batchBytes = Math.min(this.#settings.batchBytes, queue.maxBatchBytes);
     let batch = queue.open;
     const before = batch?.byteLength ?? 0;
     if (batch?.codec === codec && batch.append(record, batchBytes, receipt)) {
@@ -151,14 +159,12 @@ export class Accumulator {
       const isBackingOff = queue.isBackingOff(nodeId, now);
       if (isBackingOff) wakeAt = Math.min(wakeAt, queue.notBefore);
       if (nodeId === undefined || isBackingOff) toRefresh.add(queue.topic);
-      // Check these conditions before sealing the batch, so that a batch that cannot be sent yet stays open for more
-      // records.
-      else if (
-        queue.maySend(nodeId, now) &&
-        this.#fitsInRequest(drafts, nodeId, head) &&
-        this.#trySeal(head, toCompress)
-      ) {
-        this.#draft(drafts, nodeId, { queue, batch: head });
+      else if (queue.maySend(nodeId, now)) {
+        const linkBytes = context.linkBytesOf(nodeId);
+        // A batch that cannot be sent yet stays open for more records.
+        if (!this.#fitsInRequest(drafts, nodeId, head, linkBytes)) continue;
+        const batch = this.#headWithin(queue, Math.min(linkBytes, queue.maxBatchBytes));
+        if (this.#trySeal(batch, toCompress)) this.#draft(drafts, nodeId, { queue, batch });
       }
     }
     for (const { batch } of expired) this.#release(batch);
@@ -205,6 +211,13 @@ export class Accumulator {
     return isDue ? -Infinity : head.createdAt + this.#settings.lingerMs;
   }
 
+  #headWithin(queue: PartitionQueue, maxBytes: number): Batch {
+    const batch = must(queue.head);
+    if (batch.byteLength <= maxBytes || !batch.isDivisible) return batch;
+    this.split({ queue, batch }, splitBatch(batch));
+    return this.#headWithin(queue, maxBytes);
+  }
+
   #trySeal(head: Batch, toCompress: Batch[]): boolean {
     if (head.isSealed) return true;
     if (head.isCompressing) return false;
@@ -218,18 +231,19 @@ export class Accumulator {
     return false;
   }
 
-  #fitsInRequest(drafts: ReadonlyMap<number, Draft>, nodeId: number, { wireLength }: Batch): boolean {
+  #fitsInRequest(drafts: ReadonlyMap<number, Draft>, nodeId: number, batch: Batch, linkBytes: number): boolean {
     const { maxInFlight, maxRequestBytes } = this.#settings;
     const draft = drafts.get(nodeId);
-    if (draft !== undefined) return draft.bytes + wireLength <= maxRequestBytes;
-    return (this.#inFlight.get(nodeId) ?? 0) < maxInFlight;
+    if (draft === undefined) return (this.#inFlight.get(nodeId) ?? 0) < maxInFlight;
+    return draft.bytes + batch.wireLength <= maxRequestBytes && draft.uncompressedBytes + batch.byteLength <= linkBytes;
   }
 
   #draft(drafts: Map<number, Draft>, nodeId: number, part: Sendable): void {
-    const draft = drafts.get(nodeId) ?? { parts: [], bytes: 0 };
+    const draft = drafts.get(nodeId) ?? { parts: [], bytes: 0, uncompressedBytes: 0 };
     drafts.set(nodeId, draft);
     draft.parts.push(part);
     draft.bytes += part.batch.wireLength;
+    draft.uncompressedBytes += part.batch.byteLength;
   }
 
   #send(nodeId: number, parts: readonly Sendable[], identity: ProducerIdAndEpoch | undefined): PlannedRequest {

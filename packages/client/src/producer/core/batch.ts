@@ -74,7 +74,7 @@ export class Batch {
   readonly createdAt: Millis;
   /** The compression codec. The batch is sent uncompressed if compression does not shrink it. */
   readonly codec: Codec;
-  /** The batch's position among the batches of its partition. If the batch is split, all parts keep this position. */
+  /** The position of the batch's last attempt among those of its partition. Its parts inherit the position. */
   ordinal = 0;
   /** The base sequence number, assigned on the first send. -1 before that and for non-idempotent producers. */
   sequence = -1;
@@ -99,6 +99,11 @@ export class Batch {
 
   get isCompressing(): boolean {
     return this.#state === 'compressing';
+  }
+
+  /** True if the batch can be split before it is sent. After that, a broker detects a duplicate only as a whole. */
+  get isDivisible(): boolean {
+    return !this.isSealed && !this.isCompressing && (this.#groupStarts?.length ?? this.#count) > 1;
   }
 
   get count(): number {

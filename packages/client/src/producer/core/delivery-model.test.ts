@@ -139,6 +139,7 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
     }
     if (losesRecords && random.below(200) === 0) logs[partition]?.loseLastBatch();
     const plan = accumulator.plan({
+      linkBytesOf: () => 100 + random.below(900),
       now,
       identity: { producerId: 7, epoch: 0 },
       leaderOf: ({ partition }) => (random.below(50) === 0 ? undefined : leaders[partition]),

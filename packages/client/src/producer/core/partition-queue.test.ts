@@ -27,3 +27,12 @@ test('the retry backoff applies only while the leader is unchanged', () => {
   expect([1, 2].map((leader) => queue.isBackingOff(leader, 100))).toEqual([true, false]);
   expect(queue.isBackingOff(1, 500)).toBe(false);
 });
+
+test('the parts of a split batch are retried in order, even if their requests fail in another order', () => {
+  const queue = new PartitionQueue('t', 0);
+  const [batch, parts] = [new Batch(0), [new Batch(1), new Batch(2)]];
+  queue.add(batch);
+  queue.split(batch, parts);
+  for (const part of parts.map(() => queue.send(1, undefined)).toReversed()) queue.failed(part, 'same', 0);
+  expect(queue.batches.map(({ createdAt }) => createdAt)).toEqual([1, 2]);
+});

@@ -54,6 +54,7 @@ export class PartitionQueue {
   #nextOrdinal = 0;
   #exhaustedId = -1;
   #expectedBytes = 0;
+  #maxBatchBytes = Infinity;
   #isRemoved = false;
 
   constructor(topic: string, partition: number) {
@@ -86,6 +87,15 @@ export class PartitionQueue {
     return this.#expectedBytes;
   }
 
+  /** Half the size of the smallest batch that exceeded the topic's max.message.bytes. */
+  get maxBatchBytes(): number {
+    return this.#maxBatchBytes;
+  }
+
+  onTooLarge({ byteLength }: Batch): void {
+    this.#maxBatchBytes = Math.min(this.#maxBatchBytes, Math.ceil(byteLength / 2));
+  }
+
   /** True if the topic was recreated without this partition, so that its batches cannot be delivered. */
   get isRemoved(): boolean {
     return this.#isRemoved;
@@ -98,7 +108,6 @@ export class PartitionQueue {
 
   add(batch: Batch): void {
     this.open?.close();
-    batch.ordinal = this.#nextOrdinal++;
     this.#waiting.push(batch);
   }
 
@@ -135,6 +144,7 @@ export class PartitionQueue {
     assert(batch !== undefined, 'no batch is waiting to be sent');
     batch.close();
     batch.attempts++;
+    batch.ordinal = this.#nextOrdinal++;
     this.#expectedBytes = Math.min(Math.ceil(batch.byteLength * 1.1), expectedBytesMax);
     this.#sentTo = nodeId;
     if (identity !== undefined && batch.sequence < 0) this.#number(batch, identity);
@@ -175,9 +185,8 @@ export class PartitionQueue {
     return this.#hasSequenceGap || !this.isNext(batch);
   }
 
-  /** Replaces an oversized batch with smaller batches that contain the same records. */
+  /** Replaces the next batch, or one in flight, with smaller batches that contain the same records. */
   split(batch: Batch, parts: readonly Batch[]): void {
-    this.#removeInFlight(batch);
     let { sequence } = batch;
     for (const part of parts) {
       part.ordinal = batch.ordinal;
@@ -185,6 +194,8 @@ export class PartitionQueue {
       part.sequence = sequence;
       if (sequence >= 0) sequence = (sequence + part.count) % maxSequence;
     }
+    if (batch === this.head) return void this.#waiting.splice(0, 1, ...parts);
+    this.#removeInFlight(batch);
     this.#returned.push(...parts);
     this.#restore();
   }

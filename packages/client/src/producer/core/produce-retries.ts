@@ -70,7 +70,7 @@ export class RefreshBackoff {
 }
 
 /**
- * Splits a batch that the broker rejected as too large. The client does not know the topic's max.message.bytes, so it
+ * Splits a batch that is too large for its topic or link. The client does not know the topic's max.message.bytes, so it
  * simply splits the batch in half. A batch of atomic groups is split only between two groups.
  */
 export function splitBatch(batch: Batch): Batch[] {
