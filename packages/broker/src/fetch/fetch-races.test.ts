@@ -86,7 +86,7 @@ test.each(['the cache', 'the disk'])(
     };
     // The connection closes in the same event loop iteration in which the append wakes the fetch.
     const onClose = (close: () => void): void =>
-      replica.watch({ onReplicaChanged: () => void (replica.highWatermark > 1 && close()) });
+      void replica.watch({ onReplicaChanged: () => void (replica.highWatermark > 1 && close()) });
     void virtual.standalone.request(Fetch, request, { onClose });
     const read = vi.spyOn(replica, 'read');
     if (source === 'the disk') delayNext(replica, 'read');
