@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseSync, type Comment, type Declaration, type Node, type Program } from 'oxc-parser';
 
-export const packagesDirectory = resolve(import.meta.dirname, '../../packages');
+const packagesDirectory = resolve(import.meta.dirname, '../../packages');
 
 export interface Module {
   readonly path: string;

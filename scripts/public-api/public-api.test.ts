@@ -5,17 +5,22 @@
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { published } from '../release/published.ts';
 import { reportOf } from './report.ts';
 
-describe.each(['client', 'kafkajs', 'schemas', 'testing'])('@tidelog/%s', (name) => {
+const libraries = published.flatMap(({ name, directory, library }) =>
+  library === undefined ? [] : { name, entry: join(import.meta.dirname, '../..', directory, library.types) },
+);
+
+describe.each(libraries)('$name', ({ name, entry }) => {
   test('the public API matches the checked-in report', async () => {
-    await expect(reportOf(name).text).toMatchFileSnapshot(`${name}.api.txt`);
+    await expect(reportOf(name, entry).text).toMatchFileSnapshot(`${basename(name)}.api.txt`);
   });
 
   test('every export and public member has a doc comment', () => {
-    expect(reportOf(name).undocumented).toEqual([]);
+    expect(reportOf(name, entry).undocumented).toEqual([]);
   });
 });
 
@@ -44,7 +49,7 @@ test('a report omits implementation details and lists missing doc comments', () 
   mkdirSync(join(directory, 'src'));
   writeFileSync(join(directory, 'src/index.ts'), "export * from './sample.ts';");
   writeFileSync(join(directory, 'src/sample.ts'), sample);
-  const { text, undocumented } = reportOf('sample', directory);
+  const { text, undocumented } = reportOf('sample', join(directory, 'src/index.ts'));
   expect(text.split('\n').filter((line) => /^[^#]/.test(line))).toEqual([
     'export class Sample',
     '  run(options: Options): number',

@@ -1,6 +1,6 @@
-/** Builds the public API report of a published package from its source, starting at `src/index.ts`. */
-import { join, sep } from 'node:path';
-import { exportedNames, loadModule, packagesDirectory, resolveExport, resolveName, type Declared } from './modules.ts';
+/** Builds the public API report of a published package from the entry point of its published types. */
+import { dirname, sep } from 'node:path';
+import { exportedNames, loadModule, resolveExport, resolveName, type Declared } from './modules.ts';
 import { docCommentOf, signatureOf } from './signatures.ts';
 
 export interface ApiReport {
@@ -13,20 +13,20 @@ export interface ApiReport {
   readonly undocumented: readonly string[];
 }
 
-export function reportOf(packageName: string, directory = join(packagesDirectory, packageName)): ApiReport {
-  const index = loadModule(join(directory, 'src/index.ts'));
+export function reportOf(packageName: string, entry: string): ApiReport {
+  const index = loadModule(entry);
   const exports = exportedNames(index)
     .toSorted()
     .map((name) => ({ name, declarations: resolveExport(index, name) }));
   const exported = exports.flatMap(({ declarations }) => declarations);
   const sections = [
-    `# Public API of @tidelog/${packageName}. Generated; see public-api.test.ts.`,
+    `# Public API of ${packageName}. Generated; see public-api.test.ts.`,
     ...exports.flatMap(({ name, declarations }) => {
       if (declarations.length === 0) return [`export { ${name} }`];
       return declarations.map((one) => `export ${one.name === name ? '' : `(as ${name}) `}${print(one)}`);
     }),
     '# Types that are not exported but appear in the signatures above',
-    ...referencedBy(exported, directory).map(print).toSorted(),
+    ...referencedBy(exported, dirname(entry)).map(print).toSorted(),
   ];
   const undocumented = exports.flatMap(({ name, declarations }) => {
     const isDocumented = declarations.some(({ module, statement }) => docCommentOf(module, statement) !== undefined);

@@ -50,7 +50,7 @@ export const published: readonly Published[] = [
     directory: 'packages/client',
     description: 'A client for Tidelog and Apache Kafka: producer, consumer and admin',
     keywords: ['kafka', 'client', 'consumer', 'producer', 'typescript'],
-    library: { entry: 'src/index.ts', types: 'src/index.ts' },
+    library: { entry: 'src/public.ts', types: 'src/public.ts' },
   },
   {
     name: '@tidelog/schemas',

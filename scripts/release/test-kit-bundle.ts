@@ -11,7 +11,7 @@ import { chunkToScript } from '../chunk-to-script.ts';
 /** In jest's sandbox, each use of a global calls an interceptor, so each script reads the common ones only once. */
 const globals = 'Array,BigInt,Buffer,Error,JSON,Map,Math,Number,Object,Promise,Set,String,Symbol,Uint8Array';
 
-/** Writes index.js and lib/ into `staged`. `options` are those of a library that is one CommonJS file. */
+/** Writes index.js, command.js and lib/ into `staged`. `options` are those of a library that is one CommonJS file. */
 export async function bundleTestKit(entry: string, staged: string, options: BuildOptions): Promise<Metafile[]> {
   const outdir = join(staged, 'lib');
   const workers = await build({ ...options, entryPoints: workerEntryPoints, outdir, metafile: true });
@@ -33,13 +33,17 @@ export async function bundleTestKit(entry: string, staged: string, options: Buil
   const names = Object.entries(metafile.outputs).flatMap(([path, { exports }]) =>
     path.endsWith('/test-kit.js') ? exports : [],
   );
-  const contents = `
-    import { pathToFileURL } from 'node:url';
-    import { runScript } from '../../packages/core/src/node-script-loader.ts';
-    export const { ${names.join()} } = runScript(pathToFileURL(__dirname + '/lib/test-kit.js'), 'testing', require);`;
-  const stdin = { contents, resolveDir: import.meta.dirname };
-  const loader = await build({ ...options, stdin, outfile: join(staged, 'index.js'), metafile: true });
-  return [workers.metafile, metafile, loader.metafile];
+  const loaders = { 'index.js': names.filter((name) => name !== 'main'), 'command.js': ['main'] };
+  const built = Object.entries(loaders).map(async ([file, exported]) => {
+    const contents = `
+      import { pathToFileURL } from 'node:url';
+      import { runScript } from '../../packages/core/src/node-script-loader.ts';
+      const script = pathToFileURL(__dirname + '/lib/test-kit.js');
+      export const { ${exported.join()} } = runScript(script, 'testing', require);`;
+    const stdin = { contents, resolveDir: import.meta.dirname };
+    return (await build({ ...options, stdin, outfile: join(staged, file), metafile: true })).metafile;
+  });
+  return [workers.metafile, metafile, ...(await Promise.all(built))];
 }
 
 /** Returns code that has the value of `expression` as a script, and exports that value as a CommonJS module. */

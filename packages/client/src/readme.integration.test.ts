@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createCluster } from '@tidelog/testing';
 import prometheus from 'prom-client';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import * as client from './index.ts';
+import * as client from './public.ts';
 
 const modules = {
   '@tidelog/client': client,

@@ -1,3 +1,3 @@
-/** Entry point of the published bundle. `main` is exported for the package's command and omitted from its types. */
+/** Entry point of the published bundle. Only the package's command can reach `main`; see test-kit-bundle.ts. */
 export * from './public.ts';
 export { main } from './run-with-cluster.ts';

@@ -54,6 +54,7 @@ import * as users from './users.ts';
 export class Admin {
   readonly #cluster: Cluster;
 
+  /** @internal */
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }

@@ -102,7 +102,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   /** Unlike `#readProblems`, it lasts across the attempts of a `transform`. */
   #commitProblems: readonly string[] = [];
 
-  /** Applications call `kafka.consumer()` instead. */
+  /** @internal */
   constructor(cluster: Cluster, options: ConsumerOptions, onClosed: () => void) {
     checkConsumerOptions(options);
     this.#cluster = cluster;

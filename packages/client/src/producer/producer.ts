@@ -66,7 +66,7 @@ export class Producer implements AsyncDisposable {
   readonly #lost = { count: 0, reported: 0, first: undefined as Error | undefined };
   #closing: Promise<void> | undefined;
 
-  /** Applications call `kafka.producer()` instead. */
+  /** @internal */
   constructor(cluster: Cluster, options: ProducerOptions = {}, onClosed: () => void = () => undefined) {
     this.#cluster = cluster;
     this.#onClosed = onClosed;
@@ -193,7 +193,7 @@ export class Producer implements AsyncDisposable {
     return !this.#accumulator.isFull;
   }
 
-  /** Changes the compression codec for records sent from now on. */
+  /** @internal Changes the compression codec for records sent from now on. */
   setCompression(codec: Codec): void {
     this.#accumulator.codec = codec;
   }

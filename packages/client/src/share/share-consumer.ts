@@ -69,7 +69,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   #failure: { readonly error: unknown } | undefined;
   #closing: Promise<void> | undefined;
 
-  /** Applications call `kafka.shareConsumer()` instead. */
+  /** @internal */
   constructor(cluster: Cluster, options: ShareConsumerOptions, onClosed: () => void = () => undefined) {
     checkShareConsumerOptions(options);
     this.#cluster = cluster;

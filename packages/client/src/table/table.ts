@@ -69,7 +69,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   #failure: { readonly error: unknown } | undefined;
   #producer: Producer | undefined;
 
-  /** Applications call `kafka.table()` instead. */
+  /** @internal */
   constructor(
     cluster: Cluster,
     topic: TypedTopic<Key, Value, KeyInput, ValueInput>,
