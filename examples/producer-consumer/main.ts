@@ -22,7 +22,7 @@ await kitchen.run(
     if (value.quantity < 1) throw new Error(`invalid quantity ${value.quantity}`);
     console.log(`cooking ${value.quantity} x ${value.item} for ${key}`);
   },
-  { retry: 2, deadLetter: 'orders.failed' },
+  { attempts: 3, deadLetter: 'orders.failed' },
 );
 
 for await (const { key, value } of kafka.consumer({ topics: ['orders.failed'], stopAtEnd: true })) {

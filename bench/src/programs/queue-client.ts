@@ -44,8 +44,8 @@ function tidelogQueue(name: string): QueueUnderTest {
     add: (value, delayMs) => queue.add(value, { delayMs, id: randomUUID() }),
     addBulk: (payloads, delayMs) => queue.add(payloads, { delayMs, id: () => randomUUID() }),
     work(handler, concurrency) {
-      const worker = queue.work(({ value }) => handler(value), { concurrency });
-      close = () => worker.close({ graceMs: 10 });
+      const worker = queue.work(({ value }) => handler(value), { concurrency, closeTimeoutMs: 10 });
+      close = () => worker.close();
     },
     [Symbol.asyncDispose]: () => close().then(() => kafka.close()),
   };

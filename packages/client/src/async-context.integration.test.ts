@@ -31,10 +31,12 @@ test("a worker's callbacks run in the context of work(), and one job cannot chan
     if (value === 'hangs') await new Promise(() => signal.addEventListener('abort', note('abort')));
   };
   const adding = caller.run('add', () => queue.add(['hangs', 'ends']));
-  const worker = caller.run('work', () => queue.work(handler, { concurrency: 2, onCompleted: note('onCompleted') }));
+  const worker = caller.run('work', () =>
+    queue.work(handler, { concurrency: 2, closeTimeoutMs: 0, onCompleted: note('onCompleted') }),
+  );
   await adding;
   await expectSeen('handler in work', 'onCompleted in work');
-  await caller.run('close', () => worker.close({ graceMs: 0 }));
+  await caller.run('close', () => worker.close());
   await expectSeen('handler in work', 'onCompleted in work', 'abort in work');
 });
 
@@ -109,14 +111,14 @@ test("a share message's signal aborts in the context of its handler", async () =
   await kafka.admin.createTopics({ aborted: {} });
   await kafka.admin.alterConfig({ group: 'aborted' }, { 'share.auto.offset.reset': 'earliest' });
   await kafka.producer().send('aborted', { value: 'a' });
-  const consumer = kafka.shareConsumer({ group: 'aborted', topics: ['aborted'] });
+  const consumer = kafka.shareConsumer({ group: 'aborted', topics: ['aborted'], closeTimeoutMs: 0 });
   const handler = async ({ signal }: { signal: AbortSignal }): Promise<void> => {
     note('handler')();
     await new Promise(() => signal.addEventListener('abort', note('abort')));
   };
   void caller.run('run', () => consumer.run(handler));
   await expectSeen('handler in run');
-  await caller.run('close', () => consumer.close({ graceMs: 0 }));
+  await caller.run('close', () => consumer.close());
   await expectSeen('handler in run', 'abort in run');
 });
 

@@ -19,7 +19,7 @@ test('an unknown option is rejected with a suggestion', async () => {
   expect(consumerWith({ commit: false })).toThrow('Invalid commit false: expected one of processed, manual');
   expect(consumerWith({ groupId: undefined })).not.toThrow();
   expect(() => kafka.producer({ compresion: 'gzip' } as object)).toThrow('Did you mean "compression"?');
-  await expect(consumerWith({})().run(() => undefined, { retries: 1 } as object)).rejects.toThrow('mean "retry"?');
+  await expect(consumerWith({})().run(() => undefined, { retries: 1 } as object)).rejects.toThrow('mean "attempts"?');
   await expect(kafka.admin.createTopics({ orders: { numPartitions: 3 } as object })).rejects.toThrow('"partitions"?');
 });
 

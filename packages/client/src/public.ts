@@ -1,14 +1,15 @@
 /** The published API of the client for Tidelog and Apache Kafka. */
 export { Kafka, type KafkaOptions } from './kafka.ts';
+export type { CallOptions } from './call-options.ts';
 export type { CustomSaslMechanism, SaslPasswordOptions, SaslOptions, OAuthToken, SaslOAuthOptions } from './sasl.ts';
 export type { Codec } from '@tidelog/protocol';
 export { murmur2 } from './producer/core/murmur2.ts';
 export type { BrokersLookup } from './bootstrap.ts';
 export { KafkaError, type ClientErrorCode, type KafkaErrorCode } from './kafka-error.ts';
-export { Producer, type SendOptions } from './producer/producer.ts';
+export { Producer } from './producer/producer.ts';
 export type { Transaction } from './producer/transaction.ts';
 export type { ConsumerGroupMetadata, OffsetToCommit } from './producer/transaction-manager.ts';
-export type { Partitioner, PartitionerInput, ProducerOptions } from './producer/options.ts';
+export type { Partitioner, PartitionerInput, ProducerOptions, SendOptions } from './producer/options.ts';
 export type { RecordMetadata, PlainRecord, TypedRecord } from './producer/record.ts';
 export { MessageHeaders, type HeadersInput, type HeaderValue } from './message-headers.ts';
 export { Admin } from './admin/admin.ts';
@@ -91,16 +92,10 @@ export { range } from './consumer/core/assignors/range.ts';
 export { roundRobin } from './consumer/core/assignors/round-robin.ts';
 export { cooperativeSticky, sticky } from './consumer/core/assignors/sticky.ts';
 export { Table } from './table/table.ts';
-export type { TableCallOptions, TableChange, TableHealth, TableOptions, TablePosition } from './table/options.ts';
+export type { TableChange, TableHealth, TableOptions, TablePosition } from './table/options.ts';
 export { ShareConsumer } from './share/share-consumer.ts';
 export type { ShareMessage } from './share/share-message.ts';
-export type {
-  CloseOptions,
-  ShareConsumerOptions,
-  ShareMessageOf,
-  ShareRunOptions,
-  ShareTopic,
-} from './share/options.ts';
+export type { ShareConsumerOptions, ShareMessageOf, ShareRunOptions, ShareTopic } from './share/options.ts';
 export { Queue } from './queue/queue.ts';
 export { Worker } from './queue/worker.ts';
 export type {
@@ -112,7 +107,6 @@ export type {
   JobState,
   ListJobsOptions,
   PurgeOptions,
-  QueueCallOptions,
   QueueLimitChanges,
   QueueLimits,
   QueueOptions,

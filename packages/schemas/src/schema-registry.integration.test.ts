@@ -70,7 +70,7 @@ async function startProxy(fault?: Fault) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const proxy = { url, requests, fault, registry: new SchemaRegistry({ url, retries: 0 }) };
+  const proxy = { url, requests, fault, registry: new SchemaRegistry({ url, attempts: 1 }) };
   return proxy;
 }
 
@@ -126,7 +126,7 @@ describe('the REST client', () => {
 
   test('fails over to the next URL, and stays there', async () => {
     const down = await startProxy(outages["a proxy's 404"]);
-    const client = new SchemaRegistry({ url: `${down.url},${cluster.schemaRegistryUrl}`, retries: 0 });
+    const client = new SchemaRegistry({ url: `${down.url},${cluster.schemaRegistryUrl}`, attempts: 1 });
     expect([await client.getMode(), await client.getMode(), down.requests.length]).toEqual([
       'READWRITE',
       'READWRITE',
@@ -139,7 +139,7 @@ describe('the REST client', () => {
     ['status 401', 1],
   ] as const)('with one retry, %s causes %i requests', async (outage, count) => {
     const { url, requests } = await startProxy(outages[outage]);
-    await expect(new SchemaRegistry({ url, retries: 1 }).getMode()).rejects.toThrow(SchemaRegistryError);
+    await expect(new SchemaRegistry({ url, attempts: 2 }).getMode()).rejects.toThrow(SchemaRegistryError);
     expect(requests).toHaveLength(count);
   });
 
@@ -148,7 +148,7 @@ describe('the REST client', () => {
     const stalled = await startProxy((response) => void response.write('{'));
     const auth = { token: () => new Promise<string>(() => undefined) };
     for (const options of [{ url: silent.url }, { url: stalled.url }, { url: silent.url, auth }]) {
-      const client = new SchemaRegistry({ ...options, retries: 0, requestTimeoutMs: 20 });
+      const client = new SchemaRegistry({ ...options, attempts: 1, requestTimeoutMs: 20 });
       await expect(client.getMode()).rejects.toThrow('no response in 20 ms');
     }
   });
@@ -375,7 +375,9 @@ describe('during an outage', () => {
   };
   const readers: Record<string, Read> = {
     run: (kafka, name, value, report) =>
-      kafka.consumer(optionsOf(name, value, report)).run((one) => report(one.value), { retry: 1, deadLetter: 'dead' }),
+      kafka
+        .consumer(optionsOf(name, value, report))
+        .run((one) => report(one.value), { attempts: 2, deadLetter: 'dead' }),
     transform: (kafka, name, value, report) =>
       kafka
         .consumer(optionsOf(name, value, report))

@@ -25,10 +25,10 @@ export interface SchemaRegistryOptions {
    */
   readonly requestTimeoutMs?: number | undefined;
   /**
-   * How often a request is retried after it has failed on every URL. The backoff doubles from 100 ms to at most 1 s.
-   * @defaultValue 4
+   * How often a failing request is sent to each URL. The backoff doubles from 100 ms to at most 1 s.
+   * @defaultValue 5
    */
-  readonly retries?: number | undefined;
+  readonly attempts?: number | undefined;
 }
 
 /** A request that the registry has rejected, or that got no valid response. */
@@ -77,20 +77,20 @@ export class Transport {
   #preferred = 0;
 
   constructor(options: SchemaRegistryOptions) {
-    const { url, retries = 0, requestTimeoutMs = 1 } = options;
+    const { url, attempts = 1, requestTimeoutMs = 1 } = options;
     const texts = typeof url === 'string' ? url.split(',') : Array.from(url ?? []);
     this.#urls = texts.flatMap((text) => URL.parse(text) ?? []).filter(({ protocol }) => /^https?:$/.test(protocol));
     if (texts.length === 0 || this.#urls.length < texts.length)
       throw new TypeError('Invalid schema registry URL: expected http: or https: URLs, such as http://localhost:8081');
-    if (!Number.isInteger(retries) || retries < 0)
-      throw new TypeError(`Invalid retries: expected an integer of at least 0, got ${retries}`);
+    if (!Number.isInteger(attempts) || attempts < 1)
+      throw new TypeError(`Invalid attempts: expected a positive integer, got ${attempts}`);
     if (!Number.isInteger(requestTimeoutMs) || requestTimeoutMs < 1)
       throw new TypeError(`Invalid requestTimeoutMs: expected a positive integer, got ${requestTimeoutMs}`);
     this.#options = options;
   }
 
   async send<T>(request: Request): Promise<T> {
-    const { retries = 4 } = this.#options;
+    const { attempts = 5 } = this.#options;
     const { length } = this.#urls;
     const first = this.#preferred;
     for (let attempt = 1; ; attempt++) {
@@ -102,7 +102,7 @@ export class Transport {
       } catch (error) {
         const isRetriable = error instanceof SchemaRegistryError && error.retriable;
         if (!isRetriable) this.#preferred = index;
-        if (!isRetriable || attempt >= (retries + 1) * length) throw error;
+        if (!isRetriable || attempt >= attempts * length) throw error;
       }
       if (attempt % length !== 0) continue;
       const backoffMs = Math.min(1000, 50 * 2 ** (attempt / length)) * (1 - 0.2 * Math.random());

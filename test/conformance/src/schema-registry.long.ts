@@ -260,5 +260,5 @@ test('our client verifies a TLS server with a custom CA', async () => {
   onTestFinished(() => server.close().closeAllConnections());
   const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect(await new SchemaRegistry({ url, tls: { ca: authority.cert } }).getMode()).toBe('READWRITE');
-  await expect(new SchemaRegistry({ url, retries: 0 }).getMode()).rejects.toThrow('certificate');
+  await expect(new SchemaRegistry({ url, attempts: 1 }).getMode()).rejects.toThrow('certificate');
 });

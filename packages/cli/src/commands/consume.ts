@@ -145,7 +145,7 @@ function shareSource(
     group,
     topics: topics.map((name) => decoder.topic(name)),
     acknowledgement: 'explicit',
-    maxRecords: batchSize,
+    maxMessages: batchSize,
     onAcknowledgeFailed: (error) => printFailures([error]),
   });
   return {
@@ -259,7 +259,7 @@ async function startOffsets(
     .flatMap((topic) => cluster.metadata.topic(topic) ?? [])
     .flatMap(partitionsOfTopic)
     .filter(({ partition }) => wanted.length === 0 || wanted.map(Number).includes(partition));
-  const options = { readCommitted: isolationLevel === 'read_committed' };
+  const options = { isolation: isolationLevel };
   const read = (spec: 'earliest' | 'latest') =>
     admin.listOffsets(
       nestPartitions(partitions, () => spec),

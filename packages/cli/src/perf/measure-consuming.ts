@@ -76,7 +76,7 @@ function startConsumer(kafka: Kafka, options: ConsumingOptions, onAssigned: () =
     topics,
     group: shareGroup,
     acknowledgement: 'explicit',
-    maxRecords: 500,
+    maxMessages: 500,
     onAssigned,
   });
   async function* batches(): StartedConsumer['batches'] {

@@ -4,6 +4,7 @@
  */
 import { brandErrorClasses, getOrCreate } from '@tidelog/core';
 import { ErrorCode, errorName } from '@tidelog/protocol';
+import type { CallOptions } from '../call-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isTransient } from '../cluster/core/error-codes.ts';
 import type { RequestTarget } from '../cluster/target.ts';
@@ -11,14 +12,7 @@ import { brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { resolveTargets } from './routing.ts';
 
 /** Options that every `Admin` method accepts. */
-export interface AdminOptions {
-  /**
-   * The time limit for the whole operation, including retries, in milliseconds.
-   * @defaultValue the client's `timeoutMs`
-   */
-  readonly timeoutMs?: number | undefined;
-  /** Aborts the operation, which then rejects with the signal's reason. Requests already sent may still take effect. */
-  readonly signal?: AbortSignal | undefined;
+export interface AdminOptions extends CallOptions {
   /**
    * Whether to retry after network errors and transient errors such as `LEADER_NOT_AVAILABLE`. Set it to `false` to
    * fail immediately instead of waiting for a broker or a leader.

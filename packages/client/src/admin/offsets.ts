@@ -1,5 +1,6 @@
 /** Log offsets: looks them up (ListOffsets) and advances the log start offset (DeleteRecords). */
 import { DeleteRecords, ErrorCode, ListOffsets } from '@tidelog/protocol';
+import { checkChoice } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { RequestTarget } from '../cluster/target.ts';
 import { KafkaError } from '../kafka-error.ts';
@@ -40,10 +41,10 @@ export type OffsetSpecs = Readonly<Record<string, OffsetSpec | Readonly<Record<n
 /** Options for `Admin.listOffsets`. */
 export interface ListOffsetsOptions extends AdminOptions {
   /**
-   * Makes `latest` the last stable offset instead of the high watermark, as for `isolation.level=read_committed`.
-   * @defaultValue `false`
+   * With `'read_committed'`, `latest` is the last stable offset instead of the high watermark (isolation.level).
+   * @defaultValue `'read_uncommitted'`
    */
-  readonly readCommitted?: boolean | undefined;
+  readonly isolation?: 'read_committed' | 'read_uncommitted' | undefined;
   /**
    * Selects the result for a date after the last record. If `true`, the result is the `latest` offset. If `false`, it
    * is -1, as in the Kafka protocol.
@@ -78,8 +79,9 @@ export function checkOffsetSpec(action: string, value: unknown): void {
 export async function listOffsets(
   cluster: Cluster,
   specs: OffsetSpecs,
-  { readCommitted = false, fallBackToLatest = true, ...options }: ListOffsetsOptions,
+  { isolation, fallBackToLatest = true, ...options }: ListOffsetsOptions,
 ): Promise<ByPartition<number>> {
+  checkChoice('isolation', isolation, ['read_committed', 'read_uncommitted']);
   const { partitions, unknownTopics } = await expandTopics(cluster, specs, options);
   const send = async (leader: RequestTarget, items: PartitionValue<OffsetSpec>[], attempt: AdminOptions) => {
     const list = async (wanted: readonly PartitionValue<OffsetSpec>[]) => {
@@ -90,7 +92,7 @@ export async function listOffsets(
       });
       const request = {
         replicaId: -1,
-        isolationLevel: readCommitted ? 1 : 0,
+        isolationLevel: isolation === 'read_committed' ? 1 : 0,
         topics,
         timeoutMs: brokerTimeout(attempt),
       };

@@ -104,7 +104,7 @@ test('a retry receives the unprocessed messages although the handler has drained
       batch.markProcessed(0);
       throw new Error('database unavailable');
     },
-    { retry: 1 },
+    { attempts: 2 },
   );
   expect(seen).toEqual([
     [0, 1, 2, 3],

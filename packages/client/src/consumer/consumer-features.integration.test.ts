@@ -41,7 +41,7 @@ test('a failed batch is retried, and only its failing message is dead-lettered',
       batch.markProcessed(0);
       if (offsetsOf(batch.messages).includes(2)) throw new Error('poison');
     },
-    { retry: 1, deadLetter: 'poisoned.failed' },
+    { attempts: 2, deadLetter: 'poisoned.failed' },
   );
   await consumer.close();
   expect(calls).toEqual([[0, 1, 2, 3], [1, 2, 3], [1], [2], [3]]);
@@ -58,7 +58,7 @@ test('retryIf skips the retries of an error', async () => {
     throw new RangeError('hopeless');
   };
   const retryIf = (error: unknown): boolean => !(error instanceof RangeError);
-  await expect(consumer.run(handle, { retry: Infinity, retryIf })).rejects.toThrow('hopeless');
+  await expect(consumer.run(handle, { attempts: Infinity, retryIf })).rejects.toThrow('hopeless');
 });
 
 test('a message above the default request size can be dead-lettered', async () => {

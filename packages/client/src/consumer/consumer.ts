@@ -126,7 +126,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    *   `CORRUPT_MESSAGE` or, with the `outOfRange` option, `OFFSET_OUT_OF_RANGE`.
    * @example
    * ```ts
-   * await consumer.run(async ({ value }) => await save(value), { concurrency: 8, orderBy: 'key', retry: 3 });
+   * await consumer.run(async ({ value }) => await save(value), { concurrency: 8, orderBy: 'key', attempts: 4 });
    * ```
    */
   async run(handler: MessageHandler<M>, options: RunOptions = {}): Promise<void> {

@@ -12,11 +12,11 @@ import { DeserializationError } from './record-decoder.ts';
 /** How `Consumer.run` and `Consumer.runBatches` handle failures. */
 export interface FailureOptions {
   /**
-   * How many times to retry after the handler fails. The backoff grows from 100 ms to 10 s. A temporary failure of a
-   * deserializer does not count: it is retried indefinitely.
-   * @defaultValue 0
+   * How often a failing handler runs, including the first run. The backoff grows from 100 ms to 10 s. A temporary
+   * failure of a deserializer does not count: it is retried indefinitely.
+   * @defaultValue 1
    */
-  readonly retry?: number | undefined;
+  readonly attempts?: number | undefined;
   /**
    * Returns false for an error that a retry cannot fix. The remaining retries are then skipped.
    * @defaultValue Every error is retried.
@@ -68,13 +68,13 @@ export class FailurePolicy {
    * Rejects with `Interrupted` if the lease becomes stale or the run ends.
    */
   async retry(lease: RecordLease, firstError: unknown, attempt: () => Promise<unknown>): Promise<Failure | undefined> {
-    const { retry = 0, retryIf } = this.#options;
+    const { attempts: maxAttempts = 1, retryIf } = this.#options;
     const { world, logger } = this.#cluster;
     const { signal } = this.#ending;
     let error = firstError;
     for (let attempts = 1; ; attempts++) {
       if (error instanceof Interrupted) throw error;
-      const isFinal = attempts > retry || DeserializationError.concerns(error, lease.source);
+      const isFinal = attempts >= maxAttempts || DeserializationError.concerns(error, lease.source);
       if (isFinal || (retryIf !== undefined && !retryIf(error))) return { error, attempts };
       logger.warn({ partition: lease.buffer.name, offset: lease.from, err: error }, 'message handler failed; retrying');
       const waitMs = backoffMs(attempts, backoff, world.random);

@@ -24,7 +24,7 @@ test('writes failed messages unchanged to the dead-letter topic and continues', 
     if (value === 3) throw new Error('order not found');
   };
   const onFailed = (_: unknown, { offset }: { readonly offset: number }): void => void reported.push(offset);
-  await consumer.run(handle, { retry: 1, deadLetter: 'failed', onFailed });
+  await consumer.run(handle, { attempts: 2, deadLetter: 'failed', onFailed });
   expect(handled).toEqual([1, 3, 3, 4]);
   expect(reported).toEqual([1, 2]);
   await consumer.close();
@@ -49,7 +49,7 @@ test('a dead letter keeps the first 100,000 headers and adds its own', async () 
   const fail = (): void => {
     throw new Error('failed');
   };
-  await kafka.consumer({ topics: ['orders'], stopAtEnd: true }).run(fail, { retry: 0, deadLetter: 'failed' });
+  await kafka.consumer({ topics: ['orders'], stopAtEnd: true }).run(fail, { attempts: 1, deadLetter: 'failed' });
   const tails: string[][] = [];
   for await (const message of kafka.consumer({ topics: ['failed'], stopAtEnd: true })) {
     tails.push([...message.headers].slice(99_999, 100_001).map(([name]) => name));
@@ -112,7 +112,7 @@ test('close does not wait for a pending retry backoff', async () => {
       hasFailed.resolve();
       throw new Error('temporary failure');
     },
-    { retry: 1 },
+    { attempts: 2 },
   );
   await hasFailed.promise;
   await consumer.close();

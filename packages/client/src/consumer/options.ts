@@ -174,7 +174,7 @@ export interface ConsumerOptions<Choice = TopicSelector> {
 
 export const defaultRebalanceTimeoutMs: Millis = 300_000;
 /** Leaves time to commit or release work within the 30 seconds after which Kubernetes kills a pod. */
-export const defaultGraceMs: Millis = 20_000;
+export const defaultCloseTimeoutMs: Millis = 20_000;
 
 const optionNames: OptionNames<ConsumerOptions> = {
   topics: true,

@@ -46,7 +46,7 @@ type Order = Message<Buffer | null, string>;
 type Read = (consumer: Consumer<Order>, handle: (order: Order) => void, kafka: Kafka, name: string) => Promise<void>;
 
 const ways: Record<string, Read> = {
-  run: (consumer, handle) => consumer.run(handle, { retry: 1, deadLetter: 'dead' }),
+  run: (consumer, handle) => consumer.run(handle, { attempts: 2, deadLetter: 'dead' }),
   runBatches: (consumer, handle) => consumer.runBatches(({ messages }) => messages.forEach(handle)),
   transform: (consumer, handle, kafka, transactionalId) =>
     consumer.transform(kafka.producer({ transactionalId }), ({ messages }) => messages.forEach(handle)),
@@ -177,10 +177,10 @@ test.for(['run', 'loop'])(
     const { group } = await sharedTopic(kafka, `share-restarts-${way}`, { count: 2 });
     for (let restarts = 0; restarts < 2; restarts++) {
       const value = new RemoteSerde();
-      const consumer = kafka.shareConsumer({ group, topics: [topic(group, { value })] });
+      const consumer = kafka.shareConsumer({ group, topics: [topic(group, { value })], closeTimeoutMs: 0 });
       const reading = way === 'run' ? consumer.run(() => undefined) : consumer[Symbol.asyncIterator]().next();
       await value.outage;
-      await Promise.all([consumer.close({ graceMs: 0 }), reading]);
+      await Promise.all([consumer.close(), reading]);
     }
     const counts: number[] = [];
     for await (const { deliveryCount } of kafka.shareConsumer({ group, topics: [group] }))

@@ -23,7 +23,7 @@ export interface CommonRunOptions extends FailureOptions {
 export const commonRunOptionNames: OptionNames<CommonRunOptions> = {
   concurrency: true,
   signal: true,
-  retry: true,
+  attempts: true,
   retryIf: true,
   deadLetter: true,
   onFailed: true,
@@ -39,7 +39,7 @@ export class RunLoop {
 
   constructor(logger: Logger, runtime: ConsumerRuntime, options: CommonRunOptions) {
     checkAtLeast('concurrency', options.concurrency, 1);
-    checkAtLeast('retry', options.retry, 0);
+    checkAtLeast('attempts', options.attempts, 1);
     this.#logger = logger;
     this.#runtime = runtime;
     this.#options = options;

@@ -565,7 +565,7 @@ describe('health', () => {
     await send('a');
     const { consumer, run } = worker('worker', { stopAtEnd: true });
     const read = (handler: () => unknown) =>
-      way === 'transform' ? run(handler) : consumer[way](handler, { retry: 0 });
+      way === 'transform' ? run(handler) : consumer[way](handler, { attempts: 1 });
     await expect(read(() => Promise.reject(new Error('poison')))).rejects.toThrow('poison');
     expect(consumer.health().problems).toEqual([expect.stringMatching(/not being read.*poison/)]);
     let problems: unknown;

@@ -94,8 +94,8 @@ export class UnassignedWatch {
       memberId !== metadata.memberId && Object.keys(assignment).length > 0;
     if (!(await this.#admin.describeGroup(groupId)).members.some(isOtherOwner)) return false;
     const list = (spec: 'earliest' | 'latest'): Promise<ByPartition<number>> => {
-      const readCommitted = options.isolation !== 'read_uncommitted';
-      return this.#admin.listOffsets(Object.fromEntries(topics.map((name) => [name, spec])), { readCommitted });
+      const { isolation = 'read_committed' } = options;
+      return this.#admin.listOffsets(Object.fromEntries(topics.map((name) => [name, spec])), { isolation });
     };
     this.#ends ??= await list('latest');
     const [starts, committed] = await Promise.all([list('earliest'), this.#admin.committedOffsets(groupId)]);

@@ -102,3 +102,9 @@ export interface PartitionerInput {
   /** The serialized value, or `null`. */
   readonly value: Buffer | null;
 }
+
+/** Options for `Producer.send` and `Transaction.send`. */
+export interface SendOptions {
+  /** Stops waiting and rejects with the signal's reason. The record is not withdrawn and may still be delivered. */
+  readonly signal?: AbortSignal | undefined;
+}

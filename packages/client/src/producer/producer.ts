@@ -7,7 +7,7 @@ import { headerPairs, type HeadersInput } from '../message-headers.ts';
 import { produceChannel, traceProduce } from '../telemetry/tracing.ts';
 import { Accumulator } from './core/accumulator.ts';
 import type { AppendInfo } from './core/batch.ts';
-import type { ProducerOptions } from './options.ts';
+import type { ProducerOptions, SendOptions } from './options.ts';
 import { ProduceSender } from './produce-sender.ts';
 import {
   checkTimestamp,
@@ -21,12 +21,6 @@ import { settingsOf, type ProducerSettings } from './settings.ts';
 import { TopicAppender, type RecordReceipt } from './topic-appender.ts';
 import { TransactionManager } from './transaction-manager.ts';
 import { Transaction } from './transaction.ts';
-
-/** Options for {@link Producer.send}. */
-export interface SendOptions {
-  /** Stops waiting and rejects with the signal's reason. The record is not withdrawn and may still be delivered. */
-  readonly signal?: AbortSignal | undefined;
-}
 
 const noHeaders: readonly [] = [];
 
@@ -116,11 +110,9 @@ export class Producer implements AsyncDisposable {
   send<Topic extends AnyTopic>(
     topic: Topic,
     records: RecordFor<Topic> | readonly RecordFor<Topic>[],
-    { signal }: SendOptions = {},
+    options?: SendOptions,
   ): Promise<RecordMetadata | RecordMetadata[]> {
-    const isList = Array.isArray(records);
-    const sent = isList ? this.#sendAll(topic, records) : this.#sendOne(topic, records as RecordFor<Topic>);
-    return signal === undefined ? sent : untilAborted<RecordMetadata | RecordMetadata[]>(sent, signal);
+    return this.#send(topic, records, options);
   }
 
   /**
@@ -151,7 +143,7 @@ export class Producer implements AsyncDisposable {
       this.#sender.adopt(await transactions.begin());
       const transaction = new Transaction({
         transactions,
-        send: (topic, record, onFailed) => this.#sendOne(topic, record, onFailed),
+        send: (topic, records, options, onFailed) => this.#send(topic, records, options, onFailed),
         flush: () => this.flush(),
       });
       let result: Result;
@@ -280,6 +272,21 @@ export class Producer implements AsyncDisposable {
     return undefined;
   }
 
+  #send<Topic extends AnyTopic>(
+    topic: Topic,
+    records: RecordFor<Topic> | readonly RecordFor<Topic>[],
+    { signal }: SendOptions = {},
+    onFailed?: (error: unknown) => void,
+  ): Promise<RecordMetadata | RecordMetadata[]> {
+    const sendOne = (record: RecordFor<Topic>) => this.#sendOne(topic, record, onFailed);
+    const isList = Array.isArray(records);
+    if (!isList && signal === undefined) return sendOne(records as RecordFor<Topic>);
+    const sent = isList ? allDelivered(records.map(sendOne)) : sendOne(records as RecordFor<Topic>);
+    const result = untilAborted<RecordMetadata | RecordMetadata[]>(sent, signal);
+    if (onFailed !== undefined) result.catch(onFailed);
+    return result;
+  }
+
   /**
    * Sends one record. If `onFailed` is given, it receives any failure and the caller may ignore the returned promise.
    *
@@ -302,17 +309,6 @@ export class Producer implements AsyncDisposable {
       fail(error);
     }
     return promise;
-  }
-
-  async #sendAll<Topic extends AnyTopic>(
-    topic: Topic,
-    records: readonly RecordFor<Topic>[],
-  ): Promise<RecordMetadata[]> {
-    const ends = await Promise.allSettled(records.map((record) => this.#sendOne(topic, record)));
-    return ends.map((end) => {
-      if (end.status === 'rejected') throw end.reason;
-      return end.value;
-    });
   }
 
   #accept<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>, receipt: RecordReceipt | undefined): void {
@@ -412,6 +408,14 @@ export class Producer implements AsyncDisposable {
       this.#onClosed();
     }
   }
+}
+
+/** Waits for every record, and then rejects with the first failure. */
+async function allDelivered(sent: readonly Promise<RecordMetadata>[]): Promise<RecordMetadata[]> {
+  return (await Promise.allSettled(sent)).map((end) => {
+    if (end.status === 'rejected') throw end.reason;
+    return end.value;
+  });
 }
 
 function nameOf(topic: AnyTopic): string {

@@ -42,6 +42,20 @@ async function expectIn(kafka: Kafka, name: string, values: readonly string[]): 
   await expect.poll(() => valuesIn(kafka, name), { timeout: 60_000 }).toEqual(values);
 }
 
+test('a transaction sends an array, and aborts if a call fails that is not awaited', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.admin.createTopics({ arrays: { partitions: 1 } });
+  const producer = kafka.producer({ transactionalId: 'arrays' });
+  const sent = await producer.transaction((one) => one.send('arrays', [{ value: 'a' }, { value: 'b' }]));
+  expect(sent).toMatchObject([{ offset: 0 }, { offset: 1 }]);
+  const invalid = [{ value: 'c' }, { value: 'd', partition: 9 }];
+  await expect(producer.transaction((one) => void one.send('arrays', invalid))).rejects.toThrow('partition');
+  const signal = AbortSignal.abort('stop');
+  await expect(producer.transaction((one) => void one.send('arrays', { value: 'e' }, { signal }))).rejects.toBe('stop');
+  await producer.transaction((one) => void one.send('arrays', [{ value: 'f' }]));
+  await expectIn(kafka, 'arrays', ['a', 'b', 'f']);
+});
+
 test('commits records to several topics atomically and aborts when the callback throws', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ a: { partitions: 2 }, b: { partitions: 2 } });

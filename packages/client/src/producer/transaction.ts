@@ -1,16 +1,18 @@
 /** The handle for an open transaction. */
 import { KafkaError } from '../kafka-error.ts';
+import type { SendOptions } from './options.ts';
 import type { AnyTopic, RecordFor, RecordMetadata } from './record.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit, TransactionManager } from './transaction-manager.ts';
 
 export interface TransactionOptions {
   readonly transactions: TransactionManager;
-  /** Sends a record and reports a failure to `onFailed`, so that the caller may ignore the promise. */
+  /** Sends records and reports a failure to `onFailed`, so that the caller may ignore the promise. */
   readonly send: <Topic extends AnyTopic>(
     topic: Topic,
-    record: RecordFor<Topic>,
+    records: RecordFor<Topic> | readonly RecordFor<Topic>[],
+    options: SendOptions | undefined,
     onFailed: (error: unknown) => void,
-  ) => Promise<RecordMetadata>;
+  ) => Promise<RecordMetadata | RecordMetadata[]>;
   /** Resolves when all records have been delivered or have failed. */
   readonly flush: () => Promise<void>;
 }
@@ -46,12 +48,19 @@ export class Transaction {
 
   /**
    * Sends a record in this transaction. Awaiting the result is optional: the commit waits for all records, and any
-   * failed record aborts the transaction.
+   * failed or aborted call aborts the transaction.
    *
    * @throws {KafkaError} `INVALID_ARGUMENT` if the transaction has ended, or an error of `Producer.send`.
    */
-  send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>): Promise<RecordMetadata> {
-    return this.#isEnding ? this.#reject() : this.#options.send(topic, record, this.fail);
+  send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>, options?: SendOptions): Promise<RecordMetadata>;
+  /** Sends several records in this transaction, and resolves with their metadata in the same order. */
+  send<Topic extends AnyTopic>(
+    topic: Topic,
+    records: readonly RecordFor<Topic>[],
+    options?: SendOptions,
+  ): Promise<RecordMetadata[]>;
+  send(topic: AnyTopic, records: RecordFor<AnyTopic> | readonly RecordFor<AnyTopic>[], options?: SendOptions): unknown {
+    return this.#isEnding ? this.#reject() : this.#options.send(topic, records, options, this.fail);
   }
 
   /**

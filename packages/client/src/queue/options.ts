@@ -1,6 +1,7 @@
 /** The options of queues, jobs and workers. */
 import { topicNameProblem, type Millis } from '@tidelog/core';
 import { finishedJobStates, maxJobIdBytes } from '@tidelog/protocol';
+import { callOptionNames, type CallOptions } from '../call-options.ts';
 import { checkAtLeast, checkChoice, checkInteger, checkOptions } from '../check-options.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { HeadersInput, MessageHeaders } from '../message-headers.ts';
@@ -42,17 +43,6 @@ export interface QueueOptions<Value = unknown, Input = Value> {
  */
 export type JobState = 'waiting' | 'delayed' | 'active' | 'dead' | 'completed';
 
-/** The options that every asynchronous method of a queue accepts. */
-export interface QueueCallOptions {
-  /**
-   * The time limit, including retries, in milliseconds.
-   * @defaultValue The client's `timeoutMs`.
-   */
-  readonly timeoutMs?: Millis | undefined;
-  /** Stops waiting and retrying, and rejects with the signal's reason. */
-  readonly signal?: AbortSignal | undefined;
-}
-
 /** The properties of a job that `Queue.add` and `Queue.schedule` can set. */
 export interface JobOptions {
   /** The kind of job, for a handler that runs several kinds. */
@@ -71,7 +61,7 @@ export interface JobOptions {
 }
 
 /** Options for `Queue.add`. */
-export interface AddOptions<Input = unknown> extends JobOptions, Delay, QueueCallOptions {
+export interface AddOptions<Input = unknown> extends JobOptions, Delay, CallOptions {
   /**
    * A custom ID of at most 255 bytes, or a function that returns the ID for each value. Nothing is added while an
    * unfinished job has the ID. A dead or completed job with the ID is replaced.
@@ -86,7 +76,7 @@ export interface AddOptions<Input = unknown> extends JobOptions, Delay, QueueCal
 }
 
 /** Options for `Queue.schedule`. Set either `cron` or `everyMs`. */
-export interface ScheduleOptions extends JobOptions, QueueCallOptions {
+export interface ScheduleOptions extends JobOptions, CallOptions {
   /** A cron expression with five fields, or six if the first is the second, or a nickname such as `@daily`. */
   readonly cron?: string | undefined;
   /**
@@ -124,7 +114,7 @@ export interface JobRetention {
 }
 
 /** Options for `Queue.list`. */
-export interface ListJobsOptions extends QueueCallOptions {
+export interface ListJobsOptions extends CallOptions {
   /** The state of the jobs to list. */
   readonly state: JobState;
   /**
@@ -137,7 +127,7 @@ export interface ListJobsOptions extends QueueCallOptions {
 }
 
 /** Options for `Queue.redrive`. */
-export interface RedriveOptions extends QueueCallOptions {
+export interface RedriveOptions extends CallOptions {
   /**
    * The most jobs to redrive, oldest first.
    * @defaultValue No limit.
@@ -151,7 +141,7 @@ export interface RedriveOptions extends QueueCallOptions {
 }
 
 /** Options for `Queue.purge`. */
-export interface PurgeOptions extends QueueCallOptions {
+export interface PurgeOptions extends CallOptions {
   /**
    * The states of the jobs to remove.
    * @defaultValue `['delayed', 'waiting']`
@@ -175,7 +165,7 @@ export interface Job<Value = unknown> {
   readonly headers: MessageHeaders;
   /**
    * Aborts when the handler should stop. The reason is a `KafkaError`: `TIMED_OUT` after `timeoutMs`, `CLOSED` after
-   * the `graceMs` of `close`, or `INVALID_RECORD_STATE` if the job was canceled or its lock has expired.
+   * `closeTimeoutMs`, or `INVALID_RECORD_STATE` if the job was canceled or its lock has expired.
    */
   readonly signal: AbortSignal;
 }
@@ -202,6 +192,12 @@ export interface WorkerOptions<Value = unknown> {
    * @defaultValue 30000
    */
   readonly lockMs?: Millis | undefined;
+  /**
+   * How long `close` waits for running handlers, in milliseconds. After that, their signals abort and their jobs are
+   * released. `Infinity` waits without a limit.
+   * @defaultValue 20000
+   */
+  readonly closeTimeoutMs?: Millis | undefined;
   /** Called with the handler's return value when the broker has confirmed that a job is completed. */
   readonly onCompleted?: ((job: Job<Value>, returnValue: unknown) => void) | undefined;
   /**
@@ -220,7 +216,6 @@ export interface WorkerOptions<Value = unknown> {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-export const callOptionNames = { timeoutMs: true, signal: true } as const;
 const jobOptionNames = {
   name: true,
   priority: true,
@@ -291,7 +286,7 @@ export function checkedJobId(id: unknown): string {
   throw invalid(`Invalid ID ${String(id)}: expected Unicode text of 1 to ${maxJobIdBytes} bytes without a leading NUL`);
 }
 
-function checkJobOptions({ name = '', attempts, backoff, priority, timeoutMs }: JobOptions & QueueCallOptions): void {
+function checkJobOptions({ name = '', attempts, backoff, priority, timeoutMs }: JobOptions & CallOptions): void {
   if (typeof name !== 'string') throw invalid(`Invalid job name ${String(name)}: expected a string`);
   checkInteger('attempts', attempts, 1);
   checkBackoff(backoff);
@@ -302,7 +297,8 @@ function checkJobOptions({ name = '', attempts, backoff, priority, timeoutMs }: 
 export function checkWorkerOptions<Value>(handler: unknown, options: WorkerOptions<Value>): void {
   if (typeof handler !== 'function') throw new KafkaError('INVALID_ARGUMENT', 'work() requires a handler function');
   const names = { concurrency: true, timeoutMs: true, onCompleted: true, onFailed: true, onError: true } as const;
-  checkOptions('worker', options, { ...names, lockMs: true });
+  checkOptions('worker', options, { ...names, lockMs: true, closeTimeoutMs: true });
+  checkAtLeast('closeTimeoutMs', options.closeTimeoutMs, 0);
   checkInteger('lockMs', options.lockMs, 1000);
   checkInteger('concurrency', options.concurrency, 1);
   checkAtLeast('timeoutMs', options.timeoutMs, 1);

@@ -4,11 +4,11 @@ import { ErrorCode, ListQueues, type Api, type ResponseOf } from '@tidelog/proto
 import type { Admin } from '../admin/admin.ts';
 import { settle } from '../admin/items.ts';
 import { deleteTopicById } from '../admin/topics.ts';
+import type { CallOptions } from '../call-options.ts';
 import type { Cluster, RequestOnceOptions, RequestOptions } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
-import type { QueueCallOptions } from './options.ts';
 
 /** Small segments and short-lived tombstones free the space of finished jobs soon, and keep a replay short. */
 const topicConfig = {
@@ -21,7 +21,7 @@ const topicConfig = {
   'delete.retention.ms': 600_000,
 };
 
-interface SendOptions extends QueueCallOptions, Pick<RequestOptions, 'purpose' | 'retry'> {
+interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'retry'> {
   /** Creates a missing queue instead of failing with `UNKNOWN_TOPIC_OR_PARTITION`. */
   readonly create?: boolean;
   /** Called before a retry. The failed attempt may have taken effect. */
@@ -30,7 +30,7 @@ interface SendOptions extends QueueCallOptions, Pick<RequestOptions, 'purpose' |
 
 export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
 
-export async function listQueues(cluster: Cluster, options: QueueCallOptions): Promise<string[]> {
+export async function listQueues(cluster: Cluster, options: CallOptions): Promise<string[]> {
   const response = await cluster.request(routeTo.anyBroker, ListQueues, {}, options).catch(explainUnsupported);
   return response.queues.sort();
 }
@@ -94,7 +94,7 @@ export class QueueLeader {
   }
 
   /** Never deletes an ordinary topic, or a queue that a worker has created again before a retry. */
-  async delete(options: QueueCallOptions): Promise<void> {
+  async delete(options: CallOptions): Promise<void> {
     const { cluster, name } = this;
     const described = await settle(this.#admin.describeTopics([name], options));
     const [error] = Object.values(described.failures);

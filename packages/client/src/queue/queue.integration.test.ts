@@ -231,13 +231,14 @@ test.concurrent('close waits for running jobs, then releases the rest without us
   const finished = Promise.withResolvers<unknown>();
   const jobs: Job<string>[] = [];
   const handler = (job: Job<string>) => (jobs.push(job) === 1 ? gate.promise : forever());
-  const worker = queue.work(handler, { concurrency: 2, onCompleted: finished.resolve });
+  const patient = queue.work(handler, { closeTimeoutMs: Infinity, onCompleted: finished.resolve });
+  await eventually(() => expect(jobs).toHaveLength(1));
+  const impatient = queue.work(handler, { closeTimeoutMs: 0 });
   await eventually(() => expect(jobs).toHaveLength(2));
-  const closing = worker.close({ graceMs: Infinity });
+  const closing = patient.close();
+  await impatient[Symbol.asyncDispose]();
   gate.resolve();
-  await finished.promise;
-  expect(jobs[1]?.signal.aborted).toBe(false);
-  await Promise.all([closing, worker.close({ graceMs: 0 }), worker.closed]);
+  await Promise.all([closing, finished.promise, patient.closed]);
   expect(jobs.map(({ signal }) => signal.reason as unknown)).toMatchObject([undefined, { code: 'CLOSED' }]);
   const rest: string[] = [];
   queue.work(({ value, attempt }) => rest.push(`${value} ${attempt}`));
@@ -252,11 +253,11 @@ test.concurrent.for(['worker', 'client'])('a handler may stop its %s, and its jo
   await queue.add('stop');
   const handler = async (): Promise<void> => {
     await Promise.resolve();
-    if (name === 'worker') worker.stop({ graceMs: Infinity });
+    if (name === 'worker') worker.stop();
     else kafka.stop();
     await observer.admin.listTopics();
   };
-  const worker = queue.work(handler, { timeoutMs: 3_600_000 });
+  const worker = queue.work(handler, { timeoutMs: 3_600_000, closeTimeoutMs: Infinity });
   await worker.closed;
   await untilCounts(observer.queue(queue.name), {});
 });

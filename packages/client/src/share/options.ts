@@ -35,7 +35,7 @@ export interface ShareConsumerOptions<Choice = ShareTopic> {
    * so use a low value if processing is slow. `run` uses its `concurrency` instead.
    * @defaultValue 100
    */
-  readonly maxRecords?: number | undefined;
+  readonly maxMessages?: number | undefined;
   /**
    * Renews the lock of every unacknowledged record after a third of share.record.lock.duration.ms. If it is false,
    * the consumer still renews the locks of records that wait for a deserializer.
@@ -47,6 +47,12 @@ export interface ShareConsumerOptions<Choice = ShareTopic> {
    * @defaultValue 500
    */
   readonly maxFetchWaitMs?: Millis | undefined;
+  /**
+   * How long `close` waits for running handlers, in milliseconds. After that, their signals abort and their records are
+   * released. `Infinity` waits without a limit.
+   * @defaultValue 20000
+   */
+  readonly closeTimeoutMs?: Millis | undefined;
   /** The consumer's rack (client.rack). */
   readonly rack?: string | undefined;
   /**
@@ -76,23 +82,14 @@ export interface ShareRunOptions {
   readonly concurrency?: number | undefined;
 }
 
-/** Options for closing a share consumer or a queue worker. */
-export interface CloseOptions {
-  /**
-   * How long to wait for running handlers, in milliseconds. After that, their signals abort and their records are
-   * released. `Infinity` waits without a limit.
-   * @defaultValue 20000
-   */
-  readonly graceMs?: Millis | undefined;
-}
-
 const optionNames: OptionNames<ShareConsumerOptions> = {
   group: true,
   topics: true,
   acknowledgement: true,
-  maxRecords: true,
+  maxMessages: true,
   autoRenew: true,
   maxFetchWaitMs: true,
+  closeTimeoutMs: true,
   rack: true,
   onInvalid: true,
   onAssigned: true,
@@ -111,11 +108,7 @@ export function checkShareConsumerOptions(options: ShareConsumerOptions): void {
     throw new KafkaError('INVALID_ARGUMENT', text);
   }
   checkChoice('acknowledgement', options.acknowledgement, ['implicit', 'explicit']);
-  checkInteger('maxRecords', options.maxRecords, 1);
+  checkInteger('maxMessages', options.maxMessages, 1);
   checkInteger('maxFetchWaitMs', options.maxFetchWaitMs, 1);
-}
-
-export function checkCloseOptions(options: CloseOptions): void {
-  checkOptions('close', options, { graceMs: true });
-  checkAtLeast('graceMs', options.graceMs, 0);
+  checkAtLeast('closeTimeoutMs', options.closeTimeoutMs, 0);
 }

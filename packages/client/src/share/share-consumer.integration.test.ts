@@ -61,12 +61,13 @@ test.concurrent('a stream can read from a share consumer only with explicit ackn
 
 test.concurrent('run releases a message whose handler throws, and a handler may call stop', async () => {
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
-  const consumer = kafka.shareConsumer(await sharedTopic(kafka, 'throws', { count: 1 }));
+  const options = await sharedTopic(kafka, 'throws', { count: 1 });
+  const consumer = kafka.shareConsumer({ ...options, closeTimeoutMs: Infinity });
   const seen: string[] = [];
   await consumer.run(async (message) => {
     if (seen.push(describe(message)) === 1) throw new Error('not yet');
     await Promise.resolve();
-    consumer.stop({ graceMs: Infinity });
+    consumer.stop();
   });
   expect(seen).toEqual(['0#1', '0#2']);
   await untilFinished('throws');
@@ -117,7 +118,7 @@ test.concurrent('an accept for a deleted topic fails and is not retried (KAFKA-2
   const requestListener = { onSent: (event: RequestEvent) => void sent.push(event) };
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, requestListener });
   const options = await sharedTopic(kafka, 'deleted', { count: 1 });
-  const consumer = kafka.shareConsumer({ ...options, acknowledgement: 'explicit', maxRecords: 1 });
+  const consumer = kafka.shareConsumer({ ...options, acknowledgement: 'explicit', maxMessages: 1 });
   const [message] = await take(consumer, 1);
   const leader = routeTo.broker(must(kafka.cluster.metadata.topic('deleted')?.partitions[0]).leaderId);
   await kafka.admin.deleteTopics(['deleted']);
@@ -137,7 +138,7 @@ test.concurrent('an accept for a deleted topic fails and is not retried (KAFKA-2
 test.concurrent('after a leader change, the acknowledgement fails and the new leader delivers the record', async () => {
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger });
   const options = await sharedTopic(kafka, 'moved', { count: 1 });
-  const consumer = kafka.shareConsumer({ ...options, acknowledgement: 'explicit', maxRecords: 1 });
+  const consumer = kafka.shareConsumer({ ...options, acknowledgement: 'explicit', maxMessages: 1 });
   const [message] = await take(consumer, 1);
   const leaderId = must(kafka.cluster.metadata.topic('moved')?.partitions[0]).leaderId;
   const { brokers } = await kafka.admin.describeCluster();
@@ -197,7 +198,7 @@ test.for([
   { group: '', topics: ['a'] },
   { group: 'g', topics: [] },
   { group: 'g', topics: [/a/] },
-  { group: 'g', topics: ['a'], maxRecords: 1.5 },
+  { group: 'g', topics: ['a'], maxMessages: 1.5 },
   { group: 'g', topics: ['a'], from: 'earliest' },
 ])('rejects the options %o', (options) => {
   expect(() => shared.kafka.shareConsumer(options as never)).toThrow(

@@ -12,18 +12,12 @@ import { isFeedingStream } from '../consumer/stream-feeding.ts';
 import { Subscription } from '../consumer/subscription.ts';
 import { TimeSlice } from '../consumer/time-slice.ts';
 import { Wakeup } from '../consumer/wakeup.ts';
-import { defaultGraceMs } from '../consumer/options.ts';
+import { defaultCloseTimeoutMs } from '../consumer/options.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
 import { traceMessage } from '../telemetry/tracing.ts';
 import type { PartitionLocks } from './core/partition-locks.ts';
-import {
-  checkCloseOptions,
-  checkShareConsumerOptions,
-  type CloseOptions,
-  type ShareConsumerOptions,
-  type ShareRunOptions,
-} from './options.ts';
+import { checkShareConsumerOptions, type ShareConsumerOptions, type ShareRunOptions } from './options.ts';
 import { ShareMember } from './share-member.ts';
 import { AcquiredMessage, type Delivery, type ShareMessage } from './share-message.ts';
 
@@ -124,7 +118,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   }
 
   /**
-   * Iterates over messages. The consumer acquires up to `maxRecords` whenever the loop has used up the previous ones.
+   * Iterates over messages. The consumer acquires up to `maxMessages` whenever the loop has used up the previous ones.
    * The loop ends when the consumer has closed. After `break`, the remaining records stay locked for the next loop or
    * until {@link close}.
    *
@@ -156,24 +150,21 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   /**
    * Starts closing the consumer and returns immediately. Use it in a handler or loop body.
    *
-   * The consumer stops fetching and waits up to `graceMs` for running handlers. It then releases all unacknowledged
-   * records, and allows 5 seconds to send the remaining acknowledgements and leave the group. On Tidelog, a record
-   * that the application never received keeps its delivery count. Apache Kafka counts every release as a delivery.
-   *
-   * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
+   * The consumer stops fetching and waits up to `closeTimeoutMs` for running handlers. It then releases all
+   * unacknowledged records, and allows 5 seconds to send the remaining acknowledgements and leave the group. On
+   * Tidelog, a record that the application never received keeps its delivery count. Apache Kafka counts every release
+   * as a delivery.
    */
-  stop(options: CloseOptions = {}): void {
-    void this.#beginClose(options);
+  stop(): void {
+    void this.#beginClose();
   }
 
   /**
    * Calls {@link stop} and resolves when the consumer has closed. Do not await it in a handler or loop body: it waits
-   * for that code, so it blocks for `graceMs`.
-   *
-   * @throws {KafkaError} `INVALID_ARGUMENT` if `graceMs` is negative or not a number.
+   * for that code, so it blocks for `closeTimeoutMs`.
    */
-  async close(options: CloseOptions = {}): Promise<void> {
-    await this.#beginClose(options);
+  async close(): Promise<void> {
+    await this.#beginClose();
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
@@ -188,7 +179,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       while (this.#closing === undefined) {
         if (this.#slice.isOver) await this.#slice.next();
         const delivery = this.#take();
-        reader.capacity = delivery === undefined ? (this.#options.maxRecords ?? 100) : 0;
+        reader.capacity = delivery === undefined ? (this.#options.maxMessages ?? 100) : 0;
         if (delivery === undefined) {
           this.#member?.fetcher.wake();
           await this.#changed.wait();
@@ -336,13 +327,11 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     this.stop();
   }
 
-  /** Starts closing. A later call can shorten the wait for running handlers. */
-  #beginClose(options: CloseOptions): Promise<void> {
-    checkCloseOptions(options);
-    const { graceMs = this.#closing === undefined ? defaultGraceMs : Infinity } = options;
+  #beginClose(): Promise<void> {
+    const { closeTimeoutMs = defaultCloseTimeoutMs } = this.#options;
     let timer: Timer | undefined;
     if (this.#running === 0) this.#drained.resolve();
-    else if (graceMs < Infinity) timer = this.#cluster.world.timers.after(graceMs, this.#drained.resolve);
+    else if (closeTimeoutMs < Infinity) timer = this.#cluster.world.timers.after(closeTimeoutMs, this.#drained.resolve);
     this.#closing ??= this.#drained.promise.then(() => this.#member?.close()).then(this.#onClosed);
     this.#returnUndelivered();
     this.#changed.wake();

@@ -1,21 +1,11 @@
 /** The options and results of a table. */
-import type { Millis, Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/core';
+import { callOptionNames, type CallOptions } from '../call-options.ts';
 import type { OptionNames } from '../check-options.ts';
 import type { InvalidMessageHandler } from '../consumer/message.ts';
 
-/** Limits how long a table's method waits. */
-export interface TableCallOptions {
-  /**
-   * The time limit, including retries, in milliseconds. `Infinity` disables it.
-   * @defaultValue The client's `timeoutMs`.
-   */
-  readonly timeoutMs?: Millis | undefined;
-  /** Stops waiting and rejects with the signal's reason. A write may still take effect. */
-  readonly signal?: AbortSignal | undefined;
-}
-
 /** Options for `kafka.table()`. `timeoutMs` and `signal` apply only to the initial load. */
-export interface TableOptions<Key, Value> extends TableCallOptions {
+export interface TableOptions<Key, Value> extends CallOptions {
   /**
    * Creates a missing topic with cleanup.policy=compact, and with the cluster's default partitions and replicas.
    * @defaultValue false
@@ -75,8 +65,6 @@ export interface TablePosition {
 }
 
 export const defaultMaxBytes = 256 * 1024 * 1024;
-
-export const callOptionNames: OptionNames<TableCallOptions> = { timeoutMs: true, signal: true };
 
 export const tableOptionNames: OptionNames<TableOptions<unknown, unknown>> = {
   ...callOptionNames,

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorMessage, RateLimitedLog, sleep, unpooledCopy } from '@tidelog/core';
 import type { BatchRecord } from '@tidelog/protocol';
 import { bindCallbacks } from '../async-context.ts';
+import { callOptionNames, type CallOptions } from '../call-options.ts';
 import { checkAtLeast, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Message } from '../consumer/message.ts';
@@ -19,10 +20,8 @@ import { EntryMap } from './core/entry-map.ts';
 import { valueBytesOf, withEntry, type Entry } from './core/key-values.ts';
 import { Discontinuity, LogReader, type LogReaderOptions, type Write } from './log-reader.ts';
 import {
-  callOptionNames,
   defaultMaxBytes,
   tableOptionNames,
-  type TableCallOptions,
   type TableChange,
   type TableHealth,
   type TableOptions,
@@ -134,7 +133,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
    *
    * @throws {KafkaError} An error of `Producer.send` or {@link sync}. After `TIMED_OUT`, the write may still succeed.
    */
-  async set(key: KeyInput, value: ValueInput | null, options: TableCallOptions = {}): Promise<void> {
+  async set(key: KeyInput, value: ValueInput | null, options: CallOptions = {}): Promise<void> {
     const id = keyId(this.#topic, key);
     const entry = this.#entries.get(id);
     const record = { key: Buffer.from(id, 'latin1'), value, partition: entry?.partition };
@@ -158,7 +157,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   }
 
   /** Writes a tombstone, and resolves when the table has read it. Throws like {@link set}. */
-  delete(key: KeyInput, options: TableCallOptions = {}): Promise<void> {
+  delete(key: KeyInput, options: CallOptions = {}): Promise<void> {
     return this.set(key, null, options);
   }
 
@@ -168,7 +167,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
    *
    * @throws {KafkaError} `TIMED_OUT`, `UNKNOWN_TOPIC_OR_PARTITION`, `CLOSED`, or the error that has stopped the table.
    */
-  sync(options: TableCallOptions = {}): Promise<void> {
+  sync(options: CallOptions = {}): Promise<void> {
     return this.#within('Syncing', options, (signal) => this.#catchUp(signal));
   }
 
@@ -337,11 +336,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   }
 
   /** Runs `work` with a signal that aborts at the time limit. */
-  async #within(
-    action: string,
-    options: TableCallOptions,
-    work: (signal: AbortSignal) => Promise<void>,
-  ): Promise<void> {
+  async #within(action: string, options: CallOptions, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
     checkOptions('table', options, callOptionNames);
     checkAtLeast('timeoutMs', options.timeoutMs, 0);
     this.#stopped.signal.throwIfAborted();

@@ -33,7 +33,7 @@ export async function searchRanges({ admin, cluster }: Kafka, request: RecordsRe
   const ends = await readOffsets(admin, partitions, 'latest');
   const [starts, stable, atTime] = await Promise.all([
     readOffsets(admin, partitions, 'earliest'),
-    isolation === 'read_uncommitted' ? ends : readOffsets(admin, partitions, 'latest', { readCommitted: true }),
+    isolation === 'read_uncommitted' ? ends : readOffsets(admin, partitions, 'latest', 'read_committed'),
     time === undefined ? undefined : readOffsets(admin, partitions, dateOf(time)),
   ]);
   const ranges = new Map<number, OffsetRange>();

@@ -15,9 +15,9 @@ export async function readOffsets(
   admin: Admin,
   partitions: Iterable<TopicPartition>,
   spec: OffsetSpec,
-  { readCommitted = false }: { readonly readCommitted?: boolean } = {},
+  isolation?: 'read_committed',
 ): Promise<Map<string, number>> {
   const specs = nestPartitions(partitions, () => spec);
-  const { results } = await settle(admin.listOffsets(specs, { retry: false, readCommitted }));
+  const { results } = await settle(admin.listOffsets(specs, { retry: false, isolation }));
   return new Map(flattenPartitions(results).map((one) => [partitionName(one), one.value]));
 }

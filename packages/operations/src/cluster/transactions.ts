@@ -34,7 +34,7 @@ export async function readOpenTransactions({ admin, cluster }: Kafka): Promise<O
   const { topics } = cluster.metadata.image;
   const partitions = [...topics.values()].flatMap(partitionsOfTopic);
   const ends = await readOffsets(admin, partitions, 'latest');
-  const stable = await readOffsets(admin, partitions, 'latest', { readCommitted: true });
+  const stable = await readOffsets(admin, partitions, 'latest', 'read_committed');
   const gaps = partitions.map((one) => (ends.get(partitionName(one)) ?? NaN) - (stable.get(partitionName(one)) ?? NaN));
   const blocked = partitions.filter((_, index) => (gaps[index] ?? 0) > 0);
   const { producers, failures } = await readOpenProducers(admin, blocked);

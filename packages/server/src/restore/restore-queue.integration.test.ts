@@ -27,7 +27,7 @@ test('a restored cluster and a restored topic have the whole state of a queue', 
   await add('completed', 'dead', 'active');
   const worker = queue.work(
     ({ id }) => id === 'completed' || (id === 'dead' ? Promise.reject('no') : new Promise(() => undefined)),
-    { lockMs: 1000 },
+    { lockMs: 1000, closeTimeoutMs: 0 },
   );
   await eventually(() => queue.describe()).toMatchObject({ waiting: 0, active: 1, dead: 1 });
   await add('waiting', 'canceled');
@@ -55,7 +55,7 @@ test('a restored cluster and a restored topic have the whole state of a queue', 
   };
   await expect(transaction).rejects.toThrow('abort');
   cluster.kill();
-  worker.stop({ graceMs: 0 });
+  worker.stop();
   await using restored = await BackedUpCluster.restore(cluster.bucket);
   await check(restored.kafka, 'jobs');
 });

@@ -79,10 +79,11 @@ export async function runJobs(application: Application, history: JobHistory): Pr
     for (;;) {
       const worker = queueOf(application).work(handle, {
         concurrency: 1 + random.below(6),
+        closeTimeoutMs: random.below(2000),
         lockMs: lockDurationMs * (1 + random.below(3)),
       });
       await Promise.race([worker.closed, application.sleep(60_000 * random.next())]);
-      await worker.close({ graceMs: random.below(2000) });
+      await worker.close();
     }
   };
   await Promise.race([work(), crash.promise]);

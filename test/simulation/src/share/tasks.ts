@@ -72,11 +72,12 @@ export async function consumeTasks(application: Application, undelivered: Undeli
       topics: [tasksTopic],
       acknowledgement: 'explicit',
       autoRenew: random.next() < 0.5,
-      maxRecords: 1 + random.below(10),
+      closeTimeoutMs: random.below(1000),
+      maxMessages: 1 + random.below(10),
     });
     const running = consumer.run(handle, { concurrency: 1 + random.below(6) });
     await Promise.race([running, application.sleep(60_000 * random.next())]);
-    await consumer.close({ graceMs: random.below(1000) });
+    await consumer.close();
     await running;
   }
 }
