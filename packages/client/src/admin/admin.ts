@@ -438,7 +438,7 @@ export class Admin {
    */
   listConsumerGroupOffsets(
     groupIds: readonly string[],
-    options: AdminOptions = {},
+    options: groupOffsets.ListGroupOffsetsOptions = {},
   ): Promise<Record<string, ByPartition<groupOffsets.OffsetAndMetadata>>> {
     return groupOffsets.listConsumerGroupOffsets(this.#cluster, groupIds, options);
   }
@@ -451,13 +451,18 @@ export class Admin {
    * await admin.committedOffsets('billing'); // { orders: { 0: 1150, 1: 1187 } }
    * ```
    */
-  async committedOffsets(groupId: string, options: AdminOptions = {}): Promise<ByPartition<number>> {
+  async committedOffsets(
+    groupId: string,
+    options: groupOffsets.ListGroupOffsetsOptions = {},
+  ): Promise<ByPartition<number>> {
     const listed = await this.listConsumerGroupOffsets([groupId], options).catch(throwFirstFailure);
     return nestPartitions(flattenPartitions(listed[groupId] ?? {}), ({ value }) => value.offset);
   }
 
   /**
-   * Commits offsets for a group that has no members, and returns the offsets that were committed.
+   * Commits offsets for a group that has no members, and returns the offsets that were committed. To store metadata,
+   * pass `{ offset, metadata }` as {@link listConsumerGroupOffsets} returns it. Any other position has empty metadata,
+   * as in Kafka, because the former metadata described the former offset.
    *
    * @throws {ItemsFailedError} `NON_EMPTY_GROUP` or `UNKNOWN_TOPIC_OR_PARTITION`, by partition.
    * @throws {KafkaError} `INVALID_ARGUMENT` if an offset is negative or not an integer. Nothing is committed then.
@@ -469,7 +474,7 @@ export class Admin {
    */
   alterConsumerGroupOffsets(
     groupId: string,
-    newOffsets: groupOffsets.NewOffsets,
+    newOffsets: groupOffsets.NewOffsets<number | groupOffsets.OffsetAndMetadata>,
     options: AdminOptions = {},
   ): Promise<ByPartition<number>> {
     return groupOffsets.alterConsumerGroupOffsets(this.#cluster, { groupId, offsets: newOffsets }, options);

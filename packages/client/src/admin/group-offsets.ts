@@ -27,7 +27,7 @@ import {
   type ByPartition,
   type PartitionsByTopic,
 } from './partitions.ts';
-import { missingPartitionAdvice } from './routing.ts';
+import { currentTopic, missingPartitionAdvice } from './routing.ts';
 
 /** A group's committed position in one partition. */
 export interface OffsetAndMetadata {
@@ -41,18 +41,28 @@ export interface OffsetAndMetadata {
  * The offsets to commit, by topic name. Each value is either a position to look up in all partitions, such as
  * `'earliest'`, or explicit offsets by partition number.
  */
-export type NewOffsets = Readonly<Record<string, OffsetSpec | Readonly<Record<number, number>>>>;
+export type NewOffsets<Offset = number> = Readonly<Record<string, OffsetSpec | Readonly<Record<number, Offset>>>>;
+
+/** Options for `Admin.listConsumerGroupOffsets`. */
+export interface ListGroupOffsetsOptions extends AdminOptions {
+  /**
+   * Waits for the open transactions that are changing the group's offsets (KIP-447). If the time limit passes first,
+   * the group fails with `UNSTABLE_OFFSET_COMMIT`.
+   * @defaultValue `false`
+   */
+  readonly requireStable?: boolean | undefined;
+}
 
 export async function listConsumerGroupOffsets(
   cluster: Cluster,
   groupIds: readonly string[],
-  options: AdminOptions,
+  { requireStable = false, ...options }: ListGroupOffsetsOptions,
 ): Promise<Record<string, ByPartition<OffsetAndMetadata>>> {
   type Responses = ItemResponse<ByPartition<OffsetAndMetadata>>[];
   const send = async (coordinator: RequestTarget, ids: string[], attempt: AdminOptions): Promise<Responses> => {
     const [firstId = '', ...otherIds] = ids;
-    const request = (version: number) =>
-      version >= 8 ? { groups: ids.map((groupId) => ({ groupId, topics: null })) } : { groupId: firstId, topics: null };
+    const groups = ids.map((groupId) => ({ groupId, topics: null }));
+    const request = (version: number) => ({ ...(version >= 8 ? { groups } : groups[0]), requireStable });
     const response = await cluster.request(coordinator, OffsetFetch, request, attempt);
     if (response.groups.length > 0) return await Promise.all(response.groups.map((one) => offsetsOf(cluster, one)));
     // Before version 8 (KIP-709), an OffsetFetch request holds only one group, so send a separate request for each of
@@ -91,16 +101,18 @@ async function offsetsOf(
     // meaningless.
     if (topic === undefined) return [];
     return one.partitions
-      .filter((entry) => entry.errorCode === ErrorCode.NONE && entry.committedOffset >= 0)
+      .filter((entry) => entry.errorCode !== ErrorCode.NONE || entry.committedOffset >= 0)
       .map((entry) => ({ topic, partition: entry.partitionIndex, ...entry }));
   });
   const result = nestPartitions(committed, ({ committedOffset: offset, metadata }) => ({ offset, metadata }));
-  return { name: groupId, errorCode, result };
+  // A partition's error fails its group, because an omitted partition would appear to have no committed offset.
+  const failed = committed.find((entry) => entry.errorCode !== ErrorCode.NONE);
+  return { name: groupId, errorCode: failed?.errorCode ?? errorCode, result };
 }
 
 export async function alterConsumerGroupOffsets(
   cluster: Cluster,
-  { groupId, offsets }: { readonly groupId: string; readonly offsets: NewOffsets },
+  { groupId, offsets }: { readonly groupId: string; readonly offsets: NewOffsets<number | OffsetAndMetadata> },
   options: AdminOptions,
 ): Promise<ByPartition<number>> {
   const action = `Cannot alter the offset of group ${groupId} for`;
@@ -108,9 +120,9 @@ export async function alterConsumerGroupOffsets(
   const topics = await Promise.all(
     Object.entries(resolved).map(async ([name, partitions]) => ({
       name,
-      topicId: (await cluster.topicMetadata(name, options)).topicId,
-      partitions: Object.entries(partitions).map(([partition, committedOffset]) => {
-        return { partitionIndex: Number(partition), committedOffset, committedMetadata: '' };
+      topicId: (await currentTopic(cluster, name, options)).topicId,
+      partitions: Object.entries(partitions).map(([partition, { offset, metadata }]) => {
+        return { partitionIndex: Number(partition), committedOffset: offset, committedMetadata: metadata };
       }),
     })),
   );
@@ -124,19 +136,20 @@ export async function alterConsumerGroupOffsets(
     // group that has members.
     errorCode: errorCode === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : errorCode,
     advice: missingPartitionAdvice(cluster, errorCode, result),
-    result: { ...result, value: resolved[result.topic]?.[result.partition] ?? -1 },
+    result: { ...result, value: resolved[result.topic]?.[result.partition]?.offset ?? -1 },
   }));
   return unwrap(outcomeOf(action, responses), asNested);
 }
 
 /** Rejects negative offsets too. The coordinator would store them, and consumers treat them as no committed offset. */
-function checkNewOffsets(action: string, offsets: NewOffsets): void {
+function checkNewOffsets(action: string, offsets: NewOffsets<number | OffsetAndMetadata>): void {
   for (const [topic, ofTopic] of Object.entries(offsets)) {
     if (isOffsetSpec(ofTopic)) {
       checkOffsetSpec(`${action} ${topic}`, ofTopic);
       continue;
     }
-    const invalid = checkedPartitions(action, { [topic]: ofTopic }).find(({ value }) => !isOffset(value));
+    const listed = checkedPartitions(action, { [topic]: ofTopic });
+    const invalid = listed.find(({ value }) => !isOffset(withMetadata(value).offset));
     if (invalid === undefined) continue;
     const argument = { action: `${action} ${partitionName(invalid)}`, name: 'offset', value: invalid.value };
     throw invalidArgument(argument, "an integer of at least 0, or 'earliest' or 'latest' for the whole topic");
@@ -146,9 +159,9 @@ function checkNewOffsets(action: string, offsets: NewOffsets): void {
 /** Validates new offsets and replaces each offset spec with the offsets that it refers to. */
 export async function resolveNewOffsets(
   cluster: Cluster,
-  { action, offsets }: { readonly action: string; readonly offsets: NewOffsets },
+  { action, offsets }: { readonly action: string; readonly offsets: NewOffsets<number | OffsetAndMetadata> },
   options: AdminOptions,
-): Promise<ByPartition<number>> {
+): Promise<ByPartition<OffsetAndMetadata>> {
   checkNewOffsets(action, offsets);
   const specs = Object.entries(offsets).filter((entry): entry is [string, OffsetSpec] => isOffsetSpec(entry[1]));
   const found = flattenPartitions(
@@ -160,7 +173,14 @@ export async function resolveNewOffsets(
     (): OffsetSpec => 'earliest',
   );
   const starts = flattenPartitions(await listOffsets(cluster, empty, options).catch(throwFirstFailure));
-  return { ...offsets, ...nestPartitions([...found, ...starts], ({ value }) => value) } as ByPartition<number>;
+  const all = { ...offsets, ...nestPartitions([...found, ...starts], ({ value }) => value) };
+  return nestPartitions(flattenPartitions(all as ByPartition<number | OffsetAndMetadata>), ({ value }) =>
+    withMetadata(value),
+  );
+}
+
+function withMetadata(given: number | OffsetAndMetadata): OffsetAndMetadata {
+  return typeof given === 'object' && given !== null ? given : { offset: given, metadata: '' };
 }
 
 export async function deleteConsumerGroupOffsets(

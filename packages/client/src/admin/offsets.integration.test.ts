@@ -39,3 +39,30 @@ test('a topic or group named __proto__ gets results and failures like any other 
   await admin.alterConsumerGroupOffsets('odd', { [name]: 'earliest' });
   expect(Object.entries(await admin.committedOffsets('odd'))).toEqual([[name, { 0: 0 }]]);
 });
+
+test('offset calls notice that another client has added partitions or recreated the topic', async () => {
+  const { admin } = shared.kafka;
+  await using other = new Kafka(shared.servers.bootstrap);
+  await admin.createTopics({ growing: { partitions: 1 } });
+  await other.admin.createPartitions({ growing: 2 });
+  expect(await admin.listOffsets({ growing: 'latest' })).toEqual({ growing: { 0: 0, 1: 0 } });
+  await other.admin.deleteTopics(['growing']);
+  await other.admin.createTopics({ growing: { partitions: 1 } });
+  expect(await admin.alterConsumerGroupOffsets('growing', { growing: { 0: 0 } })).toEqual({ growing: { 0: 0 } });
+});
+
+test('group offsets keep their metadata, and stable ones wait for an open transaction', async () => {
+  const { admin } = shared.kafka;
+  await admin.createTopics({ noted: { partitions: 1 } });
+  const offsets = { noted: { 0: { offset: 1, metadata: 'note' } } };
+  expect(await admin.alterConsumerGroupOffsets('noted', offsets)).toEqual({ noted: { 0: 1 } });
+  const { stable } = await shared.kafka.producer({ transactionalId: 'noted' }).transaction(async (transaction) => {
+    await transaction.commitOffsets('noted', [{ topic: 'noted', partition: 0, offset: 2 }]);
+    const waiting = admin.committedOffsets('noted', { requireStable: true });
+    expect(await admin.listConsumerGroupOffsets(['noted'])).toEqual({ noted: offsets });
+    const once = admin.listConsumerGroupOffsets(['noted'], { requireStable: true, retry: false });
+    await expect(once).rejects.toMatchObject({ code: 'UNSTABLE_OFFSET_COMMIT' });
+    return { stable: waiting };
+  });
+  expect(await stable).toEqual({ noted: { 0: 2 } });
+});

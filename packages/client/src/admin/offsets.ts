@@ -15,6 +15,7 @@ import {
   type ByPartition,
   type PartitionValue,
 } from './partitions.ts';
+import { currentTopic } from './routing.ts';
 
 /**
  * The offset to look up in a partition: the log start offset (`earliest`), the offset after the last readable record
@@ -124,7 +125,7 @@ async function expandTopics(cluster: Cluster, specs: OffsetSpecs, options: Admin
     }
     checkOffsetSpec(`${listAction} ${topic}`, value);
     try {
-      const { partitions } = await cluster.topicMetadata(topic, options);
+      const { partitions } = await currentTopic(cluster, topic, options);
       return partitions.map(({ partition }) => ({ topic, partition, value }));
     } catch (error) {
       if (!(error instanceof KafkaError) || cluster.metadata.image.errorOf(topic) === undefined) throw error;

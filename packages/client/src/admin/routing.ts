@@ -2,6 +2,7 @@
 import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { Cluster, RequestOptions } from '../cluster/cluster.ts';
+import type { Topic } from '../cluster/core/cluster-image.ts';
 import { routeTo, type CoordinatorType, type RequestTarget } from '../cluster/target.ts';
 
 type LookupOptions = Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'>;
@@ -87,4 +88,10 @@ async function findCoordinators(
 export async function liveBrokerIds(cluster: Cluster, options: LookupOptions): Promise<number[]> {
   await cluster.connect(options);
   return [...cluster.metadata.image.brokers.keys()];
+}
+
+/** Bypasses the cache, because another client may have added partitions. Concurrent calls share one request. */
+export async function currentTopic(cluster: Cluster, name: string, options: LookupOptions): Promise<Topic> {
+  await cluster.connect({ ...options, topics: [name] });
+  return await cluster.topicMetadata(name, options);
 }

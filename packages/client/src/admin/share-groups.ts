@@ -136,7 +136,7 @@ export async function alterShareGroupOffsets(
   const action = `Cannot alter the offset of share group ${groupId} for`;
   const resolved = await resolveNewOffsets(cluster, { action, offsets }, options);
   const topics = groupByTopic(flattenPartitions(resolved), ({ partition, value }) => {
-    return { partitionIndex: partition, startOffset: value };
+    return { partitionIndex: partition, startOffset: value.offset };
   }).map(({ name, partitions }) => ({ topicName: name, partitions }));
   const coordinator = routeTo.groupCoordinator(groupId);
   const response = await cluster.request(coordinator, AlterShareGroupOffsets, { groupId, topics }, options);
@@ -145,7 +145,7 @@ export async function alterShareGroupOffsets(
   const responses = partitionResponses(named, asVoid).map(({ result, ...item }) => ({
     ...item,
     advice: missingPartitionAdvice(cluster, item.errorCode, result),
-    result: { ...result, value: resolved[result.topic]?.[result.partition] ?? -1 },
+    result: { ...result, value: resolved[result.topic]?.[result.partition]?.offset ?? -1 },
   }));
   return unwrap(outcomeOf(action, responses), asNested);
 }
