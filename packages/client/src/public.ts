@@ -91,7 +91,7 @@ export type { Assignor, MemberSubscription } from './consumer/core/assignors/ass
 export { range } from './consumer/core/assignors/range.ts';
 export { roundRobin } from './consumer/core/assignors/round-robin.ts';
 export { cooperativeSticky, sticky } from './consumer/core/assignors/sticky.ts';
-export { Table } from './table/table.ts';
+export { Table, type ReadonlyTable } from './table/table.ts';
 export type { TableChange, TableHealth, TableOptions, TablePosition } from './table/options.ts';
 export { ShareConsumer } from './share/share-consumer.ts';
 export type { ShareMessage } from './share/share-message.ts';

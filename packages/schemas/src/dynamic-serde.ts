@@ -41,6 +41,7 @@ export function dynamicSerde(client: RegistryClient, options: DynamicSerdeOption
     return (text: string) => frame(schema.id, codec.encode(text));
   });
   return {
+    usesRegistry: true,
     serialize: (text, context) => andThen(writers(subjectOf(options, context)), (write) => write(text)),
     deserialize: deserializer(client, async (writer, id) => {
       const codec = await codecOf(writer, id);

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, request as forward, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { create } from '@bufbuild/protobuf';
-import { InvalidRecordError, Kafka, topic, type Serde } from '@tidelog/client';
+import { InvalidRecordError, Kafka, nullable, string, topic, type Serde } from '@tidelog/client';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, describe, expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
@@ -423,4 +423,27 @@ test('token() runs in the context of the constructor, and subject() in that of e
   const serde = caller.run('new', () => new SchemaRegistry(options).avro('"string"', { subject: noting('subject') }));
   await Promise.all(['a', 'b'].map((value) => caller.run(value, () => encode(serde, 'contexts', value))));
   expect(seen).toEqual(new Set(['token in new', 'subject in a', 'subject in b']));
+});
+
+test('a table needs keyBy for registry keys, finds the rows of every schema ID and registers nothing', async () => {
+  await using kafka = new Kafka(cluster.bootstrap);
+  await cluster.createTopics({ customers: { partitions: 1 } });
+  const customers = <Type extends 'int' | 'long'>(type: Type, doc: string) =>
+    ({ type: 'record', name: 'Key', doc, fields: [{ name: 'id', type }] }) as const;
+  const value = nullable(string);
+  const producer = kafka.producer();
+  const before = topic('customers', { key: registry.avro(customers('int', 'owner')), value });
+  const after = topic('customers', { key: registry.avro(customers('long', 'owner')), value });
+  for (const id of [1, 2, 3]) await producer.send(before, { key: { id }, value: 'old' });
+  await producer.send(after, { key: { id: 2n }, value: 'new' });
+  await producer.send(after, { key: { id: 3n }, value: null });
+
+  const own = topic('customers', { key: registry.avro(customers('long', 'reader')), value });
+  const serdes: Serde<unknown>[] = [own.key, after.key, nullable(own.key), registry.dynamic()];
+  for (const key of serdes) await expect(kafka.table({ ...own, key })).rejects.toThrow('set keyBy');
+  const consumer = kafka.consumer({ group: 'customers', topics: [own] });
+  await expect(consumer.transform(producer, () => undefined, { state: own })).rejects.toThrow('schema registry');
+  const table = await kafka.table(own, { keyBy: (key) => key.id });
+  expect([1n, 2n, 3n].map((id) => table.get({ id }))).toEqual(['old', 'new', undefined]);
+  expect(await registry.listVersions('customers-key')).toEqual([1, 2]);
 });

@@ -64,6 +64,7 @@ export function typedSerde<T, Input>(
     return (value: Input) => andThen(encode(value), (payload) => frame(latest.id, payload));
   });
   return {
+    usesRegistry: true,
     serialize(value, context) {
       const subject = subjectOf(options, context);
       if (options.useLatestVersion === true) return andThen(latestWriters(subject), (write) => write(value));

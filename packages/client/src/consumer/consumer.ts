@@ -6,7 +6,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
-import { checkTypedTopic } from '../table/compacted-topic.ts';
+import { checkComparableKeys, checkTypedTopic } from '../table/compacted-topic.ts';
 import { defaultMaxBytes } from '../table/options.ts';
 import { BatchCollector, batchOptionNames, type BatchOptions } from './batch-collector.ts';
 import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
@@ -322,6 +322,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const { state, signal, maxBytes = defaultMaxBytes, maxWaitMs = commitIntervalMs } = options;
     checkAtLeast('maxBytes', maxBytes, 1);
     if (state !== undefined) checkTypedTopic('state', state);
+    if (state !== undefined) checkComparableKeys(state, 'use a serde such as string or json() for state');
     this.#checkNotRead();
     const { group: groupId } = this.#runtime.options;
     if (groupId === undefined)

@@ -62,6 +62,7 @@ export function kafkajsRegistry<T>(registry: KafkajsRegistry): Serde<T> {
     return requested;
   };
   return {
+    usesRegistry: true,
     serialize: async (value, { topic, part }) => await registry.encode(await idOf(`${topic}-${part}`), value),
     async deserialize(nullableBytes, context) {
       const bytes = present(nullableBytes, context);
@@ -89,6 +90,7 @@ export function kafkajsRegistry<T>(registry: KafkajsRegistry): Serde<T> {
  */
 export function confluentRegistry<T>({ serializer, deserializer }: ConfluentSerdes): Serde<T> {
   return {
+    usesRegistry: true,
     serialize: async (value, { topic }) => await serializer.serialize(topic, value),
     async deserialize(nullableBytes, context) {
       const bytes = present(nullableBytes, context);

@@ -24,6 +24,11 @@ export interface Serde<T, Input = T> {
    * indefinitely and never skips or dead-letters it.
    */
   deserialize(bytes: Buffer | null, context: SerdeContext): T | Promise<T>;
+  /**
+   * True if the bytes contain the ID of a registered schema, so that equal values can have different bytes. A table
+   * with such keys needs `keyBy`. A serde that wraps another one must copy this property.
+   */
+  readonly usesRegistry?: boolean | undefined;
 }
 
 type Deserialize<T> = (bytes: Buffer | null, context: SerdeContext) => T | Promise<T>;
@@ -117,6 +122,7 @@ export function nullable<T, Input = T>(serde: Serde<T, Input>): Serde<T | null, 
   return {
     serialize: (value, context) => (value === null ? null : serde.serialize(value, context)),
     deserialize,
+    usesRegistry: serde.usesRegistry,
   };
 }
 

@@ -43,6 +43,13 @@ export function checkTypedTopic(what: string, topic: AnyTypedTopic): void {
   throw new KafkaError('INVALID_ARGUMENT', `Invalid ${what}: expected a typed topic, for example ${example}`);
 }
 
+/** Rejects a key serde with which a lookup could register a schema, and would miss the keys with other schema IDs. */
+export function checkComparableKeys({ name, key }: AnyTypedTopic, advice: string): void {
+  if (key.usesRegistry !== true) return;
+  const text = `Cannot compare the keys of topic ${name} by their bytes, because their serde uses a schema registry`;
+  throw new KafkaError('INVALID_ARGUMENT', `${text}: ${advice}`);
+}
+
 /** Returns the ID of a record's key in an `EntryMap`. */
 export function recordId({ memory, keyAt, keyLength }: BatchRecord): string {
   return memory.toString('latin1', keyAt, keyAt + keyLength);

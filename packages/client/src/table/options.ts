@@ -22,6 +22,12 @@ export interface TableOptions<Key, Value> extends CallOptions {
    * succeeds, the record deletes its key. Without it, the table fails with `INVALID_RECORD`.
    */
   readonly onInvalid?: InvalidMessageHandler | undefined;
+  /**
+   * Identifies a row by this function of its deserialized key, instead of by the key's bytes. Results are compared as
+   * text, so `7` equals `7n`. The table then serializes no key and is read-only. A key serde that uses a schema
+   * registry requires this option. It excludes `onInvalid`, because an invalid record has no deserialized key.
+   */
+  readonly keyBy?: ((key: Key) => string | number | bigint) | undefined;
   /** A listener as for `Table.onChange` that also receives each initial entry, before `kafka.table()` resolves. */
   readonly onChange?: ((change: TableChange<Key, Value>) => unknown) | undefined;
 }
@@ -71,5 +77,6 @@ export const tableOptionNames: OptionNames<TableOptions<unknown, unknown>> = {
   create: true,
   maxBytes: true,
   onInvalid: true,
+  keyBy: true,
   onChange: true,
 };

@@ -521,3 +521,16 @@ describe('bad input', () => {
     await expect(kafka.table('arguments' as never)).rejects.toThrow('expected a typed topic');
   });
 });
+
+test('a table with keyBy cannot write, counts whole keys toward maxBytes and rejects an unusable ID', async () => {
+  await using kafka = client();
+  const rows = await create('key-by', { ['a'.repeat(1000)]: 1 });
+  const keyBy = (key: string): string => key.charAt(0);
+  await using table = await kafka.table(rows, { keyBy });
+  expect([table.get('ab'), table.has('b'), [...table].length]).toEqual([1, false, 1]);
+  // @ts-expect-error the table is read-only
+  await expect(table.delete('a')).rejects.toThrow('read-only');
+  await expect(kafka.table(rows, { keyBy, maxBytes: 1000 })).rejects.toMatchObject({ code: 'STATE_TOO_LARGE' });
+  await expect(kafka.table(rows, { keyBy, onInvalid: () => undefined })).rejects.toThrow('onInvalid');
+  await expect(kafka.table(rows, { keyBy: () => undefined as never })).rejects.toThrow('returned undefined');
+});

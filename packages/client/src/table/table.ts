@@ -1,6 +1,6 @@
 /** The public table API. */
 import { AsyncResource } from 'node:async_hooks';
-import { isDeepStrictEqual } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { errorMessage, RateLimitedLog, sleep, unpooledCopy } from '@tidelog/core';
 import type { BatchRecord } from '@tidelog/protocol';
 import { bindCallbacks } from '../async-context.ts';
@@ -14,7 +14,7 @@ import { notify } from '../notify.ts';
 import { Producer } from '../producer/producer.ts';
 import { bytes, nullable, textParserOf, type Serde } from '../serde/serde.ts';
 import type { TypedTopic } from '../serde/topic.ts';
-import { checkTypedTopic, createIfMissing, keyId, recordId, tooLarge } from './compacted-topic.ts';
+import { checkComparableKeys, checkTypedTopic, createIfMissing, keyId, recordId, tooLarge } from './compacted-topic.ts';
 import { Condition } from './condition.ts';
 import { EntryMap } from './core/entry-map.ts';
 import { valueBytesOf, withEntry, type Entry } from './core/key-values.ts';
@@ -28,13 +28,17 @@ import {
   type TablePosition,
 } from './options.ts';
 
+/** A table with `keyBy`. It cannot write, because it cannot reproduce the bytes of the topic's keys. */
+export type ReadonlyTable<Key, Value> = Omit<Table<Key, Value>, 'set' | 'delete'>;
+
 /**
  * The latest value of each key of a topic, held in memory like a GlobalKTable in Kafka Streams. Create one with
  * `kafka.table()`. It reads all partitions with read_committed and without a group.
  *
- * Keys are compared by their serialized bytes, so the key serde must serialize synchronously. Reads return the table's
- * own objects, which the caller must not modify. During an outage, they return the last known values. If the topic is
- * truncated or recreated, or loses records that the table has not read, the table reloads in the background.
+ * Without `keyBy`, keys are compared by their serialized bytes, so the key serde must serialize synchronously. Reads
+ * return the table's own objects, which the caller must not modify. During an outage, they return the last known
+ * values. If the topic is truncated or recreated, or loses records that the table has not read, the table reloads in
+ * the background.
  *
  * After a fatal error, such as `INVALID_RECORD` or `STATE_TOO_LARGE`, every read and write throws that error.
  *
@@ -48,6 +52,7 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
   readonly #cluster: Cluster;
   readonly #topic: TypedTopic<Key, Value, KeyInput, ValueInput>;
   readonly #options: TableOptions<Key, Value>;
+  readonly #keyBy: TableOptions<unknown, Value>['keyBy'];
   readonly #onClosed: () => void;
   readonly #slice: TimeSlice;
   readonly #log: RateLimitedLog;
@@ -78,6 +83,10 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     checkTypedTopic('topic for table()', topic);
     checkOptions<TableOptions<Key, Value>>('table', options, tableOptionNames);
     checkAtLeast('maxBytes', options.maxBytes, 1);
+    if (options.keyBy === undefined) checkComparableKeys(topic, 'set keyBy, for example to (key) => key.id');
+    else if (typeof options.keyBy !== 'function' || options.onInvalid !== undefined)
+      throw new KafkaError('INVALID_ARGUMENT', 'keyBy must be a function, and cannot be combined with onInvalid');
+    this.#keyBy = options.keyBy as TableOptions<unknown, Value>['keyBy'];
     this.#cluster = cluster;
     this.#topic = topic;
     this.#options = bindCallbacks(options);
@@ -113,12 +122,12 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
    * @throws {KafkaError} `INVALID_ARGUMENT` if the key is null or its serde returns a promise.
    */
   get(key: KeyInput): Value | undefined {
-    return this.#readable.get(keyId(this.#topic, key))?.value;
+    return this.#readable.get(this.#idOf(key))?.value;
   }
 
   /** Returns true if the key has a value. Throws like {@link get}. */
   has(key: KeyInput): boolean {
-    return this.#readable.get(keyId(this.#topic, key)) !== undefined;
+    return this.#readable.get(this.#idOf(key)) !== undefined;
   }
 
   /** Iterates over the `[key, value]` pairs, in no particular order. */
@@ -134,6 +143,8 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
    * @throws {KafkaError} An error of `Producer.send` or {@link sync}. After `TIMED_OUT`, the write may still succeed.
    */
   async set(key: KeyInput, value: ValueInput | null, options: CallOptions = {}): Promise<void> {
+    if (this.#keyBy !== undefined)
+      throw new KafkaError('INVALID_ARGUMENT', `Table ${this.#topic.name} has keyBy, so it is read-only`);
     const id = keyId(this.#topic, key);
     const entry = this.#entries.get(id);
     const record = { key: Buffer.from(id, 'latin1'), value, partition: entry?.partition };
@@ -216,6 +227,14 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     return this.close();
   }
 
+  #idOf(key: unknown): string {
+    if (this.#keyBy === undefined) return keyId(this.#topic, key);
+    const id = this.#keyBy(key);
+    if (typeof id === 'string' || typeof id === 'number' || typeof id === 'bigint') return String(id);
+    const text = `keyBy of table ${this.#topic.name} returned ${inspect(id)}: expected a string, a number or a bigint`;
+    throw new KafkaError('INVALID_ARGUMENT', text);
+  }
+
   get #readable(): EntryMap<Entry<Key, Value>> {
     if (this.#failure !== undefined) throw this.#failure.error;
     return this.#entries;
@@ -260,13 +279,13 @@ export class Table<Key, Value, KeyInput = Key, ValueInput = Value> implements It
     partition: number,
   ): void {
     const { maxBytes = defaultMaxBytes } = this.#options;
-    const { valueLength: valueBytes } = record;
-    const id = recordId(record);
+    const id = this.#keyBy === undefined ? recordId(record) : this.#idOf(message?.key);
+    // The entry holds the whole key, even if the ID is only a part of it.
+    const valueBytes = record.valueLength + Math.max(0, record.keyLength - id.length);
     // Keep one string if the key equals its ID, as an ASCII key does.
     const key = (message?.key === id ? id : message?.key) as Key;
     // An invalid value deletes its key, because compaction will remove the older value too.
-    const next =
-      message === undefined || valueBytes < 0 ? undefined : { key, value: message.value, partition, valueBytes };
+    const next = message && record.valueLength >= 0 ? { key, value: message.value, partition, valueBytes } : undefined;
     // Writing first and correcting the rare key in two partitions saves a lookup for every other record.
     const previous = entries.put(id, next);
     const entry = withEntry(previous, partition, next);
