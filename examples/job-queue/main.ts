@@ -12,9 +12,9 @@ const { id, isDuplicate } = await emails.add({ to: 'alice@example.com' }, { id: 
 if (isDuplicate) console.log(`${id} is already in the queue`);
 
 await emails.add({ to: 'alice@example.com' }, { id: 'reminder-alice', delayMs: 86_400_000 });
-if (await emails.cancel('reminder-alice')) console.log('canceled the reminder');
+if ((await emails.cancel('reminder-alice')) === 'delayed') console.log('canceled the reminder');
 
-await emails.add([{ to: 'bob@example.com' }, { to: 'carol' }]);
+await emails.addBulk([{ value: { to: 'bob@example.com' } }, { value: { to: 'carol' } }]);
 
 // A real worker runs until its process is stopped. This one closes after three jobs have ended.
 let ended = 0;

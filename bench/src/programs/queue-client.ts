@@ -42,7 +42,7 @@ function tidelogQueue(name: string): QueueUnderTest {
   let close = (): Promise<void> => Promise.resolve();
   return {
     add: (value, delayMs) => queue.add(value, { delayMs, id: randomUUID() }),
-    addBulk: (payloads, delayMs) => queue.add(payloads, { delayMs, id: () => randomUUID() }),
+    addBulk: (payloads, delayMs) => queue.addBulk(payloads.map((value) => ({ value, delayMs, id: randomUUID() }))),
     work(handler, concurrency) {
       const worker = queue.work(({ value }) => handler(value), { concurrency, closeTimeoutMs: 10 });
       close = () => worker.close();

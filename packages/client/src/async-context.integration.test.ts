@@ -30,7 +30,7 @@ test("a worker's callbacks run in the context of work(), and one job cannot chan
     caller.enterWith('job');
     if (value === 'hangs') await new Promise(() => signal.addEventListener('abort', note('abort')));
   };
-  const adding = caller.run('add', () => queue.add(['hangs', 'ends']));
+  const adding = caller.run('add', () => queue.addBulk([{ value: 'hangs' }, { value: 'ends' }]));
   const worker = caller.run('work', () =>
     queue.work(handler, { concurrency: 2, closeTimeoutMs: 0, onCompleted: note('onCompleted') }),
   );

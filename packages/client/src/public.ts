@@ -99,6 +99,7 @@ export type { ShareConsumerOptions, ShareMessageOf, ShareRunOptions, ShareTopic 
 export { Queue } from './queue/queue.ts';
 export { Worker } from './queue/worker.ts';
 export type {
+  AddBulkOptions,
   AddOptions,
   Job,
   JobHandler,
@@ -106,6 +107,7 @@ export type {
   JobRetention,
   JobState,
   ListJobsOptions,
+  NewJob,
   PurgeOptions,
   QueueLimitChanges,
   QueueLimits,
@@ -114,7 +116,7 @@ export type {
   ScheduleOptions,
   WorkerOptions,
 } from './queue/options.ts';
-export type { AddedJob, JobPage, JobSchedule, QueueCounts, QueueDescription, StoredJob } from './queue/results.ts';
+export type { AddedJob, JobPage, JobSchedule, QueueDescription, StoredJob } from './queue/results.ts';
 export type { Delay } from './queue/core/due-time.ts';
 export type { ExponentialBackoff, JobBackoff } from './queue/core/retry-policy.ts';
 export { RetryLater, UnrecoverableError } from './queue/core/job-errors.ts';

@@ -237,27 +237,29 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
   checkRange('requestId', requestId, 2 ** 52);
   const { core, replica } = queue;
   const purge = request.action === QueueAction.PURGE ? await findPurged(queue, request, context) : undefined;
-  const apply = (decision: Decision): number => {
+  const apply = (decision: Decision) => {
     const firstAttemptAt = request.retryAgeMs < 0 ? Infinity : decision.wall - request.retryAgeMs - retryMarginMs;
     // A purge needs no receipt to be safe, because it spares new jobs.
     if (purge === undefined && firstAttemptAt <= core.alterReceipts.forgottenUpTo) throw unknownOutcome();
+    const canceled = request.action === QueueAction.CANCEL ? core.get(Buffer.from(ids?.[0] ?? '')) : undefined;
+    const formerState = canceled === undefined ? -1 : jobStates.indexOf(canceled.state);
     const count =
       purge?.ids.filter((id) => core.purge(id, purge, decision)).length ??
       alter(queue, { ...request, context }, decision);
-    core.alterReceipts.write({ requestId, duplicates: [], count }, decision);
-    return count;
+    core.alterReceipts.write({ requestId, duplicates: [], count, formerState }, decision);
+    return { count, formerState };
   };
   const receiptOffset = core.alterReceipts.find(requestId);
-  let count = receiptOffset === undefined ? queue.decide(apply, { confirm: true }) : 0;
+  let result = receiptOffset === undefined ? queue.decide(apply, { confirm: true }) : {};
   const offset = receiptOffset ?? replica.nextOffset - 1;
   const logEnd = { topicId: replica.topicId, leaderEpoch: replica.log?.epochAt(offset) ?? -1, offset };
   await queue.committed();
   if (receiptOffset !== undefined) {
     const [receipt] = await queue.log.lookUp([receiptOffset]);
     if (!receipt?.value) throw unknownOutcome();
-    ({ count } = decodeValue(ReceiptValue, receipt.value));
+    result = decodeValue(ReceiptValue, receipt.value);
   }
-  return purge === undefined ? { count } : { count, hasMore: purge.ids.length > 0, logEnd };
+  return purge === undefined ? result : { ...result, hasMore: purge.ids.length > 0, logEnd };
 };
 
 function unknownOutcome(): ProtocolError {

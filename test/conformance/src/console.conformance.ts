@@ -172,7 +172,9 @@ describe('web console', requireTools('chromium'), () => {
   test('finds and retries a dead job, adds a job and a schedule, and deletes the queue', async () => {
     await using kafka = new Kafka(cluster.bootstrap);
     const queue = kafka.queue<number>('emails');
-    await queue.add([...Array(51).keys()], { id: (value) => `job/${value}?`, headers: { tenant: 'acme' } });
+    await queue.addBulk(
+      [...Array(51).keys()].map((value) => ({ value, id: `job/${value}?`, headers: { tenant: 'acme' } })),
+    );
     const worker = queue.work(() => Promise.reject(new UnrecoverableError('bounced')), { onFailed: () => undefined });
     await cluster.waitForGroup('emails');
     await worker.close();

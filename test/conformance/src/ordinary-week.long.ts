@@ -129,7 +129,9 @@ const days: Record<string, (week: Week) => Promise<void>> = {
     });
     expect.soft(expected, 'the state of the transform').toMatchObject(counted);
 
-    await expect.poll(() => kafka.queue('receipts').counts()).toEqual({ pending: 0, delayed: 0, dead: 0 });
+    await expect
+      .poll(() => kafka.queue('receipts').describe())
+      .toMatchObject({ waiting: 0, active: 0, delayed: 0, dead: 0 });
     await cluster.awaitBackup();
     await awaitHealthy(week);
   },

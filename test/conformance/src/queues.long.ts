@@ -35,12 +35,15 @@ async function addRound(queue: Queue<TestJob>, round: number): Promise<void> {
   const at = Date.now() + delayMs;
   const delayed = jobs.splice(0, jobsPerRound / 10).map((job) => ({ ...job, notBefore: at }));
   const id = ({ number }: TestJob): string => `job-${number}`;
-  await Promise.all([queue.add(jobs, { id }), queue.add(delayed, { id, at })]);
+  await Promise.all([
+    queue.addBulk(jobs.map((value) => ({ value, id: id(value) }))),
+    queue.addBulk(delayed.map((value) => ({ value, id: id(value), at }))),
+  ]);
   // Each round cancels the reminder of the previous one, which has survived a kill.
   const remind = (of: number) => queue.add(must(jobs[0]), { id: `reminder-${of}`, delayMs: 86_400_000 });
   if (round < rounds - 1) expect(await remind(round)).toMatchObject({ isDuplicate: false });
   if (round > 0) expect(await remind(round - 1)).toMatchObject({ isDuplicate: true });
-  expect(await queue.cancel(`reminder-${round - 1}`)).toBe(round > 0);
+  expect(await queue.cancel(`reminder-${round - 1}`)).toBe(round > 0 ? 'delayed' : undefined);
 }
 
 test('every job is completed or dead while workers and brokers are killed', { timeout: 3_600_000 }, async () => {
@@ -86,7 +89,9 @@ test('every job is completed or dead while workers and brokers are killed', { ti
     const ended = new Set([...completed().map(Number), ...dead.map(({ value }) => value?.number)]);
     return all.filter((number) => !ended.has(number)).slice(0, 20);
   };
-  await expect.poll(() => queue.counts(), { ...pollOptions, interval: 1000 }).toMatchObject({ pending: 0, delayed: 0 });
+  await expect
+    .poll(() => queue.describe(), { ...pollOptions, interval: 1000 })
+    .toMatchObject({ waiting: 0, active: 0, delayed: 0 });
   await expect.poll(unfinished, { ...pollOptions, interval: 1000 }).toEqual([]);
   expect(completed()).not.toContain(' early');
   const mustDie = new Set(all.filter((number) => /^(failsAlways|killsWorker)$/.test(behaviorOf(number))));

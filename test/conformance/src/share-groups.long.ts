@@ -41,9 +41,9 @@ async function fill(name: string, values: readonly string[], groupConfig: Record
 /** Adds jobs whose order of delivery differs from that of the log, and one that is not due. */
 async function fillQueue(name: string, values: readonly string[]): Promise<Queue<string>> {
   const queue = kafka.queue(name, { value: string });
-  await queue.add(values.slice(10));
+  await queue.addBulk(values.slice(10).map((value) => ({ value })));
   await queue.add('later', { delayMs: 86_400_000 });
-  await queue.add(values.slice(0, 10), { priority: 1 });
+  await queue.addBulk(values.slice(0, 10).map((value) => ({ value, priority: 1 })));
   return queue;
 }
 
@@ -92,7 +92,9 @@ describe("Apache Kafka's tools", requireTools('kafka'), () => {
   test('the console share consumer runs the jobs of a queue', async () => {
     const queue = await fillQueue('java-jobs', numbered(1000));
     expect(await consume(queue.name, 1000)).toEqual(numbered(1000).toSorted());
-    await expect.poll(() => queue.counts(), pollOptions).toEqual({ pending: 0, delayed: 1, dead: 0 });
+    await expect
+      .poll(() => queue.describe(), pollOptions)
+      .toMatchObject({ waiting: 0, active: 0, delayed: 1, dead: 0 });
   });
 
   test('the share group tool lists and describes a group with a member', async () => {
@@ -148,6 +150,8 @@ describe('librdkafka', requireTools('librdkafka'), () => {
   test('completes, retries and rejects the jobs of a queue', async () => {
     const queue = await fillQueue('python-jobs', values);
     expect(await consumeAll(queue.name)).toEqual(deliveries);
-    await expect.poll(() => queue.counts(), pollOptions).toEqual({ pending: 0, delayed: 1, dead: 1 });
+    await expect
+      .poll(() => queue.describe(), pollOptions)
+      .toMatchObject({ waiting: 0, active: 0, delayed: 1, dead: 1 });
   });
 });

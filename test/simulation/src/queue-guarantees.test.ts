@@ -11,7 +11,7 @@ test('a job that takes many times lockMs runs once', async () => {
     let runs = 0;
     queue.work(() => (runs++, application.sleep(15_000)), { lockMs: 3000, concurrency: 2 });
     await application.sleep(20_000);
-    expect([runs, await queue.counts()]).toEqual([1, { pending: 0, delayed: 0, dead: 0 }]);
+    expect([runs, await queue.describe()]).toMatchObject([1, { waiting: 0, active: 0, delayed: 0, dead: 0 }]);
   });
 });
 

@@ -8,7 +8,7 @@ const hang = (onStarted: (value: undefined) => void): Promise<never> => new Prom
 
 test('a job that crashes its worker five times is dead and can be redriven, and its neighbors complete', async () => {
   const { run } = await start(1);
-  await run((kafka) => kafka.queue('jobs').add(Array.from({ length: 20 }, (_, index) => index)));
+  await run((kafka) => kafka.queue('jobs').addBulk(Array.from({ length: 20 }, (_, value) => ({ value }))));
   const options = { concurrency: 20, lockMs: 3000 };
   for (let crash = 0; crash < 5; crash++) {
     await run(async (kafka, application) => {
@@ -21,12 +21,12 @@ test('a job that crashes its worker five times is dead and can be redriven, and 
     const queue = kafka.queue('jobs');
     queue.work(() => undefined, options);
     await application.sleep(30_000);
-    expect(await queue.counts()).toEqual({ pending: 0, delayed: 0, dead: 1 });
+    expect(await queue.describe()).toMatchObject({ waiting: 0, active: 0, delayed: 0, dead: 1 });
     const error: unknown = expect.stringContaining('interrupted 5 times');
     expect(await Array.fromAsync(queue.dead())).toMatchObject([{ value: 7, attempt: 1, error }]);
     await queue.redrive();
     await application.sleep(1000);
-    expect(await queue.counts()).toEqual({ pending: 0, delayed: 0, dead: 0 });
+    expect(await queue.describe()).toMatchObject({ waiting: 0, active: 0, delayed: 0, dead: 0 });
   });
 });
 

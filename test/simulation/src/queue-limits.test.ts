@@ -18,13 +18,15 @@ test.for(['leader', 'followers'])('a backlog that has filled the disk of the %s 
     const queue = kafka.queue('jobs');
     const jobs = Array.from({ length: 10 }, () => 'x'.repeat(500));
     const fill = async (): Promise<never> => {
-      for (await application.sleep(3000); ; await application.sleep(20)) await queue.add(jobs);
+      for (await application.sleep(3000); ; await application.sleep(20))
+        await queue.addBulk(jobs.map((value) => ({ value })));
     };
     await expect(fill()).rejects.toThrow(/queue is full.*log\.min\.free\.space/);
     queue.work(() => undefined, { concurrency: 50 });
-    while ((await queue.counts()).pending > 0) await application.sleep(500);
+    const isDrained = () => queue.describe().then((status) => status?.waiting === 0 && status.active === 0);
+    while (!(await isDrained())) await application.sleep(500);
     // The next compaction frees the space.
-    while (!(await queue.add(jobs).catch(() => false))) await application.sleep(5000);
+    while (!(await queue.addBulk(jobs.map((value) => ({ value }))).catch(() => false))) await application.sleep(5000);
   });
 });
 
@@ -45,7 +47,8 @@ test.for([1, 3])('a backlog that has filled the disks of %i brokers can be retri
     const queue = kafka.queue('jobs', { backoff: () => 0 });
     const jobs = Array.from({ length: 20 }, () => 'x'.repeat(100));
     let added = 0;
-    for (; await queue.add(jobs).catch(() => false); await application.sleep(20)) added += jobs.length;
+    for (; await queue.addBulk(jobs.map((value) => ({ value }))).catch(() => false); await application.sleep(20))
+      added += jobs.length;
     expect(added).toBeGreaterThan(100);
     const ignore = (): void => undefined;
     const failFourTimes = ({ attempt }: { attempt: number }): void => {
@@ -65,7 +68,7 @@ test('a queue whose reserve exceeds log.min.free.space frees the space of cancel
   await run(async (kafka, application) => {
     const queue = kafka.queue('jobs');
     await kafka.admin.alterConfig({ topic: 'jobs' }, { 'min.cleanable.dirty.ratio': 1 });
-    for (let i = 0; i < 10; i++) await queue.add(Array.from({ length: 100 }, () => 1));
+    for (let i = 0; i < 10; i++) await queue.addBulk(Array.from({ length: 100 }, () => ({ value: 1 })));
     const add = (id: string) => queue.add('x'.repeat(5000), { id }).catch(() => false);
     let added = 0;
     for (; await add(`large-${added}`); await application.sleep(20)) added++;
@@ -158,7 +161,7 @@ test('one read of the log serves many jobs that were added one at a time', async
     using read = vi.spyOn((leader as { replica: Replica }).replica, 'read');
     queue.work(() => undefined, { concurrency: 100 });
     await application.sleep(2000);
-    expect(await queue.counts()).toMatchObject({ pending: 0 });
+    expect(await queue.describe()).toMatchObject({ waiting: 0, active: 0 });
     expect(read.mock.calls.length).toBeLessThan(20);
   });
 });
@@ -169,7 +172,7 @@ test('completed jobs keep their duration and return value until they expire in a
     const queue = kafka.queue<string>('jobs');
     await queue.setRetention('completed', { ageMs: 60_000 });
     const results: Record<string, unknown> = { small: { sent: true }, large: 'x'.repeat(5000), invalid: 1n };
-    await queue.add(Object.keys(results), { id: (value) => value });
+    await queue.addBulk(Object.keys(results).map((value) => ({ value, id: value })));
     const returned: unknown[] = [];
     const worker = queue.work(({ value }) => application.sleep(1000).then(() => results[value]), {
       timeoutMs: 5000,

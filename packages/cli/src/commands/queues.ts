@@ -203,7 +203,9 @@ const get: Action = async (queue, flags, id) => {
 };
 
 const cancel: Action = async (queue, _, id) => {
-  if (await queue.cancel(id)) return `Canceled job ${id}.`;
+  const state = await queue.cancel(id);
+  if (state)
+    return `Canceled job ${id}.${state === 'active' ? ' It was active, so its handler may still finish.' : ''}`;
   throw new Error(`queue ${queue.name} has no job with ID ${id}`);
 };
 

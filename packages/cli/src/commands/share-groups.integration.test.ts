@@ -113,7 +113,7 @@ test('queues lists the counts and the dead jobs of a queue, and redrives them', 
 });
 
 test('queues changes the jobs, limits and schedules of a queue, and deletes it', async () => {
-  await kafka.queue<string>('reports').add(['a', 'b', 'c'], { id: (value) => value });
+  await kafka.queue<string>('reports').addBulk(['a', 'b', 'c'].map((value) => ({ value, id: value })));
   await run('queues pause reports');
   await run('queues cancel reports a');
   await run('queues reschedule reports b --at 2100-01-01T00:00:00Z');

@@ -317,7 +317,7 @@ const clientSituations: readonly Situation[] = [
   },
   {
     name: 'a queue whose workers never started',
-    inflict: async ({ kafka }) => void (await kafka.queue('emails').add(['a', 'b'])),
+    inflict: async ({ kafka }) => void (await kafka.queue('emails').addBulk([{ value: 'a' }, { value: 'b' }])),
     expected: [
       is('queue-without-workers', /Queue emails has 2 waiting jobs and has had no workers/, /Start its workers/),
     ],

@@ -227,7 +227,7 @@ test('a queue worker uses up no attempt in an outage, and dead-letters only the 
   await using kafka = client();
   const value = new RemoteSerde();
   const queue = kafka.queue('jobs', { value, attempts: 1 });
-  await queue.add(['0', '1']);
+  await queue.addBulk([{ value: '0' }, { value: '1' }]);
   const outcomes: string[] = [];
   const worker = queue.work((job) => outcomes.push(job.value), { onFailed: () => void outcomes.push('dead') });
   await value.outage;
@@ -253,6 +253,6 @@ test('restarting a queue worker during an outage does not count against a job', 
   }
   const outcomes: string[] = [];
   kafka.queue('restarts', { value: string }).work((job) => outcomes.push(`${job.id} ${job.value} ${job.attempt}`));
-  await eventually(async () => expect((await queue.counts()).dead + outcomes.length).toBe(1));
+  await eventually(async () => expect(((await queue.describe())?.dead ?? 0) + outcomes.length).toBe(1));
   expect(outcomes).toEqual([`${id} valid 1`]);
 });

@@ -60,14 +60,23 @@ export interface JobOptions {
   readonly headers?: HeadersInput | undefined;
 }
 
-/** Options for `Queue.add`. */
-export interface AddOptions<Input = unknown> extends JobOptions, Delay, CallOptions {
+/** A job for `Queue.addBulk`. */
+export interface NewJob<Input = unknown> extends JobOptions, Delay {
+  /** The value that the handler receives. */
+  readonly value: Input;
   /**
-   * A custom ID of at most 255 bytes, or a function that returns the ID for each value. Nothing is added while an
-   * unfinished job has the ID. A dead or completed job with the ID is replaced.
+   * A custom ID of at most 255 bytes. Nothing is added while an unfinished job has the ID. A dead or completed job with
+   * the ID is replaced.
    * @defaultValue A unique ID.
    */
-  readonly id?: string | ((value: Input) => string) | undefined;
+  readonly id?: string | undefined;
+}
+
+/** Options for `Queue.add`. */
+export interface AddOptions extends Omit<NewJob, 'value'>, AddBulkOptions {}
+
+/** Options for `Queue.addBulk`. */
+export interface AddBulkOptions extends CallOptions {
   /**
    * Adds the jobs in this transaction, so that they run only if it commits. Await `add` inside the transaction. The
    * producer must not compress, its `deliveryTimeoutMs` applies, and the jobs cannot have custom IDs.
@@ -216,14 +225,11 @@ export interface WorkerOptions<Value = unknown> {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-const jobOptionNames = {
-  name: true,
-  priority: true,
-  attempts: true,
-  backoff: true,
-  headers: true,
-  ...callOptionNames,
-} as const;
+const jobOptionNames = { name: true, priority: true, attempts: true, backoff: true, headers: true } as const;
+const timedJobNames = { id: true, delayMs: true, at: true, ...jobOptionNames } as const;
+const newJobNames = { value: true, ...timedJobNames } as const;
+const addBulkOptionNames = { transaction: true, ...callOptionNames } as const;
+export const addOptionNames = { ...timedJobNames, ...addBulkOptionNames } as const;
 
 const invalid = (text: string): KafkaError => new KafkaError('INVALID_ARGUMENT', text);
 
@@ -244,18 +250,28 @@ function checkBackoff(backoff: ExponentialBackoff = {}): void {
   throw new KafkaError('INVALID_ARGUMENT', `Invalid backoff ${JSON.stringify(backoff) ?? typeof backoff}: ${expected}`);
 }
 
-export function checkAddOptions<Input>(options: AddOptions<Input>, jobCount: number): void {
-  checkOptions('job', options, { id: true, delayMs: true, at: true, transaction: true, ...jobOptionNames });
-  checkDelay(options);
-  checkJobOptions(options);
-  const { id, transaction } = options;
-  if (typeof id === 'string' && jobCount > 1) throw invalid('Several jobs cannot share an ID: pass a function as id');
-  if (id !== undefined && transaction !== undefined)
-    throw invalid('Jobs in a transaction cannot be deduplicated: omit either id or transaction');
+export function checkNewJobs(jobs: readonly NewJob[], options: AddBulkOptions): void {
+  checkOptions('addBulk', options, addBulkOptionNames);
+  checkAtLeast('timeoutMs', options.timeoutMs, 0);
+  if (!Array.isArray(jobs)) throw invalid('addBulk() requires an array of jobs, such as [{ value }]');
+  for (const job of jobs as readonly NewJob[]) {
+    checkOptions('job', job, newJobNames);
+    if (!('value' in job)) throw invalid('Each job of addBulk() needs a value, as in [{ value }]');
+    checkDelay(job);
+    checkJobOptions(job);
+    if (job.id !== undefined && options.transaction !== undefined)
+      throw invalid('Jobs in a transaction cannot be deduplicated: omit either id or transaction');
+  }
 }
 
 export function checkScheduleOptions(options: ScheduleOptions): void {
-  checkOptions('schedule', options, { cron: true, timeZone: true, everyMs: true, ...jobOptionNames });
+  checkOptions('schedule', options, {
+    cron: true,
+    timeZone: true,
+    everyMs: true,
+    ...jobOptionNames,
+    ...callOptionNames,
+  });
   checkJobOptions(options);
   const { cron, timeZone, everyMs } = options;
   checkAtLeast('everyMs', everyMs, 1000);

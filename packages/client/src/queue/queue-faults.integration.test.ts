@@ -48,10 +48,12 @@ test.concurrent('an open transaction does not hold up the jobs of others, even a
     kafka.producer({ transactionalId: value }).transaction((transaction) => queue.add(value, { transaction }));
   await kafka.producer({ transactionalId: 'open' }).transaction(async (transaction) => {
     await queue.add('open', { transaction });
-    expect(await queue.cancel((await add('canceled')).id)).toBe(true);
+    expect(await queue.cancel((await add('canceled')).id)).toBe('waiting');
     await add('committed');
     queue.work(({ value }) => runs.push(value));
-    await eventually(async () => expect([runs, await queue.counts()]).toMatchObject([['committed'], { pending: 0 }]));
+    await eventually(async () =>
+      expect([runs, await queue.describe()]).toMatchObject([['committed'], { waiting: 0, active: 0 }]),
+    );
     await cluster.restart(1);
   });
   await cluster.waitForGroup('jobs');
@@ -116,7 +118,9 @@ test.concurrent('a full queue rejects new jobs, but retries its own and leaves s
   await using kafka = connect(cluster);
   const queue = kafka.queue('jobs', { backoff: () => 1 });
   await queue.add('flaky');
-  await expect(queue.add(range(2000), { delayMs: dayMs })).rejects.toThrow(/queue is full.*max\.state\.bytes/);
+  await expect(queue.addBulk(range(2000).map((value) => ({ value, delayMs: dayMs })))).rejects.toThrow(
+    /queue is full.*max\.state\.bytes/,
+  );
   await kafka.queue('other').add('job');
   const completed = Promise.withResolvers();
   queue.work(({ attempt }) => attempt === 2 || Promise.reject(new Error('no')), { onCompleted: completed.resolve });
@@ -128,7 +132,7 @@ test.concurrent('finished jobs leave the disk while an earlier job waits for a y
   await using kafka = connect(cluster);
   const queue = kafka.queue('jobs');
   await queue.add('renewal', { id: 'next year', delayMs: 365 * dayMs });
-  await queue.add(range(50));
+  await queue.addBulk(range(50).map((value) => ({ value })));
   const runs: unknown[] = [];
   queue.work(({ value }) => runs.push(value), { concurrency: 50 });
   await cluster.waitForGroup('jobs');
@@ -157,7 +161,7 @@ test.concurrent('a repeated AddJobs request does not bring back a finished job, 
   await cluster.restart(1);
   const { api, request } = must(sent.findLast((event) => event.api.name === 'AddJobs'));
   expect(await kafka.cluster.request(routeTo.broker(1), api, request)).toMatchObject({ errorCode: 0, duplicates: [] });
-  expect(await queue.counts()).toMatchObject({ pending: 0 });
+  expect(await queue.describe()).toMatchObject({ waiting: 0, active: 0 });
 });
 
 test.concurrent('corrupted copies of real requests get responses, and leave a queue that loads', async () => {
@@ -169,7 +173,7 @@ test.concurrent('corrupted copies of real requests get responses, and leave a qu
   };
   const recorder = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger, requestListener: { onSent } });
   const queue = recorder.queue<string>('jobs', { attempts: 2, backoff: () => 0 });
-  await queue.add(['a', 'b'], { id: (value) => value, name: 'n', headers: { h: 'v' } });
+  await queue.addBulk(['a', 'b'].map((value) => ({ value, id: value, name: 'n', headers: { h: 'v' } })));
   await queue.reschedule('a');
   await queue.setLimits({ concurrency: 5, rate: { max: 100, perMs: 1 } });
   await queue.schedule('cron', 'c', { cron: '0 9 29 2 *' });

@@ -11,7 +11,7 @@ import {
   UnrecoverableError,
   type Job,
   type Queue,
-  type QueueCounts,
+  type QueueDescription,
   type RequestEvent,
   type StoredJob,
 } from '../index.ts';
@@ -26,8 +26,10 @@ const range = (length: number): number[] => Array.from({ length }, (_, index) =>
 const client = (): Kafka => new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
 const forever = (): Promise<never> => new Promise(() => undefined);
 
-async function untilCounts(queue: Pick<Queue, 'counts'>, counts: Partial<QueueCounts>): Promise<void> {
-  await eventually(async () => expect(await queue.counts()).toEqual({ pending: 0, delayed: 0, dead: 0, ...counts }));
+async function untilCounts(queue: Pick<Queue, 'describe'>, counts: Partial<QueueDescription>): Promise<void> {
+  await eventually(async () =>
+    expect(await queue.describe()).toMatchObject({ waiting: 0, active: 0, delayed: 0, dead: 0, ...counts }),
+  );
 }
 
 async function deadOf<Value>(queue: Queue<Value>): Promise<StoredJob<Value>[]> {
@@ -38,7 +40,7 @@ async function deadOf<Value>(queue: Queue<Value>): Promise<StoredJob<Value>[]> {
 
 /** Adds the jobs and lets a worker move them to the dead letters. */
 async function bury(queue: Queue<number>, values: number[]): Promise<string[]> {
-  const ids = await queue.add(values, { attempts: 1 });
+  const ids = await queue.addBulk(values.map((value) => ({ value, attempts: 1 })));
   await using _ = queue.work(({ value }) => Promise.reject(new Error(`no ${value}`)), { concurrency: values.length });
   await untilCounts(queue, { dead: values.length });
   return ids.map(({ id }) => id);
@@ -47,11 +49,14 @@ async function bury(queue: Queue<number>, values: number[]): Promise<string[]> {
 test.concurrent('runs the jobs that were added before the first worker, and reports each completion', async () => {
   await using kafka = client();
   const queue = kafka.queue('basic', { value: json<{ n: number }>() });
-  expect(await queue.counts()).toEqual({ pending: 0, delayed: 0, dead: 0 });
+  expect(await queue.describe()).toBeUndefined();
   expect(await kafka.listQueues()).not.toContain('basic');
-  const ids = [await queue.add({ n: 0 }, { headers: { tenant: 'a' } }), ...(await queue.add([{ n: 1 }, { n: 2 }]))];
+  const ids = [
+    await queue.add({ n: 0 }, { headers: { tenant: 'a' } }),
+    ...(await queue.addBulk([{ value: { n: 1 } }, { value: { n: 2 } }])),
+  ];
   expect(await kafka.listQueues()).toContain('basic');
-  await untilCounts(queue, { pending: 3 });
+  await untilCounts(queue, { waiting: 3 });
   const completed: Job<{ n: number }>[] = [];
   queue.work(() => undefined, { onCompleted: (job) => completed.push(job) });
   await eventually(() => expect(completed).toMatchObject(ids.map(({ id }, n) => ({ id, value: { n }, attempt: 1 }))));
@@ -62,7 +67,7 @@ test.concurrent('runs the jobs that were added before the first worker, and repo
 test.concurrent('workers on one partition take only as many jobs as they can start', async () => {
   await using kafka = client();
   const queue = kafka.queue<number>('fair');
-  await queue.add([1, 2, 3, 4, 5, 6]);
+  await queue.addBulk([1, 2, 3, 4, 5, 6].map((value) => ({ value })));
   const gate = Promise.withResolvers<void>();
   const started = [0, 0];
   for (const index of [0, 1]) {
@@ -159,7 +164,7 @@ test.concurrent('a job is dead at once if it is unrecoverable or cannot be deser
 test.concurrent('a job that exceeds timeoutMs fails and frees its slot, even if its handler never ends', async () => {
   await using kafka = client();
   const queue = kafka.queue<number>('timeout', { attempts: 1 });
-  await queue.add([1, 2]);
+  await queue.addBulk([{ value: 1 }, { value: 2 }]);
   const signals: AbortSignal[] = [];
   queue.work(({ signal }) => signals.push(signal) && forever(), { timeoutMs: 5 });
   await untilCounts(queue, { dead: 2 });
@@ -173,7 +178,7 @@ test.concurrent('a redriven job is no longer dead, and runs again with its ID an
   const second = { ids: ids.slice(1, 2) };
   expect([await queue.redrive(second), await queue.redrive(second)]).toEqual([1, 0]);
   expect(await queue.redrive({ max: 2 })).toBe(2);
-  expect(await queue.counts()).toEqual({ pending: 3, delayed: 0, dead: 1 });
+  expect(await queue.describe()).toMatchObject({ waiting: 3, active: 0, delayed: 0, dead: 1 });
   expect(await deadOf(queue)).toMatchObject([{ value: 3, error: 'no 3' }]);
   const runs: Job<number>[] = [];
   queue.work((job) => runs.push(job));
@@ -190,7 +195,7 @@ test.concurrent('concurrent redrives from several clients count each job once', 
   await bury(queue, [0, 1, 2, 3, 4]);
   const counts = await Promise.all([one, other, one].map((kafka) => kafka.queue('race').redrive()));
   expect(counts.reduce((sum, count) => sum + count)).toBe(5);
-  await untilCounts(queue, { pending: 5 });
+  await untilCounts(queue, { waiting: 5 });
 });
 
 test.concurrent('jobs that are added in a transaction run only if it commits', async () => {
@@ -202,8 +207,8 @@ test.concurrent('jobs that are added in a transaction run only if it commits', a
     throw new Error('abort');
   });
   await expect(aborted).rejects.toThrow('abort');
-  await producer.transaction((transaction) => queue.add(['now'], { transaction }));
-  await untilCounts(queue, { pending: 1 });
+  await producer.transaction((transaction) => queue.addBulk([{ value: 'now' }], { transaction }));
+  await untilCounts(queue, { waiting: 1 });
   await producer.transaction((transaction) => queue.add('later', { transaction, delayMs: 1 }));
   const seen: string[] = [];
   queue.work(({ value }) => seen.push(value));
@@ -226,7 +231,7 @@ test.concurrent('a job that is added in a transaction keeps its options', async 
 test.concurrent('close waits for running jobs, then releases the rest without using an attempt', async () => {
   await using kafka = client();
   const queue = kafka.queue<string>('closing', { attempts: 1 });
-  await queue.add(['finishes', 'hangs', 'waits']);
+  await queue.addBulk(['finishes', 'hangs', 'waits'].map((value) => ({ value })));
   const gate = Promise.withResolvers<void>();
   const finished = Promise.withResolvers<unknown>();
   const jobs: Job<string>[] = [];
@@ -265,7 +270,7 @@ test.concurrent.for(['worker', 'client'])('a handler may stop its %s, and its jo
 test.concurrent('an ID adds nothing while its job is unfinished, and is free afterward', async () => {
   await using kafka = client();
   const queue = kafka.queue<string>('ids');
-  const added = await queue.add(['a', 'b', 'a'], { id: (value) => value, name: 'letter' });
+  const added = await queue.addBulk(['a', 'b', 'a'].map((value) => ({ value, id: value, name: 'letter' })));
   expect(added.map(({ isDuplicate }) => isDuplicate)).toEqual([false, false, true]);
   const seen: unknown[] = [];
   const worker = queue.work(async ({ id, name }) => seen.push([name, await queue.add('again', { id })]));
@@ -275,12 +280,28 @@ test.concurrent('an ID adds nothing while its job is unfinished, and is free aft
   expect(await queue.add('new', { id: 'a' })).toEqual({ id: 'a', isDuplicate: false });
 });
 
+test.concurrent('addBulk gives each job its own options, and adds nothing if one is invalid', async () => {
+  await using kafka = client();
+  const queue = kafka.queue<number>('bulk');
+  for (const job of [{ value: 1, priority: 9 }, { id: 'no value' }, 1, undefined])
+    await expect(queue.addBulk([{ value: 0 }, job as never])).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+  expect(await queue.describe()).toBeUndefined();
+  const added = await queue.addBulk([
+    { value: 1, name: 'n', priority: 1 },
+    { value: 2, id: 'a', delayMs: dayMs },
+  ]);
+  expect(await Promise.all(added.map(({ id }) => queue.get(id)))).toMatchObject([
+    { value: 1, name: 'n', priority: 1, state: 'waiting' },
+    { value: 2, name: '', priority: 3, state: 'delayed', id: 'a' },
+  ]);
+});
+
 test.concurrent('an add that takes several requests reports which jobs are duplicates', async () => {
   await using kafka = client();
   const queue = kafka.queue<number>('many-ids');
   const existing = [1, maxJobsPerRequest + 2];
-  await queue.add(existing, { id: String });
-  const added = await queue.add(range(maxJobsPerRequest + 3), { id: String });
+  await queue.addBulk(existing.map((value) => ({ value, id: String(value) })));
+  const added = await queue.addBulk(range(maxJobsPerRequest + 3).map((value) => ({ value, id: String(value) })));
   expect(added.filter(({ isDuplicate }) => isDuplicate).map(({ id }) => Number(id))).toEqual(existing);
 });
 
@@ -297,11 +318,11 @@ test.concurrent('gets, lists, reschedules, cancels and purges jobs', async () =>
   expect(first.jobs[0]?.dueAt).toBe(must(first.jobs[0]).createdAt + dayMs);
   expect([await queue.reschedule('in 3'), await queue.cancel('in 1'), await queue.cancel('in 1')]).toEqual([
     true,
-    true,
-    false,
+    'delayed',
+    undefined,
   ]);
   expect([await queue.get('in 1'), await queue.get('in 3')]).toMatchObject([undefined, { state: 'waiting' }]);
-  await queue.add(range(1200));
+  await queue.addBulk(range(1200).map((value) => ({ value })));
   expect(await queue.purge({ states: ['waiting'] })).toBe(1201);
   await untilCounts(queue, { delayed: 1 });
   await queue.delete();
@@ -313,14 +334,16 @@ test.concurrent('canceling an active job aborts its signal, and spares a new job
   const queue = kafka.queue<string>('canceled');
   await queue.add('old', { id: 'job' });
   const aborted = Promise.withResolvers<AbortSignal>();
+  let formerState: unknown;
   const handler = async ({ signal }: Job): Promise<void> => {
-    await queue.cancel('job');
+    formerState = await queue.cancel('job');
     await queue.add('new', { id: 'job', delayMs: dayMs });
     aborted.resolve(signal);
   };
   const worker = queue.work(handler);
   const signal = await aborted.promise;
   await worker.close();
+  expect(formerState).toBe('active');
   expect([signal.reason, await queue.get('job')]).toMatchObject([{ code: 'INVALID_RECORD_STATE' }, { value: 'new' }]);
 });
 
@@ -355,7 +378,7 @@ test.concurrent('idle workers share a burst', async () => {
   const gate = Promise.withResolvers<void>();
   const started = new Set<Queue>();
   for (const queue of queues) await queue.work(() => (started.add(queue), gate.promise)).ready();
-  await queues[0]?.add(range(4));
+  await queues[0]?.addBulk(range(4).map((value) => ({ value })));
   await eventually(() => expect(started.size).toBe(4));
   gate.resolve();
 });
@@ -439,7 +462,7 @@ test.concurrent('a standard share consumer completes, retries, rejects and relea
   await using kafka = client();
   const queue = kafka.queue<string>('standard');
   await queue.add('later', { delayMs: dayMs });
-  await queue.add(['accept', 'release', 'reject'], { id: (value) => value });
+  await queue.addBulk(['accept', 'release', 'reject'].map((value) => ({ value, id: value })));
   const options = { group: 'standard', topics: ['standard'], acknowledgement: 'explicit' } as const;
   const first = kafka.shareConsumer(options);
   for await (const _ of first) break;
@@ -467,20 +490,26 @@ test.concurrent('a small max.message.bytes limits only the size of each job', as
 test.concurrent('accepts many jobs with many headers, and fractional durations', async () => {
   await using kafka = client();
   const queue = kafka.queue('headers');
-  await queue.add(range(500), { headers: Object.fromEntries(range(50).map((index) => [index, ''])) });
+  await queue.addBulk(
+    range(500).map((value) => ({ value, headers: Object.fromEntries(range(50).map((index) => [index, ''])) })),
+  );
   await queue.setLimits({ rate: { max: 1, perMs: 1000 / 3 } });
   await queue.schedule('s', 1, { everyMs: dayMs + 0.5 });
   expect(await queue.describe()).toMatchObject({ waiting: 500, limits: { rate: { perMs: 334 } } });
 });
 
-test.concurrent('adds the holes of an array as null, and rejects a value that JSON cannot represent', async () => {
+test.concurrent('adds an array as one job and undefined as null, and rejects a value that JSON cannot represent', async () => {
   await using kafka = client();
   const queue = kafka.queue('odd');
-  await expect(queue.add(['first', forever])).rejects.toThrow('Cannot serialize a value of type function as JSON');
-  await queue.add(Object.assign([], { 1: 'second' }));
+  await expect(queue.addBulk([{ value: 'first' }, { value: forever }])).rejects.toThrow(
+    'Cannot serialize a value of type function as JSON',
+  );
+  const pair = ['a', 'b'];
+  await queue.add(undefined);
+  await queue.add(pair);
   const values: unknown[] = [];
   queue.work(({ value }) => values.push(value));
-  await eventually(() => expect(values).toEqual([null, 'second']));
+  await eventually(() => expect(values).toEqual([null, pair]));
 });
 
 test('a worker is unhealthy while it is denied, and then continues', async () => {
@@ -504,7 +533,7 @@ test('lost responses cause no false duplicate, no second run and no interruption
   const runs: unknown[] = [];
   await queue.work(async ({ id }) => runs.push([id, (await queue.get(id))?.interruptions])).ready();
   using add = servers.intercept({ api: 'AddJobs', times: 1, disconnect: 'after' });
-  const added = await queue.add(['old', 'new'], { id: (value) => value });
+  const added = await queue.addBulk(['old', 'new'].map((value) => ({ value, id: value })));
   expect([add.requests.length, ...added.map(({ isDuplicate }) => isDuplicate)]).toEqual([1, true, false]);
   using _fetch = servers.intercept({ api: 'FetchJobs', times: 2, disconnect: 'after' });
   await queue.resume();
@@ -537,7 +566,7 @@ test('a worker acquires fewer jobs after each lost response', async () => {
   await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger, requestListener: { onSent } });
   const queue = kafka.queue('slow-link');
   await queue.pause();
-  await queue.add(range(20));
+  await queue.addBulk(range(20).map((value) => ({ value })));
   await queue.work(() => undefined, { concurrency: 16 }).ready();
   await queue.describe();
   using loss = servers.intercept({ api: 'FetchJobs', times: 1, disconnect: 'after' });
@@ -566,7 +595,7 @@ test('a worker does not report a completion whose job was changed after its lock
 test('a worker reports each CPU-bound job before it starts the next', async () => {
   await using kafka = client();
   const queue = kafka.queue<number>('cpu-bound');
-  await queue.add(range(2));
+  await queue.addBulk(range(2).map((value) => ({ value })));
   const events: string[] = [];
   const handler = ({ value }: Job<number>): void => {
     events.push(`start ${value}`);
@@ -597,7 +626,7 @@ test('a retry of a removal spares what was added after its first attempt', async
   const ids = async () => (await same.list({ state: 'delayed' })).jobs.map(({ id }) => id);
 
   for (const lost of [0, 1]) {
-    await same.add(range(600), { delayMs: 2 * dayMs });
+    await same.addBulk(range(600).map((value) => ({ value, delayMs: 2 * dayMs })));
     skipped = lost;
     expect(
       await retried(
@@ -614,7 +643,7 @@ test('a retry of a removal spares what was added after its first attempt', async
       () => queue.cancel('a'),
       () => add('a'),
     ),
-  ).toBe(true);
+  ).toBe('delayed');
   expect(await ids()).toEqual(['a']);
   const schedule = () => same.schedule('s', 's', { everyMs: dayMs });
   await schedule();

@@ -45,16 +45,6 @@ export interface JobPage<Value = unknown> {
   readonly next: string | undefined;
 }
 
-/** The result of `Queue.counts`. */
-export interface QueueCounts {
-  /** The jobs that are waiting or active. */
-  readonly pending: number;
-  /** The delayed jobs and retries that are not due yet. */
-  readonly delayed: number;
-  /** The dead jobs. */
-  readonly dead: number;
-}
-
 /** A schedule of a queue. */
 export interface JobSchedule {
   /** The ID that was passed to `Queue.schedule`. */

@@ -38,7 +38,7 @@ beforeAll(async () => {
   admin = await openAdmin({ ...adminOptions(), authorizer, acls }, cluster.bootstrap);
   // The queue ends up with two dead jobs, one running job, one pending job and one delayed job.
   const queue = kafka.queue<string>('emails');
-  await queue.add(['bad 1', 'bad 2', 'slow', 'waiting']);
+  await queue.addBulk(['bad 1', 'bad 2', 'slow', 'waiting'].map((value) => ({ value })));
   await queue.add('later', { delayMs: 3_600_000 });
   const started = Promise.withResolvers<void>();
   const handler = async ({ value }: { readonly value: string }): Promise<void> => {

@@ -116,7 +116,7 @@ function addActionRoutes(app: FastifyInstance, { kafka }: AdminContext): void {
     throw new KafkaError('INVALID_REQUEST', 'Specify either "max" or "ids"');
   });
   add('cancel', { summary: 'Remove a job', needs: 'WRITE TOPIC', body: ById }, (queue, { id }) =>
-    mustExist(`job with ID ${id}`, queue.cancel(id)),
+    mustExist(`job with ID ${id}`, queue.cancel(id).then(Boolean)),
   );
   add('reschedule', { summary: "Change a job's due time", needs: 'WRITE TOPIC', body: Reschedule }, (queue, body) =>
     mustExist(`waiting or delayed job with ID ${body.id}`, queue.reschedule(body.id, { at: body.at })),

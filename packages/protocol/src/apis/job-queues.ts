@@ -227,7 +227,14 @@ export const AlterQueue = api('AlterQueue', {
     owner: struct({ principal: string(), remoteAddress: string() }, { nullable: true, default: null }),
   },
   // `count` is the number of jobs or schedules that were changed. With `hasMore`, a purge needs another request.
-  response: { ...result, count: int32({ default: 0 }), hasMore: boolean({ default: false }), logEnd },
+  response: {
+    ...result,
+    count: int32({ default: 0 }),
+    hasMore: boolean({ default: false }),
+    logEnd,
+    // With CANCEL, the state that the first job of `ids` had, or -1 if there was no such job.
+    formerState: int8({ default: -1, tag: 0 }),
+  },
 });
 
 export const jobQueueApis = [AddJobs, FetchJobs, AwaitJobs, ListJobs, ListQueues, DescribeQueue, AlterQueue] as const;

@@ -84,6 +84,7 @@ export const ReceiptValue = data('ReceiptValue', {
     duplicates: array(int32()),
     count: int32({ default: 0, tag: 0 }),
     forgottenUpTo: int64({ default: -1, tag: 1 }),
+    formerState: int8({ default: -1, tag: 2 }),
   },
 });
 

@@ -14,7 +14,7 @@ test("an overdue queue and a share group's lag are exported, like every other me
   const scrape = async (): Promise<string> => await (await fetch(`${address}/metrics`)).text();
   const metrics = () => expect.poll(scrape, { timeout: 60_000 });
   const queue = kafka.queue<string>('emails');
-  await queue.add(['a', 'b']);
+  await queue.addBulk([{ value: 'a' }, { value: 'b' }]);
   await queue.setLimits({ rate: { max: 1, perMs: 3_600_000 } });
   queue.work(() => undefined);
   await metrics().toContain('tidelog_queue_jobs{queue="emails",state="waiting"} 1');
@@ -39,7 +39,9 @@ test('a full queue is reported, although it uses only half of the limit', async 
   await using cluster = await createCluster({ settings });
   await using kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
   const jobs = Array.from({ length: 20_000 }, () => 1);
-  await expect(kafka.queue('reminders').add(jobs, { delayMs: 86_400_000 })).rejects.toThrow('the queue is full');
+  await expect(kafka.queue('reminders').addBulk(jobs.map((value) => ({ value, delayMs: 86_400_000 })))).rejects.toThrow(
+    'the queue is full',
+  );
   const scrape = async (): Promise<string> => await (await fetch(`${address}/metrics`)).text();
   await expect.poll(scrape).toMatch(/tidelog_health_findings\{.*cause="limit-nearly-reached".*\} 1/);
 });

@@ -53,7 +53,7 @@ test('DeleteRecords lets consumers and the follower continue after the lost offs
 test('a queue loads after the loss is accepted', async () => {
   await eventually(() => hasLogged('reloading a job queue: KAFKA_STORAGE_ERROR')).toBe(true);
   await acceptLoss('jobs');
-  expect((await cluster.kafka.queue('jobs').counts()).pending).toBeGreaterThan(0);
+  expect((await cluster.kafka.queue('jobs').describe())?.waiting).toBeGreaterThan(0);
 });
 
 test('the group coordinator loads after the loss is accepted', async () => {

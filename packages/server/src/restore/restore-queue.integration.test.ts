@@ -11,7 +11,7 @@ const dayMs = 86_400_000;
 async function drain(kafka: Kafka, name: string): Promise<string[]> {
   const ids: string[] = [];
   await using _ = kafka.queue(name).work(({ id }) => ids.push(id));
-  await eventually(() => kafka.queue(name).counts()).toMatchObject({ pending: 0 });
+  await eventually(() => kafka.queue(name).describe()).toMatchObject({ waiting: 0, active: 0 });
   return ids.sort();
 }
 
@@ -19,7 +19,7 @@ test('a restored cluster and a restored topic have the whole state of a queue', 
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
   const { kafka } = cluster;
   const queue = kafka.queue<string>('jobs', { attempts: 1 });
-  const add = (...ids: string[]) => queue.add(ids, { id: (value) => value });
+  const add = (...ids: string[]) => queue.addBulk(ids.map((value) => ({ value, id: value })));
   await queue.setLimits({ concurrency: 7 });
   await kafka.admin.alterConfig({ topic: 'jobs' }, { 'internal.segment.bytes': 1000 });
   await queue.schedule('daily', 'daily', { everyMs: dayMs });
@@ -48,7 +48,7 @@ test('a restored cluster and a restored topic have the whole state of a queue', 
     const state = { isPaused: true, limits: { concurrency: 7 }, schedules, delayed: 1, dead: 1 };
     expect(await restored.describe()).toMatchObject(state);
     expect(await restored.get('dead')).toMatchObject({ value: 'dead', error: 'no' });
-    const added = await restored.add(['waiting', 'new'], { id: (value) => value });
+    const added = await restored.addBulk(['waiting', 'new'].map((value) => ({ value, id: value })));
     expect(added).toMatchObject([{ isDuplicate: true }, { isDuplicate: false }]);
     await restored.resume();
     expect(await drain(client, name)).toEqual(['active', 'new', 'waiting']);

@@ -162,13 +162,13 @@ const queue: Feature = {
     await jobs.setRetention('completed', { count: 5 });
     await jobs.schedule('daily', 'daily', { everyMs: dayMs });
     await jobs.add('delayed', { id: 'delayed', delayMs: dayMs });
-    await jobs.add(['completed', 'dead'], { id: (value) => value });
+    await jobs.addBulk(['completed', 'dead'].map((value) => ({ value, id: value })));
     {
       await using _ = jobs.work(({ id }) => (id === 'dead' ? Promise.reject('failure') : 'result'));
       await eventually(() => jobs.describe()).toMatchObject({ waiting: 0, active: 0, dead: 1 });
     }
     await jobs.pause();
-    await jobs.add(['waiting', 'canceled'], { id: (value) => value, priority: 2 });
+    await jobs.addBulk(['waiting', 'canceled'].map((value) => ({ value, id: value, priority: 2 })));
     await jobs.cancel('canceled');
   },
   async check({ kafka }, name) {

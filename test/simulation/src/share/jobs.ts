@@ -53,7 +53,7 @@ export async function addJobs(options: LoadOptions, history: JobHistory): Promis
     await application.sleep(1000 * random.next());
     history.onAddedAgain(reminder, await remind());
     if (random.next() < 0.5) history.onAdded(reminder);
-    else history.onCanceled(reminder, { wasFound: await queue.cancel(reminder.name) });
+    else history.onCanceled(reminder, { wasFound: (await queue.cancel(reminder.name)) !== undefined });
   }
 }
 

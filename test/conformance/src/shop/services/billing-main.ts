@@ -9,7 +9,7 @@ await consumer.subscribe({ topic: 'priced-orders', fromBeginning: true });
 await consumer.run({
   eachBatch: async ({ batch }) => {
     const jobs = batch.messages.map(({ value }) => JSON.parse(String(value)) as Receipt);
-    await receipts.add(jobs, { id: ({ id }) => `receipt-${id}` });
+    await receipts.addBulk(jobs.map((value) => ({ value, id: `receipt-${value.id}` })));
   },
 });
 await serve();
