@@ -168,10 +168,12 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
     id === null
       ? await context.inSteps(queue.core.list(stateOf(request), limit + 1, offset < 0 ? undefined : { time, offset }))
       : [queue.core.get(Buffer.from(id)) ?? []].flat();
+  const isUncommitted = id !== null && queue.core.isReserved(Buffer.from(id));
   let bytesLeft = context.reserveResponse(maxResponseBytes);
   const page = found
     .slice(0, limit)
-    .filter((job, index) => (bytesLeft -= job.maxBytes + (job.stateOffset && maxStateBytes)) >= 0 || index === 0);
+    .filter((job, index) => (bytesLeft -= job.maxBytes + (job.stateOffset && maxStateBytes)) >= 0 || index === 0)
+    .map((job) => ({ ...job, progress: queue.core.progressOf(job.id) }));
   await queue.committed();
   const readable = await queue.log.lookUp(page.map((job) => job.offset));
   const all = page.map((job, index) => readable[index] ?? { key: job.id, value: null, timestamp: -1 });
@@ -182,10 +184,10 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
     const [stored] = job.stateOffset === 0 ? [] : await queue.log.lookUp([job.stateOffset]);
     const run = stored?.value ? decodeValue(JobStateValue, stored.value) : {};
     jobs.push({ ...run, ...job, state: jobStates.indexOf(job.state) });
-    bytes += stored?.value?.length ?? 0;
+    bytes += (stored?.value?.length ?? 0) + job.progress.length;
   }
   charge(deps, context, 'consumer_byte_rate', bytes);
-  return { jobs, records, hasMore: page.length < found.length };
+  return { jobs, records, hasMore: page.length < found.length, isUncommitted };
 };
 
 const handleListQueues: Handle<typeof ListQueues> = async ({ replicas: { image }, authorizer }, _, context) => {

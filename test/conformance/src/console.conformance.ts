@@ -206,7 +206,12 @@ describe('web console', requireTools('chromium'), () => {
     await submit('Retention', { 'Jobs to keep': '5' });
     await page.getByText('keeps the last 5 completed jobs').waitFor();
     await queue.resume();
-    const sender = queue.work(() => 'sent');
+    const sent = Promise.withResolvers<string>();
+    const sender = queue.work(({ setProgress }) => (setProgress({ step: 1 }), sent.promise));
+    await page.goto(`${address}#/queues/emails/active`);
+    await page.getByText('Progress {"step":1}').waitFor();
+    sent.resolve('sent');
+    await page.getByRole('link', { name: 'Completed' }).click();
     await page.getByText('Returned "sent"').waitFor();
     await sender.close();
     await submit('Delete queue', { 'Type the name': 'emails' });

@@ -1,4 +1,5 @@
 /** Tests the guarantees of docs/develop/queues.md that depend on timers, in virtual time. */
+import type { Job } from '@tidelog/client';
 import { must } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { start } from './queue-programs.ts';
@@ -53,5 +54,37 @@ test('a queue continues after a failed write without a leader change', async () 
     queue.work(({ value }) => runs.push(value));
     await application.sleep(2000);
     expect(runs).toEqual(['before', 'during']);
+  });
+});
+
+test('progress costs few writes, reaches a new leader and ends with its run', async () => {
+  const { cluster, run } = await start(1);
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    await queue.setRetention('completed', {});
+    await queue.addBulk(Array.from({ length: 120 }, (_, value) => ({ value, id: String(value) })));
+    const finished = queue.finished('0');
+    const gate = Promise.withResolvers<string>();
+    const jobs: Job[] = [];
+    queue.work((job) => (jobs.push(job), gate.promise), { concurrency: 120 });
+    await application.sleep(2000);
+    const logEnd = async () => must((await kafka.admin.listOffsets({ jobs: 'latest' }))['jobs']?.[0]);
+    const before = await logEnd();
+    for (let step = 1; step <= 100; step++) {
+      for (const { setProgress } of jobs) setProgress(step);
+      await application.sleep(10);
+    }
+    await application.sleep(1000);
+    expect((await logEnd()) - before).toBeLessThan(12);
+    expect(() => jobs[0]?.setProgress('é'.repeat(128))).toThrow('258 bytes');
+    const shown = async () => (await queue.list({ state: 'active', limit: 120 })).jobs.map(({ progress }) => progress);
+    expect(await shown()).toEqual(Array(120).fill(100));
+    must(cluster.nodes[0]).kill();
+    must(cluster.nodes[0]).start();
+    await queue.describe();
+    await application.sleep(12_000);
+    expect(await shown()).toEqual(Array(120).fill(100));
+    gate.resolve('done');
+    expect(await finished).toMatchObject({ state: 'completed', returnValue: 'done', progress: undefined });
   });
 });

@@ -264,12 +264,15 @@ function printJobs(jobs: readonly StoredJob<Buffer>[]): void {
     { title: 'DURATION', value: ({ durationMs }) => (durationMs === undefined ? '' : `${durationMs} ms`), right: true },
     { title: 'ATTEMPT', value: ({ attempt }) => attempt, right: true },
     { title: 'VALUE', value: (job) => shortened(job.bytes?.toString('utf8', 0, 4 * shownCharacters) ?? 'null') },
-    { title: 'RESULT', value: (job) => job.error?.split('\n')[0] ?? shortened(resultOf(job)) },
+    {
+      title: jobs[0]?.state === 'active' ? 'PROGRESS' : 'RESULT',
+      value: (job) => job.error?.split('\n')[0] ?? shortened(resultOf(job)),
+    },
   ]);
 }
 
-function resultOf({ error, returnValue }: StoredJob): string {
-  return error ?? JSON.stringify(returnValue) ?? '';
+function resultOf({ error, returnValue, progress }: StoredJob): string {
+  return error ?? JSON.stringify(progress ?? returnValue) ?? '';
 }
 
 function jsonOf({ bytes, ...job }: StoredJob<Buffer>): object {

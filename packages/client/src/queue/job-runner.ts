@@ -1,7 +1,7 @@
 /** Runs the jobs that a worker has acquired, and decides the outcome of each run. */
 import { AsyncResource } from 'node:async_hooks';
 import { Deadlines } from '@tidelog/core';
-import { jobHeaderOf, JobOutcome, type BatchRecord, type JobReport } from '@tidelog/protocol';
+import { jobHeaderOf, JobOutcome, maxProgressBytes, type BatchRecord, type JobReport } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Interrupted } from '../consumer/handler-calls.ts';
 import { recordSourceOf, type RecordSource } from '../consumer/message.ts';
@@ -13,7 +13,7 @@ import { traceMessage } from '../telemetry/tracing.ts';
 import { wireDelayOf } from './core/due-time.ts';
 import { errorStack, errorText } from './core/error-text.ts';
 import { UnrecoverableError } from './core/job-errors.ts';
-import { planFailure, type RetryPolicy } from './core/retry-policy.ts';
+import { defaultAttempts, planFailure, type RetryPolicy } from './core/retry-policy.ts';
 import { encodeReturnValue } from './core/return-value.ts';
 import { applicationHeadersOf, retryPolicyOf } from './job-records.ts';
 import type { Job, JobHandler, WorkerOptions } from './options.ts';
@@ -25,6 +25,7 @@ export interface JobRunnerOptions extends Pick<WorkerOptions, 'timeoutMs'> {
   readonly handler: JobHandler<unknown>;
   readonly isStopping: () => boolean;
   readonly keepsCompleted: () => boolean;
+  readonly onProgress: (delivery: Delivery, json: string) => void;
   readonly onError: (error: KafkaError) => void;
 }
 
@@ -35,6 +36,8 @@ export interface Delivery {
   readonly record: BatchRecord;
   /** Created on first use, because an AbortController costs more than running an empty job. */
   controller: AbortController | undefined;
+  /** The JSON of the handler's latest progress. */
+  progress?: string;
 }
 
 export interface RunResult {
@@ -50,6 +53,7 @@ export function controllerOf(delivery: Delivery): AbortController {
 
 class RunningJob implements Job {
   readonly #delivery: Delivery;
+  readonly #options: JobRunnerOptions;
   readonly id: string;
   readonly name: string;
   value: unknown = undefined;
@@ -57,14 +61,30 @@ class RunningJob implements Job {
   readonly createdAt: number;
   readonly headers: MessageHeaders;
 
-  constructor(delivery: Delivery) {
+  constructor(delivery: Delivery, options: JobRunnerOptions) {
     const { record } = delivery;
     this.#delivery = delivery;
+    this.#options = options;
     this.id = record.memory.toString('utf8', record.keyAt, record.keyAt + record.keyLength);
     this.name = jobHeaderOf(record.headers).name;
     this.attempt = delivery.attempt;
     this.createdAt = record.timestamp;
     this.headers = applicationHeadersOf(record);
+  }
+
+  get attempts(): number {
+    return retryPolicyOf(this.#delivery.record, this.#options.policy).attempts ?? defaultAttempts;
+  }
+
+  /** A getter, so that a handler can destructure it. */
+  get setProgress(): Job['setProgress'] {
+    return (progress) => {
+      const json = JSON.stringify(progress) ?? '';
+      const size = Buffer.byteLength(json);
+      if (size <= maxProgressBytes) return this.#options.onProgress(this.#delivery, json);
+      const text = `The progress of job ${this.id} has ${size} bytes of JSON: expected at most ${maxProgressBytes}`;
+      throw new KafkaError('INVALID_ARGUMENT', text);
+    };
   }
 
   get signal(): AbortSignal {
@@ -99,7 +119,7 @@ export class JobRunner {
   async run(delivery: Delivery): Promise<RunResult> {
     const { timeoutMs = Infinity, handler, topic, cluster, keepsCompleted } = this.#options;
     const { token, record } = delivery;
-    const job = new RunningJob(delivery);
+    const job = new RunningJob(delivery, this.#options);
     if (!this.#isWanted(delivery)) return { job, report: { token, outcome: JobOutcome.RELEASE } };
     const startedAt = cluster.world.clock.monotonic();
     const elapsedMs = (): number => Math.round(cluster.world.clock.monotonic() - startedAt);

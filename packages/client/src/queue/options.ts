@@ -170,6 +170,15 @@ export interface Job<Value = unknown> {
   readonly value: Value;
   /** The number of this attempt, starting at 1. `RetryLater` and interrupted runs do not raise it. */
   readonly attempt: number;
+  /** The job's limit on attempts. If `attempt` has reached it, a failure makes the job dead. */
+  readonly attempts: number;
+  /**
+   * Reports a value that `Queue.get`, `Queue.list` and the console show until this run ends. The worker sends the
+   * latest value in the background. It is not stored, so it cannot serve as a checkpoint.
+   *
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the value's JSON exceeds 256 bytes.
+   */
+  readonly setProgress: (progress: unknown) => void;
   /** The application's headers. */
   readonly headers: MessageHeaders;
   /**

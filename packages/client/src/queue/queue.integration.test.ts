@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { must, silentLogger } from '@tidelog/core';
-import { maxJobsPerRequest } from '@tidelog/protocol';
+import { FetchJobs, maxJobsPerRequest } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import {
@@ -8,6 +8,7 @@ import {
   Kafka,
   KafkaError,
   RetryLater,
+  routeTo,
   UnrecoverableError,
   type Job,
   type Queue,
@@ -296,6 +297,33 @@ test.concurrent('addBulk gives each job its own options, and adds nothing if one
   ]);
 });
 
+test.concurrent('finished waits for a transaction and the last attempt, and rejects if the job is gone', async () => {
+  await using kafka = client();
+  const queue = kafka.queue<string>('results', { backoff: { baseMs: 0 } });
+  queue.work(
+    ({ value, attempt, attempts }) => value === 'fails' && Promise.reject(new Error(`${attempt}/${attempts}`)),
+  );
+  const { result } = await kafka.producer({ transactionalId: 'results' }).transaction(async (transaction) => {
+    const { id } = await queue.add('fails', { transaction, attempts: 2 });
+    await expect(queue.finished(id, { timeoutMs: 20 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+    return { result: queue.finished(id) };
+  });
+  expect(await result).toMatchObject({ state: 'dead', error: '2/2' });
+  expect(await queue.finished((await queue.add('fails')).id)).toMatchObject({ error: '5/5' });
+  await expect(queue.finished((await queue.add('succeeds')).id)).rejects.toThrow('setRetention');
+  const { id } = await queue.add('later', { delayMs: dayMs });
+  await Promise.all([expect(queue.finished(id)).rejects.toMatchObject({ code: 'CLOSED' }), kafka.close()]);
+});
+
+test.concurrent('the leader rejects progress that its lock does not reserve memory for', async () => {
+  await using kafka = client();
+  await kafka.queue('progress').setUp();
+  const worker = { queue: 'progress', workerId: 'w', lockMs: 0, maxJobs: 0, nextToken: 0, held: [], outcomes: [] };
+  const request = { ...worker, progress: [{ token: 0, json: 'é'.repeat(129) }] };
+  const { errorMessage } = await kafka.cluster.request(routeTo.leader('progress', 0), FetchJobs, request);
+  expect(errorMessage).toContain('the size of a progress value');
+});
+
 test.concurrent('an add that takes several requests reports which jobs are duplicates', async () => {
   await using kafka = client();
   const queue = kafka.queue<number>('many-ids');
@@ -498,7 +526,7 @@ test.concurrent('accepts many jobs with many headers, and fractional durations',
   expect(await queue.describe()).toMatchObject({ waiting: 500, limits: { rate: { perMs: 334 } } });
 });
 
-test.concurrent('adds an array as one job and undefined as null, and rejects a value that JSON cannot represent', async () => {
+test.concurrent('adds an array as one job and undefined as null, and rejects a function', async () => {
   await using kafka = client();
   const queue = kafka.queue('odd');
   await expect(queue.addBulk([{ value: 'first' }, { value: forever }])).rejects.toThrow(

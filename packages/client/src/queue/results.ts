@@ -31,6 +31,8 @@ export interface StoredJob<Value = unknown> extends Pick<Job, 'id' | 'name' | 'c
   readonly durationMs: number | undefined;
   /** The return value of a completed job's handler, after a round trip through JSON of at most 4 KiB. */
   readonly returnValue: unknown;
+  /** The latest value of `Job.setProgress` while the job is active, after a round trip through JSON. */
+  readonly progress: unknown;
   /** Why the job is dead or waits for a retry, or why the return value of a completed job was not stored. */
   readonly error: string | undefined;
   /** The stack trace of that error, if it had one. */

@@ -1,5 +1,5 @@
 /** Tests the routes for job queues, and the group routes with a share group. */
-import { Kafka, UnrecoverableError } from '@tidelog/client';
+import { Kafka, UnrecoverableError, type Job } from '@tidelog/client';
 import { silentLogger } from '@tidelog/core';
 import type { AclImage } from '@tidelog/metadata';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
@@ -41,8 +41,9 @@ beforeAll(async () => {
   await queue.addBulk(['bad 1', 'bad 2', 'slow', 'waiting'].map((value) => ({ value })));
   await queue.add('later', { delayMs: 3_600_000 });
   const started = Promise.withResolvers<void>();
-  const handler = async ({ value }: { readonly value: string }): Promise<void> => {
+  const handler = async ({ value, setProgress }: Job<string>): Promise<void> => {
     if (value.startsWith('bad')) throw new UnrecoverableError(`cannot send ${value}`);
+    setProgress({ sent: 1 });
     started.resolve();
     await finished.promise;
   };
@@ -72,6 +73,10 @@ test('a queue is listed with its job counts if the user may describe it', async 
   await eventually('/queues').toMatchObject([{ name: 'emails', status }]);
   denied = 'DESCRIBE TOPIC emails';
   expect(await read('/queues')).toEqual([]);
+});
+
+test('an active job is listed with its progress', async () => {
+  await eventually('/queues/emails/jobs?state=active').toMatchObject({ jobs: [{ progress: '{"sent":1}' }] });
 });
 
 test('the topic list marks a queue', async () => {

@@ -152,5 +152,6 @@ function jobView(job: StoredJob<Buffer>, maxBytes: number): JobView {
   const { id, state, priority, attempt, interruptions, createdAt, dueAt, finishedAt, durationMs, error, stack } = job;
   const run = { finishedAt, durationMs, error, stack, returnValue: JSON.stringify(job.returnValue) };
   const shortened = { name: job.name.slice(0, previewBytes), value: payloadOf(job.bytes, maxBytes) };
-  return { id, state, priority, attempt, interruptions, createdAt, dueAt, ...run, ...shortened };
+  const progress = JSON.stringify(job.progress);
+  return { id, state, priority, attempt, interruptions, createdAt, dueAt, progress, ...run, ...shortened };
 }

@@ -29,6 +29,7 @@ const JobView = Type.Object({
   finishedAt: Type.Optional(time('When the job completed or died')),
   durationMs: Type.Optional(count('How long the latest run took')),
   returnValue: Type.Optional(Type.String({ description: "The handler's return value as JSON" })),
+  progress: Type.Optional(Type.String({ description: 'The latest progress of an active job as JSON' })),
   error: Type.Optional(Type.String()),
   stack: Type.Optional(Type.String()),
   value: orNull(Payload),

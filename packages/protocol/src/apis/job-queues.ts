@@ -44,6 +44,7 @@ export const QueueAction = {
 /** The most jobs that one request can add, acquire, finish, list or alter. */
 export const maxJobsPerRequest = 500;
 export const maxReturnValueBytes = 4096;
+export const maxProgressBytes = 256;
 
 const version0 = { versions: [0, 0], flexibleSince: 0 } as const;
 const error = { errorCode: int16({ default: 0 }), errorMessage: string({ nullable: true, default: null }) };
@@ -103,6 +104,8 @@ export const FetchJobs = api('FetchJobs', {
     held: array(int64()),
     // See `JobReport`.
     outcomes: array({ token: int64(), outcome: int8(), ...delay, ...jobRunFields }),
+    // Replaces the progress of these held jobs. The others keep theirs.
+    progress: array({ token: int64(), json: string() }, { tag: 0 }),
   },
   response: {
     ...result,
@@ -153,10 +156,13 @@ export const ListJobs = api('ListJobs', {
       attempt: int32(),
       interruptions: int8(),
       ...jobRunFields,
+      progress: string({ default: '', tag: 0 }),
     }),
     // One batch with the record of each job.
     records: records({ nullable: true, default: null }),
     hasMore: boolean({ default: false }),
+    // True if `id` belongs to a record that is not a job yet, for example until its transaction's marker arrives.
+    isUncommitted: boolean({ default: false, tag: 0 }),
   },
 });
 

@@ -34,7 +34,7 @@ export type FailureOutcome =
   | { readonly kind: 'retry'; readonly delay: Delay; readonly reason: string }
   | { readonly kind: 'dead'; readonly reason: string };
 
-const defaultAttempts = 5;
+export const defaultAttempts = 5;
 const defaultBackoff = { baseMs: 1000, maxMs: 3_600_000 };
 
 /** A job whose backoff function fails is dead, so that the mistake is visible and the job can be redriven. */

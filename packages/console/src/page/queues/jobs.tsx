@@ -144,6 +144,7 @@ function Job({ queue, job, isOpen }: { queue: string; job: JobView; isOpen: bool
         {error !== undefined && <p class="error">{isOpen ? error : error.split('\n')[0]}</p>}
         {!isOpen && <p class="mono preview">{lineOf(value)}</p>}
         {!isOpen && returnValue !== undefined && <p class="mono preview">Returned {returnValue}</p>}
+        {job.progress !== undefined && <p class="mono">Progress {job.progress}</p>}
         <p class="quiet" title={new Date(time).toJSON()}>
           {event} {relativeText(time)}. Attempt {attempt}, priority {priority}, added {relativeText(createdAt)}.
           {interruptions > 0 && ` Interrupted ${countOf(interruptions, 'time')}.`}
