@@ -26,12 +26,17 @@ export async function packAll(
   emitDeclarations(declarations);
   const files = new Map<string, string>();
   for (const one of published.filter(({ name }) => isWanted(name))) {
-    const staged = join(destination, one.name.replace('/', '-').replace('@', ''));
+    const staged = stagedPath(destination, one.name);
     await stage(one, staged, declarations);
     files.set(one.name, pack(staged, destination));
   }
   rmSync(declarations, { recursive: true });
   return files;
+}
+
+/** Returns the directory in which `packAll` leaves the files of a package. */
+export function stagedPath(destination: string, name: string): string {
+  return join(destination, name.replace('/', '-').replace('@', ''));
 }
 
 async function stage(one: Published, staged: string, declarations: string): Promise<void> {
@@ -130,7 +135,7 @@ function repositoryFields({ directory }: Published): object {
   };
 }
 
-export function emitDeclarations(to: string): void {
+function emitDeclarations(to: string): void {
   run('node_modules/.bin/tsc', ['-p', 'tsconfig.build.json', '--emitDeclarationOnly', '--noCheck', '--outDir', to], {
     cwd: root,
   });

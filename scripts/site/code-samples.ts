@@ -1,16 +1,29 @@
 /**
- * Type-checks the `ts` and `js` code blocks of Markdown files against the libraries' type declarations.
+ * Type-checks the `ts` and `js` code blocks of Markdown files against the packed libraries, installed with npm.
  *
  * The blocks of one page form one program, in which each block sees the names that earlier blocks declared. A sample
  * may use names that it does not declare, such as the reader's own functions, and packages that are not installed.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
 import spawn from 'cross-spawn';
-import { libraryTypes } from './library-types.ts';
+import { run } from '../portable.ts';
 
 /** Inside the conformance package, whose dependencies include kafkajs and zod. */
 const directory = 'test/conformance/.cache/code-samples';
+const fromServer = createRequire(resolve('packages/server/package.json'));
+/** Other packages whose objects the samples pass to the libraries. */
+const paths = Object.fromEntries(
+  ['pino', 'prom-client'].map((name) => [name, [fromServer.resolve(name).replace(/\.js$/, '.d.ts')]]),
+);
+/** Samples often use these names without declaring them. Without types, their calls would not be checked. */
+const globals = `
+  declare const { nullable, kafkajsRegistry, confluentRegistry }: typeof import('@tidelog/client');
+  declare const kafka: import('@tidelog/client').Kafka;
+  declare const producer: import('@tidelog/client').Producer;
+  declare const consumer: import('@tidelog/client').Consumer;
+  declare const cluster: import('@tidelog/testing').TestCluster;`;
 /** Errors about undeclared names, about parameters that are untyped as a result, and about the rewritten imports. */
 const undeclared = /^TS(2304|2552|2582|2593|18004|7006|7031|2775)$/;
 /** Errors that only strict TypeScript reports, which do not apply to a JavaScript sample. */
@@ -23,12 +36,14 @@ interface SourceLine {
 }
 
 /** Returns the errors, each with the page and line of the sample. */
-export function checkCodeSamples(pages: readonly string[]): string[] {
+export function checkCodeSamples(pages: readonly string[], tarballs: readonly string[]): string[] {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const programs = pages.map(programOf);
   programs.forEach((lines, i) => writeFileSync(join(directory, `${i}.ts`), lines.map(({ text }) => text).join('\n')));
-  const paths = Object.fromEntries(Array.from(libraryTypes(), ([name, entry]) => [name, [entry]]));
+  writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(directory, 'globals.d.ts'), globals);
+  run('npm', ['install', '--offline', '--no-audit', '--no-fund', ...tarballs], { cwd: directory });
   const compilerOptions = { paths, noEmit: true, noUncheckedIndexedAccess: false, noImplicitReturns: false };
   writeFileSync(
     join(directory, 'tsconfig.json'),
@@ -62,7 +77,16 @@ function programOf(page: string): SourceLine[] {
     lines.unshift(...imports.map((text) => ({ text, line: first, language })));
     lines.push(...`{${body}`.split('\n').map((text, i) => ({ text, line: first + i, language })));
   }
-  return [...lines, { text: `${'}'.repeat(depth)} export {};`, line: 0, language: 'ts' }];
+  return [...classImportsOf(markdown), ...lines, { text: `${'}'.repeat(depth)} export {};`, line: 0, language: 'ts' }];
+}
+
+/** A block's alias of an imported class is only a value, so the class is imported again for use as a type. */
+function classImportsOf(markdown: string): SourceLine[] {
+  const imports = new Map<string, string>();
+  for (const [, names = '', from] of markdown.matchAll(/^import \{([^}]*)\} from ('@tidelog.*');/gm))
+    for (const name of names.split(',').map((one) => one.trim()))
+      if (/^[A-Z]\w*$/.test(name)) imports.set(name, `import { ${name} } from ${from};`);
+  return Array.from(imports.values(), (text) => ({ text, line: 0, language: 'ts' }));
 }
 
 /** Replaces a block's imports and exports, which are valid only at the top level. Line numbers do not change. */

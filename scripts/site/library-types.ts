@@ -1,26 +1,22 @@
-/** Builds the type declarations of the published libraries, for the code samples and the API references. */
+/** Packs the published libraries, for the code samples and the API references. */
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { withSlashes } from '../portable.ts';
-import { emitDeclarations } from '../release/pack.ts';
+import { packAll, stagedPath } from '../release/pack.ts';
 import { published } from '../release/published.ts';
-import { copyTypes } from '../release/types.ts';
 
-const directory = resolve('site/.cache/types');
-let entryPoints: ReadonlyMap<string, string> | undefined;
+const directory = resolve('site/.cache/packages');
 
-/** Returns the main declaration file of each library, by package name. The first call builds them. */
-export function libraryTypes(): ReadonlyMap<string, string> {
-  return (entryPoints ??= new Map(build()));
+/** Returns the paths of the tarballs. */
+export async function packLibraries(): Promise<string[]> {
+  const isLibrary = (name: string): boolean => published.some((one) => one.name === name && one.library !== undefined);
+  return [...(await packAll(directory, isLibrary)).values()];
 }
 
-function* build(): Iterable<[name: string, entryPoint: string]> {
-  const declarations = resolve(directory, 'declarations');
-  emitDeclarations(declarations);
-  for (const { name, directory: source, library } of published) {
-    if (library === undefined) continue;
-    const to = resolve(directory, name);
-    const entry = copyTypes({ declarations, entry: `${source}/${library.types}`, to });
-    // TypeDoc reads an entry point as a glob pattern, in which a backslash is not a separator.
-    yield [name, withSlashes(resolve(to, entry))];
-  }
+/** Returns the main declaration file of a library that `packLibraries` has packed. */
+export function typesOf(name: string): string {
+  const staged = stagedPath(directory, name);
+  const { types } = JSON.parse(readFileSync(resolve(staged, 'package.json'), 'utf8')) as { types: string };
+  // TypeDoc reads an entry point as a glob pattern, in which a backslash is not a separator.
+  return withSlashes(resolve(staged, types));
 }

@@ -1,13 +1,12 @@
 /** Generates the TypeScript API references with TypeDoc, from the declarations that the packages ship. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { must } from '@tidelog/core';
 import { run } from '../../portable.ts';
-import { libraryTypes } from '../library-types.ts';
+import { typesOf } from '../library-types.ts';
 
 /** Returns the page of a library. `directory` is for temporary files. */
 export function typescriptReference(name: string, directory: string): string {
-  const entry = must(libraryTypes().get(name));
+  const entry = typesOf(name);
   const to = resolve(directory, 'typedoc', name);
   mkdirSync(to, { recursive: true });
   const compilerOptions = {

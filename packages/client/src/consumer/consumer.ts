@@ -483,7 +483,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * await consumer.subscribe(['orders', /^audit-/]);
    * ```
    */
-  async subscribe(topics: readonly SelectorOf<M>[]): Promise<void> {
+  // Using `M` directly would keep this consumer from being assignable to one of a wider message type.
+  async subscribe<Read extends M = M>(topics: readonly SelectorOf<Read>[]): Promise<void> {
     checkTopics(topics, { mayBeEmpty: true });
     this.#checkStateless('subscribe');
     await this.#runtime.subscribe(topics);

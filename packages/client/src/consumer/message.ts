@@ -38,9 +38,9 @@ export function recordSourceOf(topic: TypedTopic<unknown, unknown>, partition: n
  * A consumed record. The key and value have the types of the topic's serdes, or are bytes for an untyped topic. A
  * message can be passed to `producer.send`, which keeps its key, value, headers and timestamp.
  */
-export interface Message<Key = Buffer | null, Value = Buffer | null> {
-  /** The topic name. */
-  readonly topic: string;
+export interface Message<Key = Buffer | null, Value = Buffer | null, Name extends string = string> {
+  /** The topic name. With several typed topics, comparing it narrows the types of the key and the value. */
+  readonly topic: Name;
   /** The partition number. */
   readonly partition: number;
   /** The record's offset in the partition. */

@@ -22,14 +22,21 @@ export type StartPosition = 'earliest' | 'latest' | Date | { readonly lastMs: Mi
 export type TopicSelector = string | RegExp | TypedTopic<unknown, unknown>;
 
 /** The message type for a topic selector: typed for a typed topic, bytes otherwise. */
-export type MessageOf<Choice> =
-  Choice extends TypedTopic<infer Key, infer Value, unknown, unknown> ? Message<Key, Value> : Message;
+export type MessageOf<Choice, All = Choice> =
+  Choice extends TypedTopic<infer Key, infer Value, unknown, unknown, infer Name>
+    ? Message<Key, Value, Name>
+    : Message<Buffer | null, Buffer | null, PlainName<Choice, All>>;
+
+/** A plain name keeps its literal type only beside typed topics, so that an untyped consumer can subscribe to any. */
+export type PlainName<Choice, All> = [All] extends [string | RegExp] ? string : Choice extends string ? Choice : string;
 
 /** The topic selectors whose messages have the type `M`. */
 export type SelectorOf<M> = TopicSelector &
   (
-    | (M extends Message<infer Key, infer Value> ? TypedTopic<Key, Value, unknown, unknown> : never)
-    | (Message extends M ? string | RegExp : never)
+    | (M extends Message<infer Key, infer Value, infer Name>
+        ? TypedTopic<Key, Value, unknown, unknown, Name> | (Message extends Message<Key, Value> ? Name : never)
+        : never)
+    | (Message extends M ? RegExp : never)
   );
 
 /** Options for `kafka.consumer()`. */

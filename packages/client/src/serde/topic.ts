@@ -4,9 +4,9 @@ import { bytes, json, nullable, type Serde } from './serde.ts';
 import { isStandardSchema, type StandardSchema } from './standard-schema.ts';
 
 /** A topic name with its serdes. It determines the key and value types of `send` and of consumed messages. */
-export interface TypedTopic<Key, Value, KeyInput = Key, ValueInput = Value> {
+export interface TypedTopic<Key, Value, KeyInput = Key, ValueInput = Value, Name extends string = string> {
   /** The topic name. */
-  readonly name: string;
+  readonly name: Name;
   /** The serde for keys. */
   readonly key: Serde<Key, KeyInput>;
   /** The serde for values. */
@@ -35,10 +35,16 @@ export interface TopicSerdes<Key, Value, KeyInput = Key, ValueInput = Value> {
  * const orders = topic('orders', { key: string, value: json<Order>() });
  * ```
  */
-export function topic<Key = Buffer | null, Value = Buffer | null, KeyInput = Key, ValueInput = Value>(
-  name: string,
+export function topic<
+  Key = Buffer | null,
+  Value = Buffer | null,
+  KeyInput = Key,
+  ValueInput = Value,
+  Name extends string = string,
+>(
+  name: Name,
   serdes: TopicSerdes<Key, Value, KeyInput, ValueInput> = {},
-): TypedTopic<Key, Value, KeyInput, ValueInput> {
+): TypedTopic<Key, Value, KeyInput, ValueInput, Name> {
   checkOptions('topic()', serdes, { key: true, value: true });
   return { name, key: serdeOf(serdes.key), value: serdeOf(serdes.value) };
 }

@@ -2,6 +2,7 @@
 import type { Millis } from '@tidelog/core';
 import { checkAtLeast, checkChoice, checkInteger, checkOptions, type OptionNames } from '../check-options.ts';
 import type { Assignment } from '../consumer/core/assignment.ts';
+import type { PlainName } from '../consumer/options.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import type { ShareMessage } from './share-message.ts';
@@ -10,8 +11,10 @@ import type { ShareMessage } from './share-message.ts';
 export type ShareTopic = string | TypedTopic<unknown, unknown>;
 
 /** The message type for a topic: typed for a typed topic, bytes otherwise. */
-export type ShareMessageOf<Choice> =
-  Choice extends TypedTopic<infer Key, infer Value, unknown, unknown> ? ShareMessage<Key, Value> : ShareMessage;
+export type ShareMessageOf<Choice, All = Choice> =
+  Choice extends TypedTopic<infer Key, infer Value, unknown, unknown, infer Name>
+    ? ShareMessage<Key, Value, Name>
+    : ShareMessage<Buffer | null, Buffer | null, PlainName<Choice, All>>;
 
 /**
  * Options for `kafka.shareConsumer()`. The starting position, isolation level, lock duration and delivery limit are

@@ -16,7 +16,11 @@ import type { ShareChannel } from './share-channel.ts';
  * `NETWORK_EXCEPTION` or `REQUEST_TIMED_OUT` if the outcome is unknown, `UNKNOWN_TOPIC_ID` if the topic was deleted,
  * `CLOSED`, or `INVALID_ARGUMENT` if the message is already acknowledged. After a failure, expect a redelivery.
  */
-export interface ShareMessage<Key = Buffer | null, Value = Buffer | null> extends Message<Key, Value> {
+export interface ShareMessage<Key = Buffer | null, Value = Buffer | null, Name extends string = string> extends Message<
+  Key,
+  Value,
+  Name
+> {
   /** How many times the group has delivered this record, including this delivery. */
   readonly deliveryCount: number;
   /** Aborts when the lock is lost, so that another member may receive the record. The reason is a `KafkaError`. */
