@@ -98,7 +98,8 @@ const senders: Record<string, (kafka: Kafka) => Send> = {
     const producer = kafka.producer({ transactionalId: 'id' });
     return (records) => producer.transaction((open) => Promise.all(records.map((record) => open.send('t', record))));
   },
-  'queue jobs': (kafka) => (records) => kafka.queue('jobs').add(records.map(({ value }) => 'x'.repeat(value.length))),
+  'queue jobs': (kafka) => (records) =>
+    kafka.queue('jobs').addBulk(records.map(({ value }) => ({ value: 'x'.repeat(value.length) }))),
 };
 
 test.for(Object.entries(senders))('a backlog of %s fills a distant link', async ([, senderOf]) => {
@@ -132,9 +133,11 @@ test('a pipelined add stores no job after a rejected request', async () => {
   const values = Array.from({ length: 2000 }, (_, index) => 'x'.repeat(index === 700 ? 2_000_000 : 1));
   await cluster.run(async () => {
     await queue.setUp();
-    await expect(queue.add(values)).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' });
+    await expect(queue.addBulk(values.map((value) => ({ value })))).rejects.toMatchObject({
+      code: 'MESSAGE_TOO_LARGE',
+    });
     await cluster.sleep(1000);
-    expect(await queue.counts()).toMatchObject({ pending: 500 });
+    expect(await queue.describe()).toMatchObject({ waiting: 500 });
   });
 });
 
@@ -142,12 +145,12 @@ test('a pipelined add reports only real duplicates after its connection breaks',
   const { cluster, far } = await start({ ...distant, mbitPerSecond: 2 });
   const queue = far.queue<number>('jobs');
   await cluster.run(async () => {
-    await queue.add(3200, { id: String });
-    const adding = queue.add([...Array(4000).keys()], { id: String });
+    await queue.add(3200, { id: '3200' });
+    const adding = queue.addBulk(Array.from({ length: 4000 }, (_, value) => ({ value, id: `${value}` })));
     await cluster.sleep(250);
     cluster.sim.network.resetSome(must(cluster.sim.nodes[0]?.owner), 1);
     expect((await adding).filter(({ isDuplicate }) => isDuplicate)).toEqual([{ id: '3200', isDuplicate: true }]);
-    expect(await queue.counts()).toMatchObject({ pending: 4000 });
+    expect(await queue.describe()).toMatchObject({ waiting: 4000 });
   });
 });
 
