@@ -114,6 +114,9 @@ test.for(tables)("the definitions of %s keys match Kafka's", (table) => {
       ...facts,
       ...(dynamicInTidelog.has(name) && { update: 'cluster-wide' }),
       ...(readOnlyInTidelog.has(name) && { update: 'read-only' }),
+      // A new coordinator replays the whole active segment, so the internal topics have smaller ones.
+      ...(/^(offsets|transaction)\..*\.segment\.bytes$/.test(name) && { default: '4194304' }),
+      ...(name === 'share.coordinator.state.topic.segment.bytes' && { default: '16777216' }),
       // Kafka applies no backpressure by default.
       ...(name === 'queued.max.request.bytes' && { default: key.default }),
     });

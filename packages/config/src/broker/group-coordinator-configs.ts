@@ -68,7 +68,7 @@ export const groupCoordinatorConfigs = {
     min: 1,
     doc: 'Replication factor of __consumer_offsets.',
   }),
-  'offsets.topic.segment.bytes': int(104_857_600, {
+  'offsets.topic.segment.bytes': int(4_194_304, {
     min: 1,
     doc: 'Segment size of __consumer_offsets.',
   }),

@@ -117,7 +117,7 @@ export const shareConfigs = {
     min: 1,
     doc: 'Replication factor of the share state topic.',
   }),
-  'share.coordinator.state.topic.segment.bytes': int(104_857_600, {
+  'share.coordinator.state.topic.segment.bytes': int(16_777_216, {
     min: 1,
     doc: 'Segment size of the share state topic.',
   }),

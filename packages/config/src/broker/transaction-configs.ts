@@ -35,7 +35,7 @@ export const transactionConfigs = {
     min: 1,
     doc: 'Replication factor of __transaction_state.',
   }),
-  'transaction.state.log.segment.bytes': int(104_857_600, {
+  'transaction.state.log.segment.bytes': int(4_194_304, {
     min: 1,
     doc: 'Segment size of __transaction_state.',
   }),
