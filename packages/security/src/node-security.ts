@@ -26,10 +26,10 @@ export class NodeSecurity {
 
   /** Loads the certificates and credentials of all listeners. Rejects with a SettingsError if any are invalid. */
   static async open(options: NodeTlsOptions): Promise<NodeSecurity> {
-    const { config, world } = options;
+    const { config, world, logger } = options;
     const { reader, sasl: settings } = config;
     try {
-      const sasl = await NodeSasl.open({ world, reader, settings });
+      const sasl = await NodeSasl.open({ world, logger, reader, settings });
       return new NodeSecurity(config.securityProtocols, await NodeTls.open(options), sasl);
     } catch (error) {
       throw error instanceof ConfigError ? new SettingsError([error]) : error;

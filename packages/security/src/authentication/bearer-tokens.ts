@@ -7,7 +7,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { ConfigError, type BrokerKey, type ConfigReader } from '@tidelog/config';
-import { errorMessage, must, type Disk, type World } from '@tidelog/core';
+import { errorMessage, must, sleep, type Disk, type Logger, type World } from '@tidelog/core';
 import type { JSONWebKeySet, JWTVerifyGetKey, JWTVerifyOptions } from 'jose';
 import type { CheckToken } from '../sasl/server-mechanisms.ts';
 
@@ -24,8 +24,11 @@ const algorithms = [
   'EdDSA',
   'Ed25519',
 ];
-/** Minimum interval between reloads of a JWKS file that are triggered by tokens with an unknown signing key. */
+/** Minimum interval between reloads of the JWKS after a failure, or for tokens with an unknown signing key. */
 const minReloadIntervalMs = 1000;
+/** If a reload takes longer, an authentication uses the previous keys. */
+const maxReloadWaitMs = 1000;
+const downloadTimeoutMs = 5000;
 
 const keys = {
   jwks: 'sasl.oauthbearer.jwks.endpoint.url',
@@ -68,7 +71,13 @@ export function checkTokenSettings(reader: ConfigReader, listener: string): void
   requireSetting(keys.issuer, reader.get(of(keys.issuer)) !== null, keys.anyIssuer);
 }
 
-export function createTokenValidator(reader: ConfigReader, listener: string, world: World): CheckToken {
+interface ValidatorOptions {
+  readonly reader: ConfigReader;
+  readonly world: World;
+  readonly logger: Logger;
+}
+
+export function createTokenValidator({ reader, world, logger }: ValidatorOptions, listener: string): CheckToken {
   const of = <Key extends BrokerKey>(key: Key) => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
   const audience = reader.get(of(keys.audience));
   const issuer = reader.get(of(keys.issuer));
@@ -80,15 +89,11 @@ export function createTokenValidator(reader: ConfigReader, listener: string, wor
     ...(audience.length > 0 && { audience: [...audience] }),
     ...(issuer !== null && { issuer }),
   };
-  const jwksOptions = {
-    url: new URL(must(reader.get(of(keys.jwks)), keys.jwks)),
-    refreshMs: reader.get(of(keys.refreshMs)),
-  };
   let getKey: Promise<JWTVerifyGetKey> | undefined;
   return async (token) => {
     const { jwtVerify } = await import('jose');
     try {
-      getKey ??= keySource(jwksOptions, world);
+      getKey ??= keySource({ reader, world, logger }, listener);
       const currentDate = new Date(world.clock.wall());
       const { payload } = await jwtVerify(token, await getKey, { ...options, currentDate });
       const user = payload[userClaim];
@@ -101,44 +106,46 @@ export function createTokenValidator(reader: ConfigReader, listener: string, wor
   };
 }
 
-interface JwksOptions {
-  readonly url: URL;
-  readonly refreshMs: number;
-}
-
-async function keySource({ url, refreshMs }: JwksOptions, world: World): Promise<JWTVerifyGetKey> {
-  const { createRemoteJWKSet, createLocalJWKSet } = await import('jose');
-  if (url.protocol !== 'file:') return createRemoteJWKSet(url, { cacheMaxAge: refreshMs });
-  const path = fileURLToPath(url);
-  // Concurrent authentications share one read. A failed read is not cached.
-  let cached: { readonly keys: Promise<JWTVerifyGetKey>; readonly readAt: number } | undefined;
-  const read = (maxAgeMs: number): Promise<JWTVerifyGetKey> => {
-    const now = world.clock.monotonic();
-    if (cached !== undefined && now - cached.readAt < maxAgeMs) return cached.keys;
-    const previous = cached;
-    const keys = readKeys(world.disk, path).then(createLocalJWKSet);
-    cached = { keys, readAt: now };
-    return keys.catch((error: unknown) => {
-      if (cached?.keys === keys) cached = previous;
-      throw error;
-    });
+/** Caches the issuer's keys. As in Kafka, they stay in use for as long as reloading them fails. */
+async function keySource({ reader, world, logger }: ValidatorOptions, listener: string): Promise<JWTVerifyGetKey> {
+  const { disk, clock } = world;
+  const scope = { listener, mechanism: 'OAUTHBEARER' } as const;
+  const url = new URL(must(reader.get(reader.saslKeyFor(scope, keys.jwks)), keys.jwks));
+  const refreshMs = reader.get(reader.saslKeyFor(scope, keys.refreshMs));
+  const { createLocalJWKSet } = await import('jose');
+  let cached: { readonly getKey: JWTVerifyGetKey; readonly at: number } | undefined;
+  let loading = Promise.resolve();
+  let nextLoadAt = -Infinity;
+  /** Never rejects. Concurrent authentications share one load. */
+  const load = (): Promise<void> => {
+    if (clock.monotonic() < nextLoadAt) return loading;
+    nextLoadAt = Infinity;
+    return (loading = readKeys(disk, url)
+      .then((set) => void (cached = { getKey: createLocalJWKSet(set), at: clock.monotonic() }))
+      .catch((err: unknown) => logger.warn({ listener, err }, `cannot load ${keys.jwks}; keeping any previous keys`))
+      .finally(() => (nextLoadAt = clock.monotonic() + Math.min(refreshMs, minReloadIntervalMs))));
   };
   return async (header, token) => {
+    const isStale = cached !== undefined && clock.monotonic() - cached.at >= refreshMs;
+    if (isStale) await Promise.race([load(), sleep(world, maxReloadWaitMs)]);
     try {
-      return await (
-        await read(refreshMs)
-      )(header, token);
+      if (cached !== undefined) return await cached.getKey(header, token);
     } catch (error) {
       if (codeOf(error) !== 'ERR_JWKS_NO_MATCHING_KEY') throw error;
-      return await (
-        await read(minReloadIntervalMs)
-      )(header, token);
     }
+    await load();
+    if (cached === undefined) throw new Error("the issuer's JWKS is unavailable");
+    return await cached.getKey(header, token);
   };
 }
 
-async function readKeys(disk: Pick<Disk, 'readFileAsync'>, path: string): Promise<JSONWebKeySet> {
-  return JSON.parse((await disk.readFileAsync(path)).toString()) as JSONWebKeySet;
+async function readKeys(disk: Pick<Disk, 'readFileAsync'>, url: URL): Promise<JSONWebKeySet> {
+  if (url.protocol === 'file:')
+    return JSON.parse(String(await disk.readFileAsync(fileURLToPath(url)))) as JSONWebKeySet;
+  const response = await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(downloadTimeoutMs) });
+  const body = await response.text();
+  if (!response.ok) throw new Error(`the JWKS endpoint returned HTTP status ${response.status}`);
+  return JSON.parse(body) as JSONWebKeySet;
 }
 
 function codeOf(error: unknown): string {

@@ -7,7 +7,7 @@
  * quorum.
  */
 import type { ConfigReader } from '@tidelog/config';
-import type { World } from '@tidelog/core';
+import type { Logger, World } from '@tidelog/core';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import type { ClientMechanism, ListenerSasl, ServerExchange, ServerMechanism } from '@tidelog/net';
 import { clientCredentials } from '../sasl/client-credentials.ts';
@@ -28,6 +28,7 @@ import { UserAuthenticator, type UserSource } from './user-authenticator.ts';
 
 export interface NodeSaslOptions {
   readonly world: World;
+  readonly logger: Logger;
   readonly reader: ConfigReader;
   readonly settings: SaslSettings;
 }
@@ -102,8 +103,7 @@ export class NodeSasl {
 
   #source(listener: string, mechanism: SaslMechanism): UserSource {
     if (mechanism === 'PLAIN') return { kind: 'plain', passwords: this.#users.passwords(listener, mechanism) };
-    const { world, reader } = this.#options;
-    if (mechanism === 'OAUTHBEARER') return { kind: 'bearer', check: createTokenValidator(reader, listener, world) };
+    if (mechanism === 'OAUTHBEARER') return { kind: 'bearer', check: createTokenValidator(this.#options, listener) };
     const salted = this.#salted.get(`${listener} ${mechanism}`);
     const number = scramNumbers[mechanism];
     const credentialOf = (user: string): ScramCredential | undefined =>

@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
-import { clientCredentials } from './client-credentials.ts';
+import { cachedTokens, clientCredentials } from './client-credentials.ts';
 
 test('an OAuth token is cached while it is valid, and a failed token request is not cached', async () => {
   const requests: string[] = [];
@@ -25,4 +25,14 @@ test('an OAuth token is cached while it is valid, and a failed token request is 
   await expect(wrong()).rejects.toThrow(/failed for client me: invalid_client(?!.*wrong)/);
   await expect(wrong()).rejects.toThrow('invalid_client');
   expect(requests).toHaveLength(3);
+});
+
+test('a token is renewed before it expires, and is used until then if the renewal fails', async () => {
+  let now = 0;
+  const request = () =>
+    now < 100 ? Promise.resolve({ token: `from ${now}`, lifetimeMs: 100 }) : Promise.reject(new Error('down'));
+  const token = cachedTokens(request, { wall: () => now, monotonic: () => 0 });
+  const results: string[] = [];
+  for (now of [0, 79, 80, 179, 180]) results.push(await token().catch(String));
+  expect(results).toEqual(['from 0', 'from 0', 'from 80', 'from 80', 'Error: down']);
 });

@@ -2,7 +2,7 @@
  * Obtains access tokens from an identity provider with the OAuth client credentials grant (RFC 6749), as Kafka's
  * clients do for `sasl.oauthbearer.token.endpoint.url`.
  */
-import { createNodeWorld, type Millis } from '@tidelog/core';
+import { createNodeWorld, type Clock, type Millis } from '@tidelog/core';
 
 export interface ClientCredentials {
   /** The token endpoint, for example `https://issuer.example/oauth2/token`. */
@@ -18,23 +18,26 @@ const refreshFraction = 0.8;
 
 /**
  * Returns a token provider for the `sasl.token` option. It caches each token for 80% of the token's lifetime. Its
- * promise rejects if the token endpoint returns an error or does not respond within 10 seconds.
+ * promise rejects if the token endpoint returns an error or does not respond within 10 seconds, unless the previous
+ * token is still valid.
  *
  * @example sasl: { mechanism: 'OAUTHBEARER', token: clientCredentials({ url, clientId, clientSecret }) }
  */
 export function clientCredentials(credentials: ClientCredentials): () => Promise<string> {
-  const { clock } = createNodeWorld();
-  let last: { readonly token: Promise<string>; refreshAt: Millis } | undefined;
+  return cachedTokens(() => requestToken(credentials), createNodeWorld().clock);
+}
+
+/** Uses the wall clock, because a token also ages while the machine sleeps. */
+export function cachedTokens(request: () => ReturnType<typeof requestToken>, clock: Clock): () => Promise<string> {
+  let last = { token: '', lifetimeMs: 0, at: -Infinity };
+  let pending: Promise<string> | undefined;
+  const isWithin = (fraction: number): boolean => clock.wall() - last.at < fraction * last.lifetimeMs;
   return () => {
-    if (last !== undefined && clock.monotonic() < last.refreshAt) return last.token;
-    const result = requestToken(credentials);
-    const entry = { token: result.then(({ token }) => token), refreshAt: Infinity };
-    last = entry;
-    result.then(
-      ({ lifetimeMs }) => (entry.refreshAt = clock.monotonic() + lifetimeMs * refreshFraction),
-      () => (entry.refreshAt = -Infinity),
-    );
-    return entry.token;
+    if (isWithin(refreshFraction)) return Promise.resolve(last.token);
+    return (pending ??= request()
+      .then((result) => (last = { ...result, at: clock.wall() }).token)
+      .catch((error: unknown) => (isWithin(1) ? last.token : Promise.reject(error)))
+      .finally(() => (pending = undefined)));
   };
 }
 

@@ -5,11 +5,11 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { createTokenValidator } from '@tidelog/security';
 import type { TokenVerdict } from '@tidelog/security/sasl';
 import { exportJWK, SignJWT, UnsecuredJWT } from 'jose';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { nodeConfigOf } from './node-config.ts';
 
 const issuer = 'https://issuer.example';
@@ -34,7 +34,7 @@ type Settings = Readonly<Record<string, string>>;
 
 function check(token: string, changes: Settings = {}): Promise<TokenVerdict> {
   const { reader } = nodeConfigOf(new Map(Object.entries({ ...settings, ...changes })));
-  return createTokenValidator(reader, 'CLIENT', createNodeWorld())(token);
+  return createTokenValidator({ reader, world: createNodeWorld(), logger: silentLogger }, 'CLIENT')(token);
 }
 
 interface Claims {
@@ -116,4 +116,50 @@ test("a listener's expected audience overrides the node-wide setting", async () 
   const narrower = { 'listener.name.client.oauthbearer.sasl.oauthbearer.expected.audience': 'shop' };
   expect(await check(await signed(), narrower)).toEqual({ rejected: "the token's aud claim is missing or invalid" });
   expect(await check(await signed({ audience: 'shop' }), narrower)).toMatchObject({ user: 'alice' });
+});
+
+/** Returns a validator that has loaded its keys over HTTP, and the state of its issuer and its clock. */
+async function withIssuer() {
+  const state = { now: 0, requests: 0, status: 200, body: jwks, hangs: false, warnings: [] as string[] };
+  const server = createServer((_request, response) => {
+    state.requests++;
+    if (!state.hangs) response.writeHead(state.status).end(state.body);
+  });
+  onTestFinished(() => server.close().closeAllConnections());
+  await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
+  const url = `http://127.0.0.1:${(server.address() as { port: number }).port}/keys`;
+  const { reader } = nodeConfigOf(new Map(Object.entries({ ...settings, 'sasl.oauthbearer.jwks.endpoint.url': url })));
+  const after = (_: number, fire: () => void) => {
+    if (state.hangs) fire();
+    return { cancel: () => undefined };
+  };
+  const clock = { wall: Date.now, monotonic: () => state.now };
+  const world = { ...createNodeWorld(), clock, timers: { after, endOfTurn: queueMicrotask } };
+  const logger = { ...silentLogger, warn: (_: object, message: string) => void state.warnings.push(message) };
+  const validate = createTokenValidator({ reader, world, logger }, 'CLIENT');
+  expect(await validate(await signed())).toHaveProperty('user');
+  return { state, validate };
+}
+
+test.each([{ status: 503 }, { body: '{}' }])('a failed refresh keeps the keys and is retried: %o', async (fault) => {
+  const { state, validate } = await withIssuer();
+  Object.assign(state, fault, { now: 3_600_000 });
+  for (let n = 0; n < 3; n++) expect(await validate(await signed())).toHaveProperty('user');
+  expect(state).toMatchObject({ requests: 2, warnings: [expect.stringContaining('keeping')] });
+  Object.assign(state, { now: 3_601_000, status: 200, body: '{"keys":[]}' });
+  expect(await validate(await signed())).toHaveProperty('rejected');
+});
+
+test('an authentication does not wait until a hanging refresh has failed', async () => {
+  const { state, validate } = await withIssuer();
+  Object.assign(state, { hangs: true, now: 3_600_000 });
+  expect(await validate(await signed())).toHaveProperty('user');
+  expect(state.warnings).toEqual([]);
+});
+
+test('a new signing key is accepted before the next refresh', async () => {
+  const { state, validate } = await withIssuer();
+  state.body = JSON.stringify({ keys: [{ ...(await exportJWK(foreign.publicKey)), kid: 'new' }] });
+  state.now = 1000;
+  expect(await validate(await signed({}, foreign.privateKey, 'new'))).toHaveProperty('user');
 });

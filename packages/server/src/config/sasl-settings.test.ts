@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError, SettingsError } from '@tidelog/config';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/core';
 import type { ClientMechanism, ServerMechanism } from '@tidelog/net';
 import { NodeSasl } from '@tidelog/security';
 import { expect, onTestFinished, test } from 'vitest';
@@ -32,7 +32,7 @@ const secured = {
 
 async function open(settings: Readonly<Record<string, string>>): Promise<NodeSasl> {
   const { reader, sasl } = nodeConfigOf(new Map(Object.entries(settings)));
-  return await NodeSasl.open({ world, reader, settings: sasl });
+  return await NodeSasl.open({ world, logger: silentLogger, reader, settings: sasl });
 }
 
 async function configError(settings: Readonly<Record<string, string>>): Promise<string> {
