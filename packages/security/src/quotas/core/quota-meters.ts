@@ -11,6 +11,7 @@ export interface ClientUsage {
   readonly clientId: string | undefined;
   readonly bucket: TokenBucket;
   readonly rate: WindowedRate;
+  usedAt: Millis;
   /**
    * How often and for how long in total these clients were throttled. Undefined until they are throttled for the first
    * time.
@@ -24,6 +25,8 @@ export interface QuotaMetersOptions extends TokenBucketOptions {
 }
 
 const maxTrackedClients = 10_000;
+/** As in Kafka, the usage of an inactive client expires after an hour. */
+const maxIdleMs: Millis = 3_600_000;
 /** User names and client IDs are truncated to this length, because clients control them. */
 const nameMaxLength = 200;
 
@@ -88,11 +91,14 @@ export class QuotaMeters {
       bucket: new TokenBucket(this.#options, now),
       rate: new WindowedRate(this.#options.windows),
       throttles: undefined,
+      usedAt: now,
     };
-    this.#usage.delete(key);
+    measured.usedAt = now;
+    const isKnown = this.#usage.delete(key);
     this.#usage.set(key, measured);
-    if (this.#usage.size > maxTrackedClients) {
-      const [oldest = ''] = this.#usage.keys();
+    if (isKnown) return measured;
+    for (const [oldest, { usedAt }] of this.#usage) {
+      if (this.#usage.size <= maxTrackedClients && now - usedAt < maxIdleMs) break;
       this.#usage.delete(oldest);
     }
     return measured;
