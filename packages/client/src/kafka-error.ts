@@ -102,7 +102,7 @@ export function throwIfError(what: string, errorCode: number, message?: string |
 }
 
 /** Converts network and protocol errors to KafkaError. Other errors indicate a bug and are returned unchanged. */
-export function asKafkaError(error: unknown): unknown {
+export function asKafkaError(error: unknown, { hasAuthenticated } = { hasAuthenticated: false }): unknown {
   if (error instanceof EncodeError) {
     return new KafkaError('INVALID_ARGUMENT', `Invalid argument for ${error.detail}`, { cause: error });
   }
@@ -117,7 +117,8 @@ export function asKafkaError(error: unknown): unknown {
       return new KafkaError('NETWORK_EXCEPTION', message, { cause: error });
     case 'authentication': {
       const errorCode = error.cause instanceof ProtocolError ? error.cause.code : ErrorCode.SASL_AUTHENTICATION_FAILED;
-      return new KafkaError(nameOf(errorCode), message, { cause: error });
+      const retriable = hasAuthenticated && errorCode === ErrorCode.SASL_AUTHENTICATION_FAILED;
+      return new KafkaError(nameOf(errorCode), message, { cause: error, retriable });
     }
     case 'timeout':
       return new KafkaError('REQUEST_TIMED_OUT', message, { cause: error });

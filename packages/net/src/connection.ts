@@ -58,6 +58,8 @@ export interface ConnectionOptions {
   readonly onVersions?: (address: string, versions: PeerVersions) => void;
   /** Called when an established connection ends, except through `close`. In-flight requests are rejected first. */
   readonly onLost?: () => void;
+  /** Called when SASL authentication or re-authentication fails. */
+  readonly onAuthenticationFailed?: (error: NetworkError) => void;
 }
 
 export interface SendOptions {
@@ -283,6 +285,7 @@ export class Connection {
     const backoff = { baseMs: reconnectBackoffMs, maxMs: reconnectBackoffMaxMs };
     this.#nextAttemptAt = world.clock.monotonic() + backoffMs(++this.#failures, backoff, world.random);
     logger.debug({ peer: this.#peerName, code: error.code, err: error }, 'connection to peer lost');
+    if (error.code === 'authentication') this.#options.onAuthenticationFailed?.(error);
     this.#rejectWaiting(
       error.code === 'protocol' || error.code === 'authentication'
         ? error

@@ -212,7 +212,9 @@ export class Cluster implements AsyncDisposable {
     this.metadata = new MetadataCache({
       world,
       maxAgeMs: options.metadataMaxAgeMs ?? defaults.metadataMaxAgeMs,
-      send: (request) => this.#sendToAny(Metadata, request),
+      send: (request) =>
+        this.#sendToAny(Metadata, request).catch((error) => Promise.reject(asKafkaError(error, this.#connections))),
+      onEviction: () => this.#coordinators.evictUnused(),
     });
     this.#any = new AnyBroker({ world, logger, bootstrap, known: () => this.metadata.image.brokers.values() });
     this.#coordinators = new Coordinators((request) => this.#sendToAny(FindCoordinator, request));
@@ -378,6 +380,11 @@ export class Cluster implements AsyncDisposable {
     this.#connections.closePurpose(purpose);
   }
 
+  /** @internal The problems that affect all requests, for health checks. */
+  get problems(): string[] {
+    return this.#connections.problems;
+  }
+
   /** True after {@link close} was called. */
   get isClosed(): boolean {
     return this.#connections.isClosed;
@@ -528,6 +535,6 @@ export class Cluster implements AsyncDisposable {
 
   #toKafkaError(error: unknown): unknown {
     if (this.isClosed) return new KafkaError('CLOSED', 'The client is closed', { cause: error });
-    return asKafkaError(error);
+    return asKafkaError(error, this.#connections);
   }
 }

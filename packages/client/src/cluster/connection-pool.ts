@@ -26,10 +26,15 @@ export interface ConnectionPoolOptions {
  */
 export type ConnectionPurpose = 'general' | 'produce' | 'fetch' | 'group' | (string & {});
 
+/** A failure that does not repeat within this time was on a connection that the client no longer needs. */
+const failureReportMs: Millis = 10_000;
+
 export class ConnectionPool {
   readonly #options: ConnectionPoolOptions;
   readonly #byPurpose = new Map<ConnectionPurpose, Connections>();
   #closed = false;
+  /** The result of the latest authentication. Undefined until one has succeeded. */
+  #authentication: { readonly failure?: string; readonly failedAt?: Millis } | undefined;
   #hasWarnedOfOldBroker = false;
 
   constructor(options: ConnectionPoolOptions) {
@@ -40,13 +45,32 @@ export class ConnectionPool {
     return this.#closed;
   }
 
+  /** True once a broker has accepted the credentials. A later failure may be a fault of the identity provider. */
+  get hasAuthenticated(): boolean {
+    return this.#authentication !== undefined;
+  }
+
+  /** The reason why authentication is being retried, if it is. */
+  get problems(): string[] {
+    const { failure = '', failedAt = -Infinity } = this.#authentication ?? {};
+    return this.#options.world.clock.monotonic() - failedAt < failureReportMs ? [failure] : [];
+  }
+
   to(endpoint: Endpoint, purpose: ConnectionPurpose): Connection {
     let connections = this.#byPurpose.get(purpose);
     if (connections === undefined) {
       connections = new Connections({
         ...this.#options,
         contiguousResponses: true,
-        onVersions: (address, versions) => this.#warnOnce(oldBrokerWarning(address, versions)),
+        onVersions: (address, versions) => {
+          this.#authentication = {};
+          this.#warnOnce(oldBrokerWarning(address, versions));
+        },
+        onAuthenticationFailed: ({ message }) => {
+          if (!this.hasAuthenticated) return;
+          if (this.problems.length === 0) this.#options.logger.warn({}, `${message}; retrying`);
+          this.#authentication = { failure: message, failedAt: this.#options.world.clock.monotonic() };
+        },
       });
       if (this.#closed) connections.close();
       this.#byPurpose.set(purpose, connections);

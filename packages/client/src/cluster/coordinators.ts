@@ -1,4 +1,4 @@
-/** Looks up group and transaction coordinators and caches each until it is invalidated. */
+/** Looks up group and transaction coordinators and caches each until it is invalidated or unused. */
 import { getOrCreate } from '@tidelog/core';
 import type { FindCoordinator, ResponseOf } from '@tidelog/protocol';
 import { throwIfError, KafkaError } from '../kafka-error.ts';
@@ -25,6 +25,7 @@ export class Coordinators {
   readonly #send: SendFindCoordinator;
   readonly #pending = new Map<string, Promise<Coordinator>>();
   readonly #known = new Map<string, Coordinator>();
+  readonly #used = new Set<string>();
 
   constructor(send: SendFindCoordinator) {
     this.#send = send;
@@ -32,7 +33,15 @@ export class Coordinators {
 
   /** Returns the cached coordinator without sending a request. */
   known(kind: CoordinatorType, key: string): Coordinator | undefined {
-    return this.#known.get(idOf(kind, key));
+    const id = idOf(kind, key);
+    this.#used.add(id);
+    return this.#known.get(id);
+  }
+
+  /** Evicts the coordinators that no request has used since the previous call. */
+  evictUnused(): void {
+    for (const id of this.#known.keys()) if (!this.#used.has(id)) this.#known.delete(id);
+    this.#used.clear();
   }
 
   /** Returns the coordinator, looking it up if needed. Rejects with a retriable error while none is available. */

@@ -9,6 +9,8 @@ export interface MetadataCacheOptions {
   /** The interval between periodic refreshes, in milliseconds (metadata.max.age.ms). */
   readonly maxAgeMs: Millis;
   readonly send: (request: RequestInputOf<typeof Metadata>) => Promise<ResponseOf<typeof Metadata>>;
+  /** Called at each periodic refresh, when the cache evicts its unused entries. */
+  readonly onEviction?: () => void;
 }
 
 export interface RefreshOptions {
@@ -46,6 +48,8 @@ export class MetadataCache {
   readonly #next = new Map<boolean, Round>();
   #running: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
+  /** True if all topics were fetched since the last periodic refresh, so that all are in use. */
+  #usesAll = false;
   #closed = false;
 
   constructor(options: MetadataCacheOptions) {
@@ -131,8 +135,8 @@ export class MetadataCache {
     if (response.errorCode !== ErrorCode.NONE) throw brokerError('Cannot fetch cluster metadata', response.errorCode);
     this.image.update(response, { complete: isComplete });
     for (const name of isComplete ? [...this.#stale] : [undefined, ...names]) this.#stale.delete(name);
-    // A partial refresh must not postpone the periodic refresh of the other topics.
-    if (isComplete || this.#timer === undefined) this.#refreshLater();
+    this.#usesAll ||= isComplete;
+    if (this.#timer === undefined) this.#refreshLater();
     for (const listener of this.#listeners) listener();
   }
 
@@ -141,7 +145,9 @@ export class MetadataCache {
     if (this.#closed) return;
     this.#timer = this.#options.world.timers.after(this.#options.maxAgeMs, () => {
       this.#timer = undefined;
-      for (const name of this.image.topics.keys()) if (!this.#used.has(name)) this.image.removeTopic(name);
+      this.image.retain((name) => this.#used.has(name) || (this.#usesAll && this.image.topics.has(name)));
+      this.#usesAll = false;
+      this.#options.onEviction?.();
       // Ignore failures here. A caller that needs the metadata later refreshes it and sees the error.
       this.refresh().catch(() => this.#refreshLater());
       this.#used.clear();

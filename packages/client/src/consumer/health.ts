@@ -12,8 +12,8 @@ export interface ConsumerHealth {
   /**
    * One message per problem: a fatal error, an error that ended the last run, loop or stream, a stuck handler, a
    * deserializer that fails or hangs, a batch or commit that `transform` retries, a transaction that it cannot begin,
-   * a partition whose state is being restored, a missing topic, 10 seconds without a broker response, or an open
-   * transaction that has blocked a partition for 15 minutes.
+   * a partition whose state is being restored, a missing topic, failing SASL authentication, 10 seconds without a
+   * broker response, or an open transaction that has blocked a partition for 15 minutes.
    */
   readonly problems: readonly string[];
 }
@@ -28,7 +28,7 @@ export interface HealthInputs {
   readonly searchingSince: Millis | undefined;
   /** The subscribed topics that do not exist. */
   readonly missing: readonly string[];
-  /** One message for each handler that has exceeded `processingTimeoutMs`, and each stuck deserializer or batch. */
+  /** One message for failing authentication, and for each stuck handler, deserializer or batch. */
   readonly overdue: readonly string[];
 }
 

@@ -70,7 +70,7 @@ export class ProduceSender {
   }
 
   /** Uses a transaction's producer ID and epoch for all following batches. */
-  adopt(identity: ProducerIdAndEpoch): void {
+  adopt(identity: ProducerIdAndEpoch | undefined): void {
     this.#identity = identity;
   }
 

@@ -22,6 +22,9 @@ import { TopicAppender, type RecordReceipt } from './topic-appender.ts';
 import { TransactionManager } from './transaction-manager.ts';
 import { Transaction } from './transaction.ts';
 
+/** The producer forgets deleted topics in groups of this size, because each group costs a producer ID. */
+const maxDeletedTopics = 32;
+
 const noHeaders: readonly [] = [];
 
 /**
@@ -78,6 +81,7 @@ export class Producer implements AsyncDisposable {
       onLost: (count, error) => this.#onLost(count, error),
     });
     this.#stopListening = cluster.metadata.onUpdate(() => {
+      this.#forgetDeletedTopics();
       for (const appender of this.#appenders.values()) appender.refresh();
       this.#sender.wake();
     });
@@ -366,6 +370,20 @@ export class Producer implements AsyncDisposable {
       this.#sender.prepare();
     }
     return appender;
+  }
+
+  /**
+   * A topic that seems deleted may still have this producer's sequence numbers, and would drop new batches that reuse
+   * them as duplicates. The producer therefore changes its ID or epoch, which is safe only while it is idle.
+   */
+  #forgetDeletedTopics(): void {
+    if (!this.#accumulator.isEmpty || this.#transaction !== 'none') return;
+    const { topics } = this.#cluster.metadata.image;
+    const deleted = [...this.#appenders].filter(([name, { working }]) => !topics.has(name) && working === undefined);
+    if (deleted.length < maxDeletedTopics) return;
+    for (const [name] of deleted) this.#appenders.delete(name);
+    if (this.#transactions === undefined) this.#sender.adopt(undefined);
+    else this.#transactions.renew();
   }
 
   #untilSpaceAvailable(): Promise<void> {

@@ -74,7 +74,7 @@ export class TopicAppender {
   readonly #options: TopicAppenderOptions;
   readonly #world: World;
   readonly #sticky: StickyPartition;
-  /** The queues by partition. They live as long as the producer, because they hold the sequence numbers. */
+  /** The queues by partition. They are kept even if empty, because they hold the sequence numbers. */
   readonly #queues: PartitionQueue[] = [];
   #topic: Topic | undefined;
   #available: readonly number[] = [];

@@ -60,6 +60,8 @@ const ownEpochsSince = 2;
 const older = { produce: 11, end: 4, commitOffsets: 4 };
 /** The TxnOffsetCommit version that identifies topics by ID instead of by name. */
 const topicIdsSince = 6;
+/** The client cannot read transactional.id.expiration.ms (default seven days), so this value is far below it. */
+const knownForMs: Millis = 60_000;
 
 export class TransactionManager {
   readonly id: string;
@@ -69,6 +71,10 @@ export class TransactionManager {
   /** True if the current transaction has records or offsets, and therefore needs an EndTxn request. */
   isUsed = false;
   #identity: ProducerIdAndEpoch | undefined;
+  /** When the coordinator last confirmed the ID. This is wall-clock time, because the machine may sleep. */
+  #confirmedAt: Millis = 0;
+  /** The producer remembers that it was fenced, because the coordinator forgets that when the ID expires. */
+  #fenced: KafkaError | undefined;
   /** The producer ID and epoch of a transaction whose EndTxn has not succeeded yet. */
   #unresolved: ProducerIdAndEpoch | undefined;
   /** The previous producer ID and epoch. InitProducerId sends them so that a fenced producer is rejected (KIP-360). */
@@ -87,7 +93,24 @@ export class TransactionManager {
   }
 
   /** Returns the producer ID and epoch for the next transaction. The first call fences older producers with this ID. */
-  async begin(): Promise<ProducerIdAndEpoch> {
+  begin(): Promise<ProducerIdAndEpoch> {
+    if (this.#cluster.world.clock.wall() - this.#confirmedAt >= knownForMs) this.renew();
+    return this.#currentIdentity();
+  }
+
+  /** Makes the next transaction begin with InitProducerId, which also registers an expired transactional ID again. */
+  renew(): void {
+    [this.#former, this.#identity] = [this.#identity ?? this.#former, undefined];
+  }
+
+  #checkResponse(what: string, errorCode: number): void {
+    if (errorCode === ErrorCode.PRODUCER_FENCED) this.#fenced = brokerError(what, errorCode);
+    throwIfError(what, errorCode);
+    this.#confirmedAt = this.#cluster.world.clock.wall();
+  }
+
+  async #currentIdentity(): Promise<ProducerIdAndEpoch> {
+    if (this.#fenced !== undefined) throw this.#fenced;
     if (this.#unresolved !== undefined) await this.#endUnresolved(this.#unresolved);
     if (this.#identity !== undefined) return this.#identity;
     const { 'transaction.version': feature } = await describeFeatures(this.#cluster, {});
@@ -96,7 +119,7 @@ export class TransactionManager {
     const { producerId = -1, epoch: producerEpoch = -1 } = this.#former ?? {};
     const request = { transactionalId: this.id, transactionTimeoutMs: this.#timeoutMs, producerId, producerEpoch };
     const response = await this.#cluster.request(this.#coordinator, InitProducerId, request);
-    throwIfError(`Cannot initialize transactional ID ${this.id}`, response.errorCode);
+    this.#checkResponse(`Cannot initialize transactional ID ${this.id}`, response.errorCode);
     this.#identity = { producerId: response.producerId, epoch: response.producerEpoch };
     return this.#identity;
   }
@@ -106,7 +129,7 @@ export class TransactionManager {
    * commit.
    */
   async end(committed: boolean): Promise<void> {
-    const identity = await this.begin();
+    const identity = await this.#currentIdentity();
     this.isUsed = false;
     this.#identity = undefined;
     this.#unresolved = identity;
@@ -191,7 +214,7 @@ export class TransactionManager {
     const request = { transactionalId: this.id, producerId, producerEpoch, committed };
     const options = { maxVersion: this.#scope && older.end, onRetry };
     const response = await this.#cluster.request(this.#coordinator, EndTxn, request, options);
-    throwIfError(`Cannot ${committed ? 'commit' : 'abort'} the transaction of ${this.id}`, response.errorCode);
+    this.#checkResponse(`Cannot ${committed ? 'commit' : 'abort'} the transaction of ${this.id}`, response.errorCode);
     this.#unresolved = undefined;
     if (this.#scope === undefined) this.#identity = { producerId: response.producerId, epoch: response.producerEpoch };
     else if (committed) this.#identity = identity;
@@ -209,7 +232,7 @@ export class TransactionManager {
     // for a transaction that the coordinator never started, which would fail.
     if (offsets.length === 0) return;
     this.isUsed = true;
-    const { producerId, epoch: producerEpoch } = await this.begin();
+    const { producerId, epoch: producerEpoch } = await this.#currentIdentity();
     const byTopic = Map.groupBy(offsets, ({ topic }) => topic);
     const topics = await Promise.all(
       Array.from(byTopic, async ([name, of]) => ({

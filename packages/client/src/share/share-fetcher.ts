@@ -19,7 +19,6 @@ export interface ShareFetcherOptions extends Omit<ShareChannelHost, 'wake' | 'on
 const permanentErrors: ReadonlySet<string> = new Set([
   'TOPIC_AUTHORIZATION_FAILED',
   'GROUP_AUTHORIZATION_FAILED',
-  'SASL_AUTHENTICATION_FAILED',
   'INVALID_ARGUMENT',
   // Fetching again would use up the deliveries of valid records that other members can read.
   'UNSUPPORTED_COMPRESSION_TYPE',

@@ -64,7 +64,7 @@ export class ShareMember {
       searchingSince: session === undefined ? this.#startedAt : undefined,
       missing: this.#missingTopics(),
       buffers: [],
-      overdue: [...this.fetcher.problems(now), ...overdue],
+      overdue: [...cluster.problems, ...this.fetcher.problems(now), ...overdue],
     });
   }
 

@@ -166,6 +166,11 @@ export class ClusterImage {
     this.#errors.delete(topic);
   }
 
+  /** @internal Removes the topics and topic errors that are not in use. */
+  retain(isUsed: (topic: string) => boolean): void {
+    for (const name of [...this.#topics.keys(), ...this.#errors.keys()]) if (!isUsed(name)) this.removeTopic(name);
+  }
+
   #putTopic(name: string, { topicId, isInternal, partitions }: TopicResponse): void {
     const before = this.#topics.get(name);
     const known = before?.topicId === topicId ? before.partitions : [];
