@@ -23,6 +23,7 @@ import type { ApiMeter } from './network-metrics.ts';
 import type { Peer } from './peer.ts';
 import type { PipelinedCall } from './pipeline.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
+import { Rejections, type RejectedItem, type StructLists } from './rejections.ts';
 import type { RequestContext } from './request-context.ts';
 import type { SaslServerAuthenticator } from './sasl/server-authenticator.ts';
 import type { SlowHandlerLimiter } from './slow-handler-limiter.ts';
@@ -62,6 +63,8 @@ export interface CallOwner {
   onCallAdvanced(): void;
   /** Called when the `heldBytes` of a running call have grown. It may close the connection. */
   onCallGrown?(): void;
+  /** Called once for each error in the response that a retry cannot fix. */
+  onCallRejected?(call: Call, item: RejectedItem): void;
   /** Called when the request cannot be decoded, the handler throws, or the response cannot be encoded. */
   onCallFailed(call: Call, stage: CallStage, error: unknown): void;
 }
@@ -73,6 +76,7 @@ export type RequestUsage = Readonly<Record<'bytes' | 'elements', PeakUsage>>;
 export interface ApiRoute {
   readonly handler: BoundHandler;
   readonly meter: ApiMeter;
+  readonly responseLists: StructLists;
   readonly scheduler: Scheduler;
   readonly slowHandlers: SlowHandlerLimiter;
   readonly largeRequests: LargeRequests;
@@ -347,23 +351,24 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #handle(request: unknown): void {
     const { handle } = this.route.handler;
     this.#frame = undefined;
+    const rejections = new Rejections(this.apiName, request);
     let reply: unknown;
     this.#isHandling = true;
     try {
       reply = handle(request as never, this);
     } catch (error) {
-      return this.#fail(error);
+      return this.#fail(error, rejections);
     }
     this.#cost?.end();
     this.#returnedAt = this.route.clock.monotonic();
     if (this.route.slowHandlers.onHandled(this.#startedAt, this.#returnedAt)) this.#owner.mute?.(1);
     if (!(reply instanceof Promise)) {
-      this.#respond(reply, this.#returnedAt);
+      this.#respond(reply, this.#returnedAt, rejections);
       return;
     }
     reply.then(
-      (value) => this.#respond(value, this.route.clock.monotonic()),
-      (error: unknown) => this.#fail(error),
+      (value) => this.#respond(value, this.route.clock.monotonic(), rejections),
+      (error: unknown) => this.#fail(error, rejections),
     );
   }
 
@@ -373,9 +378,16 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.#onHandled?.();
   }
 
-  #fail(error: unknown): void {
+  #fail(error: unknown, rejections: Rejections): void {
     this.#endHandling();
+    const unsent = error instanceof RejectedRequestError && error.reason === 'acksZeroFailure' && error.cause;
+    if (unsent) this.#report(rejections, unsent, this.route.responseLists);
     this.#owner.onCallFailed(this, 'handle', error);
+  }
+
+  #report(rejections: Rejections, response: unknown, lists: StructLists): void {
+    rejections.search(response, lists);
+    rejections.items?.forEach((item) => this.#owner.onCallRejected?.(this, item));
   }
 
   /** Releases the call's memory after its connection closed early. Returns the `onClose` callbacks to run. */
@@ -388,7 +400,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     return callbacks;
   }
 
-  #respond(reply: unknown, respondedAt: Millis): void {
+  #respond(reply: unknown, respondedAt: Millis, rejections: Rejections): void {
     this.#endHandling();
     if (this.#owner.closed) return;
     this.#closeCallbacks = undefined;
@@ -403,8 +415,9 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
       // case it consists mostly of records, which encoding does not copy.
       const isLarge = large || (this.#queue !== undefined && this.#reservedBytes === 0);
       body = isLarge
-        ? this.route.scheduler.run(markingBusy(this, this.#encodeInSteps(response)))
+        ? this.route.scheduler.run(markingBusy(this, this.#encodeInSteps(response, rejections)))
         : api.response.encode(response, this.header.apiVersion);
+      if (!isLarge) this.#report(rejections, response, this.route.responseLists);
     } catch (error) {
       this.#owner.onCallFailed(this, 'encode', error);
       return;
@@ -420,11 +433,15 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
    * Encodes a large response incrementally and reserves memory as it grows. Aborts if the connection closes or the
    * response memory budget is exhausted.
    */
-  *#encodeInSteps(reply: unknown): Generator<void, Chunks> {
-    const encoding = this.route.handler.api.response.encodeInSteps(reply, this.header.apiVersion);
+  *#encodeInSteps(reply: unknown, rejections: Rejections): Generator<void, Chunks> {
+    const encoding = this.route.handler.api.response.encodeInSteps(reply, this.header.apiVersion, rejections);
     for (;;) {
       const next = encoding.next();
-      if (next.done === true) return next.value;
+      if (next.done === true) {
+        // The encoder has already visited the lists.
+        this.#report(rejections, reply, []);
+        return next.value;
+      }
       const bytes = next.value;
       if (bytes - this.#encodedBytes >= reservationStepBytes) {
         this.#encodedBytes = bytes;

@@ -32,6 +32,7 @@ import { bind, handler, type BoundHandler, type VersionRange } from './handler.t
 import { defaultMaxRequestElements, LargeRequests } from './large-requests.ts';
 import { NetworkMetrics } from './network-metrics.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
+import { structListsOf } from './rejections.ts';
 import { SlowHandlerLimiter } from './slow-handler-limiter.ts';
 
 /** Size limit for ApiVersions requests. It is small because unauthenticated clients can send them. */
@@ -92,6 +93,7 @@ export class Dispatcher {
       largeNodeRequests,
       usage: options.requestUsage,
       meter: networkMetrics.meterOf(handler.api.name),
+      responseLists: structListsOf(handler.api.response.declaration.fields),
       clock: world.clock,
     });
     for (const handler of this.handlers) {

@@ -13,7 +13,7 @@
  *      └──── the peer half-closes ───────────────▲                       ▲
  *      └──── close(), or a protocol violation ───────────────────────────┘
  */
-import type { Chunks, Deadline, Deadlines, Millis, RateLimitedLog, Socket, World } from '@tidelog/core';
+import type { Chunks, Deadline, Deadlines, Millis, PerClientLog, RateLimitedLog, Socket, World } from '@tidelog/core';
 import type { ByteBudget } from './byte-budget.ts';
 import type { Call, CallOwner, CallStage } from './call.ts';
 import type { ClientThrottle } from './client-throttle.ts';
@@ -29,6 +29,7 @@ import type { PartialFrameHolder, PartialFrames } from './partial-frames.ts';
 import type { Peer } from './peer.ts';
 import { Pipeline, type PipelineOwner } from './pipeline.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
+import { limited, type RejectedItem } from './rejections.ts';
 import { rawTokenMinBytes, toRawTokenResponse } from './sasl/raw-tokens.ts';
 import { SaslServerAuthenticator, type ListenerSasl } from './sasl/server-authenticator.ts';
 import { adviceOn } from './tls/transport-handshake.ts';
@@ -41,6 +42,8 @@ const minBytesToPause = smallRequestBytes / 2;
 const idleChecksPerTimeout = 10;
 /** A waiting connection notices a raised quota within this time. */
 const quotaCheckIntervalMs: Millis = 1000;
+/** Limits each connection, so that one with many client IDs or resources cannot use up the log rate of its address. */
+const rejectionLogIntervalMs: Millis = 1000;
 
 /** State shared by all connections of a listener. */
 export interface ConnectionShared {
@@ -55,6 +58,7 @@ export interface ConnectionShared {
   readonly deadlines: Deadlines;
   readonly flushScheduler: FlushScheduler;
   readonly log: RateLimitedLog;
+  readonly rejectionLog: PerClientLog;
   readonly metrics: NetworkMetrics;
   readonly clientThrottle: ClientThrottle | undefined;
   onClosed(connection: InboundConnection): void;
@@ -88,6 +92,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   /** True once the peer has half-closed. Draining starts when all buffered frames are accepted. */
   #hasPeerEnded = false;
   #disconnectCallbacks: (() => void)[] | undefined;
+  #rejectionsLoggedAt: Map<string, Millis> | undefined;
 
   constructor(socket: Socket, peer: Peer, shared: ConnectionShared) {
     this.#socket = socket;
@@ -257,6 +262,20 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const response = this.authenticator?.usesRawTokens === true ? toRawTokenResponse(call) : call.response;
     call.reserveResponse(0);
     this.#outbox.push(response, call.sentCallbacks ?? []);
+  }
+
+  onCallRejected(call: Call, { error, resource, reason }: RejectedItem): void {
+    // Nodes handle and log the errors of their own requests.
+    if (this.isNode) return;
+    const { metrics, world, rejectionLog } = this.shared;
+    metrics.errors.add(1, { request: call.apiName, error });
+    const [message, now] = [`${call.apiName} was rejected with ${error}`, world.clock.monotonic()];
+    if (now - (this.#rejectionsLoggedAt?.get(message) ?? -Infinity) < rejectionLogIntervalMs) return;
+    (this.#rejectionsLoggedAt ??= new Map()).set(message, now);
+    const { principal, remoteAddress } = this.#peer;
+    const fields = { clientId: limited(call.clientId), principal, remoteAddress, resource, reason };
+    const key = `${message} ${fields.clientId} ${resource}`;
+    rejectionLog.write({ level: 'warn', client: `${principal} ${remoteAddress}`, key, fields, message });
   }
 
   onCallFailed(call: Call, stage: CallStage, error: unknown): void {
@@ -481,7 +500,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #reject(error: unknown): void {
     if (error instanceof FrameError) this.#warn(`frame-${error.fault}`, `connection closed: ${error.message}`, {});
     else if (error instanceof RejectedRequestError) {
-      this.#warn(`request-${error.reason}`, `connection closed: ${error.message}`, {});
+      // A write with acks=0 fails routinely after a leader change. `onCallRejected` warns of lasting errors.
+      const level = error.reason === 'acksZeroFailure' ? 'info' : 'warn';
+      this.shared.log.write(level, `request-${error.reason}`, { ...this.#peer }, `connection closed: ${error.message}`);
     } else throw error;
     this.close();
   }

@@ -185,7 +185,7 @@ test('a broker returns REBOOTSTRAP_REQUIRED to a client that expects another nod
     'INVALID_REQUEST',
   ]);
   expect(responses.map(({ apiKeys }) => apiKeys.length > 0)).toEqual([true, true, false, false, false, false]);
-  expect(log.warnings).toHaveLength(1);
+  expect(log.warnings).toEqual([expect.any(String), 'ApiVersions was rejected with INVALID_REQUEST']);
 });
 
 test("a listener without a node identity, such as a controller's, ignores the expected node ID", async () => {

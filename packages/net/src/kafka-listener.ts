@@ -5,6 +5,7 @@
  */
 import {
   Deadlines,
+  PerClientLog,
   RateLimitedLog,
   type ListeningSocket,
   type Logger,
@@ -99,6 +100,7 @@ export class KafkaListener {
       deadlines: new Deadlines(world),
       flushScheduler: new FlushScheduler(world.timers),
       log,
+      rejectionLog: new PerClientLog(world, logger),
       metrics: NetworkMetrics.of(metrics),
       onClosed: (connection) => this.#onClosed(connection),
     };

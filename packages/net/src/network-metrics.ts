@@ -1,6 +1,6 @@
 /**
  * Network metrics, named after Kafka's `kafka.network:type=RequestMetrics` and socket server metrics. All listeners and
- * dispatchers that use the same Metrics share one instance. Labels are the API name, API version and listener name.
+ * dispatchers that use the same Metrics share one instance. Labels are the API, its version, error and listener.
  */
 import type { Counter, Gauge, Histogram, Labels, Metrics, Millis } from '@tidelog/core';
 
@@ -8,6 +8,7 @@ const prefix = 'kafka_network_requestmetrics';
 const known = new WeakMap<Metrics, NetworkMetrics>();
 
 export class NetworkMetrics {
+  readonly errors: Counter;
   readonly expiredConnections: Counter;
   readonly rejectedConnections: Counter;
   readonly successfulAuthentications: Counter;
@@ -28,6 +29,8 @@ export class NetworkMetrics {
     metrics.counterOf(requests, () => this.#used().flatMap((meter) => meter.byVersion()));
     ofMeters('requestbytes_total', 'Total size of requests in bytes.', (meter) => meter.requestBytes);
     ofMeters('responsebytes_total', 'Total size of responses in bytes.', (meter) => meter.responseBytes);
+    const help = 'Responses to clients with an error that a retry cannot fix.';
+    this.errors = metrics.counter({ name: `${prefix}_errors_total`, help, labels: ['request', 'error'] });
     this.expiredConnections = metrics.counter({
       name: 'kafka_network_socketserver_expiredconnectionskilled_total',
       help: 'Connections closed because they were idle or sent a request too slowly.',

@@ -5,13 +5,14 @@ export type RejectionReason =
   | 'version'
   | 'size'
   | 'elements'
+  /** The cause is the response that the producer does not receive. */
   | 'acksZeroFailure'
   | 'notJoined'
   | 'noController'
   | 'staleLeader'
   | 'outdated';
 
-/** Thrown by the network layer or a handler to reject a request by closing its connection and logging a warning. */
+/** Thrown by the network layer or a handler to reject a request by closing its connection and logging the reason. */
 export class RejectedRequestError extends Error {
   override readonly name = 'RejectedRequestError';
   readonly reason: RejectionReason;

@@ -36,7 +36,7 @@ export { causes, finding, redacted, type Cause } from './health/core/causes.ts';
 export { rebalanceWindowMs } from './health/core/client-findings.ts';
 export { abridged, brokerState, diagnose, diagnoseNode } from './health/core/diagnosis.ts';
 export { hasQuorum, newestReport, type Examination } from './health/core/examination.ts';
-export { logEntryKey } from './health/core/host-findings.ts';
+export { isRejection, logEntryKey } from './health/core/host-findings.ts';
 export {
   checkedSettings,
   maxReportedItems,

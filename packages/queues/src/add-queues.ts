@@ -1,5 +1,4 @@
 import type { Broker, BrokerOptions } from '@tidelog/broker';
-import { RateLimitedLog } from '@tidelog/core';
 import { acknowledgeAsMember, fetchAsMember } from './job-delivery.ts';
 import { queueHandlers } from './queue-handlers.ts';
 import { isJobQueue, QueueManager } from './queue-manager.ts';
@@ -8,7 +7,7 @@ import { isJobQueue, QueueManager } from './queue-manager.ts';
 export function addQueues(broker: Broker, options: BrokerOptions): QueueManager {
   const { replicas, shares } = broker;
   const queues = new QueueManager({ ...options, replicas });
-  const deps = { ...options, replicas, shares, queues, log: new RateLimitedLog(options.world, options.logger) };
+  const deps = { ...options, replicas, shares, queues };
   broker.setTopicService({
     owns: (topic) => isJobQueue(replicas.image, topic),
     append: (replica, batch, append) => queues.append(replica, batch, append),

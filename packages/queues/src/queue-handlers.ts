@@ -72,7 +72,7 @@ export function queueHandlers(parts: QueueRequestDeps): BoundHandler[] {
   const deps = { ...parts, waiters: new Map<number, JobWaiter>() };
   const route = <A extends Api>(api: A, handle: Handle<A>, empty: ResponseInputOf<A> & object): BoundHandler => {
     const respond: Handle<A> = (_, request, context) =>
-      handle(deps, request, context).catch((error: unknown) => ({ ...empty, ...rejection(deps, error, context) }));
+      handle(deps, request, context).catch((error: unknown) => ({ ...empty, ...rejection(error) }));
     // A connection gets one scan of an index at a time.
     return bind(handler(api, [0, 0], respond, { pipelined: api.key !== ListJobs.key }), deps);
   };

@@ -10,6 +10,7 @@ import { NodeSasl } from './authentication/node-sasl.ts';
 import type { UserAuthenticator } from './authentication/user-authenticator.ts';
 import type { HttpEndpoint } from './security-config.ts';
 import { protocolNumber, type SecurityProtocols } from './security-protocols.ts';
+import type { ExpiringCertificate } from './tls/certificate-watch.ts';
 import type { HttpListener } from './tls/https.ts';
 import { NodeTls, type NodeTlsOptions } from './tls/node-tls.ts';
 
@@ -78,6 +79,10 @@ export class NodeSecurity {
 
   http({ host, port }: HttpEndpoint, name: 'http' | 'admin' | 'registry'): HttpListener {
     return { host, port, tls: this.#tls.inbound(name) };
+  }
+
+  expiringCertificates(): ExpiringCertificate[] {
+    return this.#tls.expiring();
   }
 
   close(): void {

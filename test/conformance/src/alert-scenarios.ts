@@ -25,6 +25,7 @@ export function finding(cause: string, instance = 'a'): string {
 
 const [nodeA, nodeB, nodeC] = [{ instance: 'a' }, { instance: 'b' }, { instance: 'c' }];
 const collectErrors = 'tidelog_remote_backup_errors_total{instance="a",operation="collect"}';
+const rejections = 'kafka_network_requestmetrics_errors_total{instance="a",request="EndTxn",error="PRODUCER_FENCED"}';
 const group = { group: 'g', topic: 't' };
 const lagSeconds = (instance: string): string =>
   `tidelog_group_lag_seconds{instance="${instance}",group="g",topic="t"}`;
@@ -96,6 +97,7 @@ const alertsByCause: Readonly<Record<string, Readonly<Record<string, number>>>> 
   'client-throttled': { TidelogCapacityLow: 30 },
   'certificate-expiring': { TidelogMaintenanceNeeded: 1 },
   'low-redundancy': { TidelogMaintenanceNeeded: 15 },
+  'broker-crashing': { TidelogMaintenanceNeeded: 15 },
   misconfiguration: { TidelogMaintenanceNeeded: 15 },
   'logged-error': { TidelogMaintenanceNeeded: 10 },
 };
@@ -428,6 +430,12 @@ export const alertScenarios: readonly Scenario[] = [
     },
     alerts: [{ alert: 'TidelogBackupStopped', from: 1 }],
   },
+  {
+    name: 'producers keep fencing each other',
+    series: { [rejections]: '_x5 1+1x55' },
+    alerts: [{ alert: 'TidelogRequestsRejected', labels: { error: 'PRODUCER_FENCED' }, from: 21 }],
+  },
+  { name: 'a deploy fences the previous producers', series: { [rejections]: '_x5 1+1x8 9x46' }, alerts: [] },
   {
     name: 'the bucket denies only deletions',
     minutes: 180,

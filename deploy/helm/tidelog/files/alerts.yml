@@ -276,6 +276,15 @@ groups:
           summary: The garbage collector keeps failing, so the bucket grows and keeps deleted records
           description: The log of the active controller names the object and the error.
           runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
+      # The errors must last for ten minutes, so that a deploy that fences the previous instances raises nothing.
+      - alert: TidelogRequestsRejected
+        expr: sum by (kafka_cluster, error) (rate(kafka_network_requestmetrics_errors_total{job="tidelog"}[5m])) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Requests keep failing with {{ $labels.error }}'
+          description: Run "tidelog doctor" or search the broker log for the error. Both name the client and the resource.
+          runbook_url: docs/operate/troubleshooting.md#rejected-requests
       - alert: TidelogConsumersStalled
         expr: >-
           group by (kafka_cluster) (
@@ -392,7 +401,7 @@ groups:
           max_over_time(node:tidelog_findings{job="tidelog",cause=~"certificate-expiring|certificate-expired|descriptors-exhausted|limit-reached"}[2m]) > 0
           or min_over_time(node:tidelog_findings{job="tidelog",cause="logged-error"}[9m]) > 0
           or min_over_time(cluster:tidelog_findings{job="tidelog",cause="clock-skew"}[4m]) > 0
-          or min_over_time(cluster:tidelog_findings{job="tidelog",cause=~"misconfiguration|low-redundancy"}[14m]) > 0
+          or min_over_time(cluster:tidelog_findings{job="tidelog",cause=~"misconfiguration|low-redundancy|broker-crashing"}[14m]) > 0
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -1,6 +1,5 @@
 /** The dependencies shared by the handlers of the group APIs. */
 import type { GroupCoordinator } from '@tidelog/coordinator';
-import type { RateLimitedLog } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { Authorizer } from '@tidelog/security';
 import type { ShareStateService } from '../share-state-service.ts';
@@ -9,6 +8,5 @@ export interface GroupDeps {
   readonly coordinator: GroupCoordinator;
   readonly image: () => MetadataImage;
   readonly shareState: ShareStateService;
-  readonly log: RateLimitedLog;
   readonly authorizer: Authorizer;
 }

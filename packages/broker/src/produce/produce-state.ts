@@ -1,7 +1,7 @@
 /** The data that the steps of a Produce request share. Each batch header is parsed once, here. */
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
-import type { Chunks, PeakUsage, RateLimitedLog, Uuid, World } from '@tidelog/core';
+import type { Chunks, PeakUsage, Uuid, World } from '@tidelog/core';
 import type { LogStore, Semaphore } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
 import { readBatchHeader, type BatchHeader, type ErrorCode, type Produce, type RequestOf } from '@tidelog/protocol';
@@ -25,7 +25,6 @@ export interface ProduceDeps {
   /** Limits the large compressed batches that are validated at once, because each holds its decompressed records. */
   readonly largeBatches: Semaphore;
   readonly verifier: TransactionVerifier;
-  readonly log: RateLimitedLog;
 }
 
 export type ProduceRequest = RequestOf<typeof Produce>;

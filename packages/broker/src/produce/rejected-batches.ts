@@ -1,4 +1,4 @@
-/** Reports a rejected batch to the producer, the operator and the producer limit. */
+/** Reports a rejected batch to the producer, the metrics and the producer limit. */
 import { isLegalTopicName } from '@tidelog/core';
 import { aliasOf, type Rejected } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
@@ -6,14 +6,6 @@ import { ErrorCode, isRetriable } from '@tidelog/protocol';
 import { isLeaderChange } from '../leader-hints.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { PartitionAppend, ProduceDeps, ProduceState } from './produce-state.ts';
-
-/** The rejections that a retry cannot fix, so that the operator must change the producer or the topic. */
-const loggedRejections: ReadonlySet<number> = new Set([
-  ErrorCode.INVALID_RECORD,
-  ErrorCode.INVALID_TIMESTAMP,
-  ErrorCode.MESSAGE_TOO_LARGE,
-  ErrorCode.RECORD_LIST_TOO_LARGE,
-]);
 
 export function reject({ response }: PartitionAppend, error: ErrorCode, detail?: string): void {
   response.errorCode = error;
@@ -35,12 +27,8 @@ function verificationErrorMessage(error: ErrorCode): string | undefined {
 }
 
 /** Rejects a batch that the replica or its log did not accept, and lists its invalid records (KIP-467). */
-export function rejectAppend(deps: ProduceDeps, state: ProduceState, batch: PartitionAppend, outcome: Rejected): void {
+export function rejectAppend(state: ProduceState, batch: PartitionAppend, outcome: Rejected): void {
   reject(batch, outcome.error, outcome.detail);
-  if (loggedRejections.has(outcome.error)) {
-    const fields = { topic: batch.topic.name, partition: batch.index, principal: state.context.principal };
-    deps.log.write('warn', 'invalid-record', fields, `produced batch rejected: ${outcome.detail}`);
-  }
   batch.response.recordErrors = state.pending
     .limitRecordErrors(outcome.recordErrors)
     .map(({ batchIndex, message }) => ({ batchIndex, batchIndexErrorMessage: message }));

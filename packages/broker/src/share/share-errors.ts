@@ -20,11 +20,8 @@ export function errorFields(errorCode: ErrorCode): { errorCode: ErrorCode; error
   return { errorCode, errorMessage: messages.get(errorCode) ?? null };
 }
 
-/** Returns true, and logs how to enable share groups, if `share.version` is 0. */
-export function isDisabled({ coordinator, log }: GroupDeps, { principal }: RequestContext): boolean {
-  if (shareVersionOf(coordinator.image) > 0) return false;
-  log.write('warn', 'share.version', { principal }, `rejected a request. ${disabled}`);
-  return true;
+export function isDisabled({ coordinator }: GroupDeps): boolean {
+  return shareVersionOf(coordinator.image) === 0;
 }
 
 /** Returns NONE if share groups are enabled and the principal may perform the operation on the group. */
@@ -33,6 +30,6 @@ export function accessError(
   context: RequestContext,
   check: { readonly operation: Operation; readonly groupId: string },
 ): ErrorCode {
-  if (isDisabled(deps, context)) return ErrorCode.UNSUPPORTED_VERSION;
+  if (isDisabled(deps)) return ErrorCode.UNSUPPORTED_VERSION;
   return authorizeGroup(deps.authorizer, context, check) ? ErrorCode.NONE : ErrorCode.GROUP_AUTHORIZATION_FAILED;
 }

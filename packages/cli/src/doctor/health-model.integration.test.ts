@@ -129,7 +129,7 @@ test('the layout for many cores survives the loss of a host, and a misplaced top
   };
   await expect
     .poll(risks, { timeout: 90_000, interval: 500 })
-    .toEqual(['Most or all replicas of 1 partition can fail together, on rack host-1. Affected: misplaced-0.']);
+    .toEqual([expect.stringMatching(/of rack host-1, .* 1 partition would fall below .*: misplaced-0\.$/)]);
 
   for (const id of [1, 4]) cluster.node(id).process.kill();
   const producer = cluster.kafka.producer();
@@ -138,8 +138,8 @@ test('the layout for many cores survives the loss of a host, and a misplaced top
 
 test('the alerts select every cause that a node can detect, except notes', () => {
   const selected = Array.from(rules.matchAll(/cause=~?"([\w|-]+)"/g), ([, names = '']) => names.split('|')).flat();
-  // Only a client detects the first. The alerts for the others use metrics that name the group.
-  const exempt = ['cannot-connect', 'group-slow', 'records-skipped'] satisfies Cause[];
+  // Only a client detects the first. The alerts for the others use metrics that name the group or the error.
+  const exempt = ['cannot-connect', 'group-slow', 'records-skipped', 'requests-rejected'] satisfies Cause[];
   const problems = Object.entries(causes).flatMap(([cause, { severity }]) => (severity === 'info' ? [] : cause));
   // This note becomes a problem if it outlasts a deploy, which only the alert's delay can show.
   expect(new Set([...selected, ...exempt])).toEqual(new Set([...problems, 'frequent-rebalances']));

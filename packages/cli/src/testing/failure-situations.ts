@@ -372,9 +372,9 @@ const clientSituations: readonly Situation[] = [
     name: 'records above max.message.bytes',
     inflict: async (cluster) => {
       await createOrders(cluster, [1], { 'max.message.bytes': 100 });
-      await produce(cluster, 1).catch(ignore);
+      return () => produce(cluster, 1).catch(ignore);
     },
-    expected: [is('logged-warning', /produced batch rejected: .*max.message.bytes.*topic=orders/, /log of the node/)],
+    expected: [is('requests-rejected', /MESSAGE_TOO_LARGE.*clientId=.*orders-0.*max.message.bytes/, /Correct the/)],
   },
   {
     name: 'a missing permission',

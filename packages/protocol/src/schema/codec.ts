@@ -13,9 +13,6 @@ export interface Codec {
   encode(writer: Writer, value: unknown): void;
 }
 
-/** An encoder that yields after each array element. The output accumulates in the writer. */
-export type SteppedEncode = (writer: Writer, value: unknown) => Generator<void, void>;
-
 /** An untyped struct value. */
 export type Struct = Record<string, unknown>;
 

@@ -8,13 +8,13 @@
 import type { Chunks, Stepped } from '@tidelog/core';
 import { EncodeError, ErrorCode, ProtocolError } from '../errors.ts';
 import { closureCodec } from './closure-codec.ts';
-import type { Codec, SteppedEncode } from './codec.ts';
+import type { Codec } from './codec.ts';
 import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
 import type { Fields, InputOfFields, ValueOfFields } from './field.ts';
 import { planMessage, type MessageDeclaration, type MessagePlan, type VersionRange } from './plan.ts';
 import { Reader } from './reader.ts';
 import { steppedDecoder, type SteppedDecode } from './stepped-decoder.ts';
-import { steppedEncoder } from './stepped-encoder.ts';
+import { steppedEncoder, type ElementVisitor, type SteppedEncode } from './stepped-encoder.ts';
 import { releaseWriter, acquireWriter } from './writer.ts';
 
 /**
@@ -87,13 +87,14 @@ export class Message<Value = unknown, Input = unknown> {
 
   /**
    * Returns a generator that encodes one array element each time it is advanced, so that the caller can yield to the
-   * event loop in between. The generator yields the number of bytes written so far.
+   * event loop in between. The generator yields the number of bytes written so far. `visitor` receives each
+   * element, so that the caller need not compute a `lazyList` twice.
    */
-  *encodeInSteps(value: Input, version: number): Generator<number, Chunks> {
+  *encodeInSteps(value: Input, version: number, visitor?: ElementVisitor): Generator<number, Chunks> {
     const encode = (this.#steppedEncoders[version] ??= steppedEncoder(this.#plan(version).root));
     const writer = acquireWriter();
     try {
-      for (const _ of encode(writer, value)) yield writer.byteLength;
+      for (const _ of encode(writer, value, visitor)) yield writer.byteLength;
       return writer.finish();
     } catch (cause) {
       throw this.#withContext(cause instanceof TypeError ? fromTypeError(cause) : cause, version);

@@ -293,6 +293,7 @@ test('re-authentication extends the session but cannot change the principal (KIP
   await until(() => client.ended);
   expect(running.log.warnings).toEqual([
     'SASL authentication failed: cannot change the principal from User:alice to User:bob during re-authentication',
+    'SaslAuthenticate was rejected with SASL_AUTHENTICATION_FAILED',
   ]);
 });
 
@@ -311,10 +312,10 @@ test('a queued request does not start after the session has expired', async () =
   const client = running.connect();
   await authenticate(client);
   const heartbeat = (groupId: string): Buffer => requestFrame(Heartbeat, 0, { ...beat, groupId });
-  client.send(heartbeat('wait'), heartbeat('now'));
+  client.send(heartbeat('waits'), heartbeat('now'));
   await until(() => running.bench.contexts.length === 1);
   later(60_000);
-  running.bench.finish('wait');
+  running.bench.finish('waits');
   await until(() => client.closed || client.frames.length === 4);
   expect(running.bench.contexts).toHaveLength(1);
   expect(running.log.warnings).toEqual([expect.stringContaining('the SASL session expired')]);

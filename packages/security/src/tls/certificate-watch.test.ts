@@ -1,7 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { createNodeWorld, noMetrics, silentLogger, testNode, type Millis, type World } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { watchCertificates } from './certificate-watch.ts';
+import { createCertificateAuthority, issueCertificate, type Identity } from './certificate-authority.ts';
+import { expiringCertificates, watchCertificates } from './certificate-watch.ts';
 import { ListenerCertificates } from './listener-certificates.ts';
 
 const hourMs = 3_600_000;
@@ -53,8 +54,7 @@ test('the expiry warning starts when a certificate has less than 30 days left', 
   const warningsAt = await watched();
   expect(await warningsAt(expiresAt - 30 * dayMs)).toEqual([]);
   expect(await warningsAt(expiresAt - 30 * dayMs + 1)).toEqual([
-    'the certificate of listener SSL expires in 29 days. Replace the key store file; it is reloaded without a ' +
-      'restart',
+    expect.stringMatching(/^the certificate ".*CN=.+" of listener SSL expires at 2126-.* without a restart$/),
   ]);
 });
 
@@ -69,4 +69,39 @@ test('the expiry warning is logged once a day', async () => {
 test('the warning reports an expired certificate as expired', async () => {
   const warningsAt = await watched();
   expect(await warningsAt(expiresAt + 1)).toEqual([expect.stringContaining('has expired and clients will reject it')]);
+});
+
+/** The certificates are backdated by one day. */
+const valid = (commonName: string, days: number) => ({ commonName, organization: 'x', days });
+const authority = await createCertificateAuthority(valid('ca', 199));
+
+async function listenerOf({ key, cert }: Identity) {
+  const stores = new Map(texts)
+    .set('ssl.keystore.key', key)
+    .set('ssl.keystore.certificate.chain', cert)
+    .set('ssl.truststore.type', 'PEM')
+    .set('ssl.truststore.certificates', authority.cert);
+  const { disk } = createNodeWorld();
+  const listener = await ListenerCertificates.read({
+    texts: () => stores,
+    listenerName: 'SSL',
+    isListening: true,
+    disk,
+  });
+  const expiringAfter = (days: number): string[] =>
+    expiringCertificates(new Map([['SSL', listener]]), Date.now() + days * dayMs).map(({ subject }) => subject);
+  return { listener, expiringAfter };
+}
+
+test('each certificate of the chain is reported by name, with a notice that suits its lifetime', async () => {
+  const { expiringAfter } = await listenerOf(await issueCertificate(authority, valid('node', 3)));
+  const [node, ca] = ['O=x,CN=node', 'O=x,CN=ca'];
+  expect([1.9, 2.1, 168, 170].map(expiringAfter)).toEqual([[], [node], [node], [node, ca]]);
+});
+
+test('another trusted CA is reported only if a client depends on it', async () => {
+  const { listener, expiringAfter } = await listenerOf(testNode);
+  expect(expiringAfter(170)).toEqual([]);
+  listener.inbound?.principalOf(new X509Certificate((await issueCertificate(authority, valid('app', 365))).cert));
+  expect(expiringAfter(170)).toEqual(['O=x,CN=ca']);
 });

@@ -10,6 +10,7 @@ import type { ListenerTls } from '@tidelog/net';
 import { subjectName } from './core/distinguished-name.ts';
 import { principalMapping } from './core/principal-mapping.ts';
 import { readStores, storeFiles } from './key-stores.ts';
+import { pemBlocks } from './pem.ts';
 import { sslSettings, type SslSettings } from './ssl-settings.ts';
 import { clientTlsOptions, serverTlsOptions } from './tls-options.ts';
 
@@ -33,6 +34,10 @@ const maxStoreBytes = 2 * 1024 * 1024;
 interface Current {
   /** This node's certificate, or undefined if no key store is configured. */
   readonly certificate: X509Certificate | undefined;
+  /** The certificates in both stores, those that expire last first. */
+  readonly stored: readonly X509Certificate[];
+  /** The node's certificate, its CAs and the CAs of the clients that have connected. Other trusted CAs may expire. */
+  readonly inUse: Set<X509Certificate>;
   readonly server: TlsOptions;
   /** Client options with a secure context that all connections share, because creating one is slow. */
   readonly client: ConnectionOptions;
@@ -54,8 +59,9 @@ export class ListenerCertificates {
     const mapping = principalMapping(ssl.of('ssl.principal.mapping.rules'));
     this.inbound = {
       options: () => this.#current.server,
-      principalOf: ({ raw }) => {
-        const name = mapping(subjectName(raw));
+      principalOf: (certificate) => {
+        addIssuers(this.#current, certificate);
+        const name = mapping(subjectName(certificate.raw));
         return name === undefined ? undefined : `User:${name}`;
       },
     };
@@ -75,6 +81,11 @@ export class ListenerCertificates {
 
   get certificate(): X509Certificate | undefined {
     return this.#current.certificate;
+  }
+
+  /** The certificates whose expiry would make handshakes fail. */
+  get inUse(): readonly X509Certificate[] {
+    return [...this.#current.inUse];
   }
 
   /**
@@ -133,11 +144,22 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslS
     throw new ConfigError(key, `${key} must be set: a TLS listener requires a private key and its certificate`);
   }
   const client = clientTlsOptions(ssl, stores);
+  const parsed = pemBlocks([stores.cert, ...(stores.ca ?? [])].join('')).map(({ text }) => new X509Certificate(text));
+  const certificate = stores.cert === undefined ? undefined : parsed[0];
+  const stored = parsed.toSorted((a, b) => b.validToDate.getTime() - a.validToDate.getTime());
+  const chains = { stored, inUse: new Set(certificate && [certificate]) };
+  if (certificate !== undefined) addIssuers(chains, certificate);
   return {
-    certificate: stores.cert === undefined ? undefined : new X509Certificate(stores.cert),
+    ...chains,
+    certificate,
     server: serverTlsOptions(ssl, stores),
     client: { ...client, secureContext: nodeTls().createSecureContext(client) },
   };
+}
+
+function addIssuers({ stored, inUse }: Pick<Current, 'stored' | 'inUse'>, certificate: X509Certificate): void {
+  const issuer = stored.find((one) => certificate.checkIssued(one) && certificate.verify(one.publicKey));
+  if (issuer !== undefined && !inUse.has(issuer)) addIssuers({ stored, inUse: inUse.add(issuer) }, issuer);
 }
 
 /**

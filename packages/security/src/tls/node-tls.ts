@@ -3,7 +3,8 @@ import { withImageSecrets, type ConfigTexts, type Properties } from '@tidelog/co
 import type { ConnectionSecurity, ListenerTls } from '@tidelog/net';
 import type { SecurityConfig } from '../security-config.ts';
 import { usesTls } from '../security-protocols.ts';
-import { watchCertificates, type CertificateWatch, type CertificateWatchOptions } from './certificate-watch.ts';
+import { expiringCertificates, watchCertificates } from './certificate-watch.ts';
+import type { CertificateWatch, CertificateWatchOptions, ExpiringCertificate } from './certificate-watch.ts';
 import { ListenerCertificates } from './listener-certificates.ts';
 
 export interface NodeTlsOptions extends CertificateWatchOptions {
@@ -60,6 +61,10 @@ export class NodeTls {
       const isAffected = [...texts.keys()].some((key) => key.startsWith(`listener.name.${name.toLowerCase()}.ssl.`));
       if (isAffected) await certificates.check(new Map([...this.#static, ...texts]));
     }
+  }
+
+  expiring(): ExpiringCertificate[] {
+    return expiringCertificates(this.#certificates, this.#options.world.clock.wall());
   }
 
   close(): void {

@@ -14,7 +14,7 @@ import { maxReportedItems, type SkippedReport } from '@tidelog/operations';
 import type { LeaderChange } from '@tidelog/raft';
 import { LRUCache } from 'lru-cache';
 import type { ServerLogger } from '../logging.ts';
-import { metadataEvents } from './core/metadata-events.ts';
+import { crashedBrokers, metadataEvents } from './core/metadata-events.ts';
 
 interface EventLogOptions {
   readonly world: Pick<World, 'clock' | 'timers'>;
@@ -33,8 +33,8 @@ const windowMs: Millis = 10_000;
 const burstLimitOf = (event: LogEvent['event']): number => (event === 'admin-change' ? 1000 : 50);
 /** Clients choose the names of groups and topics. Beyond this many bursts, only the principal distinguishes them. */
 const maxBursts = 200;
-/** The time for which a loss of unread records remains a finding. */
-const skippedReportMs: Millis = 3_600_000;
+/** The time for which the health report includes a crash or a loss of unread records. */
+const reportedMs: Millis = 3_600_000;
 
 export class EventLog {
   readonly history = new EventHistory();
@@ -43,6 +43,7 @@ export class EventLog {
   readonly #output: ServerLogger;
   readonly #bursts = new Map<string, Burst>();
   readonly #skipped = new LRUCache<string, Omit<SkippedReport, 'agoMs'> & { readonly at: Millis }>({ max: 1000 });
+  readonly #crashes: { readonly nodeId: number; readonly time: Millis }[] = [];
   #windowEnd: Millis = -Infinity;
   #summaryTimer: Timer | undefined;
   #sequence = 0;
@@ -63,7 +64,12 @@ export class EventLog {
   recentlySkipped(): SkippedReport[] {
     const now = this.#world.clock.monotonic();
     const totals = Array.from(this.#skipped.values(), ({ at, ...total }) => ({ ...total, agoMs: now - at }));
-    return totals.filter(({ agoMs }) => agoMs < skippedReportMs).slice(0, maxReportedItems);
+    return totals.filter(({ agoMs }) => agoMs < reportedMs).slice(0, maxReportedItems);
+  }
+
+  /** Returns the ID of a broker for each of its recent crashes. */
+  recentlyCrashed(): number[] {
+    return this.#crashes.filter(({ time }) => this.#world.clock.wall() - time < reportedMs).map(({ nodeId }) => nodeId);
   }
 
   /** Returns a logger that sends events here, and all other lines to `others`. */
@@ -81,6 +87,8 @@ export class EventLog {
   /** All nodes derive the same events from the metadata log, so only the active controller logs them. */
   onMetadata(change: MetadataChange, { isActiveController }: { readonly isActiveController: boolean }): void {
     this.history.onMetadata(change);
+    for (const nodeId of crashedBrokers(change)) this.#crashes.push({ nodeId, time: change.time });
+    this.#crashes.splice(0, this.#crashes.length - maxReportedItems);
     for (const [index, event] of metadataEvents(change).entries()) {
       this.history.record(event, `${change.image.offset}-${index}`, change.time);
       if (isActiveController && this.#admit(event)) logEvent(this.#output, event);

@@ -2,14 +2,13 @@
  * Keeps the node's recent warnings, errors and authorization denials for its health report. Many failures, such as a
  * client with a wrong password, leave no state behind and appear only in the log.
  */
-import type { Clock, LogFields, Millis } from '@tidelog/core';
-import { logEntryKey, type LogEntry } from '@tidelog/operations';
-import { LRUCache } from 'lru-cache';
+import { getOrCreate, must, type Clock, type LogFields, type Millis } from '@tidelog/core';
+import { isRejection, logEntryKey, type LogEntry } from '@tidelog/operations';
 import type { ServerLogger } from '../logging.ts';
 
 const keptMs: Millis = 120_000;
-/** The limit applies to each level, so that denied clients cannot displace errors. */
-const maxEntriesPerLevel = 10;
+/** The limits are separate, so that denied or rejected clients cannot displace errors. */
+const maxEntries = { error: 10, warn: 10, info: 10, rejection: 50 };
 const maxTextLength = 600;
 const keptInfo = /^(access denied$|TLS handshake failed)/;
 const keptFields = (
@@ -19,11 +18,10 @@ const keptFields = (
 
 type Kept = Omit<LogEntry, 'agoMs'> & { readonly at: Millis };
 
-const newLevel = (): LRUCache<string, Kept> => new LRUCache({ max: maxEntriesPerLevel });
-
 export class RecentLog {
   readonly #clock: Clock;
-  readonly #levels = { error: newLevel(), warn: newLevel(), info: newLevel() };
+  /** Each map is ordered from the oldest entry to the newest. */
+  readonly #kinds = new Map<keyof typeof maxEntries, Map<string, Kept>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -42,13 +40,13 @@ export class RecentLog {
 
   entries(): LogEntry[] {
     const now = this.#clock.monotonic();
-    return Object.values(this.#levels)
-      .flatMap((kept) => [...kept.values()].reverse().map(({ at, ...entry }) => ({ ...entry, agoMs: now - at })))
+    return [...this.#kinds.values()]
+      .flatMap((kept) => [...kept.values()].map(({ at, ...entry }) => ({ ...entry, agoMs: now - at })))
       .filter(({ agoMs }) => agoMs < keptMs);
   }
 
   clear(): void {
-    for (const kept of Object.values(this.#levels)) kept.clear();
+    this.#kinds.clear();
   }
 
   #record(level: LogEntry['level'], all: LogFields, message: string): void {
@@ -59,6 +57,15 @@ export class RecentLog {
     }
     if (all['err'] instanceof Error) fields['error'] = all['err'].message.slice(0, maxTextLength);
     const entry = { level, fields, message: message.slice(0, maxTextLength), at: this.#clock.monotonic() };
-    this.#levels[level].set(logEntryKey(entry), entry);
+    const [kind, key] = [isRejection(message) ? 'rejection' : level, logEntryKey(entry)] as const;
+    const kept = getOrCreate(this.#kinds, kind, () => new Map<string, Kept>());
+    for (const [other, { at }] of kept) if (entry.at - at >= keptMs) kept.delete(other);
+    const { at = entry.at, repeatedMs = 0 } = kept.get(key) ?? {};
+    kept.delete(key);
+    kept.set(key, { ...entry, repeatedMs: repeatedMs + entry.at - at });
+    if (kept.size <= maxEntries[kind]) return;
+    // Drop the oldest entry of the client that has the most, so that it cannot displace another client.
+    const byClient = Map.groupBy(kept, ([, one]) => `${one.fields['principal']} ${one.fields['remoteAddress']}`);
+    kept.delete(must(byClient.values().reduce((a, b) => (a.length >= b.length ? a : b))[0])[0]);
   }
 }

@@ -3,7 +3,6 @@ import { heartbeatError, type ConsumerHeartbeatResponse } from '@tidelog/coordin
 import { handler } from '@tidelog/net';
 import { ConsumerGroupDescribe, ConsumerGroupHeartbeat, ErrorCode, type RequestOf } from '@tidelog/protocol';
 import { mapInSteps } from '../../requests/map-in-steps.ts';
-import { logRejectedPattern } from '../rejected-pattern.ts';
 import { clientOf } from './classic-groups.ts';
 import { describeModernGroup } from './describe-modern-group.ts';
 import { authorizeTopic } from '../../groups/group-authorization.ts';
@@ -19,7 +18,7 @@ export const consumerGroupHeartbeat = handler(
   ConsumerGroupHeartbeat,
   [0, 1],
   (
-    { coordinator, authorizer, log }: GroupDeps,
+    { coordinator, authorizer }: GroupDeps,
     request: RequestOf<typeof ConsumerGroupHeartbeat>,
     context,
   ): ConsumerHeartbeatResponse | Promise<ConsumerHeartbeatResponse> => {
@@ -29,7 +28,7 @@ export const consumerGroupHeartbeat = handler(
       coordinator.settings.current['group.coordinator.rebalance.protocols'].includes('consumer') &&
       coordinator.image.features.get(groupVersionFeature) === 1;
     if (!isOn) return failed(ErrorCode.UNSUPPORTED_VERSION);
-    const rejection = checkHeartbeat({ authorizer, log }, request, context);
+    const rejection = checkHeartbeat({ authorizer }, request, context);
     if (rejection !== undefined) return rejection;
     const canDescribe = (topic: string): boolean =>
       authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
@@ -37,15 +36,9 @@ export const consumerGroupHeartbeat = handler(
     // Generate a member ID only if the request has none, because generating a UUID would double the cost of a
     // steady-state heartbeat.
     const uuid = request.memberId === '' ? coordinator.newUuid() : '';
-    const response = coordinator.call<ConsumerHeartbeatResponse>(groupId, {
+    return coordinator.call<ConsumerHeartbeatResponse>(groupId, {
       input: (to) => ({ ...input, client: clientOf(context), uuid, to }),
       failed,
-    });
-    const regex = request.subscribedTopicRegex;
-    if (regex === null || regex === '') return response;
-    return Promise.resolve(response).then((result) => {
-      if (result.errorCode === ErrorCode.INVALID_REGULAR_EXPRESSION) logRejectedPattern(log, context, regex);
-      return result;
     });
   },
 );

@@ -10,7 +10,7 @@ const maxSubscribedTopics = 10_000;
 
 /** Returns the error response, or undefined if the request may proceed. */
 export function checkHeartbeat(
-  { authorizer, log }: Pick<GroupDeps, 'authorizer' | 'log'>,
+  { authorizer }: Pick<GroupDeps, 'authorizer'>,
   {
     groupId,
     subscribedTopicNames,
@@ -23,7 +23,6 @@ export function checkHeartbeat(
   if (subscribedTopicNames === null) return undefined;
   if (subscribedTopicNames.length > maxSubscribedTopics) {
     const reason = `a subscription exceeds the fixed limit of ${maxSubscribedTopics} topic names: use a pattern`;
-    log.write('warn', 'subscription', { principal: context.principal, groupId }, reason);
     return heartbeatError(ErrorCode.INVALID_REQUEST, reason);
   }
   const isHidden = (topic: string): boolean => !authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic });

@@ -12,9 +12,7 @@ import { errorFields, isDisabled } from '../../share/share-errors.ts';
 /** Handles ShareGroupHeartbeat v1 (KIP-932), with which a member joins, subscribes, gets assignments and leaves. */
 export const shareGroupHeartbeat = handler(ShareGroupHeartbeat, [1, 1], async (deps: GroupDeps, request, context) => {
   const failed = (error: ErrorCode): ShareHeartbeatResponse => heartbeatError(error, errorFields(error).errorMessage);
-  const rejection = isDisabled(deps, context)
-    ? failed(ErrorCode.UNSUPPORTED_VERSION)
-    : checkHeartbeat(deps, request, context);
+  const rejection = isDisabled(deps) ? failed(ErrorCode.UNSUPPORTED_VERSION) : checkHeartbeat(deps, request, context);
   if (rejection !== undefined) return rejection;
   const response = await deps.coordinator.call(request.groupId, {
     input: (to) => ({ type: 'shareHeartbeat', request, client: clientOf(context), to }),
@@ -32,7 +30,7 @@ export const shareGroupDescribe = handler(
   async (deps: GroupDeps, { groupIds, includeAuthorizedOperations }, context) => ({
     groups: await mapInSteps(context, [...new Set(groupIds)], async (groupId) => {
       const error = ErrorCode.UNSUPPORTED_VERSION;
-      if (isDisabled(deps, context)) return { ...undescribedGroup(groupId, error), ...errorFields(error) };
+      if (isDisabled(deps)) return { ...undescribedGroup(groupId, error), ...errorFields(error) };
       return await describeModernGroup(deps, { type: 'describeShare', groupId, includeAuthorizedOperations }, context);
     }),
   }),

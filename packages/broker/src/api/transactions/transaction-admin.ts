@@ -6,7 +6,6 @@ import { DescribeTransactions, ErrorCode, ListTransactions, type ResponseInputOf
 import { hasActiveBroker } from '../../cluster-view.ts';
 import { authorizeTopic } from '../../groups/group-authorization.ts';
 import { mapInSteps } from '../../requests/map-in-steps.ts';
-import { logRejectedPattern } from '../rejected-pattern.ts';
 import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
@@ -21,15 +20,11 @@ const trimAfterMs: Millis = 20;
 export const listTransactions = handler(
   ListTransactions,
   [0, 2],
-  async ({ world, transactions, replicas, authorizer, log }: TransactionDeps, request, context) => {
+  async ({ world, transactions, replicas, authorizer }: TransactionDeps, request, context) => {
     const { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern } = request;
-    const rejectPattern = (): ResponseInputOf<typeof ListTransactions> => {
-      logRejectedPattern(log, context, transactionalIdPattern ?? '');
-      return rejected(ErrorCode.INVALID_REGULAR_EXPRESSION);
-    };
     const isPatternless = transactionalIdPattern === null || transactionalIdPattern === '';
     const pattern = isPatternless ? undefined : compilePattern(transactionalIdPattern);
-    if (!isPatternless && pattern === undefined) return rejectPattern();
+    if (!isPatternless && pattern === undefined) return rejected(ErrorCode.INVALID_REGULAR_EXPRESSION);
     const unknownStateFilters = stateFilters.filter(
       (state) => !transactionStatuses.includes(state as TransactionStatus),
     );
@@ -49,7 +44,7 @@ export const listTransactions = handler(
     });
     const matching =
       pattern === undefined ? candidates : await context.inSteps(matchAll(pattern, candidates, world.clock));
-    if (matching === undefined) return rejectPattern();
+    if (matching === undefined) return rejected(ErrorCode.INVALID_REGULAR_EXPRESSION);
     const transactionStates = matching.map(({ transactionalId, transaction: { producerId, status } }) => {
       return { transactionalId, producerId, transactionState: status };
     });

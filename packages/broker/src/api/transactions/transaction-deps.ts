@@ -5,7 +5,7 @@ import type {
   TransactionCoordinator,
   TransactionVerifier,
 } from '@tidelog/coordinator';
-import type { RateLimitedLog, World } from '@tidelog/core';
+import type { World } from '@tidelog/core';
 import type { Authorizer } from '@tidelog/security';
 import type { Replicas } from '../../replication/replicas.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
@@ -20,6 +20,5 @@ export interface TransactionDeps {
   readonly topicCreation: TopicCreation;
   /** The spec with which to create `__consumer_offsets` if that topic does not exist yet. */
   readonly offsetsTopic: TopicSpec;
-  readonly log: RateLimitedLog;
   readonly authorizer: Authorizer;
 }

@@ -95,7 +95,7 @@ export const causes = {
   'certificate-expired': {
     severity: 'error',
     summary: 'A TLS certificate has expired',
-    advice: 'Replace the key store file. The node reloads it without a restart.',
+    advice: 'Replace the key store or trust store file. The node reloads it without a restart.',
   },
   'offline-partitions': {
     severity: 'error',
@@ -162,6 +162,11 @@ export const causes = {
     severity: 'unknown',
     summary: 'The state of the cluster is not fully known',
     advice: 'Check the /readyz endpoint and the log of each broker.',
+  },
+  'broker-crashing': {
+    severity: 'warning',
+    summary: 'A broker keeps crashing',
+    advice: 'Check the end of the log of its previous run, its memory limit and its liveness probe.',
   },
   'corrupt-log': {
     severity: 'warning',
@@ -270,19 +275,25 @@ export const causes = {
   },
   'certificate-expiring': {
     severity: 'warning',
-    summary: 'A TLS certificate expires within 30 days',
-    advice: 'Replace the key store file. The node reloads it without a restart.',
+    summary: 'A TLS certificate expires soon',
+    advice: 'Replace the key store or trust store file. The node reloads it without a restart.',
   },
   'low-redundancy': {
     severity: 'warning',
-    summary: 'One rack or host has too many of the controllers or of the replicas of a partition',
-    advice: 'Spread them over at least three racks or hosts (docs/operate/troubleshooting.md#low-redundancy).',
+    summary: 'The loss of one broker, host or rack would stop writes',
+    advice: 'Add replicas, or spread them over three racks or hosts (docs/operate/troubleshooting.md#low-redundancy).',
     isSensitive: true,
   },
   misconfiguration: {
     severity: 'warning',
     summary: 'A setting is likely to cause problems',
     advice: 'Run "tidelog doctor" for the setting and its fix.',
+  },
+  'requests-rejected': {
+    severity: 'warning',
+    summary: 'A client receives errors that a retry cannot fix',
+    advice: 'Correct the client, or the setting that rejects it (docs/operate/troubleshooting.md#rejected-requests).',
+    isSensitive: true,
   },
   'logged-error': {
     severity: 'warning',

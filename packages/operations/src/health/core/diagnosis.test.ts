@@ -487,3 +487,56 @@ test('a bucket state that only another version knows is not reported as ok', () 
     'unknown',
   );
 });
+
+const severitiesOf = (of: NodeReport): string[] =>
+  diagnoseNode(of).map(({ cause, severity }) => `${severity} ${cause}`);
+
+test.each([
+  ['three replicas', 'abc', 'xxx', [1, 2, 3], 2, []],
+  ['no spare replica', 'abc', 'xxx', [1, 2], 2, ['warning']],
+  ['no spare replica on a single host', 'aaa', 'xxx', [1, 2], 2, ['warning']],
+  ['three replicas on a single host', 'aaa', 'xxx', [1, 2, 3], 2, []],
+  ['two replicas in one rack', 'abc', 'xxy', [1, 2, 3], 2, ['warning']],
+  ['two racks on one host', 'aab', 'xyz', [1, 2, 3], 2, ['warning']],
+  ['enough replicas outside each rack', 'abc', 'xxy', [1, 2, 3], 1, []],
+  ['one replica by mistake', 'abc', 'xxx', [1], 2, ['warning']],
+  ['one replica on purpose', 'abc', 'xxx', [1], 1, ['info']],
+  ['a single node', 'a', 'x', [1], 2, []],
+])('a partition must keep its minimum ISR after one failure: %s', (_, hosts, racks, replicas, minIsr, expected) => {
+  const brokers = hosts.split('').map((host, i) => {
+    return { id: i + 1, address: { host, port: 9092 }, rack: racks.charAt(i), isFenced: false };
+  });
+  const topics = [{ name: 'orders', partitions: new Map([[0, { leader: 1, replicas, isr: replicas }]]) }];
+  const partitions = runSteps(summarizePartitions(topics, () => minIsr, failureDomains(brokers)));
+  expect(diagnoseNode(report(1, { metadata: { ...metadata, partitions } }))).toMatchObject(
+    expected.map((severity) => ({ severity, cause: 'low-redundancy', problem: expect.stringContaining('orders-0') })),
+  );
+});
+
+test('an election is a note, unless it lasts or no majority is reachable', () => {
+  const closed = { kind: 'connectionRefused' } as const;
+  const electing = { leaderId: -1, leaderlessMs: 1500 };
+  expect(severitiesOf(report(2, electing))).toEqual(['info no-quorum']);
+  expect(severitiesOf(report(2, { leaderlessMs: 0 }, { 1: closed }))).toEqual(['error node-down', 'info no-quorum']);
+  expect(severitiesOf(report(2, { ...electing, leaderlessMs: 5000 }))).toEqual(['error no-quorum']);
+  expect(severitiesOf(report(2, electing, { 1: closed, 3: closed }))[0]).toBe('error no-quorum');
+});
+
+test('a node that has not yet learned the result of an election is not stale', () => {
+  const found = (leaderlessMs: number) =>
+    problems({ reports: [report(1), report(2, { leaderId: -1, leaderlessMs }), report(3)] });
+  expect([found(0), found(5000)]).toEqual([[], [expect.stringMatching(/^metadata-stale/)]]);
+});
+
+test('a broker is reported once, from its third crash', () => {
+  const reports = [[3], [3, 2, 3, 2, 3], [3, 3, 3]].map((crashedBrokers, i) => report(i + 1, { crashedBrokers }));
+  expect(problems({ reports })).toEqual([expect.stringMatching(/^broker-crashing: Broker 3 .* 3 unclean/)]);
+});
+
+test.each([
+  [100, 'info'],
+  [10_000, 'warning'],
+])('rejections that have repeated for %i ms have the severity %s', (repeatedMs, severity) => {
+  const entry = { level: 'warn', message: 'EndTxn was rejected with PRODUCER_FENCED', fields: {}, agoMs: 0 } as const;
+  expect(severitiesOf(report(1, { recentLog: [{ ...entry, repeatedMs }] }))).toEqual([`${severity} requests-rejected`]);
+});

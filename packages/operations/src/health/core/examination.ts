@@ -34,10 +34,16 @@ export function isClusterWide({ bootstrap, brokers }: Examination): boolean {
 }
 
 /** Returns true if the node is in contact with a quorum leader, or is a leader that can reach a majority. */
-export function hasQuorum({ nodeId, leaderId, voters }: NodeReport): boolean {
+export function hasQuorum({ nodeId, leaderId, voters }: Pick<NodeReport, 'nodeId' | 'leaderId' | 'voters'>): boolean {
   const reachable = voters.filter(({ probe }) => probe === undefined || probe.kind === 'ok');
   if (leaderId === nodeId) return reachable.length > voters.length / 2;
   return leaderId >= 0 && voters.every((voter) => voter.id !== leaderId || reachable.includes(voter));
+}
+
+/** Returns true if the node has just lost its leader, and can reach enough voters for the election of another. */
+export function isElecting(report: NodeReport): boolean {
+  const { nodeId, leaderlessMs = Infinity, healingTimeoutMs } = report;
+  return !hasQuorum(report) && leaderlessMs < healingTimeoutMs && hasQuorum({ ...report, leaderId: nodeId });
 }
 
 /** Returns the report with the most recent view of the cluster metadata. */

@@ -4,7 +4,7 @@ import { causes, finding, type Cause } from './causes.ts';
 import type { LogEntry, NodeReport } from './node-report.ts';
 import { acceptLossAdvice, duration, numbered, someOf } from './phrases.ts';
 
-const certificateWarningMs = 30 * 86_400_000;
+const repeatedCrashes = 3;
 const maxClockSkewMs = 10_000;
 
 export function hostFindings(reports: readonly NodeReport[]): Finding[] {
@@ -14,6 +14,7 @@ export function hostFindings(reports: readonly NodeReport[]): Finding[] {
       ...limitFindings(report),
       ...certificateFindings(report),
     ]),
+    ...crashFindings(reports),
     ...clockFindings(reports),
     ...logFindings(reports),
   ];
@@ -33,14 +34,21 @@ function limitFindings({ nodeId, limits = [] }: NodeReport): Finding[] {
 }
 
 function certificateFindings({ nodeId, certificates }: NodeReport): Finding[] {
-  return certificates
-    .filter(({ expiresInMs }) => expiresInMs < certificateWarningMs)
-    .map(({ listener, expiresInMs }) => {
-      const subject = `The certificate of listener ${listener} on node ${nodeId}`;
-      return expiresInMs > 0
-        ? finding('certificate-expiring', `${subject} expires in ${duration(expiresInMs)}.`, { nodeId })
-        : finding('certificate-expired', `${subject} expired ${duration(expiresInMs)} ago.`, { nodeId });
-    });
+  return certificates.map(({ listener, subject: name = '', expiresInMs }) => {
+    const subject = `The certificate "${name}" of listener ${listener} on node ${nodeId}`;
+    return expiresInMs > 0
+      ? finding('certificate-expiring', `${subject} expires in ${duration(expiresInMs)}.`, { nodeId })
+      : finding('certificate-expired', `${subject} expired ${duration(expiresInMs)} ago.`, { nodeId });
+  });
+}
+
+/** Uses the longest history, because a restarted node knows only the crashes since its last snapshot. */
+function crashFindings(reports: readonly NodeReport[]): Finding[] {
+  const [ids = []] = reports.map(({ crashedBrokers = [] }) => crashedBrokers).toSorted((a, b) => b.length - a.length);
+  return [...Map.groupBy(ids, (id) => id)].flatMap(([nodeId, { length }]) => {
+    const problem = `Broker ${nodeId} keeps crashing: it had ${length} unclean shutdowns in the last hour.`;
+    return length < repeatedCrashes ? [] : finding('broker-crashing', problem, { nodeId });
+  });
 }
 
 /** Compares each clock with the median, using the report that has read the most clocks. */
@@ -61,13 +69,19 @@ function clockFindings(reports: readonly NodeReport[]): Finding[] {
   });
 }
 
+const rejectionPattern = /^\w+ was rejected with [A-Z_]+$/;
+
+/** Returns true for the log message about a client's request that a retry cannot fix. */
+export const isRejection = (message: string): boolean => rejectionPattern.test(message);
+
 /** The log messages that have their own cause. `undefined` marks those whose condition the model observes directly. */
 const loggedCauses: readonly (readonly [RegExp, Cause | undefined])[] = [
+  [rejectionPattern, 'requests-rejected'],
   [/^access denied/, 'access-denied'],
   [/^(SASL authentication|TLS handshake) failed/, 'authentication-failed'],
   [/^rejected a request because .* would exceed|^connection rejected/, 'limit-reached'],
   [/^a limit is nearly reached/, undefined],
-  [/^the metadata quorum has no|^the certificate of|^the disk is (nearly full|not completing)/, undefined],
+  [/^the metadata quorum has no|^the certificate "|^the disk is (nearly full|not completing)/, undefined],
   [/^cannot write Raft state|^failed to append to the metadata log|^out of file descriptors/, undefined],
   [/log director(y|ies are) offline|^cannot (back up|check who owns) .*; retrying$/, undefined],
 ];
@@ -75,19 +89,24 @@ const loggedCauses: readonly (readonly [RegExp, Cause | undefined])[] = [
 /** Returns one finding per message, however many nodes logged it. */
 function logFindings(reports: readonly NodeReport[]): Finding[] {
   const entries = reports.flatMap(({ nodeId, recentLog }) => recentLog.map((entry) => ({ nodeId, ...entry })));
+  const briefMs = Math.min(...reports.map(({ stallMs }) => stallMs)) / 6;
   const same = Map.groupBy(
     entries.toSorted((a, b) => a.agoMs - b.agoMs),
     (entry) => logEntryKey(entry),
   );
   return [...same.values()].flatMap((all) => {
     const ids = all.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b);
-    return all[0] === undefined ? [] : logFinding(all[0], numbered('node', ids));
+    const found = all[0] === undefined ? [] : logFinding(all[0], numbered('node', ids));
+    // A brief rejection is only a note, as when a deploy fences the previous instance or an operator mistypes a name.
+    const isBrief = all.every(({ message, repeatedMs = 0 }) => isRejection(message) && repeatedMs < briefMs);
+    return isBrief ? found.map((one): Finding => ({ ...one, severity: 'info' })) : found;
   });
 }
 
 /** Entries with the same key are repetitions of one problem. */
 export function logEntryKey({ message, fields }: Pick<LogEntry, 'message' | 'fields'>): string {
-  return [message, fields['principal'], fields['user'], fields['operation'], fields['resource']].join('\n');
+  const names = isRejection(message) ? ['remoteAddress', 'clientId'] : ['user', 'operation', 'resource'];
+  return [message, fields['principal'], ...names.map((name) => fields[name])].join('\n');
 }
 
 function logFinding({ level, message, fields, agoMs }: LogEntry, nodes: string): Finding[] {

@@ -7,7 +7,7 @@ import { addressText } from '@tidelog/core';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding, type Cause } from './causes.ts';
 import { connectRemedy } from './connection-findings.ts';
-import { hasQuorum, newestReport, type Examination, type ExaminedBroker } from './examination.ts';
+import { hasQuorum, isElecting, newestReport, type Examination, type ExaminedBroker } from './examination.ts';
 import { failedLinks, linkFindings, peersOf, type FailedLink } from './link-findings.ts';
 import type { BrokerPeer, NodeReport, Peer } from './node-report.ts';
 import { joined, numbered } from './phrases.ts';
@@ -76,7 +76,8 @@ function evidenceOf(id: number, { brokers, reports }: Examination, newest: NodeR
   };
 }
 
-function quorumFinding({ nodeId, voters, recentLog }: NodeReport, { reports }: Examination): Finding {
+function quorumFinding(report: NodeReport, { reports }: Examination): Finding {
+  const { nodeId, voters, recentLog } = report;
   const failed = voters.filter(({ probe }) => probe !== undefined && probe.kind !== 'ok');
   const needed = Math.floor(voters.length / 2) + 1;
   const hasReported = ({ id }: Peer): boolean => reports.some((one) => one.nodeId === id);
@@ -93,7 +94,8 @@ function quorumFinding({ nodeId, voters, recentLog }: NodeReport, { reports }: E
       logged === undefined
         ? "An election normally takes a few seconds. If this persists, check the controllers' logs."
         : `Node ${nodeId} reports that ${logged}.`;
-    return finding('no-quorum', `${problem}.`, { remedy });
+    // Every rolling restart has an election, so a brief one is only a note.
+    return { ...finding('no-quorum', `${problem}.`, { remedy }), ...(isElecting(report) && { severity: 'info' }) };
   }
   const reach = `node ${nodeId} can reach only ${voters.length - failed.length} of ${voters.length} controllers`;
   const ids = failed.map(({ id }) => id);
@@ -131,7 +133,7 @@ function nodeFinding(
     return finding('node-unresponsive', problem, { nodeId, remedy: 'Check its CPU limit, its host and its disks.' });
   }
   // A node that cannot write its Raft state leaves the quorum although the network works.
-  if (report !== undefined && !isQuorumLost && !hasFaultyDisk) {
+  if (report !== undefined && !isQuorumLost && !hasFaultyDisk && !isElecting(report)) {
     // If several nodes cannot reach the active controller, the fault is the controller's.
     const isLeaderFaulty = peersOf(report.leaderId, links).length > Math.max(1, peersOf(nodeId, links).length);
     const found = hasQuorum(report) ? staleFinding(report, examination) : isolationFinding(report);

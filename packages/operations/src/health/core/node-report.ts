@@ -20,6 +20,8 @@ export interface NodeReport {
   readonly brokerState?: string | undefined;
   /** The quorum leader that the node follows or is, or -1. */
   readonly leaderId: number;
+  /** The time for which the node has had no contact with a quorum leader. */
+  readonly leaderlessMs?: number;
   readonly voters: readonly Peer[];
   /** The registered brokers at their inter-broker addresses. */
   readonly brokers: readonly BrokerPeer[];
@@ -45,7 +47,10 @@ export interface NodeReport {
   /** The job queues that this broker leads and that are not loaded, or have waiting jobs and are not paused. */
   readonly queues?: readonly QueueReport[] | undefined;
   readonly throttledClients: readonly ThrottledClient[];
-  readonly certificates: readonly { readonly listener: string; readonly expiresInMs: number }[];
+  /** The brokers that restarted without a controlled shutdown in the last hour, once for each restart. */
+  readonly crashedBrokers?: readonly number[];
+  /** The certificates that are due for renewal. */
+  readonly certificates: readonly Readonly<{ listener: string; subject?: string; expiresInMs: number }>[];
   /** The limits that are nearly or fully used. */
   readonly limits?: readonly LimitReport[] | undefined;
   readonly skipped?: readonly SkippedReport[] | undefined;
@@ -126,7 +131,7 @@ export interface PartitionSet {
   readonly count: number;
   /** The names of the first few. */
   readonly examples: readonly string[];
-  /** The brokers whose replicas are missing or misplaced. */
+  /** The brokers whose replicas are missing. */
   readonly brokers: readonly number[];
 }
 
@@ -139,8 +144,12 @@ export interface PartitionSummary {
   readonly underMinIsrLeaders?: readonly number[];
   /** Excludes the other two sets, and ignores replicas that a reassignment is adding. */
   readonly underReplicated: PartitionSet;
-  /** The partitions that have most of their replicas in one failure domain. */
+  /** The partitions that fall below min.insync.replicas if one failure domain fails. Excludes `unreplicated`. */
   readonly concentrated?: PartitionSet;
+  /** An example of such a domain. */
+  readonly criticalDomain?: string | undefined;
+  /** The partitions that have one replica on purpose. */
+  readonly unreplicated?: PartitionSet;
 }
 
 export interface MetadataSummary {
@@ -323,4 +332,6 @@ export interface LogEntry {
   readonly message: string;
   readonly fields: Readonly<Record<string, string>>;
   readonly agoMs: number;
+  /** The time between the first and the latest occurrence. */
+  readonly repeatedMs?: number;
 }

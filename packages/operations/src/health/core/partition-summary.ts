@@ -15,33 +15,38 @@ export interface TopicReplicas {
 }
 
 const maxExamples = 3;
+const partitionsPerStep = 500;
 
-/** `domains` has the failure domain of each broker; see `failureDomains`. */
+/** `domains` has the failure domains of each broker; see `failureDomains`. */
 export function* summarizePartitions(
   topics: Iterable<TopicReplicas>,
   minIsrOf: (topic: string) => number,
-  domains: ReadonlyMap<number, string> = new Map(),
+  domains: ReadonlyMap<number, readonly string[]> = new Map(),
 ): Stepped<PartitionSummary> {
   const [offline, underMinIsr, underReplicated] = [new Collector(), new Collector(), new Collector()];
-  const concentrated = new Collector();
+  const [concentrated, unreplicated] = [new Collector(), new Collector()];
+  let criticalDomain: string | undefined;
   const underMinIsrLeaders = new Set<number>();
-  const countInDomainOf = (id: number, replicas: readonly number[]): number =>
-    replicas.filter((other) => domains.has(id) && domains.get(other) === domains.get(id)).length;
+  const criticalDomainOf = (replicas: readonly number[], minIsr: number): string | undefined =>
+    replicas
+      .flatMap((id) => domains.get(id) ?? [])
+      .find((domain) => replicas.filter((id) => domains.get(id)?.includes(domain) !== true).length < minIsr);
   let all = 0;
   for (const { name, partitions } of topics) {
     yield;
+    const configuredMinIsr = minIsrOf(name);
     for (const [index, { leader, replicas, isr, addingReplicas = [] }] of partitions) {
-      all++;
+      if (++all % partitionsPerStep === 0) yield;
+      const domain = addingReplicas.length === 0 ? criticalDomainOf(replicas, configuredMinIsr) : undefined;
       // A single replica is the user's choice, except in an internal topic, on which replicated topics depend too.
-      if (domains.size > 0 && addingReplicas.length === 0 && (replicas.length > 1 || name.startsWith('__'))) {
-        const crowded = replicas.find((id) => 2 * countInDomainOf(id, replicas) > replicas.length);
-        if (crowded !== undefined) concentrated.add(name, index, [crowded]);
-      }
+      const isChosen = replicas.length === 1 && configuredMinIsr === 1 && !name.startsWith('__');
+      if (domain !== undefined) (isChosen ? unreplicated : concentrated).add(name, index, []);
+      if (!isChosen) criticalDomain ??= domain;
       if (leader >= 0 && isr.length === replicas.length) continue;
       const expected = replicas.filter((id) => !addingReplicas.includes(id));
       const missing = expected.filter((id) => !isr.includes(id));
       // The leader caps the minimum at the number of all replicas, including those that are being added.
-      const minIsr = Math.min(minIsrOf(name), replicas.length);
+      const minIsr = Math.min(configuredMinIsr, replicas.length);
       if (leader < 0) offline.add(name, index, expected);
       else if (isr.length < minIsr) {
         underMinIsr.add(name, index, missing.length > 0 ? missing : addingReplicas);
@@ -56,6 +61,8 @@ export function* summarizePartitions(
     underMinIsrLeaders: [...underMinIsrLeaders],
     underReplicated: underReplicated.result(),
     concentrated: concentrated.result(),
+    criticalDomain,
+    unreplicated: unreplicated.result(),
   };
 }
 

@@ -2,42 +2,46 @@
 import { counted } from '@tidelog/core';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
-import type { BrokerPeer, NodeReport, Peer } from './node-report.ts';
-import { joined, numbered, someOf } from './phrases.ts';
+import type { BrokerPeer, NodeReport } from './node-report.ts';
+import { numbered, someOf } from './phrases.ts';
+
+type Located = Pick<BrokerPeer, 'id' | 'address' | 'rack'>;
 
 /**
- * Names the failure domain of each node, such as `rack a` or `host one`. Hosts are used unless the racks differ. The
- * result is empty for a single domain, as in a development cluster, because no placement survives its failure.
+ * Names the failure domains of each broker: its rack, its host and the broker itself. A domain that has all brokers is
+ * omitted, because no placement survives its failure.
  */
-export function failureDomains(brokers: readonly BrokerPeer[], voters: readonly Peer[] = []): Map<number, string> {
-  const hasRacks = new Set(brokers.flatMap(({ rack }) => rack ?? [])).size > 1;
-  const domains = new Map<number, string>();
-  for (const { id, address, rack } of brokers) {
-    domains.set(id, hasRacks && rack ? `rack ${rack}` : `host ${address.host}`);
-  }
-  for (const { id, address } of voters.filter((one) => !domains.has(one.id))) {
-    // A dedicated controller registers no rack, but a broker on its host does.
-    const neighbor = brokers.find((one) => one.address.host === address.host);
-    domains.set(id, domains.get(neighbor?.id ?? id) ?? `host ${address.host}`);
-  }
-  return new Set(domains.values()).size > 1 ? domains : new Map();
+export function failureDomains(brokers: readonly Located[]): Map<number, string[]> {
+  const domainsOf = ({ id, address, rack }: Located): string[] =>
+    [rack ? `rack ${rack}` : [], `host ${address.host}`, `broker ${id}`].flat();
+  const isPartial = (domain: string): boolean => brokers.some((one) => !domainsOf(one).includes(domain));
+  return new Map(brokers.map((one) => [one.id, domainsOf(one).filter(isPartial)]));
 }
 
 export function redundancyFindings({ brokers, voters, metadata }: NodeReport): Finding[] {
-  const domains = failureDomains(brokers, voters);
-  const problems: string[] = [];
+  // A dedicated controller registers no rack, but a broker on its host does.
+  const rackOf = (host: string) => brokers.find(({ address }) => address.host === host)?.rack ?? null;
+  const dedicated = voters.filter(({ id }) => !brokers.some((one) => one.id === id));
+  const domains = failureDomains([...brokers, ...dedicated.map((one) => ({ ...one, rack: rackOf(one.address.host) }))]);
+  const findings: Finding[] = [];
   const voterIds = voters.map(({ id }) => id);
-  for (const [domain, ids] of Map.groupBy(voterIds, (id) => domains.get(id))) {
+  for (const [domain, ids] of Map.groupBy(voterIds, (id) => domains.get(id)?.find((one) => one !== `broker ${id}`))) {
     if (domain === undefined || 2 * ids.length < voters.length || brokers.length < 2) continue;
     const share = `${ids.length} of ${counted(voters.length, 'controller')} (${numbered('node', ids)})`;
-    problems.push(`If ${domain} fails, the metadata quorum loses its majority, because it runs ${share}.`);
+    const problem = `If ${domain} fails, the metadata quorum loses its majority, because it runs ${share}.`;
+    findings.push(finding('low-redundancy', problem));
   }
-  const { concentrated } = metadata.partitions;
+  const { concentrated, criticalDomain = 'a host', unreplicated } = metadata.partitions;
   if (concentrated !== undefined && concentrated.count > 0) {
     const { count, examples } = concentrated;
-    const names = joined([...new Set(concentrated.brokers.flatMap((id) => domains.get(id) ?? []))]);
-    const problem = `Most or all replicas of ${counted(count, 'partition')} can fail together, on ${names}.`;
-    problems.push(`${problem} Affected: ${someOf(examples, count)}.`);
+    const problem = `One failure, such as of ${criticalDomain}, would stop writes with acks=all`;
+    const affected = `${counted(count, 'partition')} would fall below min.insync.replicas: ${someOf(examples, count)}`;
+    findings.push(finding('low-redundancy', `${problem}. ${affected}.`));
   }
-  return problems.map((problem) => finding('low-redundancy', problem));
+  if (unreplicated !== undefined && unreplicated.count > 0) {
+    const problem = `There is only one replica of ${someOf(unreplicated.examples, unreplicated.count)}.`;
+    const remedy = 'Add replicas if these partitions must stay available while their broker is down.';
+    findings.push({ ...finding('low-redundancy', problem, { remedy }), severity: 'info' });
+  }
+  return findings;
 }

@@ -7,7 +7,7 @@ import {
   type MetadataImage,
 } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
-import { metadataEvents } from './metadata-events.ts';
+import { crashedBrokers, metadataEvents } from './metadata-events.ts';
 
 const random = new SeededRandom(1);
 const topicId = randomUuid(random);
@@ -27,7 +27,8 @@ function replay(image: MetadataImage, ...records: readonly AnyMetadataRecord[]) 
   const delta = new MetadataDelta(image);
   for (const record of records) delta.replay(record);
   const next = delta.apply({ offset: image.offset + 1, epoch: 1 });
-  return { image: next, events: metadataEvents({ image: next, delta, time: 5000 }) };
+  const change = { image: next, delta, time: 5000 };
+  return { image: next, events: metadataEvents(change), crashed: crashedBrokers(change) };
 }
 
 const start = replay(
@@ -90,4 +91,12 @@ test.each([
   const { image } = replay(start.image, { ...change, leader: -1, isr: [], lastKnownElr: [1] });
   const { events } = replay(image, { ...change, leader, isr: [leader], leaderRecoveryState: 1 });
   expect(events).toMatchObject([{ event: 'unclean-election', reason: expect.stringContaining(reason) }]);
+});
+
+test('a crash is a new registration that follows no controlled shutdown', () => {
+  const clean = (record: AnyMetadataRecord) => ({ ...record, inControlledShutdown: true });
+  const fenced = replay(start.image, fence(1), clean(fence(2)));
+  expect([...start.crashed, ...fenced.crashed]).toEqual([]);
+  expect(replay(fenced.image, ...[1, 2, 3].map(registered)).crashed).toEqual([1, 3]);
+  expect(replay(start.image, clean(registered(1))).crashed).toEqual([]);
 });

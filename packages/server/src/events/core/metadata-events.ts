@@ -22,6 +22,15 @@ export function metadataEvents(change: MetadataChange): LogEvent[] {
   return [brokerEvents, topicEvents, partitionEvents, configEvents, tokenEvents].flatMap((of) => [...of(change)]);
 }
 
+/** Returns the brokers that registered a new process without a controlled shutdown of the previous one. */
+export function crashedBrokers({ delta }: MetadataChange): number[] {
+  return [...delta.changes.brokers].flatMap(([nodeId, now]) => {
+    const before = delta.image.cluster.broker(nodeId);
+    const isUnclean = before?.inControlledShutdown === false && now?.inControlledShutdown === false;
+    return isUnclean && before.incarnationId !== now.incarnationId ? nodeId : [];
+  });
+}
+
 function* brokerEvents({ delta }: MetadataChange): Generator<LogEvent> {
   for (const [nodeId, now] of delta.changes.brokers) {
     const event = brokerEvent(`broker ${nodeId}`, delta.image.cluster.broker(nodeId), now);
