@@ -14,7 +14,7 @@ import { brokerError, hasCode, isRetriableError, KafkaError } from '../kafka-err
 const topicConfig = {
   'job.queue.enable': true,
   'cleanup.policy': 'compact',
-  'segment.bytes': 32 * 1024 * 1024,
+  'segment.bytes': 4 * 1024 * 1024,
   'segment.ms': 3_600_000,
   'min.cleanable.dirty.ratio': 0.2,
   'max.compaction.lag.ms': 86_400_000,
