@@ -2,6 +2,7 @@
  * kafkajs's error classes, with the properties that applications inspect: `name`, `retriable` and `cause`, and for
  * broker errors `type` and `code`.
  */
+import { inspect } from 'node:util';
 import type { PartitionMetadata } from './metadata.ts';
 
 /** Options for the {@link KafkaJSError} constructor. */
@@ -444,5 +445,6 @@ export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
 }
 
 function textOf(reason: Reason): string {
-  return typeof reason === 'string' ? reason : reason.message;
+  const text: unknown = (reason as Partial<Error>).message ?? reason;
+  return typeof text === 'string' ? text : inspect(text);
 }

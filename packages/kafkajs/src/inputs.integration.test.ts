@@ -1,4 +1,7 @@
-/** Gives loosely typed values to kafkajs and to this package. A value that works there must work the same here. */
+/**
+ * Gives loosely typed values and failing callbacks to kafkajs and to this package. A value that works there must work
+ * the same here, and a failure must have the same effects.
+ */
 import { inspect } from 'node:util';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import kafkajs from 'kafkajs';
@@ -12,9 +15,10 @@ let servers: TestCluster;
 let nextName = 0;
 beforeAll(async () => {
   const settings = { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 };
-  const topics = { input: { partitions: 1 }, output: { partitions: 1 }, keyed: { partitions: 7 } };
+  const topics = { input: { partitions: 1 }, output: { partitions: 1 }, keyed: { partitions: 7 }, three: {} };
   servers = await createCluster({ settings, topics });
   await servers.produce('input', [{ value: 'first' }]);
+  await servers.produce('three', [{ value: 'a' }, { value: 'b' }, { value: 'c' }]);
 });
 afterAll(async () => await servers.close());
 
@@ -214,4 +218,114 @@ test('setOffsets accepts a partition as a string, and does not commit null as of
     await expect(set(null)).rejects.toThrow('Invalid offset null');
   });
   expect(await committed('set')).toBe('1');
+});
+
+const original = kafkajs as unknown as Library;
+const declined = new Error('declined');
+
+function raise(thrown: unknown): never {
+  throw thrown;
+}
+
+interface Failing {
+  readonly handler?: string;
+  readonly thrown?: unknown;
+  /** How often the second message fails. */
+  readonly times?: number;
+  readonly retry?: object;
+  readonly config?: object;
+}
+
+/** Consumes until a batch ends or the consumer crashes, and returns everything that the application has observed. */
+async function observe(library: Library, failing: Failing) {
+  const { handler = 'eachMessage', thrown = declined, times = Infinity } = failing;
+  const groupId = `group-${nextName++}`;
+  const trace: unknown[] = [];
+  const write = ({ log: { message, offset, error, stack } }: ours.LogEntry): void => {
+    if (message.startsWith('Error when calling')) trace.push({ message, offset, error, stack });
+  };
+  const retry = { retries: 2, initialRetryTime: 5, ...failing.retry };
+  const kafka = kafkaOf(library, { logLevel: 1, logCreator: () => write });
+  const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 5, retry, ...failing.config });
+  let failures = 0;
+  const handle = ({ offset }: ours.KafkaMessage): string => {
+    trace.push(offset);
+    return offset === '1' && failures++ < times ? raise(thrown) : offset;
+  };
+  const handlers: Record<string, ours.ConsumerRunConfig> = {
+    eachMessage: { eachMessage: async ({ message }) => void handle(message) },
+    'eachMessage without autoCommit': { autoCommit: false, eachMessage: async ({ message }) => void handle(message) },
+    eachBatch: {
+      eachBatch: async ({ batch, resolveOffset }) => batch.messages.forEach((one) => resolveOffset(handle(one))),
+    },
+    'eachBatch without resolveOffset': { eachBatch: async ({ batch }) => batch.messages.forEach(handle) },
+  };
+  const crash = await connected(consumer, async () => {
+    const { promise, resolve } = Promise.withResolvers<object | undefined>();
+    consumer.on(consumer.events.START_BATCH_PROCESS, ({ payload }) => void trace.push(`batch ${payload.firstOffset}`));
+    consumer.on(consumer.events.END_BATCH_PROCESS, () => resolve(undefined));
+    consumer.on(consumer.events.CRASH, ({ payload: { error, restart } }) => {
+      const { name, message, cause, retryCount } = error as ours.KafkaJSNumberOfRetriesExceeded;
+      resolve({ name, message, cause, retryCount, restart });
+    });
+    await consumer.subscribe({ topics: ['three'], fromBeginning: true });
+    await consumer.run(handlers[handler]);
+    return await promise;
+  });
+  return { trace, crash, resumesAt: Math.max(0, Number((await committed(groupId)) ?? 0)) };
+}
+
+const failingAssigner = (method: string, thrown: unknown): Failing => {
+  const protocol = () => ({
+    name: 'own',
+    metadata: ours.AssignerProtocol.MemberMetadata.encode({ version: 0, topics: ['three'] }),
+  });
+  return { config: { partitionAssigners: [() => ({ name: 'own', protocol, [method]: () => raise(thrown) })] } };
+};
+
+test.each<[string, Failing]>([
+  ...['eachMessage', 'eachMessage without autoCommit', 'eachBatch', 'eachBatch without resolveOffset'].flatMap(
+    (handler): [string, Failing][] => [
+      [`${handler} fails twice`, { handler, times: 2 }],
+      [`${handler} always fails`, { handler }],
+    ],
+  ),
+  ['a handler throws a TypeError', { thrown: new TypeError('a bug') }],
+  ['a handler throws a string', { thrown: 'declined' }],
+  ['a handler throws an object, as NestJS does', { thrown: { status: 'error', message: 'declined' } }],
+  ['a handler throws a non-retriable object', { thrown: { message: 'declined', retriable: false } }],
+  ['only the cause is retriable', { thrown: new TypeError('a bug', { cause: { retriable: true } }) }],
+  ['retries is 0', { retry: { retries: 0 } }],
+  ['restartOnFailure returns false', { retry: { restartOnFailure: async () => false } }],
+  ['restartOnFailure returns nothing', { retry: { restartOnFailure: async () => undefined } }],
+  ['restartOnFailure fails', { retry: { restartOnFailure: async () => raise(new Error('a bug')) } }],
+  ["an assigner's assign fails", failingAssigner('assign', new Error('a bug'))],
+  ["an assigner's protocol fails", failingAssigner('protocol', new Error('a bug'))],
+])('the calls, logs, events and commits are those of kafkajs if %s', async (_, failing) => {
+  // This package runs first, because kafkajs could use up its retries while the coordinator is loading.
+  expect(await observe(ours, failing)).toEqual(await observe(original, failing));
+});
+
+test('the crash describes a thrown object that has no message', async () => {
+  expect(await observe(ours, { thrown: { code: 402 } })).toMatchObject({ crash: { message: '{ code: 402 }' } });
+});
+
+test.each<[string, (args: ours.PartitionerArgs) => unknown, object?]>([
+  ['returns a string', () => '3'],
+  ['returns a bigint', () => 3n],
+  ['overrides the partition', () => 3, { partition: 1 }],
+  ['maps a name to a partition', ({ message }) => String(message.partition).length, { partition: 'west' }],
+  ['wraps a large partition around', ({ message }) => Number(message.partition) % 7, { partition: 100 }],
+  ['treats -1 as any partition', () => 2, { partition: -1 }],
+  ['reads a property of its own', ({ message }) => Reflect.get(message, 'tenant'), { tenant: 5 }],
+  ['throws an error', () => raise(new RangeError('no tenant'))],
+  ['throws an object', () => raise({ message: 'no tenant' })],
+])('a partitioner that %s has the same arguments and result as in kafkajs', async (_, partition, fields) => {
+  const outcome = async (library: Library) => {
+    const calls: unknown[] = [];
+    const createPartitioner = () => (args: ours.PartitionerArgs) => (calls.push(args), partition(args) as number);
+    const messages = [{ key: 'k', value: 'v', ...fields }];
+    return [await Promise.allSettled([send(kafkaOf(library).producer({ createPartitioner }), { messages })]), calls];
+  };
+  expect(await outcome(ours)).toEqual(await outcome(original));
 });

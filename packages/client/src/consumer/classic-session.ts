@@ -91,6 +91,8 @@ export class ClassicSession implements Session {
           onResponse: (response) => driver.submit({ kind: 'left', response }),
           onNoResponse,
         });
+      case 'fail':
+        return this.#host.onEnd(effect.error);
       case 'abandon':
         return this.#channel.abandon();
       case 'fetchMetadata':

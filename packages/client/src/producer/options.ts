@@ -17,6 +17,8 @@ export interface ProducerOptions {
    * @defaultValue true if `acks` is `'all'`
    */
   readonly idempotent?: boolean | undefined;
+  /** @internal Continues without idempotence if the broker denies a producer ID, which kafkajs does not request. */
+  readonly allowDeniedProducerId?: boolean | undefined;
   /**
    * Enables transactions (transactional.id). The producer can then send only inside `transaction()`. A new producer
    * fences any older one with the same ID, so keep the ID stable across restarts and unique among running processes.

@@ -27,6 +27,7 @@ export interface ProduceSenderOptions {
   readonly accumulator: Accumulator;
   readonly acks: -1 | 0 | 1;
   readonly isIdempotent: boolean;
+  readonly allowDeniedProducerId: boolean;
   readonly allowAutoTopicCreation: boolean;
   /** The transaction manager. Undefined for a non-transactional producer. */
   readonly transactions: TransactionManager | undefined;
@@ -50,6 +51,7 @@ export class ProduceSender {
   readonly #cluster: Cluster;
   readonly #refreshBackoff: RefreshBackoff;
   readonly #requestSizes = new Map<number, TransferSize>();
+  #isIdempotent: boolean;
   #identity: ProducerIdAndEpoch | undefined;
   #isInitializing = false;
   #isPlanned = false;
@@ -62,6 +64,7 @@ export class ProduceSender {
   constructor(options: ProduceSenderOptions) {
     this.#options = options;
     this.#cluster = options.cluster;
+    this.#isIdempotent = options.isIdempotent;
     this.#refreshBackoff = new RefreshBackoff(options.cluster.world.random, options.cluster.retryBackoffMs);
   }
 
@@ -143,11 +146,11 @@ export class ProduceSender {
   }
 
   get #needsIdentity(): boolean {
-    return this.#options.isIdempotent && this.#identity === undefined;
+    return this.#isIdempotent && this.#identity === undefined;
   }
 
   #leaderOf(queue: PartitionQueue): number | undefined {
-    if (this.#options.isIdempotent) {
+    if (this.#isIdempotent) {
       if (this.#identity !== undefined && queue.hasExhaustedEpochs(this.#identity)) this.#identity = undefined;
       if (this.#identity === undefined) {
         void this.#initProducerId();
@@ -166,8 +169,14 @@ export class ProduceSender {
     try {
       const response = await this.#cluster.request(routeTo.anyBroker, InitProducerId, request);
       const { errorCode, producerId, producerEpoch: epoch } = response;
-      throwIfError('Cannot obtain a producer ID', errorCode);
-      this.#identity = { producerId, epoch };
+      if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED && this.#options.allowDeniedProducerId) {
+        this.#isIdempotent = false;
+        const text = 'the broker denied a producer ID (CLUSTER_AUTHORIZATION_FAILED), so retries can write duplicates';
+        this.#cluster.logger.warn({}, `${text}. Grant IdempotentWrite on the cluster, or set idempotent: false`);
+      } else {
+        throwIfError('Cannot obtain a producer ID', errorCode);
+        this.#identity = { producerId, epoch };
+      }
     } catch (error) {
       // After a retriable error, waiting batches stay queued until their delivery timeout expires. Any other error
       // fails only those batches. The next record requests an ID again, because an ACL or a password may have been
@@ -355,7 +364,7 @@ export class ProduceSender {
   #whyUnsent({ topic, partition }: PartitionQueue): string {
     const leader = this.#cluster.metadata.image.leaderOf(topic, partition);
     if (leader === undefined) return `no leader was found for ${topic}-${partition}`;
-    if (this.#options.isIdempotent && this.#identity === undefined) return 'no broker has assigned a producer ID';
+    if (this.#needsIdentity) return 'no broker has assigned a producer ID';
     const waited = `it waited for earlier requests to broker ${leader.nodeId}, the leader of ${topic}-${partition}`;
     return `${waited}. Check that broker and the client's quota, or raise batchBytes or deliveryTimeoutMs`;
   }

@@ -13,6 +13,7 @@ export interface ProducerSettings extends AccumulatorSettings {
   readonly isIdempotent: boolean;
   /** The batch size that applies even on a slow link, and after which the sticky partitioner switches. */
   readonly baseBatchBytes: number;
+  readonly allowDeniedProducerId: boolean;
   readonly allowAutoTopicCreation: boolean;
   readonly transactionalId: string | null;
   readonly transactionTimeoutMs: Millis;
@@ -24,6 +25,7 @@ export interface ProducerSettings extends AccumulatorSettings {
 const optionNames: OptionNames<ProducerOptions> = {
   acks: true,
   idempotent: true,
+  allowDeniedProducerId: true,
   transactionalId: true,
   transactionTimeoutMs: true,
   compression: true,
@@ -65,6 +67,7 @@ export function settingsOf(options: ProducerOptions): ProducerSettings {
   return {
     acks: acks === 'all' ? -1 : acks,
     isIdempotent,
+    allowDeniedProducerId: options.allowDeniedProducerId ?? false,
     allowAutoTopicCreation: options.allowAutoTopicCreation ?? true,
     transactionalId,
     transactionTimeoutMs: atLeast(1, 'transactionTimeoutMs', transactionTimeoutMs),

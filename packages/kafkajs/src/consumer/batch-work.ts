@@ -1,13 +1,13 @@
 /**
- * Passes a batch to the application's `eachMessage` or `eachBatch` handler. A failing handler is retried with backoff
- * while other partitions continue. If the last retry fails, the consumer stops with a `CRASH` event, as in kafkajs.
+ * Passes a batch to the application's `eachMessage` or `eachBatch` handler. A failure ends the batch, so that other
+ * partitions continue, and the unprocessed messages are redelivered after a backoff. If the last retry fails, the
+ * consumer stops with a `CRASH` event, as in kafkajs.
  */
 import type { ConsumerBatch, Message } from '@tidelog/client';
 import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { Logger } from '../logger.ts';
 import type { Offsets } from '../producer/transaction.ts';
 import { retryOf, type RetryOptions } from '../settings.ts';
-import { sleep } from '../timers.ts';
 import { kafkaBatch, type Batch } from './batch.ts';
 import { kafkaMessage, type KafkaMessage } from './kafka-message.ts';
 
@@ -74,10 +74,18 @@ export interface BatchHost {
   pause(topic: string, partition: number): () => void;
   /** Reports that `count` more messages were processed. */
   resolved(count: number): void;
-  /** Reports a handler failure, which triggers a commit of the messages processed before it. */
-  failed(): void;
   commit(offsets?: Offsets): Promise<void>;
   uncommittedOffsets(): Offsets;
+}
+
+/** A failed handler call that will be retried. */
+export interface HandlerFailure {
+  /** The offset of the first unprocessed message. Undefined if there is none, or if the batch was interrupted. */
+  readonly offset: number | undefined;
+  /** The number of earlier consecutive failures at that offset. */
+  readonly retryCount: number;
+  /** The backoff in milliseconds. */
+  readonly retryTime: number;
 }
 
 const nonRetriableErrorNames: readonly string[] = ['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'];
@@ -86,17 +94,20 @@ const nonRetriableErrorNames: readonly string[] = ['RangeError', 'ReferenceError
 export class BatchWork {
   readonly #host: BatchHost;
   readonly #batch: ConsumerBatch<Message>;
+  readonly #previous: HandlerFailure | undefined;
 
-  constructor(host: BatchHost, batch: ConsumerBatch<Message>) {
+  /** `previous` is the failure that ended the partition's previous batch. */
+  constructor(host: BatchHost, batch: ConsumerBatch<Message>, previous: HandlerFailure | undefined) {
     this.#host = host;
     this.#batch = batch;
+    this.#previous = previous;
   }
 
-  async run(): Promise<void> {
+  /** Returns the handler's failure if it will be retried. Rejects if the consumer must crash. */
+  async run(): Promise<HandlerFailure | void> {
     const { eachMessage, eachBatch } = this.#host;
-    if (eachMessage !== undefined) await this.#eachMessage(eachMessage);
-    else if (eachBatch !== undefined) await this.#eachBatch(eachBatch);
-    else this.#batch.redeliverUnprocessed();
+    if (eachMessage !== undefined) return await this.#eachMessage(eachMessage);
+    return eachBatch === undefined ? this.#batch.redeliverUnprocessed() : await this.#eachBatch(eachBatch);
   }
 
   /** False if the batch is stale, the consumer is stopping or the partition is paused. */
@@ -105,19 +116,15 @@ export class BatchWork {
     return !isStale && !this.#host.stopping.aborted && !this.#host.isPaused(topic, partition);
   }
 
-  async #eachMessage(eachMessage: EachMessageHandler): Promise<void> {
+  async #eachMessage(eachMessage: EachMessageHandler): Promise<HandlerFailure | void> {
     const { topic, partition, messages, heartbeat } = this.#batch;
-    const pause = this.#pause;
-    const handle = (one: Message): Promise<void> => {
-      return eachMessage({ topic, partition, message: kafkaMessage(one), heartbeat, pause });
-    };
     for (const one of messages) {
       if (!this.#canContinue) return this.#batch.redeliverUnprocessed();
       try {
-        await handle(one);
+        await eachMessage({ topic, partition, message: kafkaMessage(one), heartbeat, pause: this.#pause });
       } catch (error) {
-        if (!(await this.#retry(error, handle.bind(undefined, one), one.offset)))
-          return this.#batch.redeliverUnprocessed();
+        this.#report(error, one.offset);
+        return this.#onFailed(error, one.offset);
       }
       this.#batch.markProcessed(one.offset);
       this.#host.resolved(1);
@@ -125,7 +132,7 @@ export class BatchWork {
     }
   }
 
-  async #eachBatch(eachBatch: EachBatchHandler): Promise<void> {
+  async #eachBatch(eachBatch: EachBatchHandler): Promise<HandlerFailure | void> {
     const { messages, topic, partition, lag, endOffset, heartbeat } = this.#batch;
     let sawStop = false;
     let next = 0;
@@ -139,11 +146,9 @@ export class BatchWork {
       sawStop ||= mustStop;
       return mustStop;
     };
-    const handle = async (): Promise<void> => {
-      const rest = next === 0 ? messages : messages.slice(next);
-      if (rest.length === 0) return;
+    try {
       await eachBatch({
-        batch: kafkaBatch({ topic, partition, messages: rest, lag, endOffset }),
+        batch: kafkaBatch({ topic, partition, messages, lag, endOffset }),
         resolveOffset,
         heartbeat,
         pause: this.#pause,
@@ -152,53 +157,42 @@ export class BatchWork {
         isRunning: () => !noteStop(this.#host.stopping.aborted),
         isStale: () => noteStop(this.#batch.isStale),
       });
-    };
-    const isDone = await handle().then(
-      () => true,
-      (error: unknown) => this.#retry(error, handle, messages[0]?.offset ?? -1),
-    );
+    } catch (error) {
+      this.#report(error, messages[0]?.offset ?? -1);
+      return this.#onFailed(error, messages[next]?.offset);
+    }
     // If `isRunning` or `isStale` signaled a stop, only explicitly resolved offsets count as processed.
-    if (!isDone || sawStop || !this.#host.eachBatchAutoResolve) this.#batch.redeliverUnprocessed();
+    if (sawStop || !this.#host.eachBatchAutoResolve) this.#batch.redeliverUnprocessed();
     else resolveOffset(String(endOffset));
   }
 
   readonly #pause = (): (() => void) => this.#host.pause(this.#batch.topic, this.#batch.partition);
 
-  /**
-   * Retries a handler that has failed. Returns false if the messages must be redelivered. Rejects after the last retry.
-   */
-  async #retry(firstError: unknown, handle: () => Promise<void>, offset: number): Promise<boolean> {
+  #onFailed(thrown: unknown, offset: number | undefined): HandlerFailure {
     const { retries, initialRetryTime, multiplier, maxRetryTime } = retryOf(this.#host.retry);
-    let [thrown, retryTime] = [firstError, initialRetryTime];
-    for (let retryCount = 0; ; retryCount++) {
-      const error = thrown instanceof Error ? thrown : new Error(String(thrown));
-      this.#report(error, offset);
-      this.#host.failed();
-      if (!this.#canContinue) return false;
-      if (nonRetriableErrorNames.includes(error.name) || (error as Partial<KafkaJSError>).retriable === false) {
-        throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error });
-      }
-      if (!(retryCount < retries)) throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime });
-      // Neither the failed attempt nor the backoff counts toward the next attempt's processing timeout.
-      await this.#batch.heartbeat();
-      await sleep(retryTime, this.#host.stopping);
-      await this.#batch.heartbeat();
-      if (!this.#canContinue) return false;
-      retryTime = Math.min(retryTime * multiplier, maxRetryTime);
-      try {
-        await handle();
-        return true;
-      } catch (failure) {
-        thrown = failure;
-      }
+    this.#batch.redeliverUnprocessed();
+    // The interruption may have caused the failure, so it does not count toward a crash.
+    if (!this.#canContinue) return { offset: undefined, retryCount: 0, retryTime: initialRetryTime };
+    // A handler can throw any value. For example, NestJS rejects with plain objects.
+    const error = (thrown ?? new Error(String(thrown))) as Error;
+    if (nonRetriableErrorNames.includes(error.name) || (error as Partial<KafkaJSError>).retriable === false) {
+      throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error });
     }
+    const retryCount = offset !== undefined && this.#previous?.offset === offset ? this.#previous.retryCount + 1 : 0;
+    const retryTime = Math.min(initialRetryTime * multiplier ** retryCount || 0, maxRetryTime);
+    if (!(retryCount < retries)) throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime });
+    return { offset, retryCount, retryTime };
   }
 
-  #report(error: Error, offset: number): void {
+  #report(error: unknown, offset: number): void {
     if (error instanceof KafkaJSError) return;
     const { topic, partition } = this.#batch;
     const name = this.#host.eachMessage === undefined ? 'eachBatch' : 'eachMessage';
     const position = { topic, partition, offset: String(offset) };
-    this.#host.logger.error(`Error when calling ${name}`, { ...position, stack: error.stack, error });
+    this.#host.logger.error(`Error when calling ${name}`, {
+      ...position,
+      stack: (error as Error | null)?.stack,
+      error,
+    });
   }
 }

@@ -76,6 +76,38 @@ test('the consumer crashes after the last retry, and restarts unless the error i
   expect(() => consumer.pause([{ topic: 'crashes' }])).toThrow('call run() first');
 });
 
+test.each(['eachMessage', 'eachBatch'])('other partitions continue during the backoff of %s', async (topic) => {
+  await filled(topic, 0, 2);
+  const consumer = await consumerOf(topic, { retry: { initialRetryTime: 3_600_000, maxRetryTime: 3_600_000 } });
+  const seen: number[] = [];
+  consumer.on(consumer.events.START_BATCH_PROCESS, ({ payload }) => void seen.push(payload.partition));
+  await consumer.run({ [topic]: () => (seen.at(-1) === 0 ? Promise.reject(new Error('bad')) : Promise.resolve()) });
+  for (const [index, partition] of [0, 1, 1].entries()) {
+    await servers.produce(topic, [{ partition, value: 'x' }]);
+    await expect.poll(() => seen).toHaveLength(index + 1);
+    // The backoff is not one of the application's pauses.
+    expect(consumer.paused()).toEqual([]);
+    consumer.resume([{ topic }]);
+  }
+  await consumer.disconnect();
+  expect(seen).toEqual([0, 1, 1]);
+});
+
+test('only consecutive failures of one message count toward a crash', async () => {
+  const topic = 'flaky';
+  await filled(topic, 2);
+  const retry = { retries: 1, restartOnFailure: () => Promise.resolve(false) };
+  const consumer = await consumerOf(topic, { retry, maxWaitTimeInMs: 5 });
+  const seen: string[] = [];
+  await runUntil(consumer, () => seen.length === 6, {
+    eachMessage: async ({ message }) => {
+      if (seen.push(message.offset) % 2 === 1) throw new Error('first attempt');
+      if (seen.length === 4) consumer.seek({ topic, partition: 0, offset: '1' });
+    },
+  });
+  expect(seen).toEqual(['0', '0', '1', '1', '1', '1']);
+});
+
 test('a partition paused by its handler resumes at the same message', async () => {
   await filled('paused', 3);
   const seen: string[] = [];
@@ -221,15 +253,15 @@ test('a handler that fails after resolving its whole batch is not retried with a
   await filled('resolved', 3);
   const consumer = await consumerOf('resolved');
   const lastOffsets: string[] = [];
-  let isEnded = false;
-  consumer.on(consumer.events.END_BATCH_PROCESS, () => void (isEnded = true));
-  await runUntil(consumer, () => isEnded, {
-    eachBatch: ({ batch, resolveOffset }) => {
+  await runUntil(consumer, () => lastOffsets.length === 2, {
+    eachBatch: async ({ batch, resolveOffset }) => {
       resolveOffset(batch.lastOffset());
-      return lastOffsets.push(batch.lastOffset()) === 1 ? Promise.reject(new Error('too late')) : Promise.resolve();
+      if (lastOffsets.push(batch.lastOffset()) > 1) return;
+      await filled('resolved', 1);
+      throw new Error('too late');
     },
   });
-  expect(lastOffsets).toEqual(['2']);
+  expect(lastOffsets).toEqual(['2', '3']);
 });
 
 test('a pending seek to the end does not override a later seek', async () => {

@@ -286,9 +286,10 @@ export class GroupConsumer implements Consumer {
 async function shouldRestart(error: Error, retry: RetryOptions, logger: Logger): Promise<boolean> {
   if (!isRestartable(error)) return false;
   try {
-    return (await retry.restartOnFailure?.(error)) ?? true;
+    return retry.restartOnFailure === undefined || (await retry.restartOnFailure(error));
   } catch (thrown) {
-    logger.error('restartOnFailure threw an error; restarting the consumer', { error: String(thrown) });
+    const fields = { error: (thrown as Error | null)?.message ?? thrown };
+    logger.error('restartOnFailure threw an error; restarting the consumer', fields);
     return true;
   }
 }
@@ -300,6 +301,6 @@ function restartDelayMs(error: Error, retry: RetryOptions): number {
 function isRestartable(error: Error): boolean {
   if (error instanceof KafkaJSNumberOfRetriesExceeded) return true;
   let first: Error = error;
-  while (first.cause instanceof Error) first = first.cause;
+  while (first.cause) first = first.cause as Error;
   return (first as { readonly retriable?: boolean }).retriable === true;
 }

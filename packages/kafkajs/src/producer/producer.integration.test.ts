@@ -191,3 +191,16 @@ test.each([false, undefined])(
     expect(requests.includes('InitProducerId')).toBe(idempotent !== false);
   },
 );
+
+test('only a producer with idempotent: true needs permission to obtain a producer ID', async () => {
+  const denial = servers.intercept({ api: 'InitProducerId', error: 'CLUSTER_AUTHORIZATION_FAILED' });
+  const [plain, idempotent] = [kafka.producer(), kafka.producer({ idempotent: true })];
+  await Promise.all([plain.connect(), idempotent.connect()]);
+  const record = { topic: 'denied', messages: [{ value: 'x' }] };
+  const sent = [...(await Promise.all([plain.send(record), plain.send(record)])), await plain.send(record)];
+  expect(sent.flat().map(({ baseOffset }) => baseOffset)).toEqual(['0', '1', '2']);
+  expect(denial.requests).toHaveLength(1);
+  await expect(idempotent.send(record)).rejects.toMatchObject({ type: 'CLUSTER_AUTHORIZATION_FAILED' });
+  denial.remove();
+  await Promise.all([plain.disconnect(), idempotent.disconnect()]);
+});

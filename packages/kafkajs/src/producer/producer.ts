@@ -59,7 +59,8 @@ export interface ProducerConfig {
   allowAutoTopicCreation?: boolean;
   /**
    * If true, sends with `acks` other than -1 are rejected. If false, the producer requests no producer ID, and retries
-   * can create duplicates. If the option is omitted, sends with `acks: -1` are idempotent.
+   * can create duplicates. If the option is omitted, sends with `acks: -1` are idempotent unless the broker denies the
+   * producer ID.
    */
   idempotent?: boolean;
   /** Enables `transaction()` (transactional.id). A new producer fences any older one with the same ID. */
@@ -245,7 +246,8 @@ export class BatchingProducer implements Producer {
   #producerFor(kafka: Kafka, acks: number): ClientProducer {
     return this.#producer(`${acks}`, () => {
       const idempotent = this.#config.idempotent === false ? false : undefined;
-      return kafka.producer({ ...this.#options, idempotent, acks: acks === -1 ? 'all' : (acks as 0 | 1) });
+      const options = { ...this.#options, idempotent, allowDeniedProducerId: !this.isIdempotent() };
+      return kafka.producer({ ...options, acks: acks === -1 ? 'all' : (acks as 0 | 1) });
     });
   }
 
@@ -265,7 +267,8 @@ export class BatchingProducer implements Producer {
     for (const { topic, messages } of topicMessages) {
       if (messages.length === 0) continue;
       byTopic.set(topic, (byTopic.get(topic) ?? []).concat(messages));
-      const count = messages.reduce((most, { partition }) => Math.max(most, partitionIn(partition ?? 0) + 1), 0);
+      // This only triggers a metadata refresh. The partitioner decides what a message's `partition` means.
+      const count = messages.reduce((most, { partition }) => Math.max(most, (numberOf(partition) ?? 0) + 1), 0);
       required.set(topic, Math.max(count, required.get(topic) ?? 0));
     }
     let isAppended = false;

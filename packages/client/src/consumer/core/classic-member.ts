@@ -63,6 +63,7 @@ export type ClassicMemberInput =
 
 export type ClassicMemberEffect =
   | MembershipEffect
+  | { readonly kind: 'fail'; readonly error: unknown }
   | { readonly kind: 'join'; readonly request: RequestInputOf<typeof JoinGroup> }
   | { readonly kind: 'fetchMetadata'; readonly topics: readonly string[] }
   | RunAssignorEffect
@@ -131,8 +132,14 @@ export class ClassicMember {
 
   step(input: ClassicMemberInput, now: Millis, out: Out): void {
     if (this.#isEnded) return;
-    this.#take(input, now, out);
-    this.#advance(now, out);
+    try {
+      this.#take(input, now, out);
+      this.#advance(now, out);
+    } catch (error) {
+      // Assignors are application code. Their errors must stop the consumer, not the process.
+      this.#isEnded = true;
+      out.push({ kind: 'fail', error });
+    }
   }
 
   nextDeadline(): Millis {
