@@ -5,7 +5,14 @@
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, posix } from 'node:path';
+import { dirname, join, posix, sep } from 'node:path';
+
+/**
+ * The directory of the code that agents hook. An agent derives a module's name from the real path of its files, and
+ * pnpm stores an aliased package under its original name. Package managers own the top-level `node_modules` of a
+ * package, but leave a nested one unchanged.
+ */
+export const hookedDirectory = 'dist/node_modules/kafkajs';
 
 /** The value that each file under `src/` exports. `api` and `internals` are the exports of `src/published.ts`. */
 const reexports: Readonly<Record<string, string>> = {
@@ -52,17 +59,27 @@ export function arrangeLikeKafkajs(source: string, staged: string, types: string
     mkdirSync(dirname(join(staged, path)), { recursive: true });
     writeFileSync(join(staged, path), text);
   };
-  const bundle = join(staged, 'bundle.js');
+  const requireFrom = (file: string, hooked: string): string =>
+    `require('./${posix.relative(posix.dirname(file), `${hookedDirectory}/${hooked}`)}')`;
+  const writeHooked = (file: string, text: string): void => {
+    write(`${hookedDirectory}/${file}`, text);
+    write(file, `module.exports = ${requireFrom(file, file)};\n`);
+  };
+  const { name, version } = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8')) as Record<string, unknown>;
+  const entry = { main: 'index.js', types: posix.relative(hookedDirectory, 'types/index.d.ts') };
+  write(`${hookedDirectory}/package.json`, JSON.stringify({ name, version, type: 'commonjs', ...entry }));
+  const bundle = join(staged, hookedDirectory, 'bundle.js');
   renameSync(join(staged, 'index.js'), bundle);
   const layout = join(source, 'layout');
   for (const file of readdirSync(layout, { recursive: true, encoding: 'utf8' })) {
-    if (file.endsWith('.cjs')) write(`src/${file.slice(0, -'cjs'.length)}js`, readFileSync(join(layout, file), 'utf8'));
+    const path = `src/${file.replaceAll(sep, '/').replace(/cjs$/, 'js')}`;
+    if (file.endsWith('.cjs')) writeHooked(path, readFileSync(join(layout, file), 'utf8'));
   }
   for (const [file, value] of Object.entries(reexports)) {
-    const path = posix.relative(dirname(`src/${file}`), 'bundle.js');
-    write(`src/${file}`, `const { api, internals } = require('${path}');\n\nmodule.exports = ${value};\n`);
+    const path = `src/${file}`;
+    write(path, `const { api, internals } = ${requireFrom(path, 'bundle.js')};\n\nmodule.exports = ${value};\n`);
   }
-  write('index.js', indexOf(createRequire(bundle)(bundle).api));
+  writeHooked('index.js', indexOf(createRequire(bundle)(bundle).api));
   const enums = join('types', dirname(types), 'enums.d.ts');
   write(enums, asEnums(readFileSync(join(staged, enums), 'utf8')));
   write('types/index.d.ts', `export * from './${types.replace(/\.d\.ts$/, '.js')}';\n`);

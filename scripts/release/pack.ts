@@ -102,7 +102,7 @@ function nodeVersionCheck(name: string): string {
 
 function manifestOf(one: Published, { version, license, dependencies }: Manifest, types: string | undefined): object {
   const { name, description, keywords, bin, optionalDependencies = [] } = one;
-  const main = types === undefined ? {} : { main: './index.js', types: `./types/${types}` };
+  const main = types === undefined ? {} : { main: one.main ?? './index.js', types: `./types/${types}` };
   const entry = types === undefined ? {} : { '.': { types: `./types/${types}`, default: './index.js' } };
   return {
     name,

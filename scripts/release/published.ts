@@ -1,6 +1,6 @@
 /** The packages that are published on npm. Each one is bundled and has no required dependencies. */
 import type { BuildOptions, Metafile } from 'esbuild';
-import { arrangeLikeKafkajs } from './kafkajs-layout.ts';
+import { arrangeLikeKafkajs, hookedDirectory } from './kafkajs-layout.ts';
 import { bundleTestKit } from './test-kit-bundle.ts';
 
 export interface Published {
@@ -16,6 +16,8 @@ export interface Published {
    * field, so that all of its files can be imported.
    */
   readonly arrange?: (source: string, staged: string, types: string) => string;
+  /** The main file of a rearranged library. */
+  readonly main?: string;
   /** Builds a library that is more than one file, and returns the metafile of each esbuild run. */
   readonly bundle?: (entry: string, staged: string, options: BuildOptions) => Promise<Metafile[]>;
   /** Maps each command name to its script. */
@@ -66,5 +68,7 @@ export const published: readonly Published[] = [
     keywords: ['kafka', 'kafkajs', 'client', 'consumer', 'producer', 'nestjs'],
     library: { entry: 'src/published.ts', types: 'src/index.ts' },
     arrange: arrangeLikeKafkajs,
+    // Under npm, an agent would also hook a main file that forwards to this one.
+    main: `./${hookedDirectory}/index.js`,
   },
 ];

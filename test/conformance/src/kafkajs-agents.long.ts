@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { must } from '@tidelog/core';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import workspace from '../../../package.json' with { type: 'json' };
 import { packAll } from '../../../scripts/release/pack.ts';
 
 const agents = {
@@ -22,7 +23,8 @@ let replacement: string;
 let servers: TestCluster;
 
 beforeAll(async () => {
-  replacement = must((await packAll(join(directory, 'release'))).get('@tidelog/kafkajs'));
+  const name = '@tidelog/kafkajs';
+  replacement = must((await packAll(join(directory, 'release'), (one) => one === name)).get(name));
   servers = await createCluster();
 });
 
@@ -56,7 +58,11 @@ test.each(Object.entries(agents))('%s records the same spans and headers as with
   };
   const expected = await trace(original);
   expect(expected.spans.length).toBeGreaterThanOrEqual(5);
-  expect(await trace(project)).toEqual(expected);
+  expect(await trace(project), 'npm').toEqual(expected);
+  const linked = mkdtempSync(join(project, 'pnpm-'));
+  writeFileSync(join(linked, 'package.json'), '{"private":true}');
+  await runIn(linked, 'npx', '--yes', workspace.packageManager, 'add', `kafkajs@file:${replacement}`);
+  expect(await trace(linked), 'pnpm').toEqual(expected);
 });
 
 test('a NestJS client that only emits events connects and sends', async () => {
