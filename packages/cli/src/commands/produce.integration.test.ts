@@ -141,3 +141,14 @@ test('a rejected record is reported before the input ends', async () => {
   input.end();
   await expect(sent).rejects.toThrow('1 record was not delivered');
 });
+
+test('--keep-partition produces each line to its partition, and fails if the topic lacks it', async () => {
+  await using cluster = await createCluster({ storage: 'disk', topics: { copy: { partitions: 3 }, small: {} } });
+  const file = join(cluster.directory, 'records.json');
+  writeFileSync(file, [2, 0, 1].map((n) => `{"partition":${n},"key":"same","value":"${n}"}\n`).join(''));
+  const flags = ['--json-lines', '--keep-partition', '--file', file, '--bootstrap-server', cluster.bootstrap];
+  await runCommand(addProduce, 'produce', 'copy', ...flags);
+  const records = await cluster.records('copy');
+  expect(records.map(({ partition, value }) => `${partition}=${value}`).toSorted()).toEqual(['0=0', '1=1', '2=2']);
+  await expect(runCommand(addProduce, 'produce', 'small', ...flags)).rejects.toThrow(/partition/);
+});

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { Kafka, type PlainRecord, type Producer, type ProducerOptions } from '@tidelog/client';
 import { counted, silentLogger, type Logger } from '@tidelog/core';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { recordEncoder, withEncodingOptions, type RecordSchemaFlags } from '../schemas/records.ts';
 import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
@@ -19,6 +19,7 @@ interface ProduceFlags extends RecordSchemaFlags {
   readonly file: readonly string[];
   readonly whole?: boolean;
   readonly jsonLines?: boolean;
+  readonly keepPartition?: boolean;
   readonly keySeparator?: string;
   readonly property: readonly string[];
   readonly readerProperty: readonly string[];
@@ -34,7 +35,7 @@ Examples:
   tidelog produce people --file people.txt --key-separator :    parse lines such as "ada:{...}"
   tidelog produce pictures --file cat.png --whole               send a file as one record
   tidelog produce orders '{"item":"pizza"}' --value-schema      encode with the latest schema of orders-value
-  tidelog consume old --exit --json | tidelog produce new --json-lines
+  tidelog consume old --exit --json | tidelog produce new --json-lines --keep-partition
 
 --property supports these kafka-console-producer properties: parse.key, key.separator, parse.headers,
 headers.delimiter, headers.separator, headers.key.separator, null.marker.`;
@@ -53,6 +54,11 @@ export function addProduce(program: Command): void {
     .option('--file <path>', 'read from a file instead of standard input (repeatable)', collect, [])
     .option('--whole', 'send each file, or all of standard input, as a single record')
     .option('--json-lines', 'parse each line as JSON, in the format of "tidelog consume --json"')
+    .addOption(
+      new Option('--keep-partition', 'produce each JSON line to the partition that it names')
+        .implies({ jsonLines: true })
+        .conflicts(['partition', 'whole']),
+    )
     .option('--key-separator <text>', 'split each line into key and value at this separator')
     .option('--property <key=value>', 'line reader property, as in kafka-console-producer (repeatable)', collect, [])
     .option('--reader-property <key=value>', 'same as --property', collect, [])
@@ -157,7 +163,7 @@ async function* input(flags: ProduceFlags): AsyncGenerator<PlainRecord, void, un
   }
   for (const path of files.length === 0 ? [undefined] : files) {
     for await (const line of linesOf(path === undefined ? process.stdin : createReadStream(path)))
-      yield jsonLines === true ? recordOfJson(line) : recordOfLine(line, format);
+      yield jsonLines === true ? recordOfJson(line, flags) : recordOfLine(line, format);
   }
 }
 

@@ -58,3 +58,8 @@ test('numbers in a JSON key or value keep their exact digits', () => {
   const record = recordOfJson(Buffer.from(`{"key":9007199254740993,"value":${value},"timestamp":5}`));
   expect(record).toMatchObject({ key: '9007199254740993', value, timestamp: 5 });
 });
+
+test('a JSON line is rejected if it is truncated, or lacks the partition to keep', () => {
+  expect(() => recordOfJson(Buffer.from('{"truncated":true,"value":"a"}'))).toThrow('a truncated record');
+  expect(() => recordOfJson(Buffer.from('{"value":"a"}'), { keepPartition: true })).toThrow('"partition" field');
+});

@@ -66,18 +66,24 @@ interface JsonRecord {
   readonly value?: unknown;
   readonly valueBase64?: string;
   readonly timestamp?: number;
+  readonly partition?: number;
+  /** Set by the console if it has exported only a part of the record. */
+  readonly truncated?: boolean;
   readonly headers?:
     | Readonly<Record<string, string>>
     | readonly { readonly key: string; readonly value?: string | null; readonly valueBase64?: string }[];
 }
 
-/** Parses a JSON line into a record. Its topic, partition and offset are ignored. The value may be any JSON. */
-export function recordOfJson(line: Buffer): PlainRecord {
+/** Parses a JSON line into a record. Its topic and offset are ignored. The value may be any JSON. */
+export function recordOfJson(line: Buffer, { keepPartition = false } = {}): PlainRecord {
   const record = parse(line);
   if (typeof record !== 'object' || record === null || !('value' in record || 'valueBase64' in record)) {
     throw new Error('each line must be a JSON object with a "value" field, such as {"key":"k","value":"v"}');
   }
-  const { headers = [], timestamp } = record;
+  const { headers = [], timestamp, partition, truncated } = record;
+  if (truncated === true) throw new Error('cannot produce a truncated record; export it with "tidelog consume --json"');
+  if (keepPartition && !Number.isInteger(partition))
+    throw new Error(`--keep-partition requires an integer "partition" field in line: ${line.toString('utf8', 0, 80)}`);
   const pairs = Array.isArray(headers)
     ? headers.map((one) => [one.key, bytesOf(one.value, one.valueBase64)] as const)
     : Object.entries(headers);
@@ -85,6 +91,7 @@ export function recordOfJson(line: Buffer): PlainRecord {
     key: bytesOf(record.key, record.keyBase64),
     value: bytesOf(record.value, record.valueBase64),
     headers: pairs,
+    ...(keepPartition && { partition }),
     ...(timestamp === undefined || timestamp === -1 ? {} : { timestamp }),
   };
 }
