@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib';
 import { Kafka, UnrecoverableError } from '@tidelog/client';
 import { toolPath } from '@tidelog/harness';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import { chromium, type Browser, type Page, type Route } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildConsole } from '../../../scripts/console.ts';
 import { requireTools } from './support/requirements.ts';
@@ -185,7 +185,11 @@ describe('web console', requireTools('chromium'), () => {
       await dialog.locator('button.primary:enabled, button.solid:enabled').press('Enter');
       await dialog.waitFor({ state: 'hidden' });
     };
-    await page.goto(`${address}#/queues/emails/dead`);
+    await page.goto(address);
+    await page
+      .locator('p', { hasText: /Dead jobs:.*51/ })
+      .getByRole('link', { name: 'emails' })
+      .click();
     await page.getByRole('link', { name: 'Next page' }).click();
     await page.getByRole('link', { name: 'job/0?' }).waitFor();
     await page.getByLabel('Find a job by ID').fill('job/7?');
@@ -217,6 +221,19 @@ describe('web console', requireTools('chromium'), () => {
     await submit('Delete queue', { 'Type the name': 'emails' });
     await page.getByText('No job queues yet').waitFor();
     expect(pageErrors).toEqual([]);
+  });
+
+  test('shows that it is loading while its script, the session or the data is pending', async () => {
+    for (const pending of ['**/main-*.js', '**/api/session', '**/api/cluster']) {
+      const held = Promise.withResolvers<Route>();
+      await page.route(pending, held.resolve, { times: 1 });
+      await page.goto(address, { waitUntil: 'commit' });
+      const route = await held.promise;
+      await page.getByText('Loading…').waitFor();
+      await route.continue();
+      await page.getByRole('link', { name: 'Broker 1', exact: true }).first().waitFor();
+      expect(await page.getByText('Loading…').count()).toBe(0);
+    }
   });
 
   test('pages through records, filters them, and downloads and resends one', async () => {

@@ -10,6 +10,7 @@ import { sections } from './app/sections.ts';
 import { SignIn } from './app/sign-in.tsx';
 import { Broker } from './brokers/broker.tsx';
 import { Brokers } from './brokers/brokers.tsx';
+import { Skeleton } from './components/loaded.tsx';
 import { hasToken, problemOf } from './data/api-client.ts';
 import { queryDefaults } from './data/query-defaults.ts';
 import { takeTokenFromLink } from './data/session.ts';
@@ -56,7 +57,12 @@ function App(): JSX.Element {
   }, [section, name]);
   const { data, problem } = useResource<SessionView>(sessionPath, { everyMs: false });
   if (problem?.status === 401) return <SignIn problem={problem} />;
-  if (data === undefined && problem === undefined) return <main />;
+  if (data === undefined && problem === undefined)
+    return (
+      <main>
+        <Skeleton />
+      </main>
+    );
   return (
     <Frame route={route} principal={hasToken() ? data?.principal : undefined}>
       <View key={`${section}/${name}`} route={route} />
@@ -86,6 +92,8 @@ function View({ route }: { route: Route }): JSX.Element {
 
 takeTokenFromLink();
 window.addEventListener('hashchange', () => takeTokenFromLink() && location.reload());
+// Remove the placeholder that index.html shows while this script is loading.
+document.body.replaceChildren();
 render(
   <QueryClientProvider client={queries}>
     <App />

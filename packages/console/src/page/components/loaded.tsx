@@ -32,7 +32,8 @@ export function Loaded<T>({ resource, children }: LoadedProps<T>): JSX.Element {
 /** The loading skeleton. It appears after a short delay, because most responses arrive sooner. */
 export function Skeleton(): JSX.Element {
   return (
-    <div class="outline" role="status" aria-label="Loading">
+    <div class="outline quiet" role="status" aria-label="Loading">
+      Loading…
       {[70, 90, 60, 80, 50].map((width) => (
         <i key={width} style={{ width: `${width}%` }} />
       ))}

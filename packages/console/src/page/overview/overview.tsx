@@ -1,5 +1,12 @@
 /** The overview page: a one-sentence health summary, followed by brokers, throughput, events and consumer lag. */
-import type { BrokerView, ClusterView, GroupSummary, PartitionList, TrafficView } from '@tidelog/operations/views';
+import type {
+  BrokerView,
+  ClusterView,
+  GroupSummary,
+  PartitionList,
+  QueueSummary,
+  TrafficView,
+} from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import type { EventPage } from '../../api/events.ts';
 import { addressText, bytesText, countOf, countText, rateText } from '../../core/format.ts';
@@ -64,6 +71,7 @@ function Health({ cluster, isStale }: { cluster: ClusterView; isStale: boolean }
       )}
       <Partitions title="Offline partitions:" list={offline} />
       <Partitions title="Under-replicated partitions:" list={underReplicated} />
+      <DeadJobs />
       <Findings findings={others} />
       <p class="quiet">
         {countOf(brokers.length, 'broker')}, {countOf(topics, 'topic')}, {countOf(partitions, 'partition')}
@@ -84,6 +92,24 @@ function Partitions({ title, list }: { title: string; list: PartitionList | unde
         </span>
       ))}
       {others > 0 && <span>other topics {countText(others)}</span>}
+    </p>
+  );
+}
+
+function DeadJobs(): JSX.Element | null {
+  const { data = [] } = useResource<QueueSummary[]>('/queues', { everyMs: 15_000 });
+  const queues = data.flatMap(({ name, status }) => (status?.dead ? [{ name, dead: status.dead }] : []));
+  if (queues.length === 0) return null;
+  queues.sort((one, other) => other.dead - one.dead);
+  return (
+    <p class="partitions">
+      <State tone="warn">Dead jobs:</State>
+      {queues.slice(0, shownEntries).map(({ name, dead }) => (
+        <span key={name}>
+          <a href={linkTo(['queues', name, 'dead'])}>{name}</a> {countText(dead)}
+        </span>
+      ))}
+      {queues.length > shownEntries && <a href={linkTo(['queues'])}>more queues</a>}
     </p>
   );
 }
