@@ -1,26 +1,26 @@
-/** Formats a record as one line of JSON, for copying and downloading. */
+/** Formats a record for copying and downloading, as a line that `tidelog produce --json-lines` accepts. */
 import type { Payload, RecordView } from '../api/records.ts';
 import { isTruncated } from './payload-text.ts';
 
 /**
- * A decoded payload is embedded as JSON, text as a string, and binary data as `{"base64": ...}`. A payload that the API
- * has truncated becomes an object with `"truncated": true`, so that it cannot be mistaken for the whole.
+ * A decoded object or array is embedded as JSON, other text is a string, and binary data is in `keyBase64` or
+ * `valueBase64`. A record that the API has truncated gets `"truncated": true`, which `tidelog produce` rejects.
  */
 export function recordLine(topic: string, record: RecordView): string {
   const { partition, offset, timestamp, key, value, omittedHeaders } = record;
-  const position = JSON.stringify({ topic, partition, offset, timestamp, omittedHeaders }).slice(0, -1);
-  const headers = record.headers.map(([name, header]) => `[${JSON.stringify(name)},${jsonOf(header)}]`);
-  return `${position},"key":${jsonOf(key)},"value":${jsonOf(value)},"headers":[${headers.join(',')}]}`;
-}
-
-function jsonOf(payload: Payload | null): string {
-  if (payload === null) return 'null';
-  const { decoded, size } = payload;
-  // Embed the text instead of parsing and formatting it, which would round large integers.
-  if (decoded !== undefined && isJson(decoded.json)) return decoded.json.replaceAll(/[\r\n]/g, '');
-  const content = 'text' in payload ? { text: payload.text } : { base64: payload.base64 };
-  if (isTruncated(payload)) return JSON.stringify({ ...content, size, truncated: true });
-  return JSON.stringify('text' in content ? content.text : content);
+  let truncated = omittedHeaders === undefined ? undefined : true;
+  function field(name: string, payload: Payload | null): string {
+    if (payload === null) return `"${name}":null`;
+    const json = payload.decoded?.json ?? '';
+    // Embed the text instead of parsing and formatting it, which would round large integers.
+    if (isJson(json)) return `"${name}":${/^[[{]/.test(json) ? json.replaceAll(/[\r\n]/g, '') : JSON.stringify(json)}`;
+    if (isTruncated(payload)) truncated = true;
+    return 'text' in payload ? `"${name}":${JSON.stringify(payload.text)}` : `"${name}Base64":"${payload.base64}"`;
+  }
+  const headers = record.headers.map(([name, header]) => `{"key":${JSON.stringify(name)},${field('value', header)}}`);
+  const content = `${field('key', key)},${field('value', value)},"headers":[${headers.join()}]`;
+  const position = JSON.stringify({ topic, partition, offset, timestamp, truncated, omittedHeaders }).slice(0, -1);
+  return `${position},${content}}`;
 }
 
 function isJson(text: string): boolean {

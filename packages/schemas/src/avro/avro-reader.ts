@@ -2,7 +2,7 @@
 import { fail, primitiveReaders, readBytes, readInt, readString, withLength } from './avro-binary.ts';
 import type { Cursor as ByteCursor } from './avro-binary.ts';
 import { branchName, promotions, type AvroType, type RecordType, type UnionType } from './avro-types.ts';
-import { isWrapped, jsKindOf, type Representation } from './avro-values.ts';
+import { impliedBranch, isWrapped, jsKindOf, type Representation } from './avro-values.ts';
 import { encodeDefault } from './avro-writer.ts';
 import { logicalTypeOf } from './logical-types.ts';
 
@@ -17,7 +17,7 @@ type Read = (cursor: Cursor) => unknown;
 const baseBudget = 100_000;
 const budgetPerByte = 8;
 
-/** Returns the function that converts the values of a primitive, enum or fixed type. Unions are then not wrapped. */
+/** Returns the function that converts the values of a primitive, enum or fixed type. Optional values get no wrapper. */
 type CustomRepresentation = (type: AvroType) => Convert | undefined;
 type Convert = (value: never) => unknown;
 
@@ -81,8 +81,12 @@ class Resolver {
     const branch = candidates.find((one) => branchName(one) === branchName(writer)) ?? candidates[0];
     if (branch === undefined) return () => fail(`the reader's union has no branch for ${branchName(writer)}`);
     const read = this.resolve(branch, writer);
-    if (branch.kind === 'null' || typeof this.#as === 'function' || !isWrapped(union, this.#as)) return read;
-    return (cursor) => ({ [branchName(branch)]: read(cursor) });
+    const as = this.#as;
+    if (branch.kind === 'null' || (typeof as !== 'function' && !isWrapped(union, as))) return read;
+    return (cursor) => {
+      const value = read(cursor);
+      return typeof as === 'function' && impliedBranch(union, value) ? value : { [branchName(branch)]: value };
+    };
   }
 
   #record(reader: RecordType, writer: RecordType): Read {

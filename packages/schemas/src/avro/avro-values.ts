@@ -1,5 +1,6 @@
 /** Defines which kind of JavaScript value represents each Avro type. */
-import type { AvroType, UnionType } from './avro-types.ts';
+import { isObject } from '../untrusted-json.ts';
+import { branchName, type AvroType, type UnionType } from './avro-types.ts';
 import { logicalTypeOf } from './logical-types.ts';
 
 /** `value` is the representation of the typed serde. `json` is Avro's JSON encoding, with readable logical types. */
@@ -36,4 +37,14 @@ export function jsKindOfValue(value: unknown): string {
 /** Returns true if a value of the union is `{ [branch name]: value }`, because the value alone could be ambiguous. */
 export function isWrapped({ branches }: UnionType, representation: Representation): boolean {
   return representation === 'json' || new Set(Array.from(branches.values(), jsKindOf)).size < branches.size;
+}
+
+/**
+ * Returns the name of the branch that a JSON value selects without a wrapper. That requires a union with one branch
+ * besides null, and a value that does not look like that branch's wrapper.
+ */
+export function impliedBranch({ branches }: UnionType, json: unknown): string | undefined {
+  const [only, other] = branches.values().filter(({ kind }) => kind !== 'null');
+  if (only === undefined || other !== undefined) return undefined;
+  return isObject(json) && Object.keys(json).join() === branchName(only) ? undefined : branchName(only);
 }

@@ -5,7 +5,7 @@ import { excerpt, rawJson } from '../untrusted-json.ts';
 import { describeValue, isOpaque } from '../values.ts';
 import { encodeWith, readBytes, type BinaryEncoder } from './avro-binary.ts';
 import { branchName, type AvroType, type Field, type RecordType, type UnionType } from './avro-types.ts';
-import { isWrapped, jsKindOf, jsKindOfValue, type Representation } from './avro-values.ts';
+import { impliedBranch, isWrapped, jsKindOf, jsKindOfValue, type Representation } from './avro-values.ts';
 import { logicalTypeOf } from './logical-types.ts';
 
 /** A default is JSON in which a union's value is not wrapped, and a logical type has its underlying value. */
@@ -142,8 +142,10 @@ class Compiler {
     if (long !== undefined && !branches.has('number')) branches.set('number', long);
     return (encoder, value) => {
       const kind = jsKindOfValue(value);
+      const implied = this.#source === 'json' && value !== null ? impliedBranch(union, value) : undefined;
       let write: Write | undefined;
       if (this.#source === 'default') write = branches.values().find((branch) => accepts(branch, value));
+      else if (implied !== undefined) write = branches.get(implied);
       // The timestamps that are read as strings can also be written as a Date.
       else if (!hasWrapper || value === null)
         write = branches.get(kind === 'date' && !branches.has(kind) ? 'string' : kind);

@@ -238,7 +238,10 @@ test("JSON text uses Avro's JSON encoding, with exact longs", () => {
   const codec = avroCodec(JSON.stringify(record(...fields.map(([name, type]) => ({ name, type })))), []);
   const text = `{"a":{"long":${min}},"b":"ÿ","c":"NaN","d":${max}}`;
   expect(codec.decode(Buffer.from(codec.encode(text)))).toBe(text);
-  expect(() => codec.encode('{"a":1}')).toThrow('Invalid R.a: expected null or { "long": ... }, got 1');
+  expect(codec.encode(text.replace(`{"long":${min}}`, String(min)))).toEqual(codec.encode(text));
+  expect(() => codec.encode('{"a":{"int":1}}')).toThrow('Invalid R.a: expected long, got {"int":1}');
+  const ambiguous = avroCodec('["null","int","long"]', []);
+  expect(() => ambiguous.encode('1')).toThrow('expected null or { "int": ... } or { "long": ... }, got 1');
   expect(() => codec.encode(text.replace('{', '{"e":1,'))).toThrow('R has no field e');
 });
 

@@ -1,3 +1,4 @@
+import { avroCodec } from '@tidelog/schemas/text-codecs';
 import avsc from 'avsc';
 import { expect, test } from 'vitest';
 import { avroDecoder } from './avro.ts';
@@ -28,7 +29,7 @@ test('decodes every type as avsc encodes it', () => {
 });
 
 test.each<[object, unknown, string]>([
-  [['bytes'], Buffer.from([255]), '"/w=="'],
+  [['bytes'], Buffer.from([255]), '"ÿ"'],
   [{ type: 'double' }, NaN, '"NaN"'],
   [[{ type: 'bytes', logicalType: 'decimal', scale: 3 }], Buffer.from([0xff, 0xfb]), '-0.005'],
   [{ type: 'fixed', name: 'F', size: 2, logicalType: 'decimal', scale: 2 }, Buffer.from([0x30, 0x39]), '123.45'],
@@ -39,13 +40,35 @@ test.each<[object, unknown, string]>([
   [{ type: 'long', logicalType: 'local-timestamp-millis' }, 1500, '"1970-01-01T00:00:01.500"'],
 ])('formats %j', (schema, value, json) => expect(decode(schema, encode(schema, value))).toBe(json));
 
+const optionalMap = ['null', { type: 'map', values: 'int' }];
+
+test.each<[unknown, string, string?]>([
+  [record('R', { a: ['null', 'string'], b: ['int', 'null'] }), '{"a":{"string":"x"},"b":null}', '{"a":"x","b":null}'],
+  [['null', 'long'], '{"long":9223372036854775807}', '9223372036854775807'],
+  [['null', 'double'], '{"double":"NaN"}', '"NaN"'],
+  [['null', { type: 'bytes', logicalType: 'decimal', scale: 2 }], '{"bytes":"1.50"}', '1.50'],
+  [['null', { type: 'array', items: ['null', 'int'] }], '{"array":[{"int":1},null]}', '[1,null]'],
+  [optionalMap, '{"map":{"null":1}}', '{"null":1}'],
+  [optionalMap, '{"map":{"map":1}}'],
+  [['null', record('R', { R: 'int' })], '{"R":{"R":1}}'],
+  [['int', 'long'], '{"long":1}'],
+  [[record('a.A', { id: 'int' }), record('a.B', { id: 'int' })], '{"a.B":{"id":1}}'],
+  [record('R', { a: 'bytes', b: { type: 'fixed', name: 'F', size: 2 } }), '{"a":"abcd","b":"\\u0000ÿ"}'],
+  [record('R', { a: 'float', b: 'double', c: 'float' }), '{"a":-0,"b":-0,"c":0.1}'],
+])('the displayed text encodes to the same bytes: %j %s', (schema, standard, shown = standard) => {
+  const codec = avroCodec(JSON.stringify(schema), []);
+  const bytes = Buffer.from(codec.encode(standard));
+  expect(decode(schema, bytes)).toBe(shown);
+  expect(codec.encode(shown)).toEqual(bytes);
+});
+
 test('keeps all digits of a long, and reads blocks that have a size', () => {
   expect(decode('long', [0xfe, ...Array.from({ length: 8 }, () => 0xff), 1])).toBe('9223372036854775807');
   expect(decode({ type: 'array', items: 'int' }, [3, 4, 2, 4, 2, 6, 0])).toBe('[1,2,3]');
 });
 
 test('a top-level bytes value has no length, however the schema is written', () => {
-  for (const schema of ['bytes', { type: 'bytes' }]) expect(decode(schema, [2, 65])).toBe('"AkE="');
+  for (const schema of ['bytes', { type: 'bytes' }]) expect(decode(schema, [2, 65])).toBe('"\\u0002A"');
 });
 
 test('treats names in a schema as data', () => {

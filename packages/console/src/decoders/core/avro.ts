@@ -1,6 +1,6 @@
 /**
- * Decodes Avro to JSON text with the reader of the serdes, which interprets the schema and generates no code. A union
- * appears as its value, bytes as base64, and a decimal as a number, which filters can compare.
+ * Decodes Avro to JSON text with the reader of the serdes, which interprets the schema and generates no code. The text
+ * is valid input for `avroCodec`. For the sake of filters, an optional value has no wrapper and a decimal is a number.
  */
 import { avroReader, logicalTypeOf, parseAvro, type AvroType } from '@tidelog/schemas/avro';
 import type { PayloadDecoder, Schema } from './decoding.ts';
@@ -31,6 +31,6 @@ function displayOf(type: AvroType): (value: never) => unknown {
   const logical = logicalTypeOf(type);
   if (logical?.isDecimal) return (bytes) => new NumberText(logical.decode(bytes) as string);
   if (logical !== undefined) return logical.decode;
-  if (type.kind === 'bytes' || type.kind === 'fixed') return (bytes: Buffer) => bytes.toString('base64');
+  if (type.kind === 'bytes' || type.kind === 'fixed') return (bytes: Buffer) => bytes.toString('latin1');
   return type.kind === 'float' ? shortFloat : (value) => value;
 }

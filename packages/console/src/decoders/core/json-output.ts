@@ -2,6 +2,8 @@
 
 const maxCharacters = 2 * 1024 * 1024;
 const maxDepth = 100;
+/** ProtoJSON rejects a larger number, even one that rounds to this float. */
+const maxFloat = 3.4028234663852886e38;
 
 /** The limit grows with the size of the payload, so that many small records cannot expand to gigabytes. */
 export function maxCharactersFor(payload: Buffer): number {
@@ -31,6 +33,7 @@ export function printJson(root: unknown, limit: number): string {
   function print(value: unknown, depth: number): string {
     if (value instanceof NumberText) return counted(value.text);
     if (typeof value === 'bigint') return counted(String(value));
+    if (Object.is(value, -0)) return counted('-0');
     // JSON has no NaN or infinity, so those become strings.
     if (typeof value === 'number' && !Number.isFinite(value)) return counted(`"${value}"`);
     if (typeof value !== 'object' || value === null) return counted(JSON.stringify(value));
@@ -46,5 +49,5 @@ export function printJson(root: unknown, limit: number): string {
 /** Omits the digits that only result from widening a 32-bit float, so that 0.1 stays 0.1. */
 export function shortFloat(value: number): number {
   const short = [6, 7, 8, 9].map((digits) => Number(value.toPrecision(digits)));
-  return short.find((one) => Math.fround(one) === value) ?? value;
+  return short.find((one) => Object.is(Math.fround(one), value) && Math.abs(one) <= maxFloat) ?? value;
 }

@@ -1,6 +1,7 @@
 import protobuf from 'protobufjs';
 import { expect, test } from 'vitest';
 import type { Schema } from './decoding.ts';
+import { encode as encodeText } from './encoding.ts';
 import { protobufDecoder } from './protobuf.ts';
 
 const decode = (text: string, bytes: Iterable<number>, references: Schema['references'] = []): string =>
@@ -32,6 +33,22 @@ test('decodes every type as protobufjs encodes it, and shows the defaults of fie
   };
   const bytes = encode(shop, 'Order', { ...order, children: [{}] });
   expect(JSON.parse(decode(shop, [0, ...bytes]))).toEqual({ ...order, children: [empty] });
+});
+
+test.each([
+  ['sint64', '-9223372036854775808'],
+  ['optional double', '-0'],
+  ['repeated float', '[0.1,"NaN",3.4028234663852886e+38]'],
+  ['bytes', '"/w=="'],
+  ['map<int64, uint64>', '{"-1":18446744073709551615}'],
+  ['google.protobuf.Int64Value', '9223372036854775807'],
+  ['google.protobuf.Struct', '{"a":[null,"1",10000000000000000]}'],
+])('a field of type %s is produced as it is displayed', (type, value) => {
+  const text = `syntax = "proto3"; import "google/protobuf/wrappers.proto"; import "google/protobuf/struct.proto";
+    message M { ${type} my_field = 1; }`;
+  const json = `{"my_field":${value}}`;
+  const framed = encodeText({ schema: { id: 1, format: 'Protobuf', text, references: [] }, json, message: undefined });
+  expect('error' in framed ? framed : decode(text, framed.subarray(5))).toBe(json);
 });
 
 test('selects a nested message by its indexes, and keeps all digits of a uint64', () => {
