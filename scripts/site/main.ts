@@ -29,7 +29,7 @@ console.log('Installing the site generator...');
 runInSite('npx', '--yes', workspace.packageManager, 'install', '--frozen-lockfile', '--reporter=silent');
 rmSync(cache, { recursive: true, force: true });
 console.log('Checking the code samples...');
-failOn(checkCodeSamples(sources, await packLibraries()));
+failOn(checkCodeSamples([...sources, 'site/index.md'], await packLibraries()));
 console.log('Generating the pages...');
 await writePages();
 runInSite('node_modules/.bin/vitepress', 'build');
