@@ -12,6 +12,7 @@ As root on Debian or Ubuntu, it installs system packages with apt-get. Otherwise
 Other downloads are kept in ~/.cache/tidelog.`;
 
 const forLongTestsOnly: readonly ToolName[] = [
+  'arm64-node',
   'bun',
   'confluent-node-serializers',
   'confluent-python-serializers',
@@ -24,6 +25,7 @@ const forLongTestsOnly: readonly ToolName[] = [
   'librdkafka',
   'monitoring-schemas',
   'postgres',
+  'qemu-arm64',
   'rclone',
   'seaweedfs',
   'verdaccio',

@@ -9,7 +9,7 @@ jobs:
 
   packages:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
@@ -21,7 +21,9 @@ jobs:
           version=$(node -p "require('./packages/core/package.json').version")
           test "$GITHUB_REF_NAME" = "v$version"
           grep -E "^## $version \([0-9-]{10}\)$" CHANGELOG.md
-      - run: npm run test:all -- long packages release
+      # GitHub's ARM runners have newer processors than a Raspberry Pi, so that one is emulated.
+      - run: sudo apt-get update && sudo apt-get install -y kcat qemu-user libstdc++6-arm64-cross libatomic1-arm64-cross
+      - run: npm run test:all -- long packages release arm64
 
   image:
     needs: [ci, packages]

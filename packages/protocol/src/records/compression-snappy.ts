@@ -23,8 +23,12 @@ const maxGrowth = 22;
 const bytesPerBlockMin = 1024;
 const tinyBlocksMax = 16;
 
+/** The library's binary for Linux on ARM needs ARMv8.1 atomics. Loading it on a Raspberry Pi 4 kills the process. */
+const canLoad = process.platform !== 'linux' || process.arch !== 'arm64';
 /** The optional native library. Without it, snappy-block.ts runs on the calling thread. */
-const native = nativeLibrary('snappy', import.meta.url) as () => typeof snappy | undefined;
+const native = (canLoad ? nativeLibrary('snappy', import.meta.url) : () => undefined) as () =>
+  | typeof snappy
+  | undefined;
 const copied = { copyOutputData: true } as const;
 const copiedBuffer = { asBuffer: true, copyOutputData: true } as const;
 
