@@ -12,7 +12,7 @@ import {
 } from '@tidelog/metadata';
 import type { Decision, DecisionContext } from './decision.ts';
 import { managedFeatures } from './supported-features.ts';
-import { isTopicTiered, planTieringDisabled, tieringKey } from './tiering-rules.ts';
+import { isTopicTiered, planTieringDisabled, tieringKey, topicsToTier } from './tiering-rules.ts';
 
 /** Adds the feature level to the decision for a registration, if every broker and controller now supports it. */
 export function withRemoteStorageEnabled<D extends Decision<unknown>>(
@@ -32,14 +32,28 @@ export function withRemoteStorageEnabled<D extends Decision<unknown>>(
     [...brokers.values(), ...controllers.values()].every(({ features }) => supports(features));
   if (!isSupported) return decision;
   const level: MetadataRecord = { type: 'featureLevel', name: remoteStorageFeature, featureLevel: 1 };
-  return { ...decision, records: [...decision.records, ...planInternalTiering(context), level] };
+  return { ...decision, records: [...decision.records, ...planInitialTiering(context), level] };
 }
 
-/** Returns the records that tier the existing internal topics, so that the backup includes the group offsets. */
-export function planInternalTiering({ image }: DecisionContext): MetadataRecord[] {
-  const setting = { type: 'config', resourceType: ConfigResourceType.TOPIC, name: tieringKey, value: 'true' } as const;
-  const existing = internalTopics.filter((topic) => image.topics.get(topic) !== undefined);
-  return existing.map((resourceName) => ({ ...setting, resourceName }));
+/**
+ * Returns the records that tier the existing topics when the feature is enabled. Except for the internal topics, that
+ * waits for the cluster's first claim to its prefix, so that a wrong URL does not affect them.
+ */
+export function planInitialTiering(context: DecisionContext): MetadataRecord[] {
+  const { topics, remoteOwner } = context.image;
+  const internal = internalTopics.filter((topic) => topics.get(topic) !== undefined);
+  return [...new Set([...internal, ...(remoteOwner === undefined ? [] : topicsToTier(context))])].map(tieringRecord);
+}
+
+/** Tiers the existing topics in the same batch as the cluster's first claim, so that every checkpoint has them. */
+export function withExistingTopicsTiered(context: DecisionContext, batch: readonly MetadataRecord[]): MetadataRecord[] {
+  const isFirstClaim = context.image.remoteOwner === undefined && batch.some(({ type }) => type === 'remoteOwner');
+  const topics = isFirstClaim && isRemoteStorageEnabled(context.image) ? topicsToTier(context) : [];
+  return [...batch, ...topics.map(tieringRecord)];
+}
+
+function tieringRecord(resourceName: string): MetadataRecord {
+  return { type: 'config', resourceType: ConfigResourceType.TOPIC, resourceName, name: tieringKey, value: 'true' };
 }
 
 /** Returns the records that remove the protected topics from the backup, which no config change can do. */

@@ -49,6 +49,14 @@ export function isTieredByDefault(image: MetadataImage, { current, next }: Topic
   return current === undefined ? isRemoteStorageEnabled(image) : isTiered(current) && !isTrue(next, deleteOnDisableKey);
 }
 
+/** Returns the existing topics that would be tiered if they were created with the same overrides and a bucket. */
+export function topicsToTier(context: DecisionContext): string[] {
+  return Array.from(context.image.topics, ({ name }) => name).filter((name) => {
+    const texts = context.image.configs.topic(name);
+    return !texts.has(tieringKey) && checkLocalRetentions(context, texts) === undefined;
+  });
+}
+
 export function checkTiering(context: DecisionContext, change: TopicConfigChange): MaybeRejection {
   const { current, next } = change;
   if (!isTiered(next)) {
@@ -64,11 +72,7 @@ export function checkTiering(context: DecisionContext, change: TopicConfigChange
         'Set remote.storage.url on every broker and controller.',
     );
   }
-  return (
-    checkLocalRetention(context, next, 'ms') ??
-    checkLocalRetention(context, next, 'bytes') ??
-    checkCompaction(context, change)
-  );
+  return checkLocalRetentions(context, next) ?? checkCompaction(context, change);
 }
 
 /** Returns the records that discard the remote logs and the backup of a topic whose tiering is being disabled. */
@@ -107,6 +111,10 @@ export function checkNoDownload({ image }: DecisionContext, topic: string): Mayb
     );
   }
   return undefined;
+}
+
+function checkLocalRetentions(context: DecisionContext, texts: ConfigTexts): MaybeRejection {
+  return checkLocalRetention(context, texts, 'ms') ?? checkLocalRetention(context, texts, 'bytes');
 }
 
 /** Checks only the topic's own local retention. A broker default that exceeds the total retention is capped. */

@@ -140,7 +140,7 @@ export class PrefixClaimer {
 
 /**
  * Returns false for a cluster that is older than its remote.storage.url, which a wrong URL must not stop. In a cluster
- * with a bucket, the controller sets remote.storage.enable on every new topic.
+ * with a bucket, the controller sets remote.storage.enable on every new topic. Older topics get it with the claim.
  */
 function hasAlwaysHadBucket({ topics, configs }: MetadataImage): boolean {
   return [...topics].every(({ name }) => configs.topic(name).has('remote.storage.enable'));

@@ -47,6 +47,33 @@ test('a new cluster with another ID stops although a client has created a topic 
   await eventually(() => fatalErrorOf(empty)).toContain('run "tidelog restore"');
 });
 
+test('existing topics are backed up once the cluster has its own prefix, unless their configs prevent it', async () => {
+  await using other = await BackedUpCluster.start(new MemoryBucket());
+  await other.stop(1);
+  const { bucket } = other;
+  await using cluster = await BackedUpCluster.create(bucket, 1, { 'remote.storage.url': undefined });
+  cluster.clusterId = 'BBBBBBBBBBBBBBBBBBBBBA';
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({
+    excluded: { config: { 'remote.storage.enable': false } },
+    invalid: { config: { 'retention.ms': 1000, 'local.retention.ms': 2000 } },
+    state: { config: { 'cleanup.policy': 'compact' } },
+  });
+  for (const topic of ['orders', 'state']) await cluster.produce(topic, ['a']);
+  await cluster.stop(1);
+  cluster.settings = {};
+  await cluster.start();
+  await severalChecks(bucket);
+  expect([cluster.state, fatalErrorOf(cluster)]).toEqual(['foreign', '']);
+
+  bucket.objects.clear();
+  await cluster.backedUp();
+  expect((await verifyBackup(bucket))?.topicsWithoutBackup).toEqual(['excluded', 'invalid']);
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(bucket);
+  expect([await restored.consume('orders'), await restored.consume('state')]).toEqual([['a'], ['a']]);
+});
+
 test('of two clusters that claim an empty prefix at the same moment, exactly one becomes its owner', async () => {
   const bucket = new MemoryBucket();
   const { promise: bothWrite, resolve } = Promise.withResolvers<void>();
