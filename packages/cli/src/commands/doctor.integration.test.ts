@@ -115,13 +115,17 @@ test('doctor, remote status and the console show the backup checkpoint and the s
   const { port, adminPort } = cluster.node(1);
   await cluster.kafka.admin.createTopics({ orders: { config: { 'segment.ms': 1 } } });
   await cluster.kafka.producer().send('orders', { value: 'x'.repeat(3000) });
-  const total = /cluster +ok +\d+\.\d s +0 B +3\.0 KiB +3\.0 KiB/;
+  await cluster.kafka.admin.createTopics({
+    local: { config: { 'remote.storage.enable': false } },
+    paused: { config: { 'remote.log.copy.disable': true } },
+  });
+  const total = /cluster +ok +\d+\.\d s +0 B +3\.0 KiB +3\.0 KiB\s+Topics that are not backed up: local, paused/;
   const poll = (read: () => Promise<unknown>) => expect.poll(read, { timeout: 90_000 });
   await poll(() => findings(`127.0.0.1:${port}`)).toMatch(total);
   await poll(async () => {
     const log = vi.spyOn(console, 'log').mockClear();
     await runCommand(addRemote, 'remote', 'status', '--bootstrap-server', `127.0.0.1:${port}`);
-    return String(log.mock.calls[0]);
+    return log.mock.calls.join('\n');
   }).toMatch(total);
 
   const headers = { authorization: `Bearer ${adminToken}` };

@@ -56,7 +56,7 @@ function print(examination: Examination, findings: readonly Finding[]): void {
   const storage = remoteStorageOf(examination);
   if (storage !== undefined) {
     console.log();
-    printRemoteStorage(storage);
+    printRemoteStorage(storage, examination);
   }
   printFindings(findings);
   if (findings.some(({ severity }) => severity !== 'info')) return;

@@ -4,7 +4,7 @@ import type { CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
 import { examine } from './examine.ts';
 import { printFindings } from './findings.ts';
-import { printRemoteStorage } from './remote-storage.ts';
+import { printRemoteStorage, topicsWithoutBackupOf } from './remote-storage.ts';
 
 export async function showRemoteStatus(flags: CommonFlags): Promise<void> {
   const examination = await examine(flags);
@@ -14,9 +14,9 @@ export async function showRemoteStatus(flags: CommonFlags): Promise<void> {
     throw new Error(reason?.problem ?? 'the cluster has no bucket: set remote.storage.url on every node');
   }
   const findings = remoteFindings(examination.reports);
-  if (flags.json === true) printJson({ ...storage, findings });
+  if (flags.json === true) printJson({ ...storage, topicsWithoutBackup: topicsWithoutBackupOf(examination), findings });
   else {
-    printRemoteStorage(storage);
+    printRemoteStorage(storage, examination);
     printFindings(findings);
   }
   if (findings.some(({ severity }) => severity === 'error')) process.exitCode = 1;

@@ -99,6 +99,8 @@ export interface RemoteReport extends RemoteStorageSummary {
   readonly downloading?: readonly string[] | undefined;
   /** The partitions that need `tidelog accept-loss` unless their lost files or objects return. */
   readonly partitionsWithLoss?: readonly string[] | undefined;
+  /** All topics of the cluster that are not tiered, or whose uploads are disabled. */
+  readonly topicsWithoutBackup?: readonly string[] | undefined;
 }
 
 /** The maximum length of each list of partitions, transactions or groups in a report. */

@@ -11,3 +11,7 @@ export function isBackedUp(image: MetadataImage, topic: Pick<TopicImage, 'name'>
   const copyDisable = overrideOf('topic', image.configs.topic(topic.name), 'remote.log.copy.disable');
   return isTiered(image, topic) && copyDisable !== true;
 }
+
+export function topicsWithoutBackup(image: MetadataImage): string[] {
+  return [...image.topics].flatMap((topic) => (isBackedUp(image, topic) ? [] : topic.name)).sort();
+}
