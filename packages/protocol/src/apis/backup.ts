@@ -31,12 +31,14 @@ export const BackupRound = api('BackupRound', {
   },
   response: {
     errorCode: int16(),
-    // The remaining fields are set in the response to the first step.
+    // The next four fields are set in the response to the first step.
     generation: int32({ default: -1 }),
     round: int64({ default: -1 }),
     // The time limit of the hold, or 0 for no hold.
     holdMs: int32({ default: 0 }),
     entries: array(bytes()),
+    // In the response to the last step, the time of a consistent checkpoint that the metadata log does not record.
+    consistentAt: int64({ tag: 0, default: 0 }),
   },
 });
 

@@ -1,4 +1,5 @@
 /** Runs the rounds of the backup on the active controller, and writes their checkpoints. See docs/design/backup.md. */
+import { createHash } from 'node:crypto';
 import { BucketError, must, Scheduler, type Millis, type PeriodicTask } from '@tidelog/core';
 import {
   initialRemotePointer,
@@ -59,6 +60,16 @@ interface Term {
   /** True until a checkpoint with the entries that were taken from other checkpoints is stored. */
   needsRoot: boolean;
   uploaded?: { readonly image: MetadataImage; readonly key: string };
+  rounds: number;
+  /** The newest checkpoint, if the next one may repeat it. */
+  repeatable?: Repeatable | undefined;
+}
+
+/** A stored checkpoint, and the inputs that determined its content. */
+interface Repeatable {
+  readonly checkpoint: Checkpoint;
+  readonly image: MetadataImage;
+  readonly reportsDigest: string;
 }
 
 /** A round in which the brokers have read their high watermarks. */
@@ -139,8 +150,10 @@ export class CheckpointWriter {
     const own = (await listCheckpoints(bucket))
       .filter((one) => one.generation === generation || (one.generation === inherited && one.key <= progress.key))
       .reverse();
+    // The metadata lacks the time of a repeated checkpoint.
+    const repeated = own[0]?.isConsistent && own[0].sequence === progress.sequence && { consistentAt: own[0].time };
     // The commit proves that no successor had written checkpoints when they were listed.
-    if (!(await controller.commit(epoch, (latest) => [progressRecord(latest)]))) return undefined;
+    if (!(await controller.commit(epoch, (latest) => [{ ...progressRecord(latest), ...repeated }]))) return undefined;
     if (own[0] !== undefined && own[0].sequence > progress.sequence) {
       throw new BackupConflictError(
         `remote.storage.url has checkpoint ${own[0].sequence}, but this cluster's metadata ends at checkpoint ` +
@@ -169,7 +182,7 @@ export class CheckpointWriter {
           'until the URL is corrected (docs/operate/backup.md#the-url-is-wrong)',
       );
     }
-    return { epoch, generation, consistentAt, mayBeOutdated, entries, settings, needsRoot: true };
+    return { epoch, generation, consistentAt, mayBeOutdated, entries, settings, needsRoot: true, rounds: 0 };
   }
 
   async #runRound(term: Term): Promise<void> {
@@ -206,7 +219,8 @@ export class CheckpointWriter {
       const reports = arrivals.flatMap(({ request }) =>
         request.reports.map((report) => ({ ...report, brokerId: request.brokerId })),
       );
-      if (await this.#write(term, cut, reports)) for (const { respond } of arrivals) respond(proceed);
+      const response = await this.#write(term, cut, reports);
+      for (const { respond } of arrivals) respond(response);
     } finally {
       for (const { respond } of arrivals) respond(dropped);
     }
@@ -268,11 +282,12 @@ export class CheckpointWriter {
     );
   }
 
-  /** Returns false if this controller may no longer write. */
-  async #write(term: Term, cut: Cut, reports: readonly Report[]): Promise<boolean> {
-    const { controller, ownership, settings } = this.#context;
-    const { epoch, generation } = term;
-    const { image, round, time, durationMs } = cut;
+  /** Returns the response to the reports. */
+  async #write(term: Term, cut: Cut, reports: readonly Report[]): Promise<RoundResponse> {
+    const { controller, ownership } = this.#context;
+    const { epoch, generation, repeatable } = term;
+    const { image } = cut;
+    const reportsDigest = digestOf(reports);
     const reported = await decodeEntries(
       reports.flatMap(({ entries }) => entries),
       this.#scheduler,
@@ -297,13 +312,37 @@ export class CheckpointWriter {
     }));
     const sequence = (controller.image.remoteCheckpoint ?? noProgress).sequence + 1;
     let draft = undefined as CheckpointDraft | undefined;
+    let repeated = repeatable?.reportsDigest === reportsDigest && mayRepeat(term, repeatable, cut) && repeatable;
     const isCommitted = await controller.commit(epoch, (latest) => {
       const { unfinished, isComplete } = currentTransactions(coordinators, latest);
       const wasHeld = isComplete && reports.every((report) => report.wasHeld);
       draft = new CheckpointDraft({ ...result, wasHeld, unfinished }, latest);
-      return [...draft.records, { ...progressRecord(latest), sequence }];
+      if (draft.records.length > 0 || !draft.isConsistent()) repeated = false;
+      const progress = { ...progressRecord(latest), ...(repeatable && { consistentAt: term.consistentAt }), sequence };
+      return repeated ? [] : [...draft.records, progress];
     });
-    if (!isCommitted || draft === undefined || ownership.generation !== generation) return false;
+    if (!isCommitted || draft === undefined || ownership.generation !== generation) return dropped;
+    term.rounds++;
+    if (repeated) return this.#repeat(term, repeated, cut);
+    term.repeatable = undefined;
+    const { partitions } = draft;
+    // The leaders' entries can add a restored topic too, and its origin must stay until they are stored.
+    term.needsRoot ||= [...missingOrigins].some((topicId) => partitions.has(partitionId({ topicId, partition: 0 })));
+    const checkpoint = await this.#prepare(term, cut, reports, draft, sequence);
+    if (!(await this.#publish(term, checkpoint))) return dropped;
+    // Only a gap in the sequence numbers reveals the loss of a flagged checkpoint, and a repetition would fill it.
+    const isPlain = checkpoint.isConsistent && !checkpoint.isRoot && !checkpoint.dropsTopic;
+    // Without a commit, only the reports of all brokers show that none of them follows another controller.
+    if (isPlain && reports.length === [...image.cluster.aliveBrokers()].length)
+      term.repeatable = { checkpoint, image, reportsDigest };
+    return proceed;
+  }
+
+  /** Continues the term from a committed draft, and returns its checkpoint. */
+  async #prepare(term: Term, cut: Cut, reports: readonly Report[], draft: CheckpointDraft, sequence: number) {
+    const { settings } = this.#context;
+    const { generation } = term;
+    const { image, round, time, durationMs } = cut;
     const history = historySettingNames.map((name) => ({
       name,
       value: String(Math.min(settings.current[name], Number.MAX_SAFE_INTEGER)),
@@ -311,8 +350,6 @@ export class CheckpointWriter {
     const { partitions } = draft;
     const dropsTopic = term.entries.keys().some((id) => !partitions.has(id));
     term.entries = partitions;
-    // The leaders' entries can add a restored topic too, and its origin must stay until they are stored.
-    term.needsRoot ||= [...missingOrigins].some((topicId) => partitions.has(partitionId({ topicId, partition: 0 })));
     // An absent broker may have the values that delete least.
     const absent = reports.length < image.cluster.brokers.size || reports.length === 0 ? term.settings : [];
     term.settings = [...leastDeleting([...reports.flatMap((report) => report.settings), ...absent]), ...history];
@@ -321,19 +358,40 @@ export class CheckpointWriter {
     const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot, dropsTopic };
     const key = checkpointKey(name);
     if (isConsistent) term.mayBeOutdated = false;
-    const checkpoint: Checkpoint = {
+    return {
       ...name,
       key,
       round,
       consistentAt: isConsistent ? time : term.consistentAt,
       mayBeOutdated: term.mayBeOutdated,
-      imageKey: await this.#uploadImage(term, cut, sequence),
+      imageKey: await this.#uploadImage(term, cut),
       intervalMs: settings.current['remote.tail.interval.ms'],
       elapsedMs: Math.ceil(this.#context.world.clock.wall()) - time,
       settings: term.settings,
       partitions,
     };
-    return this.#publish(term, checkpoint);
+  }
+
+  /**
+   * Stores the previous checkpoint again with a new time, which leaves the disks of an idle cluster alone. It keeps the
+   * sequence number, so it precedes the checkpoints of a successor even if its upload is late.
+   */
+  async #repeat(term: Term, previous: Repeatable, cut: Cut): Promise<RoundResponse> {
+    const { bucket, controller, settings } = this.#context;
+    const { round, time, durationMs } = cut;
+    const imageKey = await this.#uploadImage(term, cut);
+    const content = { ...previous.checkpoint, round, time, durationMs, imageKey, consistentAt: time };
+    const checkpoint = { ...content, key: checkpointKey(content) };
+    // The brokers read the checkpoint that the metadata names, so it is replaced before it expires, or if it is lost.
+    const named = must(controller.image.remoteCheckpoint);
+    const mustCommit =
+      Math.abs(time - named.consistentAt) >= settings.current['remote.gc.delay.ms'] ||
+      (term.rounds % roundsPerCheck === 0 && !(await hasBothCopies(bucket, named.key)));
+    if (!mustCommit) await putWithCopy(bucket, checkpoint.key, await encodeCheckpoint(checkpoint, this.#scheduler));
+    else if (!(await this.#publish(term, checkpoint))) return dropped;
+    term.repeatable = { ...previous, checkpoint };
+    term.consistentAt = time;
+    return { ...proceed, consistentAt: time };
   }
 
   /**
@@ -378,12 +436,12 @@ export class CheckpointWriter {
   }
 
   /** Returns the key of a stored image with the content of the round's image. */
-  async #uploadImage(term: Term, { image, round }: Cut, sequence: number): Promise<string> {
+  async #uploadImage(term: Term, { image, round }: Cut): Promise<string> {
     const { world, bucket, clusterId } = this.#context;
     const { uploaded, generation } = term;
     if (uploaded !== undefined && hasSameContent(uploaded.image, image)) {
       const { key } = uploaded;
-      if (sequence % roundsPerCheck !== 0 || (await hasBothCopies(bucket, key))) return key;
+      if (term.rounds % roundsPerCheck !== 0 || (await hasBothCopies(bucket, key))) return key;
     }
     const key = metadataKey(this.#stamps.next({ generation, offset: round }));
     await putWithCopy(bucket, key, await encodeMetadataObject(world, { clusterId, image }));
@@ -395,6 +453,19 @@ export class CheckpointWriter {
 /** Returns a record that repeats the committed progress. */
 function progressRecord({ remoteCheckpoint = noProgress }: MetadataImage): RemoteCheckpointRecord {
   return { type: 'remoteCheckpoint', ...remoteCheckpoint };
+}
+
+function digestOf(reports: readonly Report[]): string {
+  const hash = createHash('sha256');
+  for (const { entries, transactions, ...fields } of reports)
+    for (const part of [...entries, transactions, JSON.stringify(fields)]) hash.update(part);
+  return hash.digest('hex');
+}
+
+/** Returns true if the metadata is unchanged, and the keys stay in order although the clock can be set back. */
+function mayRepeat({ needsRoot }: Term, { checkpoint, image }: Repeatable, cut: Cut): boolean {
+  const isLater = checkpointKey({ ...checkpoint, time: cut.time }) > checkpoint.key;
+  return isLater && !needsRoot && image.topics === cut.image.topics && hasSameContent(image, cut.image);
 }
 
 /** Compares two images, except for the pointers and offsets that a checkpoint has itself. */

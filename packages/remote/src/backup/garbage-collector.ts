@@ -11,6 +11,7 @@ import { loadAhead } from '../bucket/load-ahead.ts';
 import { readCheckpoint, type Checkpoint } from '../format/checkpoint.ts';
 import { objectFault } from '../format/copies.ts';
 import {
+  areConsecutive,
   checkpointCopiesPrefix,
   checkpointsPrefix,
   metadataPrefix,
@@ -113,9 +114,9 @@ export class GarbageCollector {
     const garbage = new Garbage(horizon);
     await this.#keep(garbage, horizon, { mayGrow: true });
     // Each list has a checkpoint to keep, followed by those that stand in for it if it is unreadable.
-    const roots = all.entries().filter(([index, { key, isRoot, sequence }]) => {
+    const roots = all.entries().filter(([index, name]) => {
       // The checkpoint before a gap in the sequence numbers may have been a root that is now lost.
-      return key > horizon.key && (isRoot || sequence !== (all[index - 1]?.sequence ?? 0) + 1);
+      return name.key > horizon.key && (name.isRoot || !areConsecutive(all[index - 1], name));
     });
     const lists = [
       expired.filter(({ isConsistent }) => isConsistent),

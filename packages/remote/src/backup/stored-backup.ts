@@ -14,7 +14,14 @@ import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import { readCheckpoint, readImageKey, type Checkpoint } from '../format/checkpoint.ts';
 import { bucketError, objectFault } from '../format/copies.ts';
-import { checkpointsPrefix, parseCheckpointKey, parseKey, partitionId, type CheckpointName } from '../format/keys.ts';
+import {
+  areConsecutive,
+  checkpointsPrefix,
+  parseCheckpointKey,
+  parseKey,
+  partitionId,
+  type CheckpointName,
+} from '../format/keys.ts';
 import { readMetadataObject, type MetadataObject } from '../format/metadata-object.ts';
 import { isTiered } from './core/partitions.ts';
 import { reportTimeoutMs, stepTimeoutMs } from './core/round.ts';
@@ -266,9 +273,9 @@ export async function* deletedTopics(
   { scheduler, existing }: { readonly scheduler?: Scheduler; readonly existing?: Iterable<Uuid> } = {},
 ): AsyncGenerator<DeletedTopic> {
   const newestFirst = all.toReversed();
-  const candidates = newestFirst.entries().filter(([index, { sequence }]) => {
+  const candidates = newestFirst.entries().filter(([index, name]) => {
     const next = newestFirst[index - 1];
-    return next === undefined || next.dropsTopic || next.isRoot || next.sequence !== sequence + 1;
+    return next === undefined || next.dropsTopic || next.isRoot || !areConsecutive(name, next);
   });
   // A decoded image can take tens of MiB of heap, so only the downloads are concurrent.
   const loads = loadAhead(candidates, concurrentImages, async ([index, { key }]) => ({

@@ -100,6 +100,11 @@ export function parseCheckpointKey(key: string): CheckpointName | undefined {
   };
 }
 
+/** Returns true if no content is missing between two checkpoints. A repeated checkpoint keeps its sequence number. */
+export function areConsecutive(previous: CheckpointName | undefined, next: CheckpointName): boolean {
+  return previous?.generation === next.generation && next.sequence <= previous.sequence + 1;
+}
+
 export function copyKey(key: string): string {
   return key.replace(checkpointsPrefix, checkpointCopiesPrefix) + copySuffix;
 }

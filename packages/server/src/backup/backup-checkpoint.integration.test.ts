@@ -20,11 +20,6 @@ async function startCluster(): Promise<BackedUpCluster> {
 
 const imageOf = (cluster: BackedUpCluster) => must(cluster.node().broker).broker.replicas.image;
 
-async function awaitRounds(cluster: BackedUpCluster, count: number): Promise<void> {
-  const sequence = (): number => must(imageOf(cluster).remoteCheckpoint).sequence;
-  await eventually(sequence).toBeGreaterThan(sequence() + count);
-}
-
 /** Deletes an object and its copy. Returns a function that puts them back. */
 function lose({ objects }: MemoryBucket, key: string): () => void {
   const lost = [...objects].filter(([one]) => one === key || one === copyKey(key));
@@ -37,7 +32,7 @@ async function stallBackup(cluster: BackedUpCluster): Promise<void> {
   await cluster.kafka.admin.alterConfig({ topic: 'orders' }, { 'retention.ms': yearMs });
   await cluster.backedUp();
   await cluster.stop(2);
-  await awaitRounds(cluster, 2);
+  await cluster.awaitRounds(2);
 }
 
 test('the garbage collector keeps the checkpoint that a restore falls back to after a lost image', async () => {
@@ -52,14 +47,14 @@ test('the garbage collector keeps the checkpoint that a restore falls back to af
   await cluster.start(1);
   const isExpired = (key: string): boolean => key < lost.key && parseCheckpointKey(key)?.time !== time;
   await eventually(() => cluster.keys('checkpoint').filter(isExpired)).toEqual([]);
-  await awaitRounds(cluster, 10);
+  await cluster.awaitRounds(10);
   expect(await verifyBackup(bucket)).toMatchObject({ time, damage: [] });
 });
 
 test('an audit of an intact bucket lists the topics once, and downloads no records or metadata', async () => {
   await using cluster = await startCluster();
   const { requests } = cluster.bucket;
-  await awaitRounds(cluster, 10);
+  await cluster.awaitRounds(10);
   requests.length = 0;
   await eventually(() => requests.filter(({ key }) => key === 'topics/').length).toBeGreaterThan(2);
   const reads = requests.filter(({ operation, range }) => operation !== 'put' && range?.length !== 1);
@@ -79,7 +74,7 @@ test('the audit and verify report an outdated copy of the prefix until it has al
   for (const [key] of newer) bucket.objects.delete(key);
   await cluster.start();
   await eventually(() => cluster.node(2).broker?.broker.tiering?.audit.lostObjects).toBe(1);
-  await awaitRounds(cluster, 10);
+  await cluster.awaitRounds(10);
   await eventually(async () => must(await verifyBackup(bucket)).damage.length).toBeGreaterThan(0);
 
   for (const [key, bytes] of newer) if (key.startsWith('topics/')) bucket.objects.set(key, bytes);
@@ -98,11 +93,11 @@ test('an outdated copy of the prefix does not shrink the backup of a topic whose
     { topic: 'orders' },
     { 'remote.log.copy.disable': true, 'local.retention.bytes': -2 },
   );
-  await awaitRounds(cluster, 2);
+  await cluster.awaitRounds(2);
   await cluster.stop(1);
   for (const key of bucket.objects.keys()) if (!outdated.has(key)) bucket.objects.delete(key);
   await cluster.start(1);
-  await awaitRounds(cluster, 5);
+  await cluster.awaitRounds(5);
   expect([...imageOf(cluster).remoteTopics.values()]).toMatchObject([{ endOffsets: [6] }]);
   await cluster.start(2);
   await cluster.backedUp();

@@ -13,7 +13,7 @@ import {
   type RequestInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import { parseKey, type MemoryBucket, type ParsedKey } from '@tidelog/remote';
+import { parseCheckpointKey, parseKey, type MemoryBucket, type ParsedKey } from '@tidelog/remote';
 import { freePorts, type LogLine } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
 import { expect, vi } from 'vitest';
@@ -204,9 +204,16 @@ export class BackedUpCluster implements AsyncDisposable {
     const now = clock.wall();
     const isCurrent = ({ running }: TestNode): boolean =>
       running === undefined ||
-      (running.backup?.ownership.generation !== undefined &&
-        (running.broker?.broker.replicas.image.remoteCheckpoint?.consistentAt ?? 0) > now);
+      (running.backup?.ownership.generation !== undefined && running.backup.consistentAt > now);
     await eventually(() => [...this.#nodes.values()].every(isCurrent)).toBe(true);
+  }
+
+  /** Waits until the controller has stored more than `count` further checkpoints. */
+  async awaitRounds(count: number): Promise<void> {
+    const { requests } = this.bucket;
+    const from = requests.length;
+    const stored = () => requests.slice(from).filter((one) => one.operation === 'put' && parseCheckpointKey(one.key));
+    await until(() => stored().length > count);
   }
 
   /** Returns the error message, or an empty string once every running node writes in the new generation. */

@@ -61,7 +61,9 @@ export class BackupProgress {
         const isNewer = highWatermark >= (partitions.get(partitionKey(replica))?.highWatermark ?? 0);
         if (role === 'leader' && isNewer) partitions.set(partitionKey(replica), { highWatermark, lastStableOffset });
       }
-      const sample = this.sampleBefore(replicas.image.remoteCheckpoint?.consistentAt ?? 0);
+    }
+    for (const { node } of allNodes) {
+      const sample = this.sampleBefore(node?.backup?.consistentAt ?? 0);
       if (sample !== undefined && sample.time > (this.#reported?.time ?? 0)) this.#reported = sample;
     }
   }
