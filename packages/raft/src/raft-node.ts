@@ -354,14 +354,25 @@ export class RaftNode {
     return outcome.kind === 'data' && leads() ? outcome.records : undefined;
   }
 
-  /** Limits fetches to what the link delivers in time, because the leader resigns unless it keeps receiving them. */
+  /**
+   * Limits fetches to what the link delivers in time, because the leader resigns unless it keeps receiving them. A
+   * batch cannot be divided, so while a large one is arriving, the node repeats its Fetch without requesting any bytes.
+   */
   #sender(): Send {
     const { world, config, clusterId, transport } = this.#options;
     const size = new TransferSize(config.fetchTimeoutMs / 2);
-    return async (to, request, onProgress) => {
+    return async (to, request, reportProgress) => {
       const options = { transport, clusterId, timeoutMs: config.requestTimeoutMs };
       if (!('maxBytes' in request)) return await sendRequest(options, to, request);
       const sentAt = world.clock.monotonic();
+      let repeatedAt = sentAt;
+      const onProgress = (): void => {
+        reportProgress();
+        if (request.kind !== 'fetch' || world.clock.monotonic() - repeatedAt < config.fetchTimeoutMs / 2) return;
+        repeatedAt = world.clock.monotonic();
+        // Only the original request decides whether the leader has failed.
+        sendRequest(options, to, { ...request, maxBytes: 0, maxWaitMs: 0 }).catch(() => undefined);
+      };
       const maxBytes = Math.min(request.maxBytes, size.bytes);
       const response = await sendRequest({ ...options, onProgress }, to, { ...request, maxBytes });
       let bytes = response.kind === 'fetchSnapshot' ? response.bytes.length : 0;

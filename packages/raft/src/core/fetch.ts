@@ -66,7 +66,7 @@ function respondWithRecords(member: Member, token: number, request: FetchRequest
   const maxBytes = Math.min(request.maxBytes, member.config.fetchMaxBytes);
   // A client that is not a replica, such as a tool that reads the log, may read only committed records.
   const upTo = replica.id < 0 ? Math.max(member.log.highWatermark, 0) : member.log.readableOffset;
-  const read = upTo > fetchOffset ? { offset: fetchOffset, upTo, maxBytes } : undefined;
+  const read = upTo > fetchOffset && maxBytes > 0 ? { offset: fetchOffset, upTo, maxBytes } : undefined;
   respondToFetch(member, token, { read });
 }
 

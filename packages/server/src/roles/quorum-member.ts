@@ -2,7 +2,7 @@
 import { DiskError, metadataTopic, metadataTopicId, sleep } from '@tidelog/core';
 import { defaultLogConfig, LogOfflineError, type LogStore } from '@tidelog/log';
 import type { Connections } from '@tidelog/net';
-import { Fetch, type Api, type ResponseOf } from '@tidelog/protocol';
+import { Fetch, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { createRaftNode, type RaftNode, type Transport, type TransportCall } from '@tidelog/raft';
 import { raftConfig } from '../config/settings.ts';
 import { controllerEndpoints } from '../controller-endpoints.ts';
@@ -110,7 +110,8 @@ class RaftTransport implements Transport {
     const { to, api, request, ...options } = call;
     const { longPolls, others, traffic } = this.#options;
     traffic.requests++;
-    const response = await (api.key === Fetch.key ? longPolls : others).send(to, api, request, options);
+    const isLongPoll = api.key === Fetch.key && (request as RequestInputOf<typeof Fetch>).maxBytes !== 0;
+    const response = await (isLongPoll ? longPolls : others).send(to, api, request, options);
     traffic.responses++;
     return response;
   }

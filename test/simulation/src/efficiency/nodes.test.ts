@@ -28,10 +28,10 @@ const snapshots = {
 };
 
 test.for([
-  { what: 'a snapshot', topicsPerBatch: 2, overrides: snapshots, isNeededForQuorum: true },
-  { what: 'a backlog', topicsPerBatch: 2, overrides: {}, isNeededForQuorum: true },
-  { what: 'one large batch', topicsPerBatch: 40, overrides: {}, isNeededForQuorum: false },
-])('a voter downloads $what of metadata once at 2 Mbit/s', async ({ topicsPerBatch, overrides, isNeededForQuorum }) => {
+  { what: 'a snapshot', topicsPerBatch: 2, overrides: snapshots },
+  { what: 'a backlog', topicsPerBatch: 2, overrides: {} },
+  { what: 'one large batch', topicsPerBatch: 40, overrides: {} },
+])('a voter downloads $what of metadata once at 2 Mbit/s', async ({ topicsPerBatch, overrides }) => {
   const cluster = new LinkedCluster(3, overrides);
   const { admin } = cluster.client('client');
   const { nodes } = cluster.sim;
@@ -55,7 +55,7 @@ test.for([
   lagging.start();
   await cluster.run(async () => {
     await cluster.sleep(1000);
-    if (isNeededForQuorum) other.kill();
+    other.kill();
     await cluster.sleep(9000);
   });
   const { highWatermark } = must(leader.node).raft.state();
