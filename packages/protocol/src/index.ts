@@ -68,6 +68,7 @@ export {
   type ControlRecordName,
 } from './records/control-records.ts';
 export { patchBatch, patchProducerId, patchTimestamps, shiftTimestamps, verifyCrc } from './records/patch-batch.ts';
+export { PieceCursor } from './records/piece-cursor.ts';
 export { RecordCursor } from './records/record-cursor.ts';
 export { readVarlong, sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './records/varint.ts';
 export { VisibleBatches } from './records/visible-batches.ts';

@@ -5,7 +5,7 @@ import { isReadCommitted, type SharePartitionConfig } from './core/delivery-poli
 import { ceilingIndex } from './core/range-list.ts';
 import type { AcquiredRecords, AcquireRequest, SharePartitionCore } from './core/share-partition-core.ts';
 import { nowOf, type ShareDeps } from './share-deps.ts';
-import { ShareLog, type ShareBatch, type ShareRead } from './share-log.ts';
+import { ShareLog, trimBatch, type ShareBatch, type ShareRead } from './share-log.ts';
 
 export interface ReadPartition {
   readonly replica: Replica;
@@ -52,6 +52,8 @@ const readMargin = 1.25;
 /** The maximum size of one read, which limits how long the leader takes to process its batches. */
 const maxReadBytes = 1024 * 1024;
 const maxReadOffsets = 10_000;
+/** A fetch can acquire this much of its first batch even if MaxBytes is smaller. */
+const minAcquiredBytes = 65_536;
 
 export class SharePartitionReader {
   readonly #deps: ShareDeps;
@@ -151,13 +153,18 @@ export class SharePartitionReader {
     const endOffset = (batches.at(-1) ?? first).lastOffset + 1;
     this.#bytesPerOffset = bytes / (endOffset - first.firstOffset);
     this.#sizeAtEnd = endOffset === replica.logEndOffset ? (replica.log?.sizeInBytes ?? 0) : Infinity;
-    const { memberId, offset, maxRecords, isRecordLimit, hasOtherRecords } = step;
+    const { memberId, offset, isRecordLimit, hasOtherRecords } = step;
+    // On a slow link, the locks could expire during the download of one large batch.
+    const maxBytes = Math.max(step.maxBytes, minAcquiredBytes);
+    const mustTrim = bytes > maxBytes && first.header.codec === 'none';
+    const maxRecords = Math.min(step.maxRecords, mustTrim ? Math.ceil(maxBytes / this.#bytesPerOffset) : Infinity);
     const request = { memberId, offset, batches, maxRecords, isRecordLimit, hasOtherRecords };
     const { acquired, needsIsolation } = core.acquire(request, nowOf(this.#deps));
-    const needed = batches.filter(({ firstOffset, lastOffset }) => {
-      return (acquired[ceilingIndex(acquired, firstOffset)]?.firstOffset ?? Infinity) <= lastOffset;
+    const needed = batches.flatMap((batch) => {
+      const from = acquired[ceilingIndex(acquired, batch.firstOffset)]?.firstOffset ?? Infinity;
+      return from > batch.lastOffset ? [] : trimBatch(batch, from, acquired.at(-1)?.lastOffset ?? from);
     });
     if (acquired.length === 0) return { ...nothing, isFull: needsIsolation };
-    return { error: ErrorCode.NONE, acquired, batches: needed, isFull: false, isExclusive: needsIsolation, release };
+    return { error: ErrorCode.NONE, acquired, batches: needed, isFull: mustTrim, isExclusive: needsIsolation, release };
   }
 }
