@@ -586,10 +586,11 @@ test('a worker stays unhealthy while only its acquisitions fail', async () => {
   expect([health, worker.health().isHealthy]).toEqual([[true, false, false], true]);
 });
 
-test('a worker acquires fewer jobs after each lost response', async () => {
-  const maxJobs: unknown[] = [];
+test('a worker releases the jobs of a lost response, and then requests a small one', async () => {
+  const limits: unknown[] = [];
   const onSent = ({ api, request }: RequestEvent): void => {
-    if (api.name === 'FetchJobs') maxJobs.push((request as { maxJobs: number }).maxJobs);
+    const { maxJobs, maxBytes } = request as { maxJobs: number; maxBytes: number };
+    if (api.name === 'FetchJobs') limits.push(`${maxJobs}:${maxBytes}`);
   };
   await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger, requestListener: { onSent } });
   const queue = kafka.queue('slow-link');
@@ -600,7 +601,7 @@ test('a worker acquires fewer jobs after each lost response', async () => {
   using loss = servers.intercept({ api: 'FetchJobs', times: 1, disconnect: 'after' });
   await queue.resume();
   await untilCounts(queue, {});
-  expect([loss.requests.length, maxJobs.join()]).toEqual([1, expect.stringContaining('16,0,8,')]);
+  expect([loss.requests.length, limits.join()]).toEqual([1, expect.stringMatching(/16:\d+,0:65536,16:65536,/)]);
 });
 
 test('a worker does not report a completion whose job was changed after its lock had expired', async () => {

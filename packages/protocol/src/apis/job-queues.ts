@@ -106,6 +106,8 @@ export const FetchJobs = api('FetchJobs', {
     outcomes: array({ token: int64(), outcome: int8(), ...delay, ...jobRunFields }),
     // Replaces the progress of these held jobs. The others keep theirs.
     progress: array({ token: int64(), json: string() }, { tag: 0 }),
+    // The acquired jobs exceed this size by at most one job.
+    maxBytes: int32({ default: 0x7fff_ffff, tag: 1 }),
   },
   response: {
     ...result,

@@ -19,7 +19,9 @@ export function watchWorkerLocks(cluster: SimCluster, onFetch: (nodeId: number |
       if (api !== FetchJobs || response === undefined) return;
       const { errorCode, lost } = response as ResponseOf<typeof FetchJobs>;
       if (errorCode !== ErrorCode.NONE) return;
-      const { workerId, lockMs, outcomes } = request as RequestOf<typeof FetchJobs>;
+      const { workerId, lockMs, outcomes, held, maxJobs } = request as RequestOf<typeof FetchJobs>;
+      // A request that neither lists nor acquires a job confirms no lock.
+      if (held.length === 0 && maxJobs === 0) return;
       const elapsedMs = cluster.scheduler.now - (renewedAt.get(workerId) ?? -Infinity);
       renewedAt.set(workerId, sentAt.get(request as object) ?? -Infinity);
       // A finished job is reported as lost if an earlier request has applied its outcome.
