@@ -41,9 +41,9 @@ export interface ProducerOptions {
    */
   readonly lingerMs?: Millis | undefined;
   /**
-   * The maximum batch size in bytes, before compression (batch.size). Lower it for the topics of share consumers, which
-   * download a whole batch even if they acquire only one of its records.
-   * @defaultValue 64 to 512 KiB, depending on the speed of the link. 64 KiB if the producer is not idempotent.
+   * The maximum batch size in bytes, before compression (batch.size). A share consumer downloads a whole batch for
+   * each acquisition if the batch is compressed or the broker is Apache Kafka.
+   * @defaultValue 64 to 512 KiB, depending on the link. 64 KiB if the producer is not idempotent.
    */
   readonly batchBytes?: number | undefined;
   /**
@@ -70,6 +70,8 @@ export interface ProducerOptions {
    * @defaultValue 120000
    */
   readonly deliveryTimeoutMs?: Millis | undefined;
+  /** @internal Replaces `deliveryTimeoutMs`, which must be Infinity. It counts only while a partition keeps failing. */
+  readonly retryTimeoutMs?: Millis | undefined;
   /**
    * How long `close` waits for buffered records, in milliseconds. Records that are still unsent then fail with
    * `CLOSED`.

@@ -32,6 +32,7 @@ export interface ProduceSenderOptions {
   /** The transaction manager. Undefined for a non-transactional producer. */
   readonly transactions: TransactionManager | undefined;
   readonly deliveryTimeoutMs: Millis;
+  readonly retryTimeoutMs?: Millis | undefined;
   readonly baseBatchBytes: number;
   /** Called when buffer space may have been freed. */
   readonly onSpaceFreed: () => void;
@@ -233,8 +234,12 @@ export class ProduceSender {
         this.#onResponse(parts, await this.#cluster.requestOnce(routeTo.broker(nodeId), Produce, request, options));
       }
       const bytes = parts.reduce((sum, { batch }) => sum + batch.byteLength, 0);
-      this.#requestSizeOf(nodeId).record(bytes, world.clock.monotonic() - sentAt);
+      const elapsedMs = world.clock.monotonic() - sentAt;
+      this.#requestSizeOf(nodeId).record(bytes, elapsedMs);
+      for (const { queue } of parts) queue.onResponse(elapsedMs);
     } catch (error) {
+      // The request made progress until at most one request timeout ago.
+      for (const { queue } of parts) queue.setFailing(Math.max(sentAt, world.clock.monotonic() - requestTimeoutMs));
       this.#requestSizes.delete(nodeId);
       this.#onRequestFailed(nodeId, parts, error);
     } finally {
@@ -355,7 +360,7 @@ export class ProduceSender {
   }
 
   #expired({ queue, batch: { failure } }: Sendable): KafkaError {
-    const { deliveryTimeoutMs } = this.#options;
+    const deliveryTimeoutMs = this.#options.retryTimeoutMs ?? this.#options.deliveryTimeoutMs;
     const last = failure?.message ?? this.#whyUnsent(queue);
     const text = `Delivery timed out after ${deliveryTimeoutMs} ms (deliveryTimeoutMs); the batch may be in the log`;
     return new KafkaError('TIMED_OUT', `${text}: ${last}`, { cause: failure });

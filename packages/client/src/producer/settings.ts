@@ -11,8 +11,6 @@ export interface ProducerSettings extends AccumulatorSettings {
   /** The wire value of acks: -1 means all. */
   readonly acks: -1 | 0 | 1;
   readonly isIdempotent: boolean;
-  /** The batch size that applies even on a slow link, and after which the sticky partitioner switches. */
-  readonly baseBatchBytes: number;
   readonly allowDeniedProducerId: boolean;
   readonly allowAutoTopicCreation: boolean;
   readonly transactionalId: string | null;
@@ -35,6 +33,7 @@ const optionNames: OptionNames<ProducerOptions> = {
   maxInFlight: true,
   maxBufferedBytes: true,
   deliveryTimeoutMs: true,
+  retryTimeoutMs: true,
   closeTimeoutMs: true,
   allowAutoTopicCreation: true,
   partitioner: true,
@@ -82,6 +81,7 @@ export function settingsOf(options: ProducerOptions): ProducerSettings {
     maxRequestBytes,
     maxBufferedBytes: atLeast(1, 'maxBufferedBytes', options.maxBufferedBytes ?? 33_554_432),
     deliveryTimeoutMs: atLeast(1, 'deliveryTimeoutMs', options.deliveryTimeoutMs ?? 120_000),
+    retryTimeoutMs: options.retryTimeoutMs,
   };
 }
 

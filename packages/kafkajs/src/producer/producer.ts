@@ -121,7 +121,7 @@ export type Producer = Sender & {
 export class BatchingProducer implements Producer {
   readonly events: ProducerEvents = producerEvents;
   readonly #config: ProducerConfig;
-  readonly #deliveryTimeoutMs: number;
+  readonly #retryTimeoutMs: number;
   readonly #logger: Logger;
   readonly #events: Events<ProducerPayloads>;
   readonly #client: ClientHandle;
@@ -145,7 +145,7 @@ export class BatchingProducer implements Producer {
     this.#partition = createPartitioner();
     this.#client.register(this);
     this.#queue = new SendQueue({ create: config.allowAutoTopicCreation ?? true });
-    this.#deliveryTimeoutMs = operationTimeoutMs(settings);
+    this.#retryTimeoutMs = operationTimeoutMs(settings);
     this.on = this.#events.on;
   }
 
@@ -230,7 +230,8 @@ export class BatchingProducer implements Producer {
       maxRequestBytes,
       maxInFlight,
       maxBufferedBytes: Infinity,
-      deliveryTimeoutMs: this.#deliveryTimeoutMs,
+      deliveryTimeoutMs: Infinity,
+      retryTimeoutMs: this.#retryTimeoutMs,
     };
   }
 

@@ -117,6 +117,30 @@ test.for([1, 12])('a producer fills a slow link behind a proxy, with %i partitio
   expect(linkShare).toBeGreaterThan(0.9);
 });
 
+describe('a producer that limits only its retries, as that of @tidelog/kafkajs does', () => {
+  const options = { deliveryTimeoutMs: Infinity, retryTimeoutMs: 39_000 };
+
+  test.for([
+    { partitions: 24, count: 400, bytes: 5000 },
+    { partitions: 1, count: 3, bytes: 700_000 },
+  ])('delivers $count records over a slow link that breaks once', async ({ partitions, count, bytes }) => {
+    const { cluster, far } = await start(slow, partitions);
+    void cluster.sleep(50_000).then(() => cluster.sim.network.resetSome(must(cluster.sim.nodes[0]?.owner), 1));
+    expect(await cluster.run(() => far.producer(options).send('t', recordsOf(count, bytes)))).toHaveLength(count);
+  });
+
+  test.for(['silent', 'down'])('times out if the broker is %s', async (state) => {
+    const { cluster, far, forth, measure } = await start(slow);
+    const producer = far.producer(options);
+    await cluster.run(() => producer.send('t', { value: 'first' }));
+    if (state === 'silent') forth.cut();
+    else cluster.sim.nodes[0]?.kill();
+    const send = () => producer.send('t', recordsOf(100, 5000));
+    const { ms } = await measure(0, () => expect(send()).rejects.toMatchObject({ code: 'TIMED_OUT' }));
+    expect(ms / 1000).toBeCloseTo(40, -1);
+  });
+});
+
 test('a producer adapts its batches to a small max.message.bytes, and keeps their order', async () => {
   const { cluster, near, far, measure } = await start(distant);
   await cluster.run(() => near.admin.createTopics({ small: { config: { 'max.message.bytes': 20_000 } } }));

@@ -15,11 +15,14 @@ export interface AccumulatorSettings {
   readonly codec: Codec;
   /** The maximum batch size in bytes. Only a batch with a single record may exceed it. */
   readonly batchBytes: number;
+  /** The batch size that applies even on a slow link, and after which the sticky partitioner switches. */
+  readonly baseBatchBytes: number;
   readonly lingerMs: Millis;
   readonly maxRequestBytes: number;
   readonly maxInFlight: number;
   readonly maxBufferedBytes: number;
   readonly deliveryTimeoutMs: Millis;
+  readonly retryTimeoutMs?: Millis | undefined;
 }
 
 export interface Sendable {
@@ -61,6 +64,9 @@ interface Draft {
   bytes: number;
   uncompressedBytes: number;
 }
+
+/** Five batches of this size per millisecond of round trip carry about 80 MB/s. */
+const batchBytesPerMs = 16_384;
 
 export class Accumulator {
   readonly #settings: AccumulatorSettings;
@@ -117,7 +123,7 @@ export class Accumulator {
 
   /** Appends a record to the partition's open batch or starts a new one. Reads the clock only for a new batch. */
   append(queue: PartitionQueue, record: RecordParts, now: () => Millis, receipt?: Receipt, codec = this.codec): void {
-    const batchBytes = Math.min(this.#settings.batchBytes, queue.maxBatchBytes);
+    const batchBytes = Math.min(this.#settings.batchBytes, this.#maxBytesOf(queue, codec));
     let batch = queue.open;
     const before = batch?.byteLength ?? 0;
     if (batch?.codec === codec && batch.append(record, batchBytes, receipt)) {
@@ -146,10 +152,11 @@ export class Accumulator {
     let wakeAt = Infinity;
     for (const queue of this.#active) {
       if (queue.isRemoved) for (const batch of queue.expire(() => true)) orphaned.push({ queue, batch });
-      for (const batch of queue.expire((one) => this.#deadlineOf(one) <= now)) expired.push({ queue, batch });
+      for (const batch of queue.expire((one) => this.#deadlineOf(queue, one, context) <= now))
+        expired.push({ queue, batch });
       const { head } = queue;
       if (head === undefined) continue;
-      wakeAt = Math.min(wakeAt, this.#deadlineOf(head));
+      wakeAt = Math.min(wakeAt, this.#deadlineOf(queue, head, context));
       const readyAt = this.#readyAt(queue, head);
       if (readyAt > now) {
         wakeAt = Math.min(wakeAt, readyAt);
@@ -163,7 +170,7 @@ export class Accumulator {
         const linkBytes = context.linkBytesOf(nodeId);
         // A batch that cannot be sent yet stays open for more records.
         if (!this.#fitsInRequest(drafts, nodeId, head, linkBytes)) continue;
-        const batch = this.#headWithin(queue, Math.min(linkBytes, queue.maxBatchBytes));
+        const batch = this.#headWithin(queue, Math.min(linkBytes, this.#maxBytesOf(queue, head.codec)));
         if (this.#trySeal(batch, toCompress)) this.#draft(drafts, nodeId, { queue, batch });
       }
     }
@@ -202,8 +209,20 @@ export class Accumulator {
     return batches;
   }
 
-  #deadlineOf(batch: Batch): Millis {
-    return batch.createdAt + this.#settings.deliveryTimeoutMs;
+  #deadlineOf(queue: PartitionQueue, { createdAt }: Batch, { now, leaderOf }: PlanContext): Millis {
+    const { deliveryTimeoutMs, retryTimeoutMs } = this.#settings;
+    if (retryTimeoutMs === undefined) return createdAt + deliveryTimeoutMs;
+    const hasLeader = leaderOf(queue) !== undefined;
+    queue.setFailing(hasLeader && queue.failures === 0 ? undefined : now);
+    const deadline = Math.max(createdAt, queue.failingSince) + retryTimeoutMs;
+    // A retry that was due in time may wait for earlier requests, or be a slow upload.
+    return hasLeader && queue.notBefore < deadline ? Infinity : deadline;
+  }
+
+  /** A compressed batch grows only as far as the round trip requires, because share consumers download it whole. */
+  #maxBytesOf({ maxBatchBytes, roundTripMs }: PartitionQueue, codec: Codec): number {
+    if (codec === 'none') return maxBatchBytes;
+    return Math.min(maxBatchBytes, Math.max(this.#settings.baseBatchBytes, Math.ceil(roundTripMs * batchBytesPerMs)));
   }
 
   #readyAt(queue: PartitionQueue, head: Batch): Millis {

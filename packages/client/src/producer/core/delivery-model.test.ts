@@ -71,7 +71,12 @@ const textsOf = (records: Buffer): string[] => records.toString('latin1').match(
 function run(seed: number, { losesRecords }: { readonly losesRecords: boolean }): void {
   const random = new SeededRandom(seed);
   const settings = { codec: 'none', batchBytes: 300, lingerMs: 3, maxRequestBytes: 1000, maxInFlight: 5 } as const;
-  const accumulator = new Accumulator({ ...settings, maxBufferedBytes: 1e6, deliveryTimeoutMs: 1e12 });
+  const accumulator = new Accumulator({
+    ...settings,
+    baseBatchBytes: 1,
+    maxBufferedBytes: 1e6,
+    deliveryTimeoutMs: 1e12,
+  });
   const queues = [0, 1].map((partition) => new PartitionQueue('t', partition));
   const logs = queues.map(() => new Log());
   const accepted: string[][] = [[], []];

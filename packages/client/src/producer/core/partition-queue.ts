@@ -51,6 +51,8 @@ export class PartitionQueue {
   #nextSequence = 0;
   #notBefore: Millis = -Infinity;
   #failures = 0;
+  #failingSince: Millis = Infinity;
+  #roundTripMs: Millis = Infinity;
   #nextOrdinal = 0;
   #exhaustedId = -1;
   #expectedBytes = 0;
@@ -74,6 +76,24 @@ export class PartitionQueue {
   /** The number of consecutive failed attempts. */
   get failures(): number {
     return this.#failures;
+  }
+
+  get failingSince(): Millis {
+    return this.#failingSince;
+  }
+
+  /** Records a time at which the partition was failing, or with undefined that it has recovered. */
+  setFailing(at: Millis | undefined): void {
+    this.#failingSince = at === undefined ? Infinity : Math.min(this.#failingSince, at);
+  }
+
+  /** The shortest time to a response from the current leader since the last failure. */
+  get roundTripMs(): Millis {
+    return this.#roundTripMs;
+  }
+
+  onResponse(elapsedMs: Millis): void {
+    this.#roundTripMs = Math.min(this.#roundTripMs, elapsedMs);
   }
 
   /** The batch that is still accepting records, if any. */
@@ -146,6 +166,7 @@ export class PartitionQueue {
     batch.attempts++;
     batch.ordinal = this.#nextOrdinal++;
     this.#expectedBytes = Math.min(Math.ceil(batch.byteLength * 1.1), expectedBytesMax);
+    if (this.#sentTo !== nodeId || this.#failures > 0) this.#roundTripMs = Infinity;
     this.#sentTo = nodeId;
     if (identity !== undefined && batch.sequence < 0) this.#number(batch, identity);
     this.#inFlight.push(batch);

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { settingsOf } from '../settings.ts';
+import { Accumulator } from './accumulator.ts';
+import { PartitionQueue } from './partition-queue.ts';
+
+test.for([
+  { roundTripMs: 1, count: 1 },
+  { roundTripMs: 60, count: 8 },
+])('at $roundTripMs ms, a compressed batch holds $count records of 60 KB', ({ roundTripMs, count }) => {
+  const accumulator = new Accumulator(settingsOf({ compression: 'lz4' }));
+  const queue = new PartitionQueue('t', 0);
+  const record = { key: null, value: Buffer.alloc(60_000), headers: [], timestamp: 0 };
+  for (let index = 0; index < 10; index++) accumulator.append(queue, record, () => 0);
+  queue.onResponse(roundTripMs);
+  const plan = accumulator.plan({ now: 0, identity: undefined, leaderOf: () => 1, linkBytesOf: () => Infinity });
+  expect(plan.toCompress.map((batch) => batch.count)).toEqual([count]);
+});
