@@ -81,7 +81,7 @@ for (const [index, { death, delay }] of deaths.entries()) {
         let log = await revive(fixture, death);
         log.updateHighWatermark(log.logEndOffset);
         expect(log.logEndOffset, `log end offset, operation ${n}`).toBe(end);
-        expect(log.lost('hole'), `lost segments, operation ${n}`).toBeUndefined();
+        expect(log.losses.range('hole'), `lost segments, operation ${n}`).toBeUndefined();
         expect(latestOf((await readBack(fixture, log)).entries), `operation ${n}`).toEqual(model.latest());
         await compactAll(fixture);
         expect(latestOf((await readBack(fixture, log)).entries), `compacted, operation ${n}`).toEqual(model.latest());

@@ -58,7 +58,7 @@ async function run(seed: number): Promise<void> {
     }
     if (dice <= 1) {
       log.updateHighWatermark(log.logEndOffset);
-      expect(log.lost('hole'), 'lost segments').toBeUndefined();
+      expect(log.losses.range('hole'), 'lost segments').toBeUndefined();
       const again = await readBack(fixture, log);
       expect(latestOf(again.entries), 'latest values after a restart').toEqual(model.latest());
       expect(again.bytes.equals(after.bytes), 'log bytes after a restart').toBe(true);

@@ -1,4 +1,4 @@
-/** The outcomes of recovery. docs/design/storage.md#outcomes-of-recovery lists what a replica does about each. */
+/** The outcomes of recovery. loss-plan.ts decides what a replica does about each. */
 import { Chunks } from '@tidelog/core';
 import { buildBatch, maxOffsetDelta } from '@tidelog/protocol';
 

@@ -307,7 +307,7 @@ class Run {
     const log = this.#log;
     const { logStartOffset, logEndOffset } = log;
     expect(logStartOffset, 'the log start offset').toBeLessThanOrEqual(this.#deleted);
-    expect(log.lost('hole'), 'the lost segments').toBeUndefined();
+    expect(log.losses.range('hole'), 'the lost segments').toBeUndefined();
     const batches = this.#history.filter(
       ({ endOffset }) => endOffset > logStartOffset && logStartOffset < logEndOffset,
     );

@@ -6,9 +6,11 @@ import type { LogOptions } from '@tidelog/core';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { LogSegments } from '../core/log-segments.ts';
-import type { Loss, LostRange } from '../core/loss.ts';
+import { planLoss, type Copies, type LossPlan } from '../core/loss-plan.ts';
+import { coveringRange, type Loss, type LostRange } from '../core/loss.ts';
 import { lostSegmentMarkerName, parseLostSegmentMarker, parseMarker, markerName } from '../core/segment-names.ts';
 import type { Segment } from '../segment/segment.ts';
+import { CorruptLogError } from '../shared/log-offline-error.ts';
 import type { CompactionEnd } from './compaction-end.ts';
 import type { LogStatus } from './log-status.ts';
 import { createMarker, removeMarker, renameIfExists, type LogFiles } from './segment-files.ts';
@@ -41,7 +43,7 @@ export class LogLosses {
     this.#log = log;
   }
 
-  /** See `PartitionLog.losses`. */
+  /** The outcome of recovery, without the losses that were repaired or accepted since. Empty for an intact log. */
   list(): Loss[] {
     const { offsets, status, compactionEnd, tier } = this.#log;
     const { start, localStart, next } = offsets;
@@ -55,6 +57,23 @@ export class LogLosses {
     if (confirmedEnd < next) losses.push({ kind: 'lastBatch', from: confirmedEnd, to: next });
     if (next < compactionEnd.offset) losses.push({ kind: 'successors', from: next, to: compactionEnd.offset });
     return losses;
+  }
+
+  /** Returns the range that covers the losses of one kind, if there are any. Intact segments can lie between holes. */
+  range(kind: Loss['kind']): LostRange | undefined {
+    return coveringRange(this.list(), kind);
+  }
+
+  /** Returns what the log's replica does about the current losses. */
+  plan(copies?: Omit<Copies, 'isTiered'>): LossPlan {
+    return planLoss(this.list(), { isTiered: this.#log.config.remoteStorageEnable, ...copies });
+  }
+
+  /** Marks the log as corrupt because it lacks committed records, so that an intact replica replaces it. */
+  markCorrupt(): void {
+    const { path, status } = this.#log;
+    if (status.corruption === undefined)
+      status.reportCorruption(new CorruptLogError(`${path} has lost committed records`, { path }));
   }
 
   /** Reads the marker files from the names in the log's directory at startup. TierState must have read its own. */
@@ -101,7 +120,10 @@ export class LogLosses {
     return !config.keepsWholeLog && !config.cleanupPolicy.includes('compact') && !status.hasLostSegments;
   }
 
-  /** See `PartitionLog.resolveStart`. */
+  /**
+   * Decides what missing oldest segments mean. A `delete` topic continues without them, as in Kafka, and they are a
+   * hole in any other log. Call it once the log has its config, and a tiered log its remote log.
+   */
   resolveStart(): void {
     const { config, context, name, segments, tier } = this.#log;
     const first = segments.first.baseOffset;

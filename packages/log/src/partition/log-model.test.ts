@@ -184,7 +184,7 @@ class Run {
     await this.fixture.world.settle();
     if (this.fixture.config.flushBeforeAck) model.durable = model.end;
     expect([log.logStartOffset, log.logEndOffset]).toEqual([model.start, model.end]);
-    expect(log.lost('hole')).toBeUndefined();
+    expect(log.losses.range('hole')).toBeUndefined();
     const from = model.start + this.random.below(model.end - model.start + 1);
     const { bytes } = await readAll(this.fixture.world, log, from, 1 + this.random.below(900));
     const read: Entry[] = [];

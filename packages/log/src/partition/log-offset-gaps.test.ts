@@ -55,7 +55,7 @@ test('a lost segment that covers 2^31 offsets is reported', async () => {
   await replicate(fixture, batchAt(0), batchAt(1, far), batchAt(far + 1));
   const log = await fixture.restart();
   fixture.world.disk.remove(must(log.segments()[1]).path);
-  expect((await fixture.restart()).lost('hole')).toEqual({ from: 1, to: far + 1 });
+  expect((await fixture.restart()).losses.range('hole')).toEqual({ from: 1, to: far + 1 });
 });
 
 test('recovery truncates a later batch whose corrupt base offset is beyond the range of the indexes', async () => {
@@ -217,9 +217,9 @@ test.for(['delete', 'compact'] as const)(
     await replicate(fixture, batchAt(0), batchAt(1));
     corruptBaseOffset(fixture, { index: 1, offset: 3 });
     const log = await fixture.kill();
-    expect([log.offline, log.corruption, log.lost('lastBatch')?.from]).toEqual([undefined, undefined, 1]);
+    expect([log.offline, log.corruption, log.losses.range('lastBatch')?.from]).toEqual([undefined, undefined, 1]);
     log.assignEpoch(1, 4);
-    expect([log.corruption !== undefined, log.losses]).toEqual([true, []]);
+    expect([log.corruption !== undefined, log.losses.list()]).toEqual([true, []]);
   },
 );
 
@@ -227,7 +227,8 @@ test('the next segment confirms the base offset of the last batch', async () => 
   const fixture = await LogFixture.open();
   await replicate(fixture, batchAt(0), batchAt(3), batchAt(4));
   await fixture.world.run(fixture.log().truncateTo(4));
-  expect(await fixture.kill()).toMatchObject({ logEndOffset: 4, losses: [] });
+  const { logEndOffset, losses } = await fixture.kill();
+  expect([logEndOffset, losses.list()]).toEqual([4, []]);
 });
 
 test.for(['kill', 'restart'] as const)('a synced last batch stays unconfirmed after another %s', async (stop) => {
@@ -236,7 +237,7 @@ test.for(['kill', 'restart'] as const)('a synced last batch stays unconfirmed af
   corruptBaseOffset(fixture, { index: 1, offset: 3 });
   await fixture.kill();
   await makeDurable(fixture);
-  expect((await fixture[stop]()).lost('lastBatch')?.from).toBe(1);
+  expect((await fixture[stop]()).losses.range('lastBatch')?.from).toBe(1);
 });
 
 /** Returns a copied log with one segment per batch. The epochs start at 2, 4 and 8, and the offset 6 is in a gap. */

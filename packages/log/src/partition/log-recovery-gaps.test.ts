@@ -40,7 +40,7 @@ test('the indexes of a missing segment prove its loss, however often the recover
     isDone = changes <= allowed;
     disk.fault = undefined;
     const log = await fixture.kill();
-    expect([log.logEndOffset, log.lost('hole'), strayOffsets(fixture)]).toEqual([14, { from: 4, to: 8 }, []]);
+    expect([log.logEndOffset, log.losses.range('hole'), strayOffsets(fixture)]).toEqual([14, { from: 4, to: 8 }, []]);
     expect(log.oldestOpenTransaction?.producerId).toBe(7);
   }
 });
@@ -49,11 +49,11 @@ test.for([0, 4])('a log without tiering finds the loss of segment %i until reten
   const fixture = await fill(false);
   lose(fixture, from, '.log');
   const log = await fixture.kill();
-  expect([log.logEndOffset, log.lost('hole')]).toEqual([14, { from, to: from + 4 }]);
+  expect([log.logEndOffset, log.losses.range('hole')]).toEqual([14, { from, to: from + 4 }]);
   log.updateHighWatermark(14);
   log.incrementLogStartOffset(12, 'DeleteRecords');
   await fixture.world.run(log.runRetention());
-  expect((await fixture.kill()).lost('hole')).toBeUndefined();
+  expect((await fixture.kill()).losses.range('hole')).toBeUndefined();
 });
 
 test.for([undefined, 'ENOSPC'] as const)('a truncation sets the later segments aside: %s', async (code) => {
@@ -64,7 +64,11 @@ test.for([undefined, 'ENOSPC'] as const)('a truncation sets the later segments a
   const reopened = await fixture.kill();
   world.disk.fault = undefined;
   await world.advance(1000);
-  expect([reopened.logEndOffset, reopened.lost('hole'), strayOffsets(fixture)]).toEqual([4, undefined, [8, 12]]);
+  expect([reopened.logEndOffset, reopened.losses.range('hole'), strayOffsets(fixture)]).toEqual([
+    4,
+    undefined,
+    [8, 12],
+  ]);
 });
 
 test('the loss of the end of a segment is a torn write', async () => {
@@ -73,7 +77,7 @@ test('the loss of the end of a segment is a torn write', async () => {
   file.truncate(file.size() / 2);
   file.close();
   const reopened = await fixture.kill();
-  expect([reopened.logEndOffset, reopened.lost('hole'), reopened.offline]).toEqual([6, undefined, undefined]);
+  expect([reopened.logEndOffset, reopened.losses.range('hole'), reopened.offline]).toEqual([6, undefined, undefined]);
 });
 
 test('a crash while a log is set aside does not leave its empty last segment as the log', async () => {
@@ -87,7 +91,7 @@ test('a crash while a log is set aside does not leave its empty last segment as 
     isDone = changes <= allowed;
     world.disk.fault = undefined;
     const reopened = await fixture.kill();
-    expect([reopened.logStartOffset, reopened.lost('hole')]).toEqual([0, undefined]);
+    expect([reopened.logStartOffset, reopened.losses.range('hole')]).toEqual([0, undefined]);
   }
 });
 
@@ -105,7 +109,11 @@ test('an empty segment before a lost one is a torn write, so the next recovery k
   await fixture.world.run(log.flush());
   const end = log.logEndOffset;
   const reopened = await fixture.kill();
-  expect([reopened.logEndOffset, reopened.lost('hole'), strayOffsets(fixture)]).toEqual([end, undefined, [3, 4]]);
+  expect([reopened.logEndOffset, reopened.losses.range('hole'), strayOffsets(fixture)]).toEqual([
+    end,
+    undefined,
+    [3, 4],
+  ]);
 });
 
 /** Shuts the store down cleanly, changes its files and reopens it. */
@@ -121,8 +129,8 @@ test('a log without tiering finds the loss of its first segment and start marker
     lose(fixture, 0, '');
     fixture.world.disk.remove('/data/t-0/local-start.0');
   });
-  expect(fixture.log().lost('hole')).toEqual({ from: 0, to: 4 });
-  expect((await fixture.kill()).lost('hole')).toEqual({ from: 0, to: 4 });
+  expect(fixture.log().losses.range('hole')).toEqual({ from: 0, to: 4 });
+  expect((await fixture.kill()).losses.range('hole')).toEqual({ from: 0, to: 4 });
 });
 
 test('a shutdown does not count as clean if the recovery points are lost', async () => {
@@ -153,7 +161,7 @@ test.for(['Tidelog', 'Kafka'])('a missing first segment and start marker after a
   world.disk.remove('/data/t-0/local-start.0');
   const reopened = await fixture.kill();
   reopened.tier.setRemote(undefined);
-  expect(reopened.lost('hole')).toEqual(writer === 'Tidelog' ? { from: 0, to: 4 } : undefined);
+  expect(reopened.losses.range('hole')).toEqual(writer === 'Tidelog' ? { from: 0, to: 4 } : undefined);
 });
 
 test.for([
@@ -162,10 +170,11 @@ test.for([
 ])('missing oldest segments move the log start permanently: $removed', async ({ removed, start, losses }) => {
   const fixture = await fill(false);
   await restartAfter(fixture, () => removed.forEach((offset) => lose(fixture, offset, '')));
-  fixture.log().resolveStart();
+  fixture.log().losses.resolveStart();
   expect(fixture.warnings).toContainEqual(expect.stringContaining(`it now starts at offset ${start}`));
   await fixture.world.run(fixture.log().filesSettled());
-  expect(await fixture.kill()).toMatchObject({ logStartOffset: start, logEndOffset: 14, losses });
+  const killed = await fixture.kill();
+  expect([killed.logStartOffset, killed.logEndOffset, killed.losses.list()]).toEqual([start, 14, losses]);
 });
 
 test('a power failure at any step of a salvage keeps the corrupt segment and the intact batches', async () => {

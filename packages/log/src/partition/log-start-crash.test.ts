@@ -237,6 +237,9 @@ test('a power failure is not a loss if a sync has moved the recovery point into 
     world.disk.fault = undefined;
     await world.run(world.disk.syncDirectory(log.path));
     const reopened = await fixture.crash();
-    expect([reopened.offline?.message, reopened.lost('hole')], `operation ${n}`).toEqual([undefined, undefined]);
+    expect([reopened.offline?.message, reopened.losses.range('hole')], `operation ${n}`).toEqual([
+      undefined,
+      undefined,
+    ]);
   }
 });

@@ -72,8 +72,8 @@ test.each([
   if (how === 'restart') await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
   for (const offset of lost) removeSegmentFiles(fixture, log, offset);
   await (how === 'restart' ? fixture.openStore() : fixture.kill());
-  expect(fixture.log().lost('hole')).toEqual(range);
-  expect((await fixture.restart()).lost('hole')).toEqual(range);
+  expect(fixture.log().losses.range('hole')).toEqual(range);
+  expect((await fixture.restart()).losses.range('hole')).toEqual(range);
 });
 
 test('a lost first segment is found in a log whose tiering was enabled after retention', async () => {
@@ -83,7 +83,7 @@ test('a lost first segment is found in a log whose tiering was enabled after ret
   log.reconfigure({ ...log.config, remoteStorageEnable: true });
   await fixture.world.settle();
   removeSegmentFiles(fixture, log, 4);
-  expect((await fixture.kill()).lost('hole')).toEqual({ from: 4, to: 5 });
+  expect((await fixture.kill()).losses.range('hole')).toEqual({ from: 4, to: 5 });
 });
 
 test.each(['EIO', 'ENOSPC'] as const)('retention that fails with %s at any step is not a loss', async (code) => {
@@ -99,7 +99,7 @@ test.each(['EIO', 'ENOSPC'] as const)('retention that fails with %s at any step 
     world.disk.fault = undefined;
     const reopened = await fixture.kill();
     reopened.tier.setRemote({ ...remote, startOffset: 3 });
-    expect(reopened.lost('hole')).toBeUndefined();
+    expect(reopened.losses.range('hole')).toBeUndefined();
     if (!hasFailed) expect(reopened.segments()[0]?.baseOffset).toBe(3);
   }
 });
@@ -251,7 +251,7 @@ test('a log that is restarted at a higher offset has lost no segment', async () 
   await fixture.world.run(log.truncateFullyAndStartAt(9));
   await fixture.world.settle();
   expect(fixture.world.disk.list(log.path)).toContain('local-start.9');
-  expect((await fixture.kill()).lost('hole')).toBeUndefined();
+  expect((await fixture.kill()).losses.range('hole')).toBeUndefined();
 });
 
 test('a log that moves to another directory keeps its start marker and its lost range', async () => {
@@ -274,7 +274,7 @@ test('retention is not a loss if the broker crashes and tiering is enabled befor
   Object.assign(fixture.config, { remoteStorageEnable: true });
   const reopened = await fixture.kill();
   reopened.tier.setRemote(undefined);
-  expect([reopened.logStartOffset, reopened.lost('hole')]).toEqual([5, undefined]);
+  expect([reopened.logStartOffset, reopened.losses.range('hole')]).toEqual([5, undefined]);
 });
 
 /** Reopens a log without its start marker and its first segment, which retention on a full disk can also cause. */
@@ -298,17 +298,17 @@ test.each([
 ])('a late start without a marker is recorded as a loss, except in tiered share group state: %o', async (one) => {
   const { fixture, get } = await openWithoutStart(one.topic, one.overrides);
   get().tier.setRemote(undefined);
-  expect(get().lost('hole')).toEqual(one.lost);
+  expect(get().losses.range('hole')).toEqual(one.lost);
   await fixture.restart();
-  expect(get().lost('hole')).toEqual(one.lost);
+  expect(get().losses.range('hole')).toEqual(one.lost);
 });
 
 test('a start that the pointer has explained does not become a loss when the remote log is discarded', async () => {
   const reopened = (await openWithoutStart('t', { keepsWholeLog: true })).get();
   reopened.tier.setRemote({ ...remote, startOffset: 1, endOffset: 2 });
-  reopened.resolveStart();
+  reopened.losses.resolveStart();
   reopened.tier.setRemote({ ...remote, manifest: '', endOffset: 0, incarnation: 1 });
-  expect(reopened.lost('hole')).toBeUndefined();
+  expect(reopened.losses.range('hole')).toBeUndefined();
 });
 
 test.each([
@@ -321,8 +321,8 @@ test.each([
   removeSegmentFiles(fixture, log, deletion.lost);
   const reopened = await fixture.kill();
   reopened.incrementLogStartOffset(deletion.deleted, 'DeleteRecords');
-  expect(reopened.lost('hole')).toEqual(deletion.left);
-  expect((await fixture.restart()).lost('hole')).toEqual(deletion.left);
+  expect(reopened.losses.range('hole')).toEqual(deletion.left);
+  expect((await fixture.restart()).losses.range('hole')).toEqual(deletion.left);
 });
 
 const startMoves: Record<string, (log: PartitionLog) => Promise<unknown>> = {
@@ -346,7 +346,7 @@ test.each(Object.entries(startMoves))(
       Object.assign(fixture.config, { remoteStorageEnable: true });
       const reopened = await fixture.kill();
       reopened.tier.setRemote(undefined);
-      expect(reopened.lost('hole'), `step ${step}`).toBeUndefined();
+      expect(reopened.losses.range('hole'), `step ${step}`).toBeUndefined();
       const markers = world.disk.list(log.path).filter((name) => name.startsWith('local-start.'));
       expect(markers, `step ${step}`).toEqual([`local-start.${reopened.logStartOffset}`]);
     }
@@ -359,7 +359,7 @@ test.each(['kill', 'restart'] as const)(
     const { fixture, get } = await openWithoutStart('t', {});
     await fixture[how]();
     get().tier.setRemote(undefined);
-    expect(get().lost('hole')).toEqual({ from: 0, to: 1 });
+    expect(get().losses.range('hole')).toEqual({ from: 0, to: 1 });
     await fixture.world.settle();
     expect(fixture.world.disk.list(get().path)).toContain('local-start.0');
   },
@@ -372,7 +372,7 @@ test('the checkpoint does not hide a lost first segment whose record a power fai
   await fixture.world.run(fixture.store.checkpoint());
   await fixture.kill();
   await fixture.world.run(fixture.store.checkpoint());
-  expect((await fixture.crash()).lost('hole')).toEqual({ from: 0, to: 1 });
+  expect((await fixture.crash()).losses.range('hole')).toEqual({ from: 0, to: 1 });
 });
 
 test('a crash at any step of retention does not hide the loss of the first segment that it keeps', async () => {
@@ -389,7 +389,7 @@ test('a crash at any step of retention does not hide the loss of the first segme
     removeSegmentFiles(fixture, log, 1);
     const reopened = await fixture.kill();
     reopened.tier.setRemote({ ...remote, startOffset: 1, endOffset: 1 });
-    expect(reopened.lost('hole'), `step ${step}`).toEqual({ from: 1, to: 2 });
+    expect(reopened.losses.range('hole'), `step ${step}`).toEqual({ from: 1, to: 2 });
   }
 });
 
@@ -398,7 +398,7 @@ test('a lost segment above the recovery point does not end a log that has no sta
   fixture.world.disk.remove(`${log.path}/${offsetName(2)}.log`);
   fixture.world.disk.remove(`${log.path}/local-start.0`);
   const reopened = await fixture.kill();
-  expect([reopened.lost('hole'), reopened.logEndOffset]).toEqual([{ from: 2, to: 3 }, 6]);
+  expect([reopened.losses.range('hole'), reopened.logEndOffset]).toEqual([{ from: 2, to: 3 }, 6]);
 });
 
 test('retention on a disk that is too full for a new file keeps the start marker', async () => {
@@ -412,7 +412,7 @@ test('retention on a disk that is too full for a new file keeps the start marker
   Object.assign(fixture.config, { remoteStorageEnable: true });
   const reopened = await fixture.kill();
   reopened.tier.setRemote(undefined);
-  expect([reopened.logStartOffset, reopened.lost('hole')]).toEqual([2, undefined]);
+  expect([reopened.logStartOffset, reopened.losses.range('hole')]).toEqual([2, undefined]);
 });
 
 test.each([
@@ -426,7 +426,7 @@ test.each([
   await world.run(fixture.store.checkpoint());
   removeSegmentFiles(fixture, log, lost);
   world.disk.fault = (_, path) => (path.includes('lost-segment') ? 'ENOSPC' : undefined);
-  expect((await fixture[how]()).lost('hole')).toEqual({ from: lost, to: lost + 1 });
+  expect((await fixture[how]()).losses.range('hole')).toEqual({ from: lost, to: lost + 1 });
   world.disk.fault = undefined;
   await world.advance(1000);
   expect(world.disk.list(log.path)).toContain(`lost-segment.${lost}-${lost + 1}`);
@@ -442,7 +442,7 @@ test('a crash after DeleteRecords has passed a lost segment keeps the records af
   await fixture.put(log, ['x']);
   await fixture.world.run(log.flush());
   const reopened = await fixture.kill();
-  expect([reopened.logStartOffset, reopened.logEndOffset, reopened.lost('hole')]).toEqual([6, 7, undefined]);
+  expect([reopened.logStartOffset, reopened.logEndOffset, reopened.losses.range('hole')]).toEqual([6, 7, undefined]);
 });
 
 test.each([true, false])(
@@ -458,12 +458,12 @@ test.each([true, false])(
     await fixture.world.run(original.flush());
     fixture.world.disk.remove(must(original.segments()[2]).path);
     const log = await fixture.kill();
-    expect([log.recoveryPoint, log.lost('hole')]).toEqual([0, { from: 2, to: 3 }]);
+    expect([log.recoveryPoint, log.losses.range('hole')]).toEqual([0, { from: 2, to: 3 }]);
     log.incrementLogStartOffset(log.updateHighWatermark(3), 'DeleteRecords');
     await (isCheckpointed ? fixture.world.run(fixture.store.checkpoint()) : fixture.world.advance(1));
     const reopened = await fixture.kill();
     const expected = isCheckpointed ? [3, 5, undefined] : [0, 5, { from: 2, to: 3 }];
-    expect([reopened.logStartOffset, reopened.logEndOffset, reopened.lost('hole')]).toEqual(expected);
+    expect([reopened.logStartOffset, reopened.logEndOffset, reopened.losses.range('hole')]).toEqual(expected);
   },
 );
 
@@ -476,7 +476,7 @@ test('the next roll creates a start marker that a full disk has prevented', asyn
   await fixture.put(log, ['x']);
   await fixture.world.run(log.flush());
   removeSegmentFiles(fixture, log, 0);
-  expect((await fixture.kill()).lost('hole')).toEqual({ from: 0, to: 1 });
+  expect((await fixture.kill()).losses.range('hole')).toEqual({ from: 0, to: 1 });
 });
 
 test.each([
@@ -488,8 +488,8 @@ test.each([
   for (const offset of removed) removeSegmentFiles(fixture, log, offset);
   const reopened = await fixture.kill();
   reopened.tier.setRemote({ ...remote, manifest: '', endOffset: 0, incarnation: 1 });
-  expect(reopened.lost('hole')).toEqual(lost);
-  expect((await fixture.restart()).lost('hole')).toEqual(lost);
+  expect(reopened.losses.range('hole')).toEqual(lost);
+  expect((await fixture.restart()).losses.range('hole')).toEqual(lost);
 });
 
 test('DeleteRecords is durable if it ends at lost offsets that the log has fetched again', async () => {
@@ -514,7 +514,7 @@ test('a power failure at any step of setting the segments aside is not a loss', 
     await world.run(log.truncateFullyAndStartAt(9, { setsAside: true }));
     hasFailed = left < 0;
     world.disk.fault = undefined;
-    expect((await fixture.crash()).lost('hole'), `step ${step}`).toBeUndefined();
+    expect((await fixture.crash()).losses.range('hole'), `step ${step}`).toBeUndefined();
   }
 });
 
@@ -533,7 +533,7 @@ test('an interrupted recovery keeps the records after a segment that was lost be
     hasFailed = left < 0;
     disk.fault = undefined;
     const reopened = await fixture.kill();
-    expect([reopened.logStartOffset, reopened.logEndOffset, reopened.lost('hole')], `step ${step}`).toEqual([
+    expect([reopened.logStartOffset, reopened.logEndOffset, reopened.losses.range('hole')], `step ${step}`).toEqual([
       3,
       6,
       undefined,
@@ -552,7 +552,7 @@ test('a recovery point at the log start offset proves the loss of its segment', 
   await fixture.world.run(log.flush());
   removeSegmentFiles(fixture, log, 2);
   const reopened = await fixture.kill();
-  expect([reopened.logEndOffset, reopened.lost('hole')]).toEqual([6, { from: 3, to: 4 }]);
+  expect([reopened.logEndOffset, reopened.losses.range('hole')]).toEqual([6, { from: 3, to: 4 }]);
 });
 
 test('an accepted loss is not reported again after tiering is enabled', async () => {
@@ -563,7 +563,7 @@ test('an accepted loss is not reported again after tiering is enabled', async ()
   log.incrementLogStartOffset(log.updateHighWatermark(3), 'DeleteRecords');
   log.reconfigure(Object.assign(fixture.config, { remoteStorageEnable: true }));
   log.tier.setRemote({ ...remote, startOffset: 3 });
-  expect((await fixture.restart()).lost('hole')).toBeUndefined();
+  expect((await fixture.restart()).losses.range('hole')).toBeUndefined();
 });
 
 test('a loss that an interrupted retention has passed is not reported again after tiering is enabled', async () => {
@@ -581,10 +581,10 @@ test('a loss that an interrupted retention has passed is not reported again afte
     world.disk.fault = undefined;
     const log = await fixture.kill();
     const expected = log.logStartOffset < 3 ? { from: 2, to: 3 } : undefined;
-    expect(log.lost('hole'), `step ${step}`).toEqual(expected);
+    expect(log.losses.range('hole'), `step ${step}`).toEqual(expected);
     log.reconfigure(Object.assign(fixture.config, { remoteStorageEnable: true }));
     log.tier.setRemote({ ...remote, startOffset: log.logStartOffset, endOffset: 5 });
     await world.settle();
-    expect((await fixture.kill()).lost('hole'), `step ${step}`).toEqual(expected);
+    expect((await fixture.kill()).losses.range('hole'), `step ${step}`).toEqual(expected);
   }
 });

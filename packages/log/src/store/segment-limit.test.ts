@@ -29,7 +29,8 @@ test('a last batch after an offset gap is confirmed even at max.log.segments', a
     await fixture.write();
   }
   await expect.poll(() => fixture.world.disk.list(log.path)).toContain('00000000000000000011.log');
-  expect(await fixture.kill()).toMatchObject({ logEndOffset: 11, losses: [] });
+  const { logEndOffset, losses } = await fixture.kill();
+  expect([logEndOffset, losses.list()]).toEqual([11, []]);
 });
 
 test('a new leader confirms a last batch after an offset gap', async () => {
@@ -39,5 +40,6 @@ test('a new leader confirms a last batch after an offset gap', async () => {
   await fixture.write();
   log.assignEpoch(9, 6);
   await expect.poll(() => fixture.world.disk.list(log.path)).toContain('00000000000000000006.log');
-  expect(await fixture.kill()).toMatchObject({ logEndOffset: 6, losses: [] });
+  const { logEndOffset, losses } = await fixture.kill();
+  expect([logEndOffset, losses.list()]).toEqual([6, []]);
 });

@@ -51,17 +51,16 @@ export async function loadLog({ log, snapshots, configuredVoters, committedOffse
         `Restore the missing .checkpoint file. ${replicateAgain}`,
     );
   }
-  const lost = log.losses.find(({ kind, to }) => kind === 'hole' && to > (latest?.offset ?? 0));
-  if (lost !== undefined) {
+  const { replace: lost, refetchFrom } = log.losses.plan();
+  if (lost !== undefined && lost.to > (latest?.offset ?? 0)) {
     throw new Error(
       `the metadata log has lost the segment with the offsets ${lost.from} to ${lost.to - 1}, and no snapshot covers ` +
         `them. Put the segment back and delete ${log.path}/lost-segment.*. ${replicateAgain}`,
     );
   }
-  const unconfirmed = log.lost('lastBatch');
-  if (unconfirmed !== undefined) {
+  if (refetchFrom !== undefined) {
     throw new Error(
-      `the metadata log ${log.path} is corrupt: the batch at offset ${unconfirmed.from} has a higher base ` +
+      `the metadata log ${log.path} is corrupt: the batch at offset ${refetchFrom} has a higher base ` +
         `offset. ${replicateAgain}`,
     );
   }

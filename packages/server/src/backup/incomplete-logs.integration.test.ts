@@ -73,7 +73,7 @@ test.for(['delete', 'compact'])(
     await using cluster = await startBackedUp({ ...keptOnDisk, 'cleanup.policy': policy });
     await loseSegment(cluster);
     expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
-    expect([logOf(cluster).losses, cluster.strayRecords(1)]).toEqual([[], 10]);
+    expect([logOf(cluster).losses.list(), cluster.strayRecords(1)]).toEqual([[], 10]);
   },
 );
 
@@ -86,7 +86,7 @@ test.for([false, true])(
     cluster.disk(1).remove(path);
     if (isLost) for (const key of cluster.keys('tail')) cluster.bucket.objects.delete(key);
     await cluster.start();
-    await eventually(() => logOf(cluster).losses).toEqual([]);
+    await eventually(() => logOf(cluster).losses.list()).toEqual([]);
     if (!isLost) expect(await cluster.consume('orders')).toEqual(numbers(0, 14));
     await eventually(() => cluster.strayRecords(1)).toBe(isLost ? 10 : 0);
   },
@@ -108,7 +108,8 @@ test.for(['stop', 'kill'] as const)(
     const stored = cluster.keys('checkpoint').length;
     await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(stored);
     expect(await fetchError(cluster, 0)).not.toBe(ErrorCode.NONE);
-    expect(logOf(cluster)).toMatchObject({ logEndOffset: 22, losses: [{ kind: 'hole', from: 16, to: 20 }] });
+    expect(logOf(cluster).logEndOffset).toBe(22);
+    expect(logOf(cluster).losses.list()).toEqual([{ kind: 'hole', from: 16, to: 20 }]);
     expect(cluster.node().broker?.broker.replicas.image.remoteTopics.get(logOf(cluster).topicId)?.endOffsets).toEqual([
       14,
     ]);
@@ -235,7 +236,7 @@ test.each([
   expect(await fetchError(cluster, 0)).toBe(ErrorCode.NONE);
   expect(await fetchError(cluster, 8)).toBe(ErrorCode.NONE);
   // Without its oldest segment, the log is not replicated again.
-  if (localStart > 0) return expect(logOf(cluster).losses).toEqual([{ kind: 'removed', from: 4, to: 8 }]);
+  if (localStart > 0) return expect(logOf(cluster).losses.list()).toEqual([{ kind: 'removed', from: 4, to: 8 }]);
   expect(logOf(cluster).corruption?.message).toContain('has lost committed records');
   await eventually(() => replicas().image.topics.get('orders')?.partitions.get(0)?.isr).toEqual([2]);
 });
@@ -265,7 +266,7 @@ test.for([{ ids: [2] }, { ids: [1, 2] }])(
     await cluster.produce('orders', ['14']);
     expect(await cluster.consume('orders')).toEqual(numbers(ids.includes(1) ? 4 : 0, 15));
     for (const id of ids)
-      expect([logOn(id).logStartOffset, logOn(id).losses, cluster.strayRecords(id)]).toEqual([4, [], 0]);
+      expect([logOn(id).logStartOffset, logOn(id).losses.list(), cluster.strayRecords(id)]).toEqual([4, [], 0]);
   },
 );
 
@@ -416,7 +417,7 @@ test('a leader that has reported its hole is healthy after the download', async 
   cluster.bucket.intercept = ({ key }) => Promise.reject(new BucketError('denied', key, 'no access'));
   await cluster.start(1);
   await eventually(() => cluster.partition('orders')?.leader).toBe(1);
-  logOf(cluster).reportLoss();
+  logOf(cluster).losses.markCorrupt();
   await cluster.start(2);
   cluster.bucket.intercept = undefined;
   await eventually(() => cluster.partition('orders')?.isr).toHaveLength(2);
@@ -593,7 +594,8 @@ test('an in-sync follower whose last batch follows a gap is intact after a kill'
   await cluster.stop(2);
   cluster.kill(1);
   await cluster.start(1);
-  expect(logOf(cluster)).toMatchObject({ logEndOffset: 8, losses: [], corruption: undefined });
+  expect(logOf(cluster)).toMatchObject({ logEndOffset: 8, corruption: undefined });
+  expect(logOf(cluster).losses.list()).toEqual([]);
 });
 
 test('a follower confirms a last batch after a gap that it has written while it had no leader', async () => {
