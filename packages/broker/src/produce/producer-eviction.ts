@@ -54,6 +54,6 @@ export class ProducerEviction {
   }
 
   #count(): number {
-    return sumOf(this.#deps.replicas.all(), ({ log }) => log?.producerCount ?? 0);
+    return sumOf(this.#deps.replicas.all(), ({ log }) => log?.producers.size ?? 0);
   }
 }

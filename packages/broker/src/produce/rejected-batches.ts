@@ -58,7 +58,7 @@ function preserveProducerOrder(deps: ProduceDeps, batch: PartitionAppend, { conn
   if (header?.hasProducerId !== true || !isRetriable(errorCode) || errorCode === ErrorCode.CORRUPT_MESSAGE) return;
   // Partition -1 of the topic "a" would have the log name of partition 1 of the topic "a-".
   if (partition < 0 || (name !== undefined && !isLegalTopicName(name))) return;
-  if (deps.replicas.get(topic.name, partition)?.log?.hasProducer(header.producerId) === true) return;
+  if (deps.replicas.get(topic.name, partition)?.log?.producers.has(header.producerId) === true) return;
   const log =
     name === undefined ? aliasOf(connectionId, { topicId: topic.topicId, partition }) : `${name}-${partition}`;
   deps.store.producerRules.limit?.onRejected(log, header, deps.world.clock.monotonic());

@@ -150,7 +150,7 @@ test('a returning replica learns of a removed marker even if its transaction has
     await compact(1);
     expect(await contentOf(1)).toEqual([]);
   });
-  expect(replicaOn(3).log?.oldestOpenTransaction).toBeUndefined();
+  expect(replicaOn(3).log?.producers.oldestOpen).toBeUndefined();
 });
 
 test('a returning replica detects a tombstone that the new leader removed while it was a follower', async () => {

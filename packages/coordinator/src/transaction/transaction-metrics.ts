@@ -97,8 +97,8 @@ function producersOf(replicas: Iterable<LocalReplica>): Producers {
   let count = 0;
   for (const { log, role, topic, partition } of replicas) {
     if (log === undefined) continue;
-    count += log.producerCount;
-    const by = role === 'leader' ? log.oldestOpenTransaction : undefined;
+    count += log.producers.size;
+    const by = role === 'leader' ? log.producers.oldestOpen : undefined;
     if (by === undefined) continue;
     const labels = { topic, partition: String(partition), producer_id: String(by.producerId) };
     blocking.push([labels, by.lastTimestamp]);

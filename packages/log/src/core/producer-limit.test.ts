@@ -9,7 +9,7 @@ async function limited(max: number) {
   const log = fixture.log();
   const limit = { max };
   fixture.store.producerRules.limit = new ProducerLimit(
-    new StateLimit({ max: () => limit.max, measure: () => log.producerCount }),
+    new StateLimit({ max: () => limit.max, measure: () => log.producers.size }),
   );
   const produce = async (producerId: number, baseSequence = 0, isTransactional = false): Promise<string> => {
     const outcome = await fixture.put(log, ['v'], { producerId, producerEpoch: 0, baseSequence, isTransactional });
@@ -147,5 +147,5 @@ test('recovery does not restore a large number of evicted producers', async () =
   await produce(1000);
   await fixture.world.settle();
   await fixture.world.run(fixture.store.checkpoint());
-  expect((await fixture.kill()).producerCount).toBe(1);
+  expect((await fixture.kill()).producers.size).toBe(1);
 });

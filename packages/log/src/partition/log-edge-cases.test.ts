@@ -275,7 +275,7 @@ test('no producer expires until the topic config is known', async () => {
   const [log] = fixture.store.logs();
   const producersLeft = (): number | undefined => {
     for (let check = 0; check < 2; check++) log?.expireProducers({ ageOf: () => Infinity });
-    return log?.producerCount;
+    return log?.producers.size;
   };
   expect(producersLeft()).toBe(1);
   log?.reconfigure(fixture.config);

@@ -41,7 +41,7 @@ test('the indexes of a missing segment prove its loss, however often the recover
     disk.fault = undefined;
     const log = await fixture.kill();
     expect([log.logEndOffset, log.losses.range('hole'), strayOffsets(fixture)]).toEqual([14, { from: 4, to: 8 }, []]);
-    expect(log.oldestOpenTransaction?.producerId).toBe(7);
+    expect(log.producers.oldestOpen?.producerId).toBe(7);
   }
 });
 

@@ -44,9 +44,9 @@ test('a recovery does not touch the only snapshot that lists the transactions af
   const snapshot = must(next).path.replace('.log', '.snapshot');
   const operations = new Set<string>();
   disk.fault = (operation, path) => void (path === snapshot && operations.add(operation));
-  const { oldestOpenTransaction } = await fixture.kill();
+  const { producers } = await fixture.kill();
   expect([operations.has('name'), operations.has('write')]).toEqual([false, false]);
-  expect(oldestOpenTransaction?.producerId).toBe(7);
+  expect(producers.oldestOpen?.producerId).toBe(7);
 });
 
 test.for([

@@ -249,7 +249,7 @@ async function compactBetweenUploads(cluster: BackedUpCluster): Promise<void> {
   await eventually(remoteEnd).toBe(33);
   for (const key of ['b', 'c']) {
     await producer.transaction((transaction) => transaction.send('table', { key, value: key }));
-    await eventually(() => logOn(cluster, 2).oldestOpenTransaction).toBeUndefined();
+    await eventually(() => logOn(cluster, 2).producers.oldestOpen).toBeUndefined();
     await compact(cluster, 2);
   }
   denyWrites(cluster, /^tails\/|\/0+65-.*segment$/);
