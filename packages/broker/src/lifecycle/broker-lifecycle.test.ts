@@ -27,6 +27,7 @@ function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { respond
       features: [],
       logDirs: [],
       previousBrokerEpoch: -1,
+      syncedBrokerEpoch: -1,
     },
     timings: {
       heartbeatIntervalMs: 20,

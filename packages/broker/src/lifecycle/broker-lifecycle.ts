@@ -34,6 +34,8 @@ export interface BrokerIdentity {
   readonly logDirs: readonly Uuid[];
   /** The broker epoch from `.kafka_cleanshutdown`, or -1 after an unclean shutdown (KIP-966). */
   readonly previousBrokerEpoch: number;
+  /** See `SyncedEpoch.previous`. */
+  readonly syncedBrokerEpoch: number;
 }
 
 export interface LifecycleDeps {
@@ -179,6 +181,7 @@ export class BrokerLifecycle {
           rack: identity.rack,
           logDirs: [...identity.logDirs],
           previousBrokerEpoch: identity.previousBrokerEpoch,
+          syncedBrokerEpoch: identity.syncedBrokerEpoch,
         },
         { timeoutMs: registrationTimeoutMs },
       );

@@ -55,6 +55,7 @@ test('registering after a crash with 20,000 ELR entries does not overflow the st
     isMigratingZkBroker: false,
     logDirs: [randomUuid(harness.random)],
     previousBrokerEpoch: -1,
+    syncedBrokerEpoch: -1,
   };
   expect(onSmallStack(() => decideRegisterBroker(harness.context, request, 2)).records.length).toBe(count + 1);
 });

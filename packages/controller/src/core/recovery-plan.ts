@@ -76,6 +76,11 @@ export function planRecovery(image: MetadataImage, recovery: Recovery, wallNow: 
       });
     }
   }
+  // The snapshot of a syncing broker looks complete. No disk has epoch 0, so each broker registers as unclean.
+  for (const { id, epoch: _, endpoints, ...broker } of recovery.isRestored ? image.cluster.brokers.values() : []) {
+    const endPoints = [...endpoints.values()];
+    records.push({ ...broker, type: 'registerBroker', brokerId: id, brokerEpoch: 0, endPoints });
+  }
   records.push(raiseSchemaIdFloor(image, wallNow, { generation: (owner?.generation ?? 0) + 1 }));
   return { records, outOfSync, lost };
 }

@@ -26,6 +26,7 @@ export interface BrokerOptions {
   readonly logDirs?: readonly Uuid[];
   readonly incarnationId?: Uuid;
   readonly previousBrokerEpoch?: number;
+  readonly syncedBrokerEpoch?: number;
   readonly clusterId?: string;
   readonly connectionId?: number;
   readonly features?: readonly { name: string; minSupportedVersion: number; maxSupportedVersion: number }[];
@@ -140,6 +141,7 @@ export class CoreHarness {
       isMigratingZkBroker: false,
       logDirs: [...(options.logDirs ?? [this.#directoryOf(brokerId)])],
       previousBrokerEpoch: options.previousBrokerEpoch ?? -1,
+      syncedBrokerEpoch: options.syncedBrokerEpoch ?? -1,
     };
     const { errorCode, brokerEpoch = -1 } = this.decide((context) => {
       return decideRegisterBroker(context, request, connectionId);

@@ -104,6 +104,7 @@ export class ShellHarness {
         isMigratingZkBroker: false,
         logDirs: [randomUuid(random)],
         previousBrokerEpoch: -1,
+        syncedBrokerEpoch: -1,
       },
       { connectionId: brokerId },
     );

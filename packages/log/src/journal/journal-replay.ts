@@ -4,6 +4,7 @@
  */
 import { DiskError, getOrCreate, mapConcurrently, type Disk, type DiskFile, type Logger } from '@tidelog/core';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
+import { removeSyncedEpoch } from '../shared/small-files.ts';
 import { concurrentSyncs, useSegment } from './journal.ts';
 import { decodeFile, listJournalFiles, overlapBytes, type JournalEntry } from './journal-format.ts';
 
@@ -11,6 +12,7 @@ import { decodeFile, listJournalFiles, overlapBytes, type JournalEntry } from '.
 export async function replayJournal(disk: Disk, logger: Logger, directory: string): Promise<void> {
   const files = listJournalFiles(disk, directory);
   const bySegment = new Map<string, JournalEntry[]>();
+  let hasSkipped = false;
   try {
     for (const file of files) {
       const { entries, tornBytes } = decodeFile(file, await disk.readFileAsync(file.path));
@@ -22,8 +24,10 @@ export async function replayJournal(disk: Disk, logger: Logger, directory: strin
     }
     await mapConcurrently([...bySegment], concurrentSyncs, ([name, entries]) =>
       useSegment(disk, `${directory}/${name}`, async (segment) => {
-        if (!entries.every((entry) => restore(segment, entry)))
+        if (!entries.every((entry) => restore(segment, entry))) {
+          hasSkipped = true;
           logger.warn({ path: segment.path }, 'skipped the journal entries of a replaced or corrupt segment');
+        }
         await segment.sync();
       }),
     );
@@ -33,6 +37,8 @@ export async function replayJournal(disk: Disk, logger: Logger, directory: strin
     const message = `cannot replay the journal of ${directory}: ${error.message}. ${remedy} not delete the journal`;
     throw new LogOfflineError(message, { path: directory, cause: error });
   }
+  // Those entries were acknowledged, and recovery can take their loss for a torn write.
+  if (hasSkipped) await removeSyncedEpoch(disk, directory);
   for (const { path } of files) {
     // An older file must be gone before the file that revokes its entries.
     await disk.syncDirectory(directory);

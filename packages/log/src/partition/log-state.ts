@@ -58,6 +58,7 @@ export class LogState {
   readonly tailCache: TailCache;
   #identity: LogIdentity;
   #config: LogConfig;
+  #requestedConfig: LogConfig;
   /** Caches `segmentConfig`, which every append reads. */
   #segmentConfig: LogConfig | undefined;
   #isConfigured = false;
@@ -80,7 +81,7 @@ export class LogState {
     this.options = logOptionsOf(identity.topic);
     this.tailCache = new TailCache(context.tailCacheBudget);
     this.#identity = identity;
-    this.#config = config;
+    this.#config = this.#requestedConfig = config;
     this.#directory = directory;
     this.#path = `${directory.path}/${partitionDirectoryName(identity)}`;
   }
@@ -95,6 +96,11 @@ export class LogState {
 
   get config(): LogConfig {
     return this.#config;
+  }
+
+  /** Differs from `config` while the log must keep syncing, until `.synced-epoch` is removed. */
+  get requestedConfig(): LogConfig {
+    return this.#requestedConfig;
   }
 
   /** True once the owner has supplied the topic config. Retention and compaction do not run before that. */
@@ -181,7 +187,11 @@ export class LogState {
   }
 
   configure(config: LogConfig): void {
-    this.#config = config;
+    const { syncedEpoch } = this.context;
+    const mustSync = syncedEpoch.mayExist && !config.flushBeforeAck;
+    if (mustSync) syncedEpoch.update();
+    this.#requestedConfig = config;
+    this.#config = mustSync ? { ...config, flushBeforeAck: true } : config;
     this.#segmentConfig = undefined;
     this.#isConfigured = true;
     // A log that is being created or loaded has no segments yet, and marks its start later.

@@ -37,6 +37,8 @@ export interface LogContext {
   readonly deferred: DeferredTaskQueue;
   /** The clock for all time-based deletion. */
   readonly aging: AgingClock;
+  /** See store/synced-epoch.ts. */
+  readonly syncedEpoch: { readonly mayExist: boolean; update(): void };
   readonly limits: LogLimits;
   readonly producerRules: ProducerRules;
   /** Enforces max.log.segments. */

@@ -6,7 +6,6 @@ import { TailCacheBudget } from '../memory/tail-cache.ts';
 import type { PartitionLog } from '../partition/partition-log.ts';
 import { FileHandles } from '../segment/file-handles.ts';
 import { IndexCache } from '../segment/index-cache.ts';
-import type { AgingClock } from '../shared/aging-clock.ts';
 import { DeferredTaskQueue } from '../shared/deferred-task-queue.ts';
 import { IterationBudget } from '../shared/iteration-budget.ts';
 import type { LogContext } from '../shared/log-context.ts';
@@ -16,7 +15,7 @@ const mebibyte = 1024 * 1024;
 
 export function createContext(
   options: LogStoreOptions,
-  aging: AgingClock,
+  { aging, syncedEpoch }: Pick<LogContext, 'aging' | 'syncedEpoch'>,
   logs: () => Iterable<PartitionLog>,
 ): LogContext {
   const { world, logger, config } = options;
@@ -45,6 +44,7 @@ export function createContext(
     },
     deferred: new DeferredTaskQueue(world),
     aging,
+    syncedEpoch,
     pendingBytes: 0,
     segmentLimit: segmentLimitOf(options, logs),
     producerRules: {

@@ -30,6 +30,8 @@ export const BrokerRegistration = api('BrokerRegistration', {
     isMigratingZkBroker: boolean({ since: 1, default: false }),
     logDirs: array(uuid(), { since: 2, ignorable: true }),
     previousBrokerEpoch: int64({ since: 3, default: -1, ignorable: true }),
+    // An earlier broker epoch whose acknowledged records were all synced. This field is specific to Tidelog.
+    syncedBrokerEpoch: int64({ default: -1, tag: 10_000 }),
   },
   response: {
     throttleTimeMs: int32({ default: 0 }),

@@ -1,7 +1,7 @@
 /**
  * Applies BrokerRegistration. A new incarnation starts fenced, and its broker epoch is the offset of its registration
  * record. A retry by the same incarnation keeps its epoch and state. After an unclean shutdown, the broker is removed
- * from every ISR and ELR (KIP-966).
+ * from every ISR and ELR (KIP-966), unless it has acknowledged only synced records.
  *
  * Rejects a wrong cluster ID, a broker ID that a live process is using, invalid or shared log directories, and a broker
  * that does not support a finalized feature level.
@@ -28,7 +28,7 @@ export function decideRegisterBroker(
   request: BrokerRegistrationRequest,
   connectionId: number,
 ): Decision<ResponseInputOf<typeof BrokerRegistration>> & { readonly detail?: string } {
-  const { brokerId, incarnationId } = request;
+  const { brokerId, incarnationId, previousBrokerEpoch, syncedBrokerEpoch } = request;
   const existing = context.image.cluster.broker(brokerId);
   const failure = check(context, request, existing);
   if (failure !== undefined) {
@@ -37,7 +37,7 @@ export function decideRegisterBroker(
   }
   const isSame = existing?.incarnationId === incarnationId;
   // Treat a broker without a registration as unclean, because the state of its disks is unknown.
-  const unclean = existing === undefined || request.previousBrokerEpoch !== existing.epoch;
+  const unclean = existing === undefined || ![previousBrokerEpoch, syncedBrokerEpoch].includes(existing.epoch);
   const lacksDirectory = existing?.logDirs.some((id) => !request.logDirs.includes(id)) === true;
   const records: MetadataRecord[] = isSame ? [] : planBrokerLeaving(context, { brokerId, unclean, lacksDirectory });
   const brokerEpoch = isSame ? existing.epoch : context.nextOffset + records.length;

@@ -1,0 +1,83 @@
+/** These nodes skip fsync, so the tests keep their page cache. The simulator also discards unsynced data. */
+import { must, type MemoryDisk } from '@tidelog/core';
+import { MemoryBucket } from '@tidelog/remote';
+import { expect, test } from 'vitest';
+import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
+
+const values = numbers(0, 5);
+
+async function startWithRecords(size: number): Promise<BackedUpCluster> {
+  const cluster = await BackedUpCluster.start(new MemoryBucket(), size, {
+    'log.flush.before.ack': true,
+    'metadata.log.reserved.bytes': 400_000,
+  });
+  await cluster.kafka.admin.createTopics({ orders: { partitions: 1 } });
+  await cluster.produce('orders', values);
+  return cluster;
+}
+
+const diskOf = (cluster: BackedUpCluster, id: number): MemoryDisk => cluster.disk(id) as MemoryDisk;
+
+function segmentOf(cluster: BackedUpCluster, id: number, topic = 'orders'): string {
+  return must(cluster.node(id).store.get(topic, 0)?.segments()[0]).path;
+}
+
+function crash(cluster: BackedUpCluster): void {
+  cluster.kill();
+  cluster.lines.length = 0;
+}
+
+function logged({ lines }: BackedUpCluster, pattern: RegExp): string[] {
+  return lines.map(({ message }) => message).filter((message) => pattern.test(message));
+}
+
+test('two of three syncing nodes serve everything after all have crashed', async () => {
+  await using cluster = await startWithRecords(3);
+  const { leader } = must(cluster.partition('orders'));
+  crash(cluster);
+  await cluster.start(...cluster.ids.filter((id) => id !== leader));
+  await cluster.produce('orders', ['5']);
+  expect(await cluster.consume('orders')).toEqual(numbers(0, 6));
+  expect(logged(cluster, /may have lost|corrupt/)).toEqual([]);
+});
+
+test('the intact replicas lead although a node with a corrupt log returns last', async () => {
+  await using cluster = await startWithRecords(3);
+  const segment = segmentOf(cluster, 3);
+  crash(cluster);
+  diskOf(cluster, 3).flipBit(segment, { position: 65, bit: 0 });
+  await cluster.start(1, 2);
+  await eventually(() => cluster.partition('orders')?.isr.toSorted((a, b) => a - b)).toEqual([1, 2]);
+  await cluster.start(3);
+  await eventually(() => cluster.node(3).store.get('orders', 0)?.logEndOffset).toBe(5);
+});
+
+test('a single syncing node reports its crash, but no loss', async () => {
+  await using cluster = await startWithRecords(1);
+  crash(cluster);
+  await cluster.start();
+  expect(await cluster.consume('orders')).toEqual(values);
+  expect(logged(cluster, /may have lost|is down|clean shutdown/)).toEqual(['broker 1 is down']);
+});
+
+test('a sole replica that has silently lost synced records downloads them from its backup', async () => {
+  await using cluster = await startWithRecords(1);
+  await cluster.backedUp();
+  const segment = segmentOf(cluster, 1);
+  const checkpoint = `${cluster.node().config.metadataLogDir}/recovery-point-offset-checkpoint`;
+  crash(cluster);
+  const disk = cluster.disk(1);
+  disk.replaceFile(segment, disk.readFile(segment).subarray(0, 100));
+  disk.replaceFile(checkpoint, Buffer.from('0\n0\n'));
+  await cluster.start();
+  expect(cluster.node().store.syncedEpoch.previous).toBeGreaterThan(0);
+  expect(await cluster.consume('orders')).toEqual(values);
+});
+
+test('a restored snapshot of a syncing node is reported as a possible loss', async () => {
+  await using cluster = await startWithRecords(1);
+  crash(cluster);
+  await cluster.recoverQuorum();
+  await cluster.start();
+  await eventually(() => logged(cluster, /may have lost/)).not.toEqual([]);
+});
