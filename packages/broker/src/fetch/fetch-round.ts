@@ -94,7 +94,9 @@ export class FetchRound {
     if (result.isCatchUp === true) this.#catchUpBytes = size < this.#remaining ? must(this.#catchUpBytes) - size : 0;
     else if (size > 0) this.#minOneBatch = false;
     this.#remaining = Math.max(0, this.#remaining - size);
-    if (isUrgent(result) || result.isFromDisk) this.#isUrgent = true;
+    // OFFSET_NOT_AVAILABLE ends when the high watermark advances, which wakes the fetch.
+    if ((isUrgent(result) && result.errorCode !== ErrorCode.OFFSET_NOT_AVAILABLE) || result.isFromDisk)
+      this.#isUrgent = true;
     if (mustRespond(result) || result.hasUnsentData) result.partition.dirty = true;
     this.#results.push(result);
   }

@@ -157,7 +157,9 @@ export class ShareStateSync {
     const { replica, config } = this.#partition;
     const reset = must(parseOffsetReset(config['share.auto.offset.reset']), 'a validated offset reset');
     const end = isReadCommitted(config) ? replica.lastStableOffset : replica.highWatermark;
-    if (reset.kind !== 'byDuration') return reset.kind === 'earliest' ? replica.logStartOffset : end;
+    if (reset.kind === 'earliest') return replica.logStartOffset;
+    if (replica.hasStaleEnd(Infinity, 'highWatermark')) return undefined;
+    if (reset.kind !== 'byDuration') return end;
     if (replica.recoverableLoss !== undefined) return undefined;
     try {
       const { world, remoteReads } = this.#deps;
