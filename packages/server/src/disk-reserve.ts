@@ -52,6 +52,21 @@ export class DiskReserve {
     this.#task.start(delayMs);
   }
 
+  /** Releases one part if the disk is known or found to be full. Returns true if it did. Rejects with DiskError. */
+  async release({ isFull }: { readonly isFull: boolean }): Promise<boolean> {
+    const { disk } = this.#world;
+    for (const part of parts) {
+      const path = `${this.#path}/${part}`;
+      if ((await disk.statAsync(path)) === undefined) continue;
+      if (!isFull && (await this.#hasCapacityFor(0.5))) break;
+      this.#hasFoundDiskFull = true;
+      await disk.removeDirectoryAsync(path);
+      this.#logger.warn({ path }, 'the disk is full; released reserved space (metadata.log.reserved.bytes) to start');
+      return true;
+    }
+    return false;
+  }
+
   onReady(): void {
     this.#isReady = true;
     this.#task.wake();
@@ -65,8 +80,10 @@ export class DiskReserve {
   async #run(): Promise<NextRun> {
     try {
       if (this.#partBytes === 0) await this.#world.disk.removeDirectoryAsync(this.#path);
-      else if (!this.#isReady) return await this.#releaseIfFull();
-      else if (!(await this.#refill())) return { delayMs: refillIntervalMs };
+      else if (!this.#isReady) {
+        await this.release({ isFull: false });
+        return { delayMs: releaseIntervalMs };
+      } else if (!(await this.#refill())) return { delayMs: refillIntervalMs };
       return { delayMs: Infinity };
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
@@ -75,31 +92,17 @@ export class DiskReserve {
     }
   }
 
-  async #releaseIfFull(): Promise<NextRun> {
-    const { disk } = this.#world;
-    for (const part of parts) {
-      const path = `${this.#path}/${part}`;
-      if ((await disk.statAsync(path)) === undefined) continue;
-      if (!(await this.#hasCapacityFor(0.5))) {
-        this.#hasFoundDiskFull = true;
-        await disk.removeDirectoryAsync(path);
-        this.#logger.warn({ path }, 'the disk is full; released reserved space (metadata.log.reserved.bytes) to start');
-      }
-      return { delayMs: releaseIntervalMs };
-    }
-    return { delayMs: Infinity };
-  }
-
   /** Returns true if the reserve is complete. */
   async #refill(): Promise<boolean> {
     const { disk } = this.#world;
     for (const part of parts) {
       const path = `${this.#path}/${part}`;
-      // The files are not synced, so a power failure can shorten them.
+      // A power failure can interrupt the creation of a part.
       if ((await disk.statAsync(`${path}/${filesPerPart - 1}`))?.size === this.#partBytes) continue;
       // Leave as much as a part holds, or the reserve would take back what the node needed to start.
       if (this.#task.isStopped || !(await this.#hasCapacityFor(2))) return false;
       await this.#create(path, { files: filesPerPart, bytes: this.#partBytes });
+      await disk.syncDirectory(path);
     }
     return true;
   }
@@ -131,6 +134,7 @@ export class DiskReserve {
         for (let at = 0; at < size; at += chunkBytes) {
           await file.writeAsync([random.bytes(Math.min(chunkBytes, size - at))], at);
         }
+        if (size === this.#partBytes) await file.sync();
       } finally {
         await file.closeAsync();
       }

@@ -115,7 +115,8 @@ export class TidelogNode {
       let broker: RunningBroker | undefined = undefined;
       const brokerEpoch = (): number => broker?.broker.brokerEpoch ?? -1;
       const parts = await assemble(options, { config, security, brokerEpoch }, (stop) => hooks.add(stop));
-      const reserve = await startDiskReserve(parts);
+      const { reserve } = parts;
+      await reserve.start();
       await syncMetadataLog(parts);
       startSegmentCheckpoints(parts);
       const adminToken = loadAdminToken(options.world, logger, config);
@@ -200,7 +201,7 @@ async function assemble(
   options: NodeOptions & { readonly events: EventLog },
   { config, security, brokerEpoch }: Pick<NodeParts, 'config' | 'security'> & { readonly brokerEpoch: () => number },
   onStop: NodeParts['onStop'],
-): Promise<NodeParts> {
+): Promise<NodeParts & { readonly reserve: DiskReserve }> {
   const { world, logger, events } = options;
   for (const warning of config.warnings) logger.warn({}, warning);
   checkNoInterruptedRestore(world.disk, config);
@@ -211,9 +212,10 @@ async function assemble(
   const disks = isolateDisks(world.disk, options.metrics, config);
   onStop(() => disks.forEach((disk) => disk.close()));
   const remote = await startRemoteStorage(options, config, onStop);
-  const store = await openLogStore(options, config, { identities, failed });
+  const { store, reserve } = await openLogStore(options, config, { identities, failed });
   // The controller learns of a crash from a registration. Without one, the next start must still report it.
   onStop(() => store.close({ brokerEpoch: brokerEpoch() < 0 ? store.previousBrokerEpoch : brokerEpoch() }));
+  onStop(() => reserve.close());
   const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
   const connectionsFor = (purpose: string, { onLost, traffic }: LinkOptions = {}): Connections => {
     const clientId = `node-${config.nodeId}-${purpose}`;
@@ -227,7 +229,7 @@ async function assemble(
   const directoryIdOf = (path: string): Uuid =>
     identities.find((identity) => identity.path === path)?.directoryId ?? '';
   const identity = { identities, realClusterId, directoryIdOf };
-  const shared = { ...options, ...identity, ...remote, config, security, store, connectionsFor, onStop };
+  const shared = { ...options, ...identity, ...remote, config, security, store, reserve, connectionsFor, onStop };
   const raft = await createQuorumMember(shared);
   onStop(() => raft.shutdown());
   const loader: MetadataLoader = new MetadataLoader({
@@ -269,8 +271,11 @@ async function openLogStore(
   options: NodeOptions,
   config: NodeConfig,
   { identities, failed }: OpenedStorage,
-): Promise<LogStore> {
+): Promise<{ readonly store: LogStore; readonly reserve: DiskReserve }> {
   const { world, logger } = options;
+  const { metadataLogDir, settings } = config;
+  const bytes = settings.current['metadata.log.reserved.bytes'];
+  const reserve = new DiskReserve({ world, logger, bytes, metadataLogDir });
   const store = await LogStore.open({
     world,
     logger,
@@ -280,17 +285,10 @@ async function openLogStore(
     unreadableDirs: failed.map(({ path, error }) => ({ path, error: error.message })),
     config: logStoreConfig(config, options.openFileLimit),
     metrics: options.metrics,
+    releaseSpace: (path) => reserve.release({ isFull: path === metadataLogDir }),
   });
   exposeLogStore(options.metrics, store);
-  return store;
-}
-
-async function startDiskReserve({ world, logger, config, onStop }: NodeParts): Promise<DiskReserve> {
-  const bytes = config.settings.current['metadata.log.reserved.bytes'];
-  const reserve = new DiskReserve({ world, logger, bytes, metadataLogDir: config.metadataLogDir });
-  onStop(() => reserve.close());
-  await reserve.start();
-  return reserve;
+  return { store, reserve };
 }
 
 /** Runs on every node, because the metadata log of a controller also needs recovery after a crash. */

@@ -9,7 +9,12 @@ import { concurrentSyncs, useSegment } from './journal.ts';
 import { decodeFile, listJournalFiles, overlapBytes, type JournalEntry } from './journal-format.ts';
 
 /** Replays and removes the journal files. The caller must sync the directory. Throws LogOfflineError. */
-export async function replayJournal(disk: Disk, logger: Logger, directory: string): Promise<void> {
+export async function replayJournal(
+  disk: Disk,
+  logger: Logger,
+  directory: string,
+  releaseSpace?: (directory: string) => Promise<boolean>,
+): Promise<void> {
   const files = listJournalFiles(disk, directory);
   const bySegment = new Map<string, JournalEntry[]>();
   let hasSkipped = false;
@@ -33,6 +38,8 @@ export async function replayJournal(disk: Disk, logger: Logger, directory: strin
     );
   } catch (error) {
     if (!(error instanceof DiskError) || error.code === 'EMFILE') throw error;
+    if (error.code === 'ENOSPC' && (await releaseSpace?.(directory)))
+      return replayJournal(disk, logger, directory, releaseSpace);
     const remedy = error.code === 'ENOSPC' ? 'Free 64 MiB, but do' : 'Do';
     const message = `cannot replay the journal of ${directory}: ${error.message}. ${remedy} not delete the journal`;
     throw new LogOfflineError(message, { path: directory, cause: error });

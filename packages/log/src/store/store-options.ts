@@ -44,6 +44,8 @@ export interface LogStoreOptions {
   readonly unreadableDirs?: readonly { readonly path: string; readonly error: string }[];
   readonly config: LogStoreConfig;
   readonly metrics?: Metrics;
+  /** Called when a directory is too full to replay its journal. Resolves to true if it has freed some space. */
+  readonly releaseSpace?: (directory: string) => Promise<boolean>;
 }
 
 export interface CreateLog {

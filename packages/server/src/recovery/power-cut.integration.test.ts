@@ -81,3 +81,19 @@ test('a restored snapshot of a syncing node is reported as a possible loss', asy
   await cluster.start();
   await eventually(() => logged(cluster, /may have lost/)).not.toEqual([]);
 });
+
+test('the replay of the journal uses the reserve of a full disk', async () => {
+  await using cluster = await startWithRecords(1);
+  await cluster.kafka.admin.createTopics({ wide: { partitions: 4 } });
+  const reserved = `${cluster.node().config.metadataLogDir}/.reserve/1`;
+  const producer = cluster.kafka.producer();
+  for (const value of values)
+    await Promise.all([0, 1, 2, 3].map((partition) => producer.send('wide', { partition, value })));
+  crash(cluster);
+  const disk = diskOf(cluster, 1);
+  disk.fault = (operation, path) =>
+    operation === 'open' && /wide-.*log$/.test(path) && disk.stat(reserved) !== undefined ? 'ENOSPC' : undefined;
+  await cluster.start();
+  expect(await cluster.consume('wide')).toHaveLength(20);
+  expect(logged(cluster, /replaying the journal/).length).toBeGreaterThan(1);
+});
