@@ -129,6 +129,8 @@ export interface LogObserver {
    * `onAppended`.
    */
   onFailed(error: ErrorCode, detail: string): void;
+  /** `PartitionLog.savedStartOffset` has changed. */
+  onStartSaved?(): void;
   /** Corrupt data was found. The log continues to serve its intact records. */
   onCorruption?(detail: string): void;
   /**

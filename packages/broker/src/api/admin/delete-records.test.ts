@@ -82,3 +82,20 @@ test('DeleteRecords stops waiting for a stopped follower when its connection clo
   closed.abort();
   expect((await pending).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
 });
+
+test.each([1, 2])('DeleteRecords succeeds only when replica %d has saved the offset', async (id) => {
+  const cluster = await TestCluster.start({ brokers: 2 });
+  onTestFinished(() => cluster.stop());
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  await produce(cluster.broker(1), { topicId, values: ['a', 'b', 'c'] });
+  const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+  const deleteWithin = async (timeoutMs: number): Promise<number | undefined> =>
+    (await cluster.broker(1).request(DeleteRecords, { topics, timeoutMs })).topics[0]?.partitions[0]?.errorCode;
+  const { world, store } = cluster.broker(id);
+  world.disk.writeFault = 'ENOSPC';
+  expect(await deleteWithin(1000)).toBe(ErrorCode.REQUEST_TIMED_OUT);
+  world.disk.writeFault = undefined;
+  const retried = deleteWithin(5000);
+  await store.runPeriodicCheckpoint();
+  expect(await retried).toBe(ErrorCode.NONE);
+});

@@ -1,10 +1,9 @@
 /**
  * Handles DeleteRecords v0-2. It advances the log start offset to the given offset (-1 means the high watermark) and
- * responds when every live replica has done the same. Internal topics are rejected, and so are compact-only topics,
+ * responds when every live replica has saved that offset. Internal topics are rejected, and so are compact-only topics,
  * which must keep the latest record of each key. In a tiered topic, the controller commits the offset first.
  */
 import { isInternalTopic, type Deadline, type Deadlines, type Millis } from '@tidelog/core';
-import type { LogStore } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DeleteRecords, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Authorizer } from '@tidelog/security';
@@ -14,7 +13,6 @@ import type { Replicas } from '../../replication/replicas.ts';
 import { distinctPartitions } from '../../requests/duplicate-items.ts';
 
 export interface DeleteRecordsDeps {
-  readonly store: LogStore;
   readonly replicas: Replicas;
   readonly authorizer: Authorizer;
 }
@@ -30,14 +28,9 @@ async function handleDeleteRecords(
   request: DeleteRecordsRequest,
   context: RequestContext,
 ): Promise<DeleteRecordsResponse> {
-  const { store } = deps;
   const pending: Promise<void>[] = [];
   const topicResults = await context.inSteps(startDeletions(deps, { request, context, pending }));
   await Promise.all(pending);
-  const hasDeleted = topicResults.some(({ partitions }) => partitions.some((one) => one.errorCode === ErrorCode.NONE));
-  // Checkpoint the log start offset, because otherwise the deleted records would reappear after a crash. The checkpoint
-  // call tolerates a full disk, because DeleteRecords is a way to free space.
-  if (hasDeleted) await store.checkpoint();
   return { topics: topicResults };
 }
 
@@ -107,8 +100,7 @@ function deleteUpTo(
 
 function moveLogStart(replica: Replica, offset: number, waiter: LowWatermarkWaiter): void {
   replica.log?.incrementLogStartOffset(offset, 'DeleteRecords');
-  // Notify PartitionCore even if this request did not move the log start offset, because retention may have advanced
-  // the offset earlier without notifying PartitionCore.
+  // Retention may have advanced the offset earlier, without saving it.
   replica.onLogStartMoved();
   replica.submit({ type: 'deleteParked', offset, waiter });
 }
