@@ -1,6 +1,6 @@
 /**
- * The `leader-epoch-checkpoint` file. It is replaced in the background with the next batch, but synced only with the
- * log. Recovery restores lost entries from the batches above the recovery point, so appends do not wait for it.
+ * The `leader-epoch-checkpoint` file. It is replaced when the log is synced. Recovery restores later entries from the
+ * batches above the recovery point, so appends do not wait for it.
  */
 import { DiskError } from '@tidelog/core';
 import { encodeEpochs } from '../core/checkpoint-text.ts';
@@ -34,7 +34,7 @@ export class EpochFile {
     return `${this.#state.path}/${epochFileName}`;
   }
 
-  /** Marks the file as stale. It is written with the next batch, or at the next sync. */
+  /** Marks the file as stale. It is written at the next sync. */
   onChange(): void {
     this.#changed = true;
   }
@@ -52,6 +52,8 @@ export class EpochFile {
     files.attempt(async () => {
       try {
         await files.writeTail(`${path}.tmp`, content);
+        // A power failure must leave the old content or the new one.
+        await files.withFile(`${path}.tmp`, 'write', (file) => file.sync());
         await context.world.disk.renameAsync(`${path}.tmp`, path);
         this.#unsynced = true;
         this.#failure = undefined;
@@ -71,15 +73,8 @@ export class EpochFile {
     this.writeIfChanged();
     if (!files.isIdle) await files.settled();
     if (this.#failure !== undefined) throw this.#failure;
-    if (!this.#unsynced) return false;
-    // Clear the flag before syncing, so that a write during the sync can set it again.
+    const isRenameUnsynced = this.#unsynced;
     this.#unsynced = false;
-    try {
-      await files.useOnce(this.path, (file) => file.sync());
-    } catch (error) {
-      this.#unsynced = true;
-      throw error;
-    }
-    return true;
+    return isRenameUnsynced;
   }
 }

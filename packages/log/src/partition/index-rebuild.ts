@@ -46,7 +46,7 @@ async function rebuildOrReport(log: IndexOwner, segment: Segment): Promise<void>
     // The operation that found the corruption may still be changing the segment.
     await sleep(log.context.world, 0);
     problem = await rebuild(log, segment).finally(() => (segment.isRebuilding = false));
-    if (problem === undefined && isPartOf(log, segment)) await segment.saveIndexes();
+    if (problem === undefined && isPartOf(log, segment)) await segment.saveRebuiltIndexes();
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     problem = error.message;

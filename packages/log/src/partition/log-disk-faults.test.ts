@@ -95,7 +95,7 @@ test('a leader epoch sync that fails with EMFILE is retried by the next flush', 
   const path = '/data/t-0/leader-epoch-checkpoint';
   log.assignEpoch(5, 1);
   await fixture.put(log, ['b']);
-  disk.fault = (operation, at) => (operation === 'open' && at === path ? 'EMFILE' : undefined);
+  disk.fault = (operation, at) => (operation === 'open' && at === `${path}.tmp` ? 'EMFILE' : undefined);
   await expect(fixture.world.run(log.flush())).rejects.toThrow('EMFILE');
   disk.fault = undefined;
   await fixture.world.run(log.flush());
@@ -255,7 +255,7 @@ test('a flush after a crash syncs the files and directories that the previous pr
   };
   await fixture.world.run(log.flush());
   disk.fault = undefined;
-  const files = ['00000000000000000000.log', 'partition.metadata', 'leader-epoch-checkpoint'];
+  const files = ['00000000000000000000.log', 'partition.metadata', 'leader-epoch-checkpoint.tmp'];
   expect(synced).toEqual(expect.arrayContaining(['/data', '/data/t-0', ...files.map((name) => `/data/t-0/${name}`)]));
   expect((await fixture.crash()).logEndOffset).toBe(2);
 });

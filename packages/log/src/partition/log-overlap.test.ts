@@ -361,7 +361,7 @@ test('a leader epoch that starts during a write of the epoch file reaches that f
     fixture.append(log, batch(['a']), { leaderEpoch: 1 });
     const hasChanged = await world.interleave(
       step,
-      () => log.written(),
+      () => log.flush(),
       () => log.assignEpoch(2, 2),
     );
     fixture.leaderEpoch = 2;

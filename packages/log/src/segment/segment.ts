@@ -223,6 +223,13 @@ export class Segment {
     });
   }
 
+  /** Saves and syncs rebuilt indexes, so that a power failure does not make them look corrupt. */
+  async saveRebuiltIndexes(): Promise<void> {
+    await this.saveIndexes();
+    for (const path of this.paths().slice(1))
+      await this.#files.useOnce(path, (file) => file.sync(), { ifExists: true });
+  }
+
   /**
    * Returns a position at or before the batch that contains the offset. The caller must verify a position that came
    * from the index; see verified-position.ts. Rejects with DiskError.

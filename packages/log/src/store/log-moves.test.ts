@@ -389,7 +389,11 @@ test('a file that is rewritten at any step of a move arrives with its new conten
     const hasChanged = await world.interleave(
       step,
       () => store.moves.request(partition, '/b'),
-      () => log.incrementLogStartOffset(1, 'test'),
+      () => {
+        log.incrementLogStartOffset(1, 'test');
+        fixture.append(log, batch(['c']));
+        return log.flush();
+      },
     );
     expect(world.disk.readFile('/b/t-0/leader-epoch-checkpoint').toString()).toContain(`0 ${log.logStartOffset}`);
     return hasChanged;

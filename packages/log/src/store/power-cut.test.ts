@@ -17,3 +17,33 @@ test('deletions on a full disk are saved, and survive a power cut', async () => 
   }
   expect((await fixture.crash()).logStartOffset).toBe(2);
 });
+
+test.each([true, false])(
+  'a power cut leaves no file that looks corrupt: flush.before.ack=%s',
+  async (flushBeforeAck) => {
+    const fixture = await LogFixture.open({ seed: 1, config: { flushBeforeAck, segmentBytes: 400 } });
+    const { world } = fixture;
+    let log = fixture.log();
+    for (let round = 0; round < 60; round++) {
+      for (let step = 0; step < 4; step++) {
+        fixture.leaderEpoch += world.random.below(2);
+        await fixture.put(log, ['value']);
+        if (world.random.below(2) === 0) await world.settle();
+      }
+      log.incrementLogStartOffset(log.updateHighWatermark(log.recoveryPoint) - 2, 'DeleteRecords');
+      if (world.random.below(3) > 0) await world.run(fixture.store.checkpoint());
+      log = await fixture.crash(world.random.below(2) / 2);
+    }
+    expect(fixture.warnings.filter((line) => /corrupt|rebuilding/.test(line))).toEqual([]);
+  },
+);
+
+test('rebuilt indexes survive a power cut', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+  for (const value of 'abc') await fixture.put(fixture.log(), [value]);
+  await fixture.restart();
+  fixture.world.disk.remove(`/data/t-0/${'0'.repeat(20)}.summary`);
+  await fixture.restart();
+  await fixture.crash();
+  expect(fixture.warnings).toEqual([expect.stringContaining('.summary is missing')]);
+});
