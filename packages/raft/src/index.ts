@@ -12,3 +12,4 @@ export { formatMetadataDirectory, type FormatOptions } from './storage/format.ts
 export { inspectMetadataLog, type MetadataLogSummary } from './storage/inspect-log.ts';
 export { recoverMetadataLog } from './storage/recover-log.ts';
 export type { Transport, TransportCall } from './transport.ts';
+export { corruptMetadataError } from './storage/corrupt-metadata.ts';

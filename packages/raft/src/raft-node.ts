@@ -33,9 +33,11 @@ import { sendRequest } from './rpc/send-request.ts';
 import { SnapshotManager } from './snapshot-manager.ts';
 import { CommittedOffsetFile } from './storage/committed-offset-file.ts';
 import { ConflictMarker, LogConflictError } from './storage/conflict-marker.ts';
+import { corruptMetadataError } from './storage/corrupt-metadata.ts';
 import { loadLog } from './storage/load-log.ts';
 import { MetadataLog } from './storage/metadata-log.ts';
 import { QuorumStateFile } from './storage/quorum-state-file.ts';
+import { SnapshotError } from './storage/snapshot-file.ts';
 import { SnapshotStore } from './storage/snapshot-store.ts';
 import type { Destination } from './transport.ts';
 
@@ -129,14 +131,17 @@ export class RaftNode {
     assert(this.#running === undefined, 'the Raft node is already started');
     const { world, metadataDir, log, config, logger } = this.#options;
     new ConflictMarker(world.disk, metadataDir).check();
-    const { core, bytesSinceSnapshot } = await this.#load();
+    const explain = (error: unknown): never => {
+      throw this.#withRemedy(error);
+    };
+    const { core, bytesSinceSnapshot } = await this.#load().catch(explain);
     const onConflict = (detail: string): void => void this.#stopOnConflict(detail);
     const send = await withHistoryCheck({
       log,
       onConflict,
       committedOffset: core.log.committedOffset,
       send: this.#sender(),
-    });
+    }).catch(explain);
     const step: EffectLoop['step'] = (input) => loop.step(input);
     const onError = (error: unknown): void => this.#fail(error);
     const onProgress = (): void => {
@@ -476,7 +481,13 @@ export class RaftNode {
   #fail(error: unknown): void {
     if (this.#isStopped) return;
     this.#finish();
-    this.#reportFatal(toError(error));
+    this.#reportFatal(this.#withRemedy(error));
+  }
+
+  #withRemedy(error: unknown): Error {
+    const { log, metadataDir } = this.#options;
+    const corruption = error instanceof SnapshotError ? error : log.corruption;
+    return corruption === undefined ? toError(error) : corruptMetadataError(metadataDir, corruption.message);
   }
 
   #reportFatal(error: Error): void {

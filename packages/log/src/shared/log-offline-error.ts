@@ -1,3 +1,5 @@
+import { metadataTopic } from '@tidelog/core';
+
 /** A log or its directory is corrupt or inaccessible. Requests for the log fail with KAFKA_STORAGE_ERROR. */
 export class LogOfflineError extends Error {
   override readonly name = 'LogOfflineError';
@@ -15,10 +17,13 @@ export class LogOfflineError extends Error {
 
 /** Creates the error for corruption in data that was already durable. */
 export function corruptLogError(path: string, position: number, problem: string): LogOfflineError {
+  const detail = `${path} is corrupt at byte ${position}: ${problem}`;
+  // The metadata log has another remedy, which its owner adds.
+  if (path.includes(`/${metadataTopic}-0/`)) return new LogOfflineError(detail, { path, position });
   const advice =
     'Nothing was truncated. If no other replica has the records, restore the file or run "tidelog accept-loss" ' +
     '(docs/operate/troubleshooting.md#corrupt-segment)';
-  return new LogOfflineError(`${path} is corrupt at byte ${position}: ${problem}. ${advice}`, { path, position });
+  return new LogOfflineError(`${detail}. ${advice}`, { path, position });
 }
 
 interface LogOfflineWhere {

@@ -8,11 +8,8 @@ import type { EpochEntry, OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { InitialLog } from '../core/log-view.ts';
 import type { At, VoterSet } from '../core/voter-set.ts';
 import { readControls } from './control-codec.ts';
+import { corruptMetadataError } from './corrupt-metadata.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
-
-const replicateAgain =
-  'Keep the files, which may be the only copy. If the other controllers have a leader, this node can replicate the ' +
-  'metadata again (docs/operate/disaster-recovery.md#one-lost-disk)';
 
 const scanBytes = 1 << 20;
 
@@ -46,22 +43,24 @@ export async function loadLog({ log, snapshots, configuredVoters, committedOffse
   }
   const base = ids.find((id) => id.offset === log.logStartOffset);
   if (log.logStartOffset > 0 && base === undefined) {
-    throw new Error(
+    throw corruptMetadataError(
+      log.path,
       `the metadata log starts at offset ${log.logStartOffset}, but no snapshot covers the earlier records. ` +
-        `Restore the missing .checkpoint file. ${replicateAgain}`,
+        'Restore the missing .checkpoint file',
     );
   }
   const { replace: lost, refetchFrom } = log.losses.plan();
   if (lost !== undefined && lost.to > (latest?.offset ?? 0)) {
-    throw new Error(
+    throw corruptMetadataError(
+      log.path,
       `the metadata log has lost the segment with the offsets ${lost.from} to ${lost.to - 1}, and no snapshot covers ` +
-        `them. Put the segment back and delete ${log.path}/lost-segment.*. ${replicateAgain}`,
+        `them. Put the segment back and delete ${log.path}/lost-segment.*`,
     );
   }
   if (refetchFrom !== undefined) {
-    throw new Error(
-      `the metadata log ${log.path} is corrupt: the batch at offset ${refetchFrom} has a higher base ` +
-        `offset. ${replicateAgain}`,
+    throw corruptMetadataError(
+      log.path,
+      `the metadata log ${log.path} is corrupt: the batch at offset ${refetchFrom} has a higher base offset`,
     );
   }
   const voterSets: At<VoterSet>[] = [{ offset: -1, value: configuredVoters }];

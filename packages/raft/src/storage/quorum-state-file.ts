@@ -8,6 +8,7 @@
  */
 import { DiskError, isUuid, zeroUuid, unknownFormat, type Disk } from '@tidelog/core';
 import type { QuorumState } from '../core/events.ts';
+import { corruptMetadataError } from './corrupt-metadata.ts';
 
 const fileName = 'quorum-state';
 
@@ -76,9 +77,9 @@ export class QuorumStateFile {
 
 function parse(text: string, path: string, nodeId: number): QuorumState {
   const bad = (what: string): Error =>
-    new Error(
-      `${path} ${what}. The node cannot tell how it has voted. If the other voters are running, treat it as a node ` +
-        'with a lost disk (docs/operate/disaster-recovery.md)',
+    corruptMetadataError(
+      path.slice(0, path.lastIndexOf('/')),
+      `${path} ${what}. The node cannot tell how it has voted`,
     );
   let content: unknown;
   try {

@@ -97,3 +97,29 @@ test('the replay of the journal uses the reserve of a full disk', async () => {
   expect(await cluster.consume('wide')).toHaveLength(20);
   expect(logged(cluster, /replaying the journal/).length).toBeGreaterThan(1);
 });
+
+test('a node with corrupt metadata prints a remedy that works', async () => {
+  await using cluster = await startWithRecords(3);
+  const disk = diskOf(cluster, 1);
+  const segment = segmentOf(cluster, 1, '__cluster_metadata');
+  const directory = segment.slice(0, segment.lastIndexOf('/'));
+  const flipBit = (): void => disk.flipBit(segment, { position: 65, bit: 0 });
+  const garble = (name: string) => (): void => disk.replaceFile(`${directory}/${name}`, Buffer.from('garbage'));
+  for (const [stop, corrupt] of [
+    ['kill', flipBit],
+    ['stop', flipBit],
+    ['stop', garble('quorum-state')],
+    ['stop', garble('00000000000000000002-0000000001.checkpoint')],
+  ] as const) {
+    await cluster.node(1).store.checkpoint();
+    await cluster[stop](1);
+    corrupt();
+    const message = await cluster.start(1).catch(String);
+    expect(message).toContain(`move ${directory} out of its log directory`);
+    expect(message).not.toContain('accept-loss');
+    disk.removeDirectory(directory);
+    await cluster.start(1);
+    await eventually(() => cluster.partition('orders')?.isr).toHaveLength(3);
+  }
+  expect([await cluster.consume('orders'), cluster.strayRecords(1)]).toEqual([values, 0]);
+});

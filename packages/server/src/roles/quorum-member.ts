@@ -3,7 +3,7 @@ import { DiskError, metadataTopic, metadataTopicId, sleep } from '@tidelog/core'
 import { defaultLogConfig, LogOfflineError, type LogStore } from '@tidelog/log';
 import type { Connections } from '@tidelog/net';
 import { Fetch, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
-import { createRaftNode, type RaftNode, type Transport, type TransportCall } from '@tidelog/raft';
+import { corruptMetadataError, createRaftNode, type RaftNode, type Transport, type TransportCall } from '@tidelog/raft';
 import { raftConfig } from '../config/settings.ts';
 import { controllerEndpoints } from '../controller-endpoints.ts';
 import { raftTraffic, type Traffic } from '../links/counted-network.ts';
@@ -19,6 +19,7 @@ export async function createQuorumMember(
   const { quorum } = config;
   const traffic = raftTraffic(metrics);
   const log = metadataLog(store, directoryId);
+  if (log.offline?.position !== undefined) throw corruptMetadataError(log.path, log.offline.message);
   await log.filesSettled();
   const metadataDir = `${config.metadataLogDir}/${metadataTopic}-0`;
   try {
