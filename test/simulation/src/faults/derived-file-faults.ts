@@ -69,7 +69,7 @@ function changeFiles(
     const mayBeStale = node.stoppedCleanly || !path.endsWith('offset-checkpoint');
     const changed = change(context, content, mayBeStale ? older.get(path) : undefined);
     if (changed?.equals(content) === true) continue;
-    cluster.deletedRecords.onDestroyed(volume, path);
+    cluster.deletedRecords.onDestroyed(node.id, volume, path);
     cluster.trace(`${path} on node ${node.id} is ${changed === undefined ? 'deleted' : 'changed'}`);
     volume.withoutFaults(() => (changed ? volume.disk.replaceFile(path, changed) : volume.disk.remove(path)));
   }

@@ -17,6 +17,14 @@ import { epochMs } from '../world/sim-timers.ts';
 interface Run {
   readonly settings: ClusterSettings;
   readonly scheduler: Scheduler;
+  readonly views: { ledEpoch(partition: string, nodeId: number): number };
+}
+
+interface LostSnapshot {
+  readonly partition: string;
+  readonly offset: number;
+  /** Returns true once the replica has led without the snapshot. A follower's producer state decides nothing. */
+  readonly hasLed: () => boolean;
 }
 
 export interface SegmentFile {
@@ -33,7 +41,7 @@ const partitionPath = /\/(?<topic>[^/]+)-(?<partition>\d+)$/;
 export class DeletedRecords {
   readonly #run: Run;
   readonly #ends = new Map<string, number>();
-  readonly #lostProducerEnds = new Map<string, number>();
+  readonly #lostSnapshots: LostSnapshot[] = [];
 
   constructor(run: Run) {
     this.#run = run;
@@ -51,21 +59,28 @@ export class DeletedRecords {
 
   /** Returns the offset below which a replica may have neither the batches nor a producer snapshot on its disk. */
   producerStateStartOf(partition: string): number {
-    return Math.max(this.endOf(partition), this.#lostProducerEnds.get(partition) ?? 0);
+    return Math.max(this.endOf(partition), this.#lostProducerEndOf(partition));
   }
 
-  /** Returns true if a fault has destroyed the only local snapshot that described the batch at this offset. */
+  /** Returns true if a leader has lacked the only local snapshot that described the batch at this offset. */
   hasLostProducerState(partition: string, offset: number): boolean {
-    return offset < (this.#lostProducerEnds.get(partition) ?? 0);
+    return offset < this.#lostProducerEndOf(partition);
   }
 
   /** Called when a fault destroys a file. Only the snapshot at the first local segment cannot be rebuilt. */
-  onDestroyed({ disk }: Volume, path: string): void {
+  onDestroyed(nodeId: number, { disk }: Volume, path: string): void {
     const [, directory, partition, offset] = /^(.*\/([^/]+))\/(\d{20})\.snapshot$/.exec(path) ?? [];
     if (directory === undefined || partition === undefined) return;
     const segments = disk.list(directory).filter((name) => name.endsWith('.log'));
     if (segments.sort()[0] !== `${offset}.log`) return;
-    this.#lostProducerEnds.set(partition, Math.max(Number(offset), this.#lostProducerEnds.get(partition) ?? 0));
+    const ledEpoch = (): number => this.#run.views.ledEpoch(partition, nodeId);
+    const before = ledEpoch();
+    this.#lostSnapshots.push({ partition, offset: Number(offset), hasLed: () => ledEpoch() > before });
+  }
+
+  #lostProducerEndOf(partition: string): number {
+    const lost = this.#lostSnapshots.filter((one) => one.partition === partition && one.hasLed());
+    return Math.max(0, ...lost.map(({ offset }) => offset));
   }
 
   /** Called before a node removes or renames a file. If it is a segment, updates the boundary of its partition. */

@@ -7,7 +7,7 @@ export const exemptions = [
   // An acknowledged record is missing below the boundary that `DeletedRecords` computed.
   'deleted record',
   // A producer retries a batch that has since been deleted. As in Kafka, a replica that never stored the batch appends
-  // it again or rejects it as out of order. So does a replica that has lost its snapshots, if the batch is only remote.
+  // it again or rejects it as out of order. So does a leader that has lost its snapshots, if the batch is only remote.
   'retry of a deleted batch',
   // Such a retry was appended after the producer's later batches, which are deleted too. The partition then expects a
   // sequence number that the producer has already used.

@@ -14,9 +14,11 @@ interface Past {
   readonly deletedEnd: number;
   /** The offset of a producer snapshot that a fault has destroyed. The local log starts at offset 8. */
   readonly lostSnapshot?: number;
+  /** The node that is elected after node 1 has lost that snapshot. */
+  readonly leader?: number;
 }
 
-function historyOf({ acknowledged, deletedEnd, lostSnapshot }: Past): PartitionHistory {
+function historyOf({ acknowledged, deletedEnd, lostSnapshot, leader }: Past): PartitionHistory {
   const random = new SeededRandom(1);
   const cluster = new SimCluster({ random, settings: pickSettings(random), onLine: () => undefined });
   wrap(cluster.replication, 'isReplicated', () => () => true);
@@ -26,7 +28,8 @@ function historyOf({ acknowledged, deletedEnd, lostSnapshot }: Past): PartitionH
     const pathOf = (offset: number): string => `/load-0/${String(offset).padStart(20, '0')}`;
     volume.withoutFaults(() => volume.disk.makeDirectory('/load-0'));
     volume.withoutFaults(() => volume.disk.replaceFile(`${pathOf(8)}.log`, Buffer.alloc(0)));
-    cluster.deletedRecords.onDestroyed(volume, `${pathOf(lostSnapshot)}.snapshot`);
+    cluster.deletedRecords.onDestroyed(1, volume, `${pathOf(lostSnapshot)}.snapshot`);
+    wrap(cluster.views, 'ledEpoch', () => (_, nodeId) => (nodeId === leader ? 1 : -1));
   }
   const history = new PartitionHistory(cluster, 'load', 0);
   for (const producer of ['a', 'b']) {
@@ -70,13 +73,15 @@ test.each<Past & { why: string; is: boolean }>([
 
 test('a lost snapshot excuses only the duplicates that the local log cannot reveal, and no loss', () => {
   const check =
-    (lostSnapshot: number, original: number, stored = [original, 20]) =>
+    (lostSnapshot: number, original: number, stored = [original, 20], leader = 1) =>
     () =>
-      historyOf({ acknowledged: { 'a.0': original }, deletedEnd: 0, lostSnapshot }).check(
+      historyOf({ acknowledged: { 'a.0': original }, deletedEnd: 0, lostSnapshot, leader }).check(
         new Map(stored.map((offset) => [offset, 'a.0'])),
       );
   expect(check(8, 7)).not.toThrow();
   expect(check(8, 8)).toThrow('is at 8 and 20');
   expect(check(9, 7)).toThrow('is at 7 and 20');
+  expect(check(8, 7, [7, 20], 2)).toThrow('is at 7 and 20');
+  expect(check(8, 7, [7, 20, 21])).toThrow('is at 7 and 20 and 21');
   expect(check(8, 7, [])).toThrow('is not in the log');
 });

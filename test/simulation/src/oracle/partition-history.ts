@@ -173,7 +173,8 @@ export class PartitionHistory {
       const sent = this.#sent.get(value);
       if (sent === undefined || !sent.idempotent) continue;
       const original = this.#offsetOf.get(value) ?? Infinity;
-      const mayRepeat = this.#cluster.deletedRecords.hasLostProducerState(this.name, original);
+      // The leader remembers a batch once it has stored it again.
+      const mayRepeat = offsets.length <= 2 && this.#cluster.deletedRecords.hasLostProducerState(this.name, original);
       if (offsets.length > 1 && !mayRepeat) this.#fail('duplicate', `${value} is at ${offsets.join(' and ')}`);
       // Retention has deleted the original, and only its duplicate remains.
       if (mayRepeat && original < this.deletedEnd && !offsets.includes(original)) continue;

@@ -42,6 +42,8 @@ export class PartitionViews {
   readonly #committedEnds = new Map<string, number>();
   /** The end offset of each replica's log when its process last ended. */
   readonly #lastEnds = new Map<string, number>();
+  /** The newest leader epoch in which each node has led, by partition name and node ID. */
+  readonly #ledEpochs = new Map<string, number>();
   #newest: MetadataImage | undefined;
 
   constructor(cluster: ClusterState) {
@@ -83,6 +85,12 @@ export class PartitionViews {
     return this.#brokerEpochs.get(id) ?? -1;
   }
 
+  /** Returns the newest leader epoch in which the node has led the named partition, or -1. */
+  ledEpoch(partition: string, nodeId: number): number {
+    this.poll();
+    return this.#ledEpochs.get(`${partition}:${nodeId}`) ?? -1;
+  }
+
   /** Returns true if the node's replica has all committed records of the partition. */
   holdsAll({ id, node }: SimNode, { topicId, partition }: PartitionView): boolean {
     const key = `${topicId}-${partition}`;
@@ -118,6 +126,8 @@ export class PartitionViews {
     for (const topic of image.topics.byId.values()) {
       for (const [partition, decided] of topic.partitions) {
         this.#onDecided(topic.id, partition, decided);
+        const key = `${topic.name}-${partition}:${decided.leader}`;
+        this.#ledEpochs.set(key, Math.max(decided.leaderEpoch, this.#ledEpochs.get(key) ?? -1));
         this.#checkDirectories(`${topic.name}-${partition}`, decided, image);
       }
     }
