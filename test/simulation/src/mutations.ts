@@ -9,6 +9,7 @@ import { groupMutations } from './groups/group-mutations.ts';
 import { healingMutations } from './liveness/healing-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
+import { powerMutations } from './power-mutations.ts';
 import { retentionMutations } from './retention-mutations.ts';
 import { shareMutations } from './share/share-mutations.ts';
 import { storageMutations } from './storage-mutations.ts';
@@ -170,6 +171,7 @@ export const mutations: readonly Mutation[] = [
   ...transactionMutations,
   ...machineMutations,
   ...failoverMutations,
+  ...powerMutations,
   ...retentionMutations,
   ...storageMutations,
   ...shareMutations,

@@ -1,5 +1,6 @@
 /** Process faults: kills, power losses, clean restarts, long outages, pauses and wall clock jumps. */
 import { duration, healthyNode, restartLater, type Fault, type FaultContext } from './fault.ts';
+import { inSyncEverywhere } from './loss-budget.ts';
 
 const graceMs = 20_000;
 const hourMs = 3_600_000;
@@ -40,6 +41,25 @@ const powerLossEverywhere: Fault = {
     for (const node of cluster.nodes) {
       node.losePower(kept);
       restartLater(context, node, 5000);
+    }
+    return true;
+  },
+};
+
+/** One node stays down until the faults are healed, unless another fault starts it. */
+const powerLossWithDeadNode: Fault = {
+  name: 'cluster-wide power loss with a dead node',
+  inject(context) {
+    const { cluster, budget, note } = context;
+    if (!cluster.settings.flushBeforeAck || budget.isRepairing || !inSyncEverywhere(cluster)) return false;
+    const dead = healthyNode(context);
+    if (dead === undefined || cluster.nodes.length < 3) return false;
+    const kept = keepProbability(context);
+    note(`all nodes lose power, and node ${dead.id} does not return`);
+    for (const node of cluster.nodes) {
+      node.losePower(kept);
+      if (node === dead) node.supervised = false;
+      else restartLater(context, node, 2000);
     }
     return true;
   },
@@ -138,6 +158,7 @@ export const processFaults: readonly Fault[] = [
   kill,
   powerLoss,
   powerLossEverywhere,
+  powerLossWithDeadNode,
   cleanRestart,
   rollingRestart,
   pause,
