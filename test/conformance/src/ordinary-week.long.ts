@@ -177,8 +177,7 @@ test('an ordinary week has exact totals, and no warning outside its faults', opt
 async function awaitHealthy({ cluster, prometheus }: Week): Promise<void> {
   const polling = { timeout: waitTimeoutMs, interval: 2000 };
   await expect.poll(() => prometheus.query('up == 1'), polling).toHaveLength(3);
-  // This alert reports the elections after the power cut for ten minutes. A later one would be logged as a warning.
-  await expect.poll(() => prometheus.query('ALERTS{alertname!="TidelogUncleanElection"}'), polling).toEqual([]);
+  await expect.poll(() => prometheus.query('ALERTS'), polling).toEqual([]);
   await expect.poll(() => cluster.run('doctor'), polling).toBeDefined();
 }
 
