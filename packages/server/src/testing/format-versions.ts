@@ -30,6 +30,10 @@ const readers: readonly (readonly [RegExp, Reader])[] = [
   [/\/meta\.properties$/, text('directory', /version ?= ?(\d+)/)],
   [/\/partition\.metadata$/, text('partition.metadata', /version: (\d+)/)],
   [/\/quorum-state$/, text('quorum-state', /"data_version": ?(\d+)/)],
+  // No build reads this preallocated file.
+  [/-checkpoint\.next$/, () => []],
+  // A build that does not know this file or its content reports a possible loss, and its registration voids the epoch.
+  [/\/\.synced-epoch$/, () => []],
   [/\/\.kafka_cleanshutdown$/, text('clean shutdown marker', /"version":(\d+)/)],
   // These have no version of their own.
   [/^bucket\/generations\/|\.(index|timeindex)$|\/committed-offset$/, () => []],

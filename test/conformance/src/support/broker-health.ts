@@ -68,7 +68,7 @@ const ownFiles = [
   /^__cluster_metadata-0$/,
   /^(meta|bootstrap)\.(properties|checkpoint)(\.next)?$/,
   /-checkpoint(\.next)?$/,
-  /^\.(lock|lock-journal|reserve|kafka_cleanshutdown)$/,
+  /^\.(lock|lock-journal|reserve|kafka_cleanshutdown|synced-epoch)$/,
   /^\.(probe|write-test)(\.tmp)?$/,
 ];
 const logDirectory = /^[a-zA-Z0-9._-]{1,249}-\d+(\.[a-zA-Z0-9_-]+-(delete|future))?$/;
