@@ -134,7 +134,9 @@ async function recover(
 ): Promise<Recovered> {
   const { segments, losses } = state;
   const index = segments.floorIndex(recoveryPoint);
-  await restoreIndexes(state, segments.all.slice(0, index));
+  // A log can roll after its last sync. The recovery point then covers the segment's batches, but not its indexes.
+  const hasJustRolled = segments.floor(recoveryPoint).baseOffset === state.offsets.recoveryPoint;
+  await restoreIndexes(state, segments.all.slice(0, index), hasJustRolled ? segments.all[index - 1] : undefined);
   const durableEnd = Math.min(recoveryPoint, segments.all[index + 1]?.baseOffset ?? Infinity);
   restoreCheckpointedPrefix(state, segments.floor(recoveryPoint), durableEnd);
   restoreEpochs(state, segments.all.slice(0, index + 1));

@@ -47,3 +47,22 @@ test('rebuilt indexes survive a power cut', async () => {
   await fixture.crash();
   expect(fixture.warnings).toEqual([expect.stringContaining('.summary is missing')]);
 });
+
+test('a power cut at any step of a roll causes no warning', async () => {
+  for (let step = 0; ; step++) {
+    const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
+    const { world } = fixture;
+    await fixture.put(fixture.log(), ['a']);
+    await world.run(fixture.log().flush());
+    await world.run(fixture.store.checkpoint());
+    let operations = 0;
+    world.disk.fault = () => (operations++ < step ? undefined : 'EIO');
+    fixture.log().roll();
+    await world.settle();
+    world.disk.fault = undefined;
+    await world.run(world.disk.syncDirectory('/data/t-0'));
+    fixture.warnings.length = 0;
+    expect([(await fixture.crash()).logEndOffset, fixture.warnings], `step ${step}`).toEqual([1, []]);
+    if (operations <= step) break;
+  }
+});
