@@ -212,6 +212,10 @@ class NodeSocket implements Socket, Handshake {
     return bytesWritten - writeQueueSize;
   }
 
+  get isBlocked(): boolean {
+    return (handleOf(this.#tcpStream).writeQueueSize ?? 0) > 0;
+  }
+
   get isPaused(): boolean {
     return this.#stream.isPaused();
   }

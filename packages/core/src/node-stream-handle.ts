@@ -2,6 +2,8 @@ import type { Socket as Stream } from 'node:net';
 
 /** The properties of a stream's libuv handle for which Node.js has no public API. */
 interface StreamHandle {
+  /** The TCP handle below a TLS handle. */
+  readonly _parent?: StreamHandle;
   readonly fd?: number;
   /** The number of bytes that have been passed to libuv. */
   readonly bytesWritten?: number;
@@ -9,7 +11,8 @@ interface StreamHandle {
   readonly writeQueueSize?: number;
 }
 
-/** Returns the handle of a stream. All its properties are undefined once the stream has closed. */
+/** Returns the TCP handle of a stream. All its properties are undefined once the stream has closed. */
 export function handleOf(stream: Stream): StreamHandle {
-  return (stream as { _handle?: StreamHandle | null })._handle ?? {};
+  const handle = (stream as { _handle?: StreamHandle | null })._handle;
+  return handle?._parent ?? handle ?? {};
 }

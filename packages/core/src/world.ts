@@ -249,6 +249,8 @@ export interface Socket {
    * it also changes in the middle of a large write.
    */
   readonly sentBytes?: number;
+  /** True while bytes wait for space in the kernel. With TLS, `bufferedBytes` briefly counts every write. */
+  readonly isBlocked?: boolean;
   /** Sets or replaces the handlers. The first call must be in the event loop iteration that created the socket. */
   handle(handlers: SocketHandlers): void;
   /** Queues the pieces as one vectored write. The caller must not modify them until they have been sent. */

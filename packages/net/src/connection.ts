@@ -71,8 +71,8 @@ export interface SendOptions {
   readonly timeoutMs?: Millis;
   /** The request fails after this time even if it makes progress. */
   readonly totalTimeoutMs?: Millis | undefined;
-  /** Called when a part of the response, or of an earlier one, has arrived. */
-  readonly onProgress?: (() => void) | undefined;
+  /** Called when a part of the response, or of an earlier one, has arrived, with that response's size so far. */
+  readonly onProgress?: ((receivedBytes: number) => void) | undefined;
 }
 
 /** A request, or a function that builds the request for the negotiated API version. */
@@ -109,7 +109,7 @@ export class Connection {
   #setup: Deadline | undefined;
   #idleCheck: Deadline | undefined;
   #lastUse: Millis = 0;
-  /** True from a timeout until the peer has responded to all requests in time. */
+  /** True from a timeout until the peer has responded in time to a large request, or to all requests. */
   #isSlow = false;
   #closed = false;
 
@@ -180,14 +180,16 @@ export class Connection {
       const check = (): void => {
         const elapsedMs = clock.monotonic() - startedAt;
         const silentMs = Math.min(elapsedMs, this.#link?.silentMs ?? Infinity);
-        const leftMs = Math.min(Math.max(timeoutMs, this.#uploadMs) - silentMs, totalTimeoutMs - elapsedMs);
-        const limitMs = Math.round(totalTimeoutMs - elapsedMs < 1 ? totalTimeoutMs : timeoutMs);
+        const allowedMs = Math.max(timeoutMs, this.#uploadMs);
+        const leftMs = Math.min(allowedMs - silentMs, totalTimeoutMs - elapsedMs);
+        const limitMs = Math.round(totalTimeoutMs - elapsedMs < 1 ? totalTimeoutMs : allowedMs);
         if (leftMs >= 1) deadline = this.#deadlines.after(leftMs, check);
         else this.#onTimeout(waiting, `no response to ${what} from ${this.#peerName} within ${limitMs} ms`);
       };
       let deadline = this.#deadlines.after(Math.min(timeoutMs, totalTimeoutMs), check);
-      const onResponse = (response: unknown): void => {
-        this.#isSlow &&= this.#link?.inFlight !== 0 || clock.monotonic() - startedAt > timeoutMs;
+      const onResponse = (response: unknown, requestBytes = 0): void => {
+        if (requestBytes > timeoutMs * minUploadBytesPerMs || this.#link?.inFlight === 0)
+          this.#isSlow &&= clock.monotonic() - startedAt > timeoutMs;
         this.#deadlines.cancel(deadline);
         resolve(response as T);
       };

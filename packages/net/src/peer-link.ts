@@ -75,9 +75,9 @@ export interface PeerLinkOptions {
 
 /** Receives the outcome of a request: its response, or confirmation that it was sent if it has no response. */
 export interface Waiter {
-  onResponse(response: unknown): void;
+  onResponse(response: unknown, requestBytes?: number): void;
   onError(error: Error): void;
-  readonly onProgress?: (() => void) | undefined;
+  readonly onProgress?: ((receivedBytes: number) => void) | undefined;
 }
 
 interface InFlight {
@@ -185,11 +185,12 @@ export class PeerLink {
   #watchUpload(): void {
     if (this.#socket.bufferedBytes === 0 || this.#uploadCheck !== undefined) return;
     const { clock, timers } = this.#options.world;
-    const { sentBytes } = this.#socket;
+    const { sentBytes, isBlocked } = this.#socket;
     const checkedAt = clock.monotonic();
     this.#uploadCheck = timers.after(uploadCheckMs, () => {
       this.#uploadCheck = undefined;
-      if (this.#socket.sentBytes !== sentBytes) this.#progressAt = Math.max(this.#progressAt, checkedAt);
+      if (isBlocked === true && this.#socket.sentBytes !== sentBytes)
+        this.#progressAt = Math.max(this.#progressAt, checkedAt);
       this.#watchUpload();
     });
   }
@@ -305,7 +306,8 @@ export class PeerLink {
       const text = errorMessage(error);
       this.#fail(new NetworkError('protocol', `${this.#peerName} sent an invalid response: ${text}`, error));
     }
-    if (this.#frames.partialBytes > 0) for (const { waiter } of this.#inFlight) waiter.onProgress?.();
+    const { partialBytes } = this.#frames;
+    if (partialBytes > 0) for (const { waiter } of this.#inFlight) waiter.onProgress?.(partialBytes);
   }
 
   #onFrame(frame: Chunks): void {
@@ -316,7 +318,7 @@ export class PeerLink {
     const response = decodeResponse(frame, waiting);
     this.#inFlight.splice(index, 1);
     this.#hasServed ||= this.isReady;
-    waiting.waiter.onResponse(response);
+    waiting.waiter.onResponse(response, waiting.bytes);
   }
 
   /**

@@ -45,6 +45,22 @@ test('the principal comes from the client certificate, or is anonymous if none i
   await open.listener.stop();
 });
 
+test('small requests over TLS do not hide that the peer is silent', async () => {
+  const { listener } = await start();
+  const options = { world, host: '127.0.0.1', port: listener.port, clientId: 'test', logger: silentLogger };
+  const connection = new Connection({ ...options, security: { tls: () => client } });
+  await connection.versions();
+  const errors: unknown[] = [];
+  await until(() => {
+    const request = { groupId: 'wait', generationId: 0, memberId: '' };
+    connection.send(Heartbeat, request, { timeoutMs: 700 }).catch((error: unknown) => errors.push(error));
+    return errors.length > 0;
+  });
+  expect(errors[0]).toMatchObject({ code: 'timeout' });
+  connection.close();
+  await listener.stop({ graceMs: 0 });
+});
+
 const nameless: ConnectionOptions = { ca: testCa, ...testNode };
 const old: ConnectionOptions = { ...client, maxVersion: 'TLSv1.1', minVersion: 'TLSv1.1', ciphers: 'ALL@SECLEVEL=0' };
 

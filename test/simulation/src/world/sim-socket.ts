@@ -66,6 +66,10 @@ export class SimSocket implements Socket {
     return this.out.queuedBytes;
   }
 
+  get isBlocked(): boolean {
+    return this.bufferedBytes > 0;
+  }
+
   get sentBytes(): number {
     return this.out.sentBytes;
   }
