@@ -196,7 +196,7 @@ export class Fetcher {
       session.failed();
       cluster.logger.debug({ nodeId, err: error }, 'fetch request failed; retrying');
       this.#responseSizes.delete(nodeId);
-      for (const buffer of buffers) this.#backOff(buffer, errorMessage(error));
+      for (const buffer of buffers) this.#backOff(buffer, errorMessage(error), sentAt + this.#maxWaitMs);
       return;
     } finally {
       this.#requestedBytes -= request.maxBytes;
@@ -323,10 +323,10 @@ export class Fetcher {
   }
 
   /** Backs off the partition after a fetch error and refreshes its leader. */
-  #backOff(buffer: PartitionBuffer, reason: string): void {
+  #backOff(buffer: PartitionBuffer, reason: string, responseDueAt: Millis = Infinity): void {
     const { cluster } = this.#options;
     const now = cluster.world.clock.monotonic();
-    buffer.fetch.onFailure(now, reason);
+    buffer.fetch.onFailure(Math.min(now, responseDueAt), reason);
     buffer.fetch.backOff(now + cluster.backoff.baseMs);
     cluster.metadata.invalidate(buffer.topic.name);
     this.#refresh();

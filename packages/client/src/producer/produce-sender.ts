@@ -236,7 +236,7 @@ export class ProduceSender {
       const bytes = parts.reduce((sum, { batch }) => sum + batch.byteLength, 0);
       const elapsedMs = world.clock.monotonic() - sentAt;
       this.#requestSizeOf(nodeId).record(bytes, elapsedMs);
-      for (const { queue } of parts) queue.onResponse(elapsedMs);
+      for (const { queue, batch } of parts) queue.onResponse(elapsedMs, batch.byteLength);
     } catch (error) {
       // The request made progress until at most one request timeout ago.
       for (const { queue } of parts) queue.setFailing(Math.max(sentAt, world.clock.monotonic() - requestTimeoutMs));

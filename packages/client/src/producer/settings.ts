@@ -61,7 +61,7 @@ export function settingsOf(options: ProducerOptions): ProducerSettings {
   if (isIdempotent && maxInFlight > maxIdempotentInFlight)
     throw invalid(`maxInFlight must be at most ${maxIdempotentInFlight} for an idempotent producer`);
   const maxRequestBytes = atLeast(1, 'maxRequestBytes', options.maxRequestBytes ?? 1_048_576);
-  // Without idempotence, a batch above a topic's max.message.bytes can be reordered, or lost with acks=0.
+  // Without idempotence, a batch above a topic's max.message.bytes stalls the pipeline, or is lost with acks=0.
   const defaultBatchBytes = Math.min(isIdempotent ? 524_288 : 65_536, maxRequestBytes);
   return {
     acks: acks === 'all' ? -1 : acks,

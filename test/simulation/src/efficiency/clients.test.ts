@@ -151,6 +151,45 @@ test('a producer adapts its batches to a small max.message.bytes, and keeps thei
   expect(sentPerByte).toBeLessThan(1.1);
 });
 
+test('a producer without idempotence keeps the order of batches that exceed max.message.bytes', async () => {
+  const { cluster, near, far } = await start(distant);
+  const producer = far.producer({ acks: 1 });
+  await cluster.run(async () => {
+    await near.admin.createTopics({ small: { config: { 'max.message.bytes': 50_000 } } });
+    await producer.send('small', { value: 'first' });
+    const sent = await producer.send('small', recordsOf(150, 1000));
+    expect(sent.map(({ offset }) => offset - 1)).toEqual([...sent.keys()]);
+  });
+});
+
+test('a record that is sent late in an outage does not expire with older records', async () => {
+  const { cluster, far, forth } = await start(distant);
+  const producer = far.producer({ deliveryTimeoutMs: 8000, maxInFlight: 1 });
+  await cluster.run(async () => {
+    await producer.send('t', { value: 'first' });
+    forth.cut();
+    void cluster.sleep(9000).then(() => forth.heal());
+    const sends = [0, 100, 7900].map((ms) => cluster.sleep(ms).then(() => producer.send('t', { value: 'x' })));
+    expect((await Promise.allSettled(sends)).slice(1)).toMatchObject([{ status: 'rejected' }, { status: 'fulfilled' }]);
+  });
+});
+
+test('a producer with a backlog detects a second outage as fast as the first', async () => {
+  let failed = Promise.withResolvers<unknown>();
+  const { cluster, far, forth, measure } = await start({ ...distant, mbitPerSecond: 10 }, 2, {
+    requestTimeoutMs: 2000,
+    requestListener: { onCompleted: ({ error }) => void (error !== undefined && failed.resolve(error)) },
+  });
+  const sending = far.producer().send('t', recordsOf(1000, 10_000));
+  for (const healthyMs of [1000, 4000]) {
+    await cluster.run(() => Promise.race([sending, cluster.sleep(healthyMs)]));
+    const { promise } = (failed = Promise.withResolvers());
+    forth.cut();
+    expect((await measure(0, () => promise)).ms).toBeLessThan(2500);
+    forth.heal();
+  }
+});
+
 test('a pipelined add stores no job after a rejected request', async () => {
   const { cluster, far } = await start(distant);
   const queue = far.queue('jobs');
@@ -200,6 +239,15 @@ test('a consumer whose fetches keep failing logs a warning', async () => {
   back.drop(({ bytes }) => bytes > 4000);
   await cluster.run(() => Promise.race([far.consumer({ topics: ['t'] }).run(() => undefined), cluster.sleep(30_000)]));
   expect(warnings).toEqual([expect.stringContaining('fetches have failed for')]);
+});
+
+test('a consumer whose packets are dropped logs a warning after one request timeout', async () => {
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) };
+  const { cluster, far, forth } = await start(distant, 1, { logger });
+  void cluster.sleep(2000).then(() => forth.cut());
+  await cluster.run(() => Promise.race([far.consumer({ topics: ['t'] }).run(() => undefined), cluster.sleep(34_000)]));
+  expect(warnings).toContain('fetches have failed for 30 s');
 });
 
 describe('round trips of a new client', () => {

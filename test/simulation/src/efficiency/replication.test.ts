@@ -84,3 +84,32 @@ test.each([{ live: 0.75 }, { old: 0.75 }])('a follower catches up although write
   const { maxMs } = await catchUp({ rttMs: 60, mbitPerSecond: 4, partitions: 1, load, backlogMs: 2000 });
   expect(maxMs).toBeLessThan(2000);
 });
+
+test.each([
+  { mbitPerSecond: 2, partitions: 6, records: 400, followers: ['n2', 'n3'], isHealthy: true },
+  { mbitPerSecond: 2, partitions: 1, records: 400, followers: ['n3'], isHealthy: true },
+  { mbitPerSecond: 10, partitions: 6, records: 1200, followers: ['n3'], isHealthy: true },
+  { mbitPerSecond: 0.032, partitions: 6, records: 100, followers: ['n2', 'n3'], isHealthy: false },
+])('a burst changes the leader or the ISR only if a link trickles: %j', async (options) => {
+  const { mbitPerSecond, partitions, records, followers, isHealthy } = options;
+  const cluster = new LinkedCluster(3);
+  const { admin, producer } = connect(cluster);
+  const send = (length: number, bytes: number) =>
+    producer.send(
+      't',
+      Array.from({ length }, (_, index) => ({ key: `${index}`, value: Buffer.alloc(bytes) })),
+    );
+  await cluster.run(async () => {
+    await cluster.sleep(10_000);
+    await admin.createTopics({ t: { assignment: Array.from({ length: partitions }, () => [1, 2, 3]) } });
+    for (const follower of followers) cluster.shape('n1', follower, { rttMs: 30, mbitPerSecond });
+    await send(30, 10);
+    await cluster.sleep(6000);
+    void send(records, 10_000);
+    const replica = must(cluster.sim.nodes[0]?.node?.broker?.broker.replicas.get('t', 0));
+    const isUnchanged = () => replica.role === 'leader' && replica.inSyncReplicas.length === 3;
+    expect(isUnchanged()).toBe(true);
+    for (let step = 0; step < 60 && isUnchanged(); step++) await cluster.sleep(250);
+    expect(isUnchanged()).toBe(isHealthy);
+  });
+});

@@ -11,7 +11,7 @@ test.for([
   const queue = new PartitionQueue('t', 0);
   const record = { key: null, value: Buffer.alloc(60_000), headers: [], timestamp: 0 };
   for (let index = 0; index < 10; index++) accumulator.append(queue, record, () => 0);
-  queue.onResponse(roundTripMs);
+  queue.onResponse(roundTripMs, 500_000);
   const plan = accumulator.plan({ now: 0, identity: undefined, leaderOf: () => 1, linkBytesOf: () => Infinity });
   expect(plan.toCompress.map((batch) => batch.count)).toEqual([count]);
 });

@@ -156,7 +156,7 @@ export class Accumulator {
         expired.push({ queue, batch });
       const { head } = queue;
       if (head === undefined) continue;
-      wakeAt = Math.min(wakeAt, this.#deadlineOf(queue, head, context));
+      wakeAt = Math.min(wakeAt, this.#deadlineOf(queue, head, context), this.#closeIfOld(queue, now));
       const readyAt = this.#readyAt(queue, head);
       if (readyAt > now) {
         wakeAt = Math.min(wakeAt, readyAt);
@@ -166,11 +166,12 @@ export class Accumulator {
       const isBackingOff = queue.isBackingOff(nodeId, now);
       if (isBackingOff) wakeAt = Math.min(wakeAt, queue.notBefore);
       if (nodeId === undefined || isBackingOff) toRefresh.add(queue.topic);
-      else if (queue.maySend(nodeId, now)) {
+      else if (queue.maySend(nodeId, now) && (this.#inFlight.get(nodeId) ?? 0) < this.#settings.maxInFlight) {
         const linkBytes = context.linkBytesOf(nodeId);
+        const pacedBytes = Math.max(this.#settings.baseBatchBytes, queue.pacedBytes);
+        const batch = this.#headWithin(queue, Math.min(linkBytes, pacedBytes, this.#maxBytesOf(queue, head.codec)));
         // A batch that cannot be sent yet stays open for more records.
-        if (!this.#fitsInRequest(drafts, nodeId, head, linkBytes)) continue;
-        const batch = this.#headWithin(queue, Math.min(linkBytes, this.#maxBytesOf(queue, head.codec)));
+        if (!this.#fitsInRequest(drafts.get(nodeId), batch, linkBytes)) continue;
         if (this.#trySeal(batch, toCompress)) this.#draft(drafts, nodeId, { queue, batch });
       }
     }
@@ -225,6 +226,14 @@ export class Accumulator {
     return Math.min(maxBatchBytes, Math.max(this.#settings.baseBatchBytes, Math.ceil(roundTripMs * batchBytesPerMs)));
   }
 
+  /** Records share the deadline of their batch, so an old batch must accept no more. Returns when to check again. */
+  #closeIfOld({ open }: PartitionQueue, now: Millis): Millis {
+    const { lingerMs, deliveryTimeoutMs, retryTimeoutMs = deliveryTimeoutMs } = this.#settings;
+    const closesAt = (open?.createdAt ?? Infinity) + lingerMs + retryTimeoutMs / 16;
+    if (closesAt <= now) open?.close();
+    return closesAt <= now ? Infinity : closesAt;
+  }
+
   #readyAt(queue: PartitionQueue, head: Batch): Millis {
     const isDue = !head.isOpen || head.attempts > 0 || this.flushing > 0 || this.isFullOfBatches;
     return isDue ? -Infinity : head.createdAt + this.#settings.lingerMs;
@@ -250,10 +259,9 @@ export class Accumulator {
     return false;
   }
 
-  #fitsInRequest(drafts: ReadonlyMap<number, Draft>, nodeId: number, batch: Batch, linkBytes: number): boolean {
-    const { maxInFlight, maxRequestBytes } = this.#settings;
-    const draft = drafts.get(nodeId);
-    if (draft === undefined) return (this.#inFlight.get(nodeId) ?? 0) < maxInFlight;
+  #fitsInRequest(draft: Draft | undefined, batch: Batch, linkBytes: number): boolean {
+    const { maxRequestBytes } = this.#settings;
+    if (draft === undefined) return true;
     return draft.bytes + batch.wireLength <= maxRequestBytes && draft.uncompressedBytes + batch.byteLength <= linkBytes;
   }
 

@@ -32,6 +32,8 @@ const maxEpoch = 32_766;
 const knownForMs: Millis = 600_000;
 /** The maximum initial buffer size of a batch, in bytes. It is capped because the batch may stay small. */
 const expectedBytesMax = 64 * 1024;
+/** A response that takes this much longer than two round trips shows that the batches wait in a queue. */
+const maxQueueingMs: Millis = 200;
 
 export class PartitionQueue {
   readonly topic: string;
@@ -57,6 +59,9 @@ export class PartitionQueue {
   #exhaustedId = -1;
   #expectedBytes = 0;
   #maxBatchBytes = Infinity;
+  #pacedBytes = 0;
+  /** The size of the largest batch that is known to fit the topic's max.message.bytes. */
+  #acceptedBytes = 0;
   #isRemoved = false;
 
   constructor(topic: string, partition: number) {
@@ -92,8 +97,16 @@ export class PartitionQueue {
     return this.#roundTripMs;
   }
 
-  onResponse(elapsedMs: Millis): void {
+  /** The batch size that builds no queue on the way to the leader or its followers. It grows like a TCP window. */
+  get pacedBytes(): number {
+    return this.#pacedBytes;
+  }
+
+  onResponse(elapsedMs: Millis, bytes: number): void {
     this.#roundTripMs = Math.min(this.#roundTripMs, elapsedMs);
+    const targetMs = 2 * this.#roundTripMs + maxQueueingMs;
+    const grown = Math.min(Math.max(this.#pacedBytes, bytes) + bytes / 2, 3 * bytes);
+    this.#pacedBytes = elapsedMs > targetMs ? (bytes * targetMs) / elapsedMs : Math.max(this.#pacedBytes, grown);
   }
 
   /** The batch that is still accepting records, if any. */
@@ -113,6 +126,7 @@ export class PartitionQueue {
   }
 
   onTooLarge({ byteLength }: Batch): void {
+    this.#acceptedBytes = 0;
     this.#maxBatchBytes = Math.min(this.#maxBatchBytes, Math.ceil(byteLength / 2));
   }
 
@@ -144,6 +158,9 @@ export class PartitionQueue {
   /** Returns true if sending the next batch to this broker cannot break ordering. */
   maySend(nodeId: number, now: Millis): boolean {
     if (this.#waiting.length === 0 || this.#returned.length > 0) return false;
+    // Without sequence numbers, the next batch would overtake one that is rejected as too large and then split.
+    const last = this.#inFlight.at(-1);
+    if (last?.sequence === -1 && last.count > 1 && last.wireLength > this.#acceptedBytes) return false;
     // Wait for batches in flight to a former leader, because they may still be appended.
     return this.#inFlight.length === 0 || (this.#sentTo === nodeId && now < this.#knownUntil);
   }
@@ -179,6 +196,7 @@ export class PartitionQueue {
     this.#hasSequenceGap = !delivered;
     if (delivered) {
       this.#failures = 0;
+      this.#acceptedBytes = Math.max(this.#acceptedBytes, batch.wireLength);
       this.#knownUntil = batch.createdAt + knownForMs;
     }
     this.#restore();
