@@ -232,6 +232,7 @@ interface Failing {
   readonly thrown?: unknown;
   /** How often the second message fails. */
   readonly times?: number;
+  readonly beforeThrow?: (consumer: ours.Consumer) => void;
   readonly retry?: object;
   readonly config?: object;
 }
@@ -250,7 +251,9 @@ async function observe(library: Library, failing: Failing) {
   let failures = 0;
   const handle = ({ offset }: ours.KafkaMessage): string => {
     trace.push(offset);
-    return offset === '1' && failures++ < times ? raise(thrown) : offset;
+    if (offset !== '1' || failures++ >= times) return offset;
+    failing.beforeThrow?.(consumer);
+    return raise(thrown);
   };
   const handlers: Record<string, ours.ConsumerRunConfig> = {
     eachMessage: { eachMessage: async ({ message }) => void handle(message) },
@@ -283,6 +286,13 @@ const failingAssigner = (method: string, thrown: unknown): Failing => {
   return { config: { partitionAssigners: [() => ({ name: 'own', protocol, [method]: () => raise(thrown) })] } };
 };
 
+const seekBack = (consumer: ours.Consumer) => consumer.seek({ topic: 'three', partition: 0, offset: '1' });
+const pause = (consumer: ours.Consumer) => consumer.pause([{ topic: 'three' }]);
+function pauseBriefly(consumer: ours.Consumer): void {
+  pause(consumer);
+  setImmediate(() => consumer.paused().length > 0 && consumer.resume([{ topic: 'three' }]));
+}
+
 test.each<[string, Failing]>([
   ...['eachMessage', 'eachMessage without autoCommit', 'eachBatch', 'eachBatch without resolveOffset'].flatMap(
     (handler): [string, Failing][] => [
@@ -290,6 +300,15 @@ test.each<[string, Failing]>([
       [`${handler} always fails`, { handler }],
     ],
   ),
+  ...['eachMessage', 'eachBatch'].flatMap((handler): [string, Failing][] => [
+    [
+      `${handler} pauses and fails permanently`,
+      { handler, beforeThrow: pause, thrown: { message: 'fatal', retriable: false } },
+    ],
+    [`${handler} pauses and fails twice`, { handler, beforeThrow: pauseBriefly, times: 2 }],
+    [`${handler} always pauses and fails`, { handler, beforeThrow: pauseBriefly }],
+    [`${handler} always seeks back and fails`, { handler, beforeThrow: seekBack }],
+  ]),
   ['a handler throws a TypeError', { thrown: new TypeError('a bug') }],
   ['a handler throws a string', { thrown: 'declined' }],
   ['a handler throws an object, as NestJS does', { thrown: { status: 'error', message: 'declined' } }],
@@ -304,6 +323,11 @@ test.each<[string, Failing]>([
 ])('the calls, logs, events and commits are those of kafkajs if %s', async (_, failing) => {
   // This package runs first, because kafkajs could use up its retries while the coordinator is loading.
   expect(await observe(ours, failing)).toEqual(await observe(original, failing));
+});
+
+test.each(['eachMessage', 'eachBatch'])('a retry of %s does not wait for the long poll', async (handler) => {
+  const outcome = await observe(ours, { handler, times: 2, config: { maxWaitTimeInMs: 3_600_000 } });
+  expect(outcome).toMatchObject({ crash: undefined, resumesAt: 3 });
 });
 
 test('the crash describes a thrown object that has no message', async () => {

@@ -98,3 +98,27 @@ test('a failure to decompress a batch skips neither that batch nor the records b
   });
   expect(take()).toEqual([1]);
 });
+
+test.each([
+  { isPaused: true, written: 'a', kept: [1, 2, 3, 4, 5] },
+  { isPaused: true, written: 'b', kept: [1] },
+  { isPaused: false, written: 'a', kept: [] },
+])('a rewind keeps only the unmodified batches of a paused partition: %j', ({ isPaused, written, kept }) => {
+  const buffer = new PartitionBuffer(topic('orders'), 0, 0);
+  buffer.seek(0);
+  const record = { key: null, value: Buffer.from('a'), timestamp: 1 };
+  const batches = [0, 2, 4].map((baseOffset) => buildBatch({ records: [record, record], baseOffset }));
+  buffer.accept(
+    { records: Chunks.of(Buffer.concat(batches)), abortedTransactions: null },
+    { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: 1000 },
+  );
+  const lease = buffer.take(5);
+  lease?.markProcessed(0);
+  lease?.records[2]?.value?.write(written);
+  buffer.setPaused(isPaused);
+  lease?.release();
+  buffer.rewind();
+  expect([buffer.committable, buffer.bufferedRecords, buffer.position]).toEqual([1, kept.length, kept.length + 1]);
+  expect(buffer.take(10)?.records.map(({ offset }) => offset) ?? []).toEqual(kept);
+  expect(buffer.bufferedBytes).toBe(0);
+});
