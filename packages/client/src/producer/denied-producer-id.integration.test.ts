@@ -26,6 +26,11 @@ test('a producer that was denied a producer ID works once it is authorized', asy
   const producer = kafka.producer();
   const send = (): Promise<unknown> => producer.send('orders', { value: 'x' }).catch((error: unknown) => error);
   expect(await send()).toMatchObject({ code: 'CLUSTER_AUTHORIZATION_FAILED', fatal: false });
+  const lenient = kafka.producer({ allowDeniedProducerId: true });
+  await expect(lenient.send('orders', { value: 'x' })).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
   await kafka.admin.deleteAcls(denied);
   await expect.poll(send).toMatchObject({ offset: 0 });
+  const initialization = servers.intercept({ api: 'InitProducerId', delayMs: 1 });
+  await lenient.send('orders', { value: 'x' });
+  expect(initialization.requests).toHaveLength(1);
 });

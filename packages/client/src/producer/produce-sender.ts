@@ -170,7 +170,9 @@ export class ProduceSender {
     try {
       const response = await this.#cluster.request(routeTo.anyBroker, InitProducerId, request);
       const { errorCode, producerId, producerEpoch: epoch } = response;
-      if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED && this.#options.allowDeniedProducerId) {
+      // Fall back only for waiting batches, whose responses show whether the producer may write at all.
+      const mayFallBack = this.#options.allowDeniedProducerId && !this.#options.accumulator.isEmpty;
+      if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED && mayFallBack) {
         this.#isIdempotent = false;
         const text = 'the broker denied a producer ID (CLUSTER_AUTHORIZATION_FAILED), so retries can write duplicates';
         this.#cluster.logger.warn({}, `${text}. Grant IdempotentWrite on the cluster, or set idempotent: false`);
@@ -284,6 +286,8 @@ export class ProduceSender {
     const { queue, batch } = part;
     const { errorCode } = response;
     if (errorCode === ErrorCode.NONE) return this.#deliver(part, response.baseOffset, response);
+    // The ACL that will allow this write may also allow a producer ID that was denied.
+    if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) this.#isIdempotent = this.#options.isIdempotent;
     const { topic, partition } = queue;
     const error = brokerError(`Cannot produce to ${topic}-${partition}`, errorCode, response.errorMessage);
     const outcome = produceOutcome(errorCode, batch.count, batch.groupStarts?.length);

@@ -197,9 +197,13 @@ test('only a producer with idempotent: true needs permission to obtain a produce
   const [plain, idempotent] = [kafka.producer(), kafka.producer({ idempotent: true })];
   await Promise.all([plain.connect(), idempotent.connect()]);
   const record = { topic: 'denied', messages: [{ value: 'x' }] };
-  const sent = [...(await Promise.all([plain.send(record), plain.send(record)])), await plain.send(record)];
+  const sent = await Promise.all([plain.send(record), plain.send(record)]);
+  // The request is repeated once if it was denied before the topic was found.
+  const denials = denial.requests.length;
+  expect([1, 2]).toContain(denials);
+  sent.push(await plain.send(record));
   expect(sent.flat().map(({ baseOffset }) => baseOffset)).toEqual(['0', '1', '2']);
-  expect(denial.requests).toHaveLength(1);
+  expect(denial.requests).toHaveLength(denials);
   await expect(idempotent.send(record)).rejects.toMatchObject({ type: 'CLUSTER_AUTHORIZATION_FAILED' });
   denial.remove();
   await Promise.all([plain.disconnect(), idempotent.disconnect()]);
