@@ -172,6 +172,7 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
   let bytesLeft = context.reserveResponse(maxResponseBytes);
   const page = found
     .slice(0, limit)
+    .filter(({ state }) => !request.finishedOnly || state === 'completed' || state === 'dead')
     .filter((job, index) => (bytesLeft -= job.maxBytes + (job.stateOffset && maxStateBytes)) >= 0 || index === 0)
     .map((job) => ({ ...job, progress: queue.core.progressOf(job.id) }));
   await queue.committed();

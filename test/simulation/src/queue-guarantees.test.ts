@@ -66,7 +66,9 @@ test('progress costs few writes, reaches a new leader and ends with its run', as
     const finished = queue.finished('0');
     const gate = Promise.withResolvers<string>();
     const jobs: Job[] = [];
-    queue.work((job) => (jobs.push(job), gate.promise), { concurrency: 120 });
+    const errors: string[] = [];
+    const onError = (error: unknown): void => void errors.push(String(error));
+    queue.work((job) => (jobs.push(job), gate.promise), { concurrency: 120, onError });
     await application.sleep(2000);
     const logEnd = async () => must((await kafka.admin.listOffsets({ jobs: 'latest' }))['jobs']?.[0]);
     const before = await logEnd();
@@ -76,7 +78,8 @@ test('progress costs few writes, reaches a new leader and ends with its run', as
     }
     await application.sleep(1000);
     expect((await logEnd()) - before).toBeLessThan(12);
-    expect(() => jobs[0]?.setProgress('é'.repeat(128))).toThrow('258 bytes');
+    for (const invalid of ['é'.repeat(128), 1n]) jobs[0]?.setProgress(invalid);
+    expect(errors).toEqual([expect.stringContaining('258 bytes'), expect.stringContaining('BigInt')]);
     const shown = async () => (await queue.list({ state: 'active', limit: 120 })).jobs.map(({ progress }) => progress);
     expect(await shown()).toEqual(Array(120).fill(100));
     must(cluster.nodes[0]).kill();

@@ -79,11 +79,15 @@ class RunningJob implements Job {
   /** A getter, so that a handler can destructure it. */
   get setProgress(): Job['setProgress'] {
     return (progress) => {
-      const json = JSON.stringify(progress) ?? '';
-      const size = Buffer.byteLength(json);
-      if (size <= maxProgressBytes) return this.#options.onProgress(this.#delivery, json);
-      const text = `The progress of job ${this.id} has ${size} bytes of JSON: expected at most ${maxProgressBytes}`;
-      throw new KafkaError('INVALID_ARGUMENT', text);
+      try {
+        const json = JSON.stringify(progress) ?? '';
+        const size = Buffer.byteLength(json);
+        if (size > maxProgressBytes) throw new Error(`${size} bytes of JSON, expected at most ${maxProgressBytes}`);
+        this.#options.onProgress(this.#delivery, json);
+      } catch (cause) {
+        const text = `Dropped a progress value of job ${this.id}: ${errorText(cause)}`;
+        this.#options.onError(new KafkaError('INVALID_ARGUMENT', text, { cause }));
+      }
     };
   }
 

@@ -176,7 +176,7 @@ export interface Job<Value = unknown> {
    * Reports a value that `Queue.get`, `Queue.list` and the console show until this run ends. The worker sends the
    * latest value in the background. It is not stored, so it cannot serve as a checkpoint.
    *
-   * @throws {KafkaError} `INVALID_ARGUMENT` if the value's JSON exceeds 256 bytes.
+   * Never throws. A value that does not serialize to at most 256 bytes of JSON is dropped and reported to `onError`.
    */
   readonly setProgress: (progress: unknown) => void;
   /** The application's headers. */

@@ -297,6 +297,15 @@ test.concurrent('addBulk gives each job its own options, and adds nothing if one
   ]);
 });
 
+test.concurrent('finished does not download an unfinished job', async () => {
+  await using kafka = client();
+  let downloads = 0;
+  const queue = kafka.queue('polled', { value: { serialize: () => Buffer.of(1), deserialize: () => ++downloads } });
+  const { id } = await queue.add(0);
+  await expect(queue.finished(id, { timeoutMs: 100 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+  expect(await queue.get(id)).toMatchObject({ value: 1 });
+});
+
 test.concurrent('finished waits for a transaction and the last attempt, and rejects if the job is gone', async () => {
   await using kafka = client();
   const queue = kafka.queue<string>('results', { backoff: { baseMs: 0 } });

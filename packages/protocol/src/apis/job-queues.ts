@@ -147,6 +147,8 @@ export const ListJobs = api('ListJobs', {
     // The time and offset of the previous page's last job.
     afterTime: int64({ default: -1 }),
     afterOffset: int64({ default: -1 }),
+    // Omits an unfinished job, so that polling does not download it. `hasMore` then shows that it exists.
+    finishedOnly: boolean({ default: false, tag: 0 }),
   },
   response: {
     ...result,
