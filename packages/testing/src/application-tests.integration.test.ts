@@ -3,6 +3,7 @@ import { Kafka } from '@tidelog/client';
 import { silentLogger } from '@tidelog/core';
 import { describe, expect, test } from 'vitest';
 import { createCluster, type InterceptOptions, type TestCluster } from './index.ts';
+import { createNewTopics } from './new-topics.ts';
 
 const connect = (cluster: TestCluster, clientId = 'app'): Kafka =>
   new Kafka({ brokers: cluster.bootstrap, clientId, logger: silentLogger, retryBackoffMs: 1 });
@@ -200,6 +201,14 @@ test('reset restores the initial state, and a producer that outlives it loses no
   expect(await valuesIn(cluster, 't')).toEqual(['initial', 'after']);
   expect(await kafka.admin.listTopics()).toEqual(['t']);
   expect(await kafka.admin.listGroups()).toEqual([]);
+});
+
+test('topic creation survives a lost response, and rejects an existing topic', async () => {
+  await using cluster = await createCluster();
+  await using kafka = new Kafka(cluster.bootstrap);
+  cluster.intercept({ api: 'CreateTopics', disconnect: 'after', times: 1 });
+  await createNewTopics(kafka.admin, { t: {} });
+  await expect(cluster.createTopics({ t: {} })).rejects.toMatchObject({ code: 'TOPIC_ALREADY_EXISTS' });
 });
 
 test('misspelled options are rejected', async () => {

@@ -8,6 +8,7 @@ import { waitForGroup } from './group-waits.ts';
 import type { Interception, InterceptOptions } from './intercept-options.ts';
 import { moveCoordinator, moveLeader } from './leadership.ts';
 import { leadersOf } from './log-reader.ts';
+import { createNewTopics } from './new-topics.ts';
 import { checkChoice, checkOptionNames } from './option-checks.ts';
 import { records, waitForRecords } from './record-waits.ts';
 import type {
@@ -419,7 +420,7 @@ async function createTopics(runtime: ClusterRuntime, topics: Readonly<Record<str
   const withoutRecords = entries.map(
     ([name, { partitions, replicationFactor, config }]) => [name, { partitions, replicationFactor, config }] as const,
   );
-  const created = runtime.kafka.admin.createTopics(Object.fromEntries(withoutRecords));
+  const created = createNewTopics(runtime.kafka.admin, Object.fromEntries(withoutRecords));
   await waitForRequest(runtime, 'the topics to be created', created);
   // Wait for every broker, so that the application's first Metadata request succeeds wherever it is sent.
   const isReady = (topic: string): boolean =>
