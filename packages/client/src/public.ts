@@ -27,7 +27,7 @@ export type {
 } from './admin/configs.ts';
 export type { ElectionType, ElectLeadersOptions } from './admin/elections.ts';
 export type { Feature, UpdateFeaturesOptions } from './admin/features.ts';
-export type { ListGroupOffsetsOptions, NewOffsets, OffsetAndMetadata } from './admin/group-offsets.ts';
+export type { ListGroupOffsetsOptions, NewOffset, NewOffsets, OffsetAndMetadata } from './admin/group-offsets.ts';
 export type {
   ClassicGroupDescription,
   ConsumerGroupDescription,

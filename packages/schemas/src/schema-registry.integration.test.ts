@@ -143,6 +143,10 @@ describe('the REST client', () => {
     expect(requests).toHaveLength(count);
   });
 
+  test('rejects an unknown option', () => {
+    expect(() => new SchemaRegistry({ url: 'http://localhost', retries: 1 } as never)).toThrow('"retries"');
+  });
+
   test('times out while it waits for a response, its body or a token', async () => {
     const silent = await startProxy(() => undefined);
     const stalled = await startProxy((response) => void response.write('{'));

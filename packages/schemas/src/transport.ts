@@ -78,6 +78,9 @@ export class Transport {
 
   constructor(options: SchemaRegistryOptions) {
     const { url, attempts = 1, requestTimeoutMs = 1 } = options;
+    const names = ['url', 'auth', 'tls', 'requestTimeoutMs', 'attempts'];
+    const [unknown] = Object.entries(options).find(([key, value]) => value !== undefined && !names.includes(key)) ?? [];
+    if (unknown !== undefined) throw new TypeError(`Unknown option "${unknown}": expected one of ${names.join(', ')}`);
     const texts = typeof url === 'string' ? url.split(',') : Array.from(url ?? []);
     this.#urls = texts.flatMap((text) => URL.parse(text) ?? []).filter(({ protocol }) => /^https?:$/.test(protocol));
     if (texts.length === 0 || this.#urls.length < texts.length)

@@ -474,7 +474,7 @@ export class Admin {
    */
   alterConsumerGroupOffsets(
     groupId: string,
-    newOffsets: groupOffsets.NewOffsets<number | groupOffsets.OffsetAndMetadata>,
+    newOffsets: groupOffsets.NewOffsets<groupOffsets.NewOffset>,
     options: AdminOptions = {},
   ): Promise<ByPartition<number>> {
     return groupOffsets.alterConsumerGroupOffsets(this.#cluster, { groupId, offsets: newOffsets }, options);

@@ -1,11 +1,13 @@
 /** Lists, alters and deletes the committed offsets of consumer groups. */
 import type { Uuid } from '@tidelog/core';
 import { ErrorCode, OffsetCommit, OffsetDelete, OffsetFetch } from '@tidelog/protocol';
+import { checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
 import { checkedPartitions, invalidArgument, isOffset } from './arguments.ts';
 import {
+  adminOptionNames,
   asRecord,
   asVoid,
   outcomeOf,
@@ -37,6 +39,9 @@ export interface OffsetAndMetadata {
   readonly metadata: string | null;
 }
 
+/** An offset to commit, optionally with metadata. */
+export type NewOffset = number | { readonly offset: number; readonly metadata?: string | null | undefined };
+
 /**
  * The offsets to commit, by topic name. Each value is either a position to look up in all partitions, such as
  * `'earliest'`, or explicit offsets by partition number.
@@ -58,6 +63,7 @@ export async function listConsumerGroupOffsets(
   groupIds: readonly string[],
   { requireStable = false, ...options }: ListGroupOffsetsOptions,
 ): Promise<Record<string, ByPartition<OffsetAndMetadata>>> {
+  checkOptions<ListGroupOffsetsOptions>('admin', options, { ...adminOptionNames, requireStable: true });
   type Responses = ItemResponse<ByPartition<OffsetAndMetadata>>[];
   const send = async (coordinator: RequestTarget, ids: string[], attempt: AdminOptions): Promise<Responses> => {
     const [firstId = '', ...otherIds] = ids;
@@ -112,7 +118,7 @@ async function offsetsOf(
 
 export async function alterConsumerGroupOffsets(
   cluster: Cluster,
-  { groupId, offsets }: { readonly groupId: string; readonly offsets: NewOffsets<number | OffsetAndMetadata> },
+  { groupId, offsets }: { readonly groupId: string; readonly offsets: NewOffsets<NewOffset> },
   options: AdminOptions,
 ): Promise<ByPartition<number>> {
   const action = `Cannot alter the offset of group ${groupId} for`;
@@ -142,7 +148,7 @@ export async function alterConsumerGroupOffsets(
 }
 
 /** Rejects negative offsets too. The coordinator would store them, and consumers treat them as no committed offset. */
-function checkNewOffsets(action: string, offsets: NewOffsets<number | OffsetAndMetadata>): void {
+function checkNewOffsets(action: string, offsets: NewOffsets<NewOffset>): void {
   for (const [topic, ofTopic] of Object.entries(offsets)) {
     if (isOffsetSpec(ofTopic)) {
       checkOffsetSpec(`${action} ${topic}`, ofTopic);
@@ -159,7 +165,7 @@ function checkNewOffsets(action: string, offsets: NewOffsets<number | OffsetAndM
 /** Validates new offsets and replaces each offset spec with the offsets that it refers to. */
 export async function resolveNewOffsets(
   cluster: Cluster,
-  { action, offsets }: { readonly action: string; readonly offsets: NewOffsets<number | OffsetAndMetadata> },
+  { action, offsets }: { readonly action: string; readonly offsets: NewOffsets<NewOffset> },
   options: AdminOptions,
 ): Promise<ByPartition<OffsetAndMetadata>> {
   checkNewOffsets(action, offsets);
@@ -174,13 +180,12 @@ export async function resolveNewOffsets(
   );
   const starts = flattenPartitions(await listOffsets(cluster, empty, options).catch(throwFirstFailure));
   const all = { ...offsets, ...nestPartitions([...found, ...starts], ({ value }) => value) };
-  return nestPartitions(flattenPartitions(all as ByPartition<number | OffsetAndMetadata>), ({ value }) =>
-    withMetadata(value),
-  );
+  return nestPartitions(flattenPartitions(all as ByPartition<NewOffset>), ({ value }) => withMetadata(value));
 }
 
-function withMetadata(given: number | OffsetAndMetadata): OffsetAndMetadata {
-  return typeof given === 'object' && given !== null ? given : { offset: given, metadata: '' };
+function withMetadata(given: NewOffset): OffsetAndMetadata {
+  const { offset, metadata = '' } = typeof given === 'object' && given !== null ? given : { offset: given };
+  return { offset, metadata };
 }
 
 export async function deleteConsumerGroupOffsets(

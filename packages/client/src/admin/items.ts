@@ -4,7 +4,7 @@
  */
 import { brandErrorClasses, getOrCreate } from '@tidelog/core';
 import { ErrorCode, errorName } from '@tidelog/protocol';
-import type { CallOptions } from '../call-options.ts';
+import { callOptionNames, type CallOptions } from '../call-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isTransient } from '../cluster/core/error-codes.ts';
 import type { RequestTarget } from '../cluster/target.ts';
@@ -20,6 +20,8 @@ export interface AdminOptions extends CallOptions {
    */
   readonly retry?: boolean | undefined;
 }
+
+export const adminOptionNames = { ...callOptionNames, retry: true } as const;
 
 /**
  * Options for `cluster.request` that return a response with error codes to the caller instead of retrying the request.

@@ -66,3 +66,13 @@ test('group offsets keep their metadata, and stable ones wait for an open transa
   });
   expect(await stable).toEqual({ noted: { 0: 2 } });
 });
+
+test('listed group offsets can be committed again, and metadata is optional', async () => {
+  const { admin } = shared.kafka;
+  await admin.createTopics({ copied: { partitions: 2 } });
+  await admin.alterConsumerGroupOffsets('source', { copied: { 0: { offset: 0 }, 1: { offset: 1, metadata: 'note' } } });
+  const { source = {} } = await admin.listConsumerGroupOffsets(['source']);
+  await admin.alterConsumerGroupOffsets('copy', source);
+  const copied = { 0: { offset: 0, metadata: '' }, 1: { offset: 1, metadata: 'note' } };
+  expect(await admin.listConsumerGroupOffsets(['copy'])).toEqual({ copy: { copied } });
+});

@@ -1,11 +1,11 @@
 /** Log offsets: looks them up (ListOffsets) and advances the log start offset (DeleteRecords). */
 import { DeleteRecords, ErrorCode, ListOffsets } from '@tidelog/protocol';
-import { checkChoice } from '../check-options.ts';
+import { checkChoice, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { RequestTarget } from '../cluster/target.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { checkedPartitions, invalidArgument, isOffset } from './arguments.ts';
-import { brokerTimeout, runBatch, unwrap, type AdminOptions } from './items.ts';
+import { adminOptionNames, brokerTimeout, runBatch, unwrap, type AdminOptions } from './items.ts';
 import {
   asNested,
   groupByTopic,
@@ -82,6 +82,8 @@ export async function listOffsets(
   specs: OffsetSpecs,
   { isolation, fallBackToLatest = true, ...options }: ListOffsetsOptions,
 ): Promise<ByPartition<number>> {
+  const names = { ...adminOptionNames, isolation: true, fallBackToLatest: true } as const;
+  checkOptions('admin', options, names);
   checkChoice('isolation', isolation, ['read_committed', 'read_uncommitted']);
   const { partitions, unknownTopics } = await expandTopics(cluster, specs, options);
   const send = async (leader: RequestTarget, items: PartitionValue<OffsetSpec>[], attempt: AdminOptions) => {

@@ -21,7 +21,7 @@ import { commonRunOptionNames, RunLoop, type CommonRunOptions } from './run-loop
 export interface BatchRunOptions extends CommonRunOptions, BatchOptions {}
 
 /** Processes one batch. If it returns a promise, the consumer awaits it before the partition's next batch. */
-export type BatchHandler<M> = (batch: ConsumerBatch<M>) => unknown;
+export type BatchHandler<M> = (batch: M extends unknown ? ConsumerBatch<M> : never) => unknown;
 
 /**
  * The batch passed to a `Consumer.runBatches` handler. If the handler returns, the whole batch counts as processed. If

@@ -15,7 +15,14 @@ import type { Assignment } from './core/assignment.ts';
 import { Interrupted } from './handler-calls.ts';
 import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
 import { blockedPartitions, maxTransactionMs, type ConsumerHealth } from './health.ts';
-import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
+import {
+  messagesOf,
+  ReceivedBatch,
+  reportTo,
+  type Delivery,
+  type BatchOf,
+  type MessageBatch,
+} from './message-batch.ts';
 import { MessageLoop } from './message-loop.ts';
 import { ConsumerStream, type MessageStream } from './message-stream.ts';
 import { sourceOf, type Message } from './message.ts';
@@ -107,7 +114,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     checkConsumerOptions(options);
     this.#cluster = cluster;
     const assignors = options.assignors?.map((assignor) => bindCallbacks(assignor));
-    this.#runtime = new ConsumerRuntime(cluster, bindCallbacks(options, { assignors }));
+    const rawAssignors = options.rawAssignors?.map((assignor) => bindCallbacks(assignor));
+    this.#runtime = new ConsumerRuntime(cluster, bindCallbacks(options, { assignors, rawAssignors }));
     this.#onClosed = onClosed;
   }
 
@@ -175,7 +183,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * for await (const { messages } of consumer.batches({ maxMessages: 100 })) await insertAll(messages);
    * ```
    */
-  async *batches(options: BatchOptions = {}): AsyncGenerator<MessageBatch<M>, void, undefined> {
+  async *batches(options: BatchOptions = {}): AsyncGenerator<BatchOf<M>, void, undefined> {
     this.#rejectPiping();
     const {
       slice,
@@ -193,7 +201,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         throw error;
       }
       if (lease.isStale) continue;
-      if (messages.length > 0) yield new ReceivedBatch(call, lease, messages);
+      if (messages.length > 0) yield new ReceivedBatch(call, lease, messages) as MessageBatch<M> as BatchOf<M>;
       lease.markProcessed();
     }
   }

@@ -110,7 +110,7 @@ export class GroupMembership {
       onIdentity: (metadata) => (this.#metadata = metadata),
       onEnd: (error) => this.#onSessionEnded(protocol, error),
     };
-    const classic = { assignors, sessionTimeoutMs, heartbeatIntervalMs };
+    const classic = { assignors: options.rawAssignors ?? assignors, sessionTimeoutMs, heartbeatIntervalMs };
     this.#session = protocol === 'consumer' ? new ConsumerSession(host) : new ClassicSession(host, classic);
     this.subscribe();
   }

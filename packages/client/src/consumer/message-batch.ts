@@ -8,8 +8,8 @@ import type { TimeSlice } from './time-slice.ts';
 
 /** Consecutive messages from one partition. Iterating over the batch yields its messages. */
 export interface MessageBatch<M> extends Iterable<M>, HandlerContext {
-  /** The topic name. */
-  readonly topic: string;
+  /** The topic name. With several typed topics, comparing it narrows the type of the messages. */
+  readonly topic: (M & { readonly topic: string })['topic'];
   /** The partition number. */
   readonly partition: number;
   /** The messages in offset order. */
@@ -17,6 +17,9 @@ export interface MessageBatch<M> extends Iterable<M>, HandlerContext {
   /** The consumer lag after this batch: how many offsets follow its last message, as of the last fetch. */
   readonly lag: number;
 }
+
+/** A batch of any one of the topics of `M`. */
+export type BatchOf<M> = M extends unknown ? MessageBatch<M> : never;
 
 type AnyMessage = Message<unknown, unknown>;
 

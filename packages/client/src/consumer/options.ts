@@ -104,7 +104,9 @@ export interface ConsumerOptions<Choice = TopicSelector> {
    * The assignors in order of preference (partition.assignment.strategy). Classic protocol only.
    * @defaultValue `[cooperativeSticky]`
    */
-  readonly assignors?: readonly (Assignor | RawAssignor)[] | undefined;
+  readonly assignors?: readonly Assignor[] | undefined;
+  /** @internal Replaces `assignors` with the assigners of kafkajs. */
+  readonly rawAssignors?: readonly RawAssignor[] | undefined;
   /** Enables static membership, so that the member keeps its partitions across a restart (group.instance.id). */
   readonly instanceId?: string | undefined;
   /** The consumer's rack (client.rack). Enables fetching from a follower in that rack if the brokers allow it. */
@@ -197,6 +199,7 @@ const optionNames: OptionNames<ConsumerOptions> = {
   commitIntervalMs: true,
   protocol: true,
   assignors: true,
+  rawAssignors: true,
   instanceId: true,
   rack: true,
   sessionTimeoutMs: true,

@@ -10,7 +10,14 @@ import type { TypedTopic } from '../serde/topic.ts';
 import { callHandler } from '../telemetry/tracing.ts';
 import type { BatchOptions } from './batch-collector.ts';
 import { isDeleted, type ConsumerRuntime } from './consumer-runtime.ts';
-import { messagesOf, ReceivedBatch, reportTo, type Delivery, type MessageBatch } from './message-batch.ts';
+import {
+  messagesOf,
+  ReceivedBatch,
+  reportTo,
+  type Delivery,
+  type BatchOf,
+  type MessageBatch,
+} from './message-batch.ts';
 import type { Message, RecordSource } from './message.ts';
 import type { PartitionBuffer, RecordLease } from './partition-buffer.ts';
 import { RecordDecoder } from './record-decoder.ts';
@@ -27,10 +34,10 @@ export const commitIntervalMs: Millis = 100;
 const decodeTimeoutMs: Millis = 1000;
 
 /** Processes one batch inside a transaction. Produce the output with `transaction.send`. */
-export type TransformHandler<M> = (batch: MessageBatch<M>, transaction: Transaction) => unknown;
+export type TransformHandler<M> = (batch: BatchOf<M>, transaction: Transaction) => unknown;
 
 /** Processes one batch inside a transaction, with the state of the batch's partition. */
-export type StatefulHandler<M, S> = (batch: MessageBatch<M>, transaction: Transaction, state: S) => unknown;
+export type StatefulHandler<M, S> = (batch: BatchOf<M>, transaction: Transaction, state: S) => unknown;
 
 /** Options for `Consumer.transform` with state. */
 export interface StatefulOptions<Key, Value, KeyInput = Key, ValueInput = Value> extends BatchOptions {
@@ -154,7 +161,7 @@ async function handle<M extends Message<unknown, unknown>>(
   messages: readonly M[],
   transaction: Transaction,
 ): Promise<void> {
-  const batch = new ReceivedBatch(part.call, part.lease, messages);
+  const batch = new ReceivedBatch(part.call, part.lease, messages) as MessageBatch<M> as BatchOf<M>;
   const state = stores?.of(part.lease.buffer).begin();
   // The scope keeps a handler's `AsyncLocalStorage.enterWith` from reaching the next batch.
   const run = () => new AsyncResource('tidelog.batch').runInAsyncScope(() => handler(batch, transaction, state));

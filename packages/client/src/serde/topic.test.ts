@@ -14,6 +14,14 @@ test("a message's topic selects the type of its value", () => {
     }
     for await (const message of kafka.shareConsumer({ group: 'g', topics: [names, prices, 'raw'] }))
       if (message.topic === 'prices') expectTypeOf(message.value).toEqualTypeOf<number>();
+    await consumer.runBatches(({ topic: name, messages }) => {
+      if (name === 'names') expectTypeOf(messages.map(({ value }) => value)).toEqualTypeOf<string[]>();
+    });
+    await consumer.transform(kafka.producer(), (batch) => {
+      if (batch.topic === 'names') for (const { value } of batch) expectTypeOf(value).toEqualTypeOf<string>();
+    });
+    for await (const batch of consumer.batches())
+      if (batch.topic === 'prices') for (const { value } of batch) expectTypeOf(value).toEqualTypeOf<number>();
     await consumer.subscribe([names, 'raw']);
     // @ts-expect-error the loop above would take these numbers for bytes
     await consumer.subscribe([topic('other', { value: double })]);
