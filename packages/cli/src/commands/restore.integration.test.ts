@@ -85,7 +85,7 @@ test('a deleted topic is listed, and is restored with its group offsets as of it
   await expect.poll(verified).toMatch(/__consumer_offsets +2 +[1-9].*orders +1 +1 /s);
   const [, earlier = ''] = /Backup checkpoint: (\S+),/.exec(await verified()) ?? [];
   await kafka.producer().send('orders', { value: 'b' });
-  await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
+  await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: { offset: 2, metadata: 'note' } } });
   await expect.poll(verified).toMatch(/__consumer_offsets +2 +2 .*orders +1 +2 /s);
   const restore = (...args: string[]) =>
     printed(cluster, 'topics', 'restore', 'orders', '--bootstrap-server', cluster.brokerAddress(1), ...args);
@@ -100,6 +100,7 @@ test('a deleted topic is listed, and is restored with its group offsets as of it
   await restore(...output.slice(output.indexOf('--as')).split(' '));
   const result: unknown = JSON.parse(await restore('--at', earlier, '--as', 'orders-old', '--apply-offsets', '--json'));
   expect(await kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 2 }, 'orders-old': { 0: 0 } });
+  expect(await kafka.admin.listConsumerGroupOffsets(['billing'])).toHaveProperty('billing.orders.0.metadata', 'note');
   expect(result).toMatchObject({ name: 'orders-old', partitions: [{ partition: 0, startOffset: 0, endOffset: 1 }] });
   expect([await valuesOf(cluster, 'orders'), await valuesOf(cluster, 'orders-old')]).toEqual([['a', 'b'], ['a']]);
 });

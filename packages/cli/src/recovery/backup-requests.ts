@@ -103,7 +103,7 @@ async function restoreOffsets({ admin, cluster }: Kafka, request: Request, { app
   // A group with members rejects the commit, which must not affect the other groups.
   const failures: string[] = [];
   for (const [groupId, rows] of Map.groupBy(all, (row) => row.groupId)) {
-    const offsets = Object.fromEntries(rows.map(({ partition, offset }) => [partition, offset]));
+    const offsets = Object.fromEntries(rows.map((row) => [row.partition, row]));
     await admin
       .alterConsumerGroupOffsets(groupId, { [request.newName]: offsets })
       .catch((error: unknown) => failures.push(`group ${groupId}: ${toError(error).message}`));

@@ -74,7 +74,10 @@ export const RestoreTopic = api('RestoreTopic', {
     errorMessage: string({ default: '' }),
     time: int64({ default: -1 }),
     partitions: array({ partitionIndex: int32(), startOffset: int64(), endOffset: int64() }),
-    groupOffsets: array({ groupId: string(), partition: int32(), offset: int64() }, { tag: 0 }),
+    groupOffsets: array(
+      { groupId: string(), partition: int32(), offset: int64(), metadata: string({ default: '', tag: 0 }) },
+      { tag: 0 },
+    ),
   },
 });
 

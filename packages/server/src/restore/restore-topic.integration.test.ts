@@ -374,7 +374,7 @@ test('group offsets are read from segments and tails, even if that takes longer 
   expect((await read()).errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
   resolve();
   expect((await read()).groupOffsets).toEqual([
-    { groupId: 'early', partition: 0, offset: 1 },
-    { groupId: 'ahead', partition: 0, offset: 3 },
+    { groupId: 'early', partition: 0, offset: 1, metadata: '' },
+    { groupId: 'ahead', partition: 0, offset: 3, metadata: '' },
   ]);
 });

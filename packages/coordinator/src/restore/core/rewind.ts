@@ -37,10 +37,13 @@ export class OffsetRewind implements Rewind {
   }
 
   /** Yields the committed offsets in one topic, without those of another topic that had its name. */
-  *offsetsOf({ name, id }: TopicImage): Generator<{ groupId: string; partition: number; offset: number }> {
+  *offsetsOf({
+    name,
+    id,
+  }: TopicImage): Generator<{ groupId: string; partition: number; offset: number; metadata: string }> {
     for (const [groupId, offsets] of this.#offsets.groups()) {
-      for (const [partition, { topicId, offset }] of offsets.get(name) ?? [])
-        if (offset >= 0 && (topicId === id || topicId === zeroUuid)) yield { groupId, partition, offset };
+      for (const [partition, { topicId, offset, metadata }] of offsets.get(name) ?? [])
+        if (offset >= 0 && (topicId === id || topicId === zeroUuid)) yield { groupId, partition, offset, metadata };
     }
   }
 
