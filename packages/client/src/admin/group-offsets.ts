@@ -52,7 +52,7 @@ export type NewOffsets<Offset = number> = Readonly<Record<string, OffsetSpec | R
 export interface ListGroupOffsetsOptions extends AdminOptions {
   /**
    * Waits for the open transactions that are changing the group's offsets (KIP-447). If the time limit passes first,
-   * the group fails with `UNSTABLE_OFFSET_COMMIT`.
+   * the group fails with `UNSTABLE_OFFSET_COMMIT`. It does not wait for the first commit of a partition.
    * @defaultValue `false`
    */
   readonly requireStable?: boolean | undefined;

@@ -122,3 +122,22 @@ test.each([
   expect(buffer.take(10)?.records.map(({ offset }) => offset) ?? []).toEqual(kept);
   expect(buffer.bufferedBytes).toBe(0);
 });
+
+test('evicting a paused partition keeps its lease, and skips or repeats no record', () => {
+  const buffer = new PartitionBuffer(topic('orders'), 0, 0);
+  buffer.seek(0);
+  const record = { key: null, value: Buffer.from('a'), timestamp: 1 };
+  const fetched = { records: Chunks.of(buildBatch({ records: [record, record, record] })), abortedTransactions: null };
+  const options = { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: 1000 };
+  buffer.accept(fetched, options);
+  const lease = buffer.take(1);
+  buffer.evictIfPaused();
+  expect(buffer.position).toBe(3);
+  buffer.setPaused(true);
+  buffer.evictIfPaused();
+  expect([buffer.bufferedBytes, buffer.position, buffer.committable, lease?.isStale]).toEqual([0, 1, 0, false]);
+  lease?.markProcessed();
+  buffer.accept(fetched, options);
+  expect(buffer.take(10)?.records.map(({ offset }) => offset)).toEqual([1, 2]);
+  expect(buffer.committable).toBe(1);
+});

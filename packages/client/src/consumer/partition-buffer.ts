@@ -247,6 +247,14 @@ export class PartitionBuffer {
     return true;
   }
 
+  /** Discards a paused partition's undelivered records, which are fetched again when it resumes. Leases stay valid. */
+  evictIfPaused(): void {
+    const progress = this.#progress;
+    if (!this.#isPaused || progress === undefined || this.#bufferedBytes === 0) return;
+    this.#moveTo(progress.next);
+    this.#progress = progress;
+  }
+
   /**
    * Cancels the redelivery of consecutive messages that a loop or run has left unprocessed. Does nothing, and returns
    * false, while a handler holds records or if an earlier message is unprocessed.
