@@ -51,7 +51,8 @@ export function failureOf(error: KafkaError): KafkaJSError {
   }
   if (code === 'NETWORK_EXCEPTION') return new KafkaJSConnectionError(message, addressIn(cause));
   if (code === 'REQUEST_TIMED_OUT') return new KafkaJSRequestTimeoutError(message);
-  if (saslErrorCodes.has(code)) return new KafkaJSSASLAuthenticationError(message, { cause: error });
+  if (saslErrorCodes.has(code))
+    return Object.assign(new KafkaJSSASLAuthenticationError(message, { cause: error }), { retriable });
   if (!(code in ErrorCode)) {
     return retriable
       ? new KafkaJSError(message, { cause: error })

@@ -58,7 +58,7 @@ export interface ConnectionOptions {
   readonly onVersions?: (address: string, versions: PeerVersions) => void;
   /** Called when an established connection ends, except through `close`. In-flight requests are rejected first. */
   readonly onLost?: () => void;
-  /** Called when SASL authentication or re-authentication fails. */
+  /** Called when SASL authentication or re-authentication is rejected, times out or cannot obtain a token. */
   readonly onAuthenticationFailed?: (error: NetworkError) => void;
 }
 
@@ -248,7 +248,10 @@ export class Connection {
   #connect(): void {
     const { connectTimeoutMs } = this.#options;
     const tooLong = `the connection to ${this.#peerName} was not ready within ${connectTimeoutMs} ms`;
-    const abort = (): void => this.#link?.close(new NetworkError('connect', tooLong));
+    const abort = (): void => {
+      const step = this.#link?.isAuthenticating === true ? ': SASL authentication or its token provider timed out' : '';
+      this.#link?.close(new NetworkError('connect', tooLong + step));
+    };
     this.#setup = this.#deadlines.after(connectTimeoutMs, abort);
     let wasReady = false;
     this.#link = new PeerLink({
@@ -258,7 +261,8 @@ export class Connection {
         wasReady = true;
         this.#onReady();
       },
-      onClosed: (error) => {
+      onClosed: (error, wasAuthenticating) => {
+        if (wasAuthenticating && error.code !== 'closed') this.#options.onAuthenticationFailed?.(error);
         this.#onLinkClosed(error);
         if (wasReady && !this.#closed) this.#options.onLost?.();
       },
@@ -287,7 +291,6 @@ export class Connection {
     const backoff = { baseMs: reconnectBackoffMs, maxMs: reconnectBackoffMaxMs };
     this.#nextAttemptAt = world.clock.monotonic() + backoffMs(++this.#failures, backoff, world.random);
     logger.debug({ peer: this.#peerName, code: error.code, err: error }, 'connection to peer lost');
-    if (error.code === 'authentication') this.#options.onAuthenticationFailed?.(error);
     this.#rejectWaiting(
       error.code === 'protocol' || error.code === 'authentication'
         ? error

@@ -70,7 +70,7 @@ export interface PeerLinkOptions {
   /** Called when the link becomes ready, and again after each re-authentication. */
   onReady(): void;
   /** Called once when the link closes, after all in-flight requests have been rejected. */
-  onClosed(error: NetworkError): void;
+  onClosed(error: NetworkError, wasAuthenticating: boolean): void;
 }
 
 /** Receives the outcome of a request: its response, or confirmation that it was sent if it has no response. */
@@ -199,6 +199,10 @@ export class PeerLink {
   close(error: NetworkError): void {
     this.#outbox.flush();
     this.#fail(error);
+  }
+
+  get isAuthenticating(): boolean {
+    return this.#state === 'authenticating';
   }
 
   get #peerName(): string {
@@ -345,6 +349,7 @@ export class PeerLink {
 
   #fail(error: NetworkError): void {
     if (this.#state === 'closed') return;
+    const wasAuthenticating = this.isAuthenticating;
     this.#state = 'closed';
     this.#authTimer?.cancel();
     this.#uploadCheck?.cancel();
@@ -354,7 +359,7 @@ export class PeerLink {
     this.#inFlight = [];
     for (const { waiter } of inFlight) waiter.onError(error);
     for (const waiter of this.#unsent) waiter.onError(error);
-    this.#options.onClosed(error);
+    this.#options.onClosed(error, wasAuthenticating);
   }
 }
 

@@ -27,6 +27,8 @@ export interface ClusterOptions {
   readonly logger: Logger;
   /** TLS and SASL settings. Connections are plaintext if this is omitted. */
   readonly security?: ConnectionSecurity | undefined;
+  /** @internal True if this client replaces one that has authenticated with the same credentials. */
+  readonly hasAuthenticated?: boolean | undefined;
   /**
    * The time limit for an operation, including retries, in milliseconds (default.api.timeout.ms).
    * @defaultValue 60000
@@ -209,6 +211,7 @@ export class Cluster implements AsyncDisposable {
     };
     const { idleTimeoutMs: maxIdleMs = 540_000 } = options;
     this.#connections = new ConnectionPool({ world, logger, clientId, security, expected, maxIdleMs, ...times });
+    this.#connections.hasAuthenticated = options.hasAuthenticated === true;
     this.metadata = new MetadataCache({
       world,
       maxAgeMs: options.metadataMaxAgeMs ?? defaults.metadataMaxAgeMs,

@@ -26,15 +26,17 @@ export interface ConnectionPoolOptions {
  */
 export type ConnectionPurpose = 'general' | 'produce' | 'fetch' | 'group' | (string & {});
 
-/** A failure that does not repeat within this time was on a connection that the client no longer needs. */
+/** If no retry starts within this time, the client no longer needs the connection that failed. */
 const failureReportMs: Millis = 10_000;
 
 export class ConnectionPool {
   readonly #options: ConnectionPoolOptions;
   readonly #byPurpose = new Map<ConnectionPurpose, Connections>();
   #closed = false;
-  /** The result of the latest authentication. Undefined until one has succeeded. */
-  #authentication: { readonly failure?: string; readonly failedAt?: Millis } | undefined;
+  /** True once a broker has accepted the credentials. A later failure may be a fault of the identity provider. */
+  hasAuthenticated = false;
+  /** The result of the latest authentication. */
+  #authentication: { readonly failure?: string; readonly failedAt?: Millis } = {};
   #hasWarnedOfOldBroker = false;
 
   constructor(options: ConnectionPoolOptions) {
@@ -45,15 +47,11 @@ export class ConnectionPool {
     return this.#closed;
   }
 
-  /** True once a broker has accepted the credentials. A later failure may be a fault of the identity provider. */
-  get hasAuthenticated(): boolean {
-    return this.#authentication !== undefined;
-  }
-
   /** The reason why authentication is being retried, if it is. */
   get problems(): string[] {
-    const { failure = '', failedAt = -Infinity } = this.#authentication ?? {};
-    return this.#options.world.clock.monotonic() - failedAt < failureReportMs ? [failure] : [];
+    const { failure = '', failedAt = -Infinity } = this.#authentication;
+    const { world, connectTimeoutMs } = this.#options;
+    return world.clock.monotonic() - failedAt < failureReportMs + connectTimeoutMs ? [failure] : [];
   }
 
   to(endpoint: Endpoint, purpose: ConnectionPurpose): Connection {
@@ -63,11 +61,12 @@ export class ConnectionPool {
         ...this.#options,
         contiguousResponses: true,
         onVersions: (address, versions) => {
+          this.hasAuthenticated = true;
           this.#authentication = {};
           this.#warnOnce(oldBrokerWarning(address, versions));
         },
-        onAuthenticationFailed: ({ message }) => {
-          if (!this.hasAuthenticated) return;
+        onAuthenticationFailed: ({ code, message }) => {
+          if (code === 'authentication' && !this.hasAuthenticated) return;
           if (this.problems.length === 0) this.#options.logger.warn({}, `${message}; retrying`);
           this.#authentication = { failure: message, failedAt: this.#options.world.clock.monotonic() };
         },

@@ -27,12 +27,15 @@ test('an OAuth token is cached while it is valid, and a failed token request is 
   expect(requests).toHaveLength(3);
 });
 
-test('a token is renewed before it expires, and is used until then if the renewal fails', async () => {
+test('a token is renewed in the background, and is used until it expires if the renewal fails', async () => {
   let now = 0;
   const request = () =>
     now < 100 ? Promise.resolve({ token: `from ${now}`, lifetimeMs: 100 }) : Promise.reject(new Error('down'));
   const token = cachedTokens(request, { wall: () => now, monotonic: () => 0 });
   const results: string[] = [];
-  for (now of [0, 79, 80, 179, 180]) results.push(await token().catch(String));
-  expect(results).toEqual(['from 0', 'from 0', 'from 80', 'from 80', 'Error: down']);
+  for (now of [0, 79, 80, 81, 179, 180]) {
+    results.push(await token().catch(String));
+    await new Promise(setImmediate);
+  }
+  expect(results).toEqual(['from 0', 'from 0', 'from 0', 'from 80', 'from 80', 'Error: down']);
 });

@@ -17,9 +17,9 @@ const timeoutMs: Millis = 10_000;
 const refreshFraction = 0.8;
 
 /**
- * Returns a token provider for the `sasl.token` option. It caches each token for 80% of the token's lifetime. Its
- * promise rejects if the token endpoint returns an error or does not respond within 10 seconds, unless the previous
- * token is still valid.
+ * Returns a token provider for the `sasl.token` option. It returns the cached token while that is valid, and refreshes
+ * it in the background after 80% of its lifetime. Without a valid token, its promise rejects if the token endpoint
+ * returns an error or does not respond within 10 seconds.
  *
  * @example sasl: { mechanism: 'OAUTHBEARER', token: clientCredentials({ url, clientId, clientSecret }) }
  */
@@ -34,10 +34,11 @@ export function cachedTokens(request: () => ReturnType<typeof requestToken>, clo
   const isWithin = (fraction: number): boolean => clock.wall() - last.at < fraction * last.lifetimeMs;
   return () => {
     if (isWithin(refreshFraction)) return Promise.resolve(last.token);
-    return (pending ??= request()
+    pending ??= request()
       .then((result) => (last = { ...result, at: clock.wall() }).token)
-      .catch((error: unknown) => (isWithin(1) ? last.token : Promise.reject(error)))
-      .finally(() => (pending = undefined)));
+      .finally(() => (pending = undefined));
+    pending.catch(() => undefined);
+    return isWithin(1) ? Promise.resolve(last.token) : pending;
   };
 }
 
