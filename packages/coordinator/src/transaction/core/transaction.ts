@@ -123,7 +123,7 @@ export function isHolder(known: Transaction, { producerId, producerEpoch }: Prod
 /** Returns true if the request is a retry from a producer that missed the response with its new epoch or ID. */
 export function isRetry(known: Transaction, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
   if (producerId === -1 || producerId !== known.previousProducerId) return false;
-  if (producerId === known.producerId) return producerEpoch === known.producerEpoch - 1;
+  if (producerId === known.producerId || known.producerEpoch > 0) return producerEpoch === known.producerEpoch - 1;
   return producerEpoch === lastClientEpoch && known.producerEpoch === 0;
 }
 

@@ -228,7 +228,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       return ctx.replyNow(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
     }
     // Bump the epoch unless this is a retry. A retry gets the epoch that the original request already assigned.
-    const producerEpoch = (known?.producerEpoch ?? -1) + (retries ? 0 : 1);
+    // The epochs continue after the transactional ID has expired, so that a retry differs from a fenced producer.
+    const producerEpoch = (known?.producerEpoch ?? Math.max(input.producerEpoch, -1)) + (retries ? 0 : 1);
     const needsId = known === undefined || producerEpoch > lastClientEpoch;
     if (needsId && freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
     const growth = known === undefined ? transactionalIdBytes(transactionalId) : 0;
@@ -237,7 +238,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     }
     const next: Transaction = {
       producerId: needsId ? (freshProducerId ?? -1) : known.producerId,
-      producerEpoch: needsId ? 0 : producerEpoch,
+      producerEpoch: producerEpoch > lastClientEpoch ? 0 : producerEpoch,
       previousProducerId,
       nextProducerId: -1,
       timeoutMs,
