@@ -13,7 +13,9 @@ import { ConfigSource, topicConfigValues, type EffectiveConfigs } from './effect
  */
 export function logConfigOf(effective: EffectiveConfigs) {
   const values = topicConfigValues(effective);
-  const segmentBytes = values['internal.segment.bytes'] ?? values['segment.bytes'];
+  // A queue is created with small segments, which must not limit the size of a job.
+  const minSegmentBytes = values['job.queue.enable'] ? values['max.message.bytes'] : 0;
+  const segmentBytes = values['internal.segment.bytes'] ?? Math.max(values['segment.bytes'], minSegmentBytes);
   return {
     segmentBytes: values['remote.storage.enable'] ? Math.min(segmentBytes, maxTieredSegmentBytes) : segmentBytes,
     segmentMs: values['segment.ms'],

@@ -514,6 +514,14 @@ test.concurrent('a standard share consumer completes, retries, rejects and relea
   expect(seen.sort()).toEqual(['accept 2', 'reject 2', 'release 2', 'release 3', 'release 4', 'release 5']);
 });
 
+test.concurrent('segment.bytes does not limit the size of a job', async () => {
+  await using kafka = client();
+  const sizes = { 'segment.bytes': 1_048_576, 'max.message.bytes': 2_000_000 };
+  const config = { 'job.queue.enable': true, 'cleanup.policy': 'compact', ...sizes };
+  await kafka.admin.createTopics({ oversized: { partitions: 1, config } });
+  await expect(kafka.queue('oversized').add('x'.repeat(1_500_000))).resolves.toBeDefined();
+});
+
 test.concurrent('a small max.message.bytes limits only the size of each job', async () => {
   await using kafka = client();
   const config = { 'job.queue.enable': true, 'cleanup.policy': 'compact', 'max.message.bytes': 500 };
