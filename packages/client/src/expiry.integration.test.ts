@@ -11,12 +11,20 @@ function agingClient(servers: TestCluster) {
   const real = createNodeWorld();
   let leadMs: Millis = 0;
   const clock = { monotonic: () => real.clock.monotonic(), wall: () => real.clock.wall() + leadMs };
-  const kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger, world: { ...real, clock } });
+  const hourly: (() => void)[] = [];
+  const timers: typeof real.timers = {
+    endOfTurn: (callback) => real.timers.endOfTurn(callback),
+    after(delayMs, callback) {
+      if (delayMs === 3_600_000) hourly.push(callback);
+      return real.timers.after(delayMs, callback);
+    },
+  };
+  const kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger, world: { ...real, clock, timers } });
   const idle = async (days: number): Promise<void> => {
     await servers.clock.advance({ days });
     leadMs += days * 86_400_000;
   };
-  return Object.assign(kafka, { idle });
+  return Object.assign(kafka, { idle, fireHourlyTimers: () => hourly.splice(0).forEach((callback) => callback()) });
 }
 
 const write = (producer: Producer, value: string) => producer.transaction((one) => one.send('orders', { value }));
@@ -41,6 +49,26 @@ test('producers continue after their IDs have expired, but a fenced one stays fe
   await write(current, 'd');
   await idempotent.send('orders', { value: 'e' });
   await expect.poll(() => valuesOf(kafka), patiently).toEqual(['a', 'b', 'c', 'd', 'e']);
+});
+
+test('an idle producer keeps its transactional ID, so its idle predecessor cannot take it back', async () => {
+  await using servers = await createCluster({ topics: { orders: { partitions: 1 } } });
+  await using kafka = agingClient(servers);
+  const [replaced, current] = [kafka.producer({ transactionalId: 'x' }), kafka.producer({ transactionalId: 'x' })];
+  // An unused producer must not claim the ID.
+  kafka.producer({ transactionalId: 'x' });
+  await write(replaced, 'a');
+  await write(current, 'b');
+  await kafka.idle(5);
+  kafka.fireHourlyTimers();
+  await expect.poll(() => kafka.admin.listTransactions(), patiently).toMatchObject([{ state: 'Empty' }]);
+  await kafka.idle(5);
+  await expect(write(replaced, 'never')).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
+  kafka.fireHourlyTimers();
+  await current.transaction(async (one) => {
+    await one.send('orders', { value: 'c' });
+    kafka.fireHourlyTimers();
+  });
 });
 
 test('a producer forgets deleted topics, and loses no record if one of them still exists', async () => {

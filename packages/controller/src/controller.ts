@@ -450,7 +450,8 @@ export class Controller {
     if (work === 'fenceStaleBrokers') return this.#fenceStaleBrokers(dueAt);
     const { records, unfinished, notice } = decidePeriodic(work, this.#context());
     runSteps(this.#append(records, true));
-    if (notice !== undefined) logEvent(this.#options.logger, { event: 'self-healing', message: notice });
+    if (notice !== undefined && work === 'removeExpiredTokens') this.#options.logger.warn({}, notice);
+    else if (notice !== undefined) logEvent(this.#options.logger, { event: 'self-healing', message: notice });
     if (unfinished === true) this.#periodic.submit({ kind: 'unfinished', work });
     else if (work === 'healBrokers') this.#resignIf(isOwnBrokerUnhealed, 'its own node keeps delaying another broker');
   }

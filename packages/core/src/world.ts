@@ -30,6 +30,8 @@ export interface Clock {
 
 export interface Timer {
   cancel(): void;
+  /** Lets the process exit while the timer is pending. Virtual timers do not need it. */
+  unref?(): void;
 }
 
 export interface Timers {

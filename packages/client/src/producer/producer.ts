@@ -1,4 +1,5 @@
 /** The public producer API. */
+import type { Timer } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { untilAborted } from '../cluster/retry-deadline.ts';
@@ -24,6 +25,8 @@ import { Transaction } from './transaction.ts';
 
 /** The producer forgets deleted topics in groups of this size, because each group costs a producer ID. */
 const maxDeletedTopics = 32;
+/** Exceeds the default `idleTimeoutMs`, because a connection that never becomes idle would keep the process alive. */
+const keepAliveIntervalMs = 3_600_000;
 
 const noHeaders: readonly [] = [];
 
@@ -55,6 +58,7 @@ export class Producer implements AsyncDisposable {
    * a late record cannot end up in the next transaction.
    */
   #transaction: 'none' | 'beginning' | 'working' | 'ending' = 'none';
+  #keepAliveTimer: Timer | undefined;
   #spaceAvailable: PromiseWithResolvers<void> | undefined;
   /**
    * Tracks the records from `enqueue` that have failed: their total number, how many of them a flush has reported, and
@@ -85,6 +89,7 @@ export class Producer implements AsyncDisposable {
       for (const appender of this.#appenders.values()) appender.refresh();
       this.#sender.wake();
     });
+    this.#keepTransactionalId();
   }
 
   /**
@@ -386,6 +391,13 @@ export class Producer implements AsyncDisposable {
     else this.#transactions.renew();
   }
 
+  #keepTransactionalId(): void {
+    if (this.#transactions === undefined || this.#cluster.isClosed || this.#sender.fatal !== undefined) return;
+    if (this.#transaction === 'none') this.#transactions.keepAlive();
+    this.#keepAliveTimer = this.#cluster.world.timers.after(keepAliveIntervalMs, () => this.#keepTransactionalId());
+    this.#keepAliveTimer.unref?.();
+  }
+
   #untilSpaceAvailable(): Promise<void> {
     this.#spaceAvailable ??= Promise.withResolvers();
     this.#sender.wake();
@@ -421,6 +433,7 @@ export class Producer implements AsyncDisposable {
       await untilAborted(this.flush(), late.signal);
     } finally {
       timer?.cancel();
+      this.#keepAliveTimer?.cancel();
       this.#stopListening();
       this.#sender.stop(new KafkaError('CLOSED', 'The producer is closed'));
       this.#onClosed();

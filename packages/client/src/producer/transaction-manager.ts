@@ -73,6 +73,7 @@ export class TransactionManager {
   #identity: ProducerIdAndEpoch | undefined;
   /** When the coordinator last confirmed the ID. This is wall-clock time, because the machine may sleep. */
   #confirmedAt: Millis = 0;
+  #keepingAlive: Promise<void> | undefined;
   /** The producer remembers that it was fenced, because the coordinator forgets that when the ID expires. */
   #fenced: KafkaError | undefined;
   /** The producer ID and epoch of a transaction whose EndTxn has not succeeded yet. */
@@ -94,6 +95,20 @@ export class TransactionManager {
 
   /** Returns the producer ID and epoch for the next transaction. The first call fences older producers with this ID. */
   begin(): Promise<ProducerIdAndEpoch> {
+    return this.#keepingAlive?.then(() => this.#confirmedIdentity()) ?? this.#confirmedIdentity();
+  }
+
+  /**
+   * Keeps the ID from expiring, or detects that the producer was fenced before the coordinator forgets it. Call it only
+   * between transactions. It does not claim an ID that the producer has never held.
+   */
+  keepAlive(): void {
+    if (this.#confirmedAt === 0) return;
+    const onSettled = (): void => (this.#keepingAlive = undefined);
+    this.#keepingAlive ??= this.#confirmedIdentity().then(onSettled, onSettled);
+  }
+
+  #confirmedIdentity(): Promise<ProducerIdAndEpoch> {
     if (this.#cluster.world.clock.wall() - this.#confirmedAt >= knownForMs) this.renew();
     return this.#currentIdentity();
   }

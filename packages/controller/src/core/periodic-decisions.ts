@@ -4,7 +4,7 @@
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext, PeriodicDecision } from './decision.ts';
-import { decideRemoveExpiredTokens } from './decisions/delegation-tokens.ts';
+import { decideRemoveExpiredTokens, expiringTokensWarning } from './decisions/delegation-tokens.ts';
 import { decideHealBrokers } from './decisions/heal-brokers.ts';
 import { decideReplaceLostReplicas } from './decisions/replace-lost-replicas.ts';
 import { noLeader } from './partition-change.ts';
@@ -19,7 +19,10 @@ const decisions: Readonly<Record<PeriodicTask, (context: DecisionContext) => Per
   electMissingLeaders: (context) => ({ records: decideMissingLeaders(context) }),
   healBrokers: decideHealBrokers,
   replaceLostReplicas: decideReplaceLostReplicas,
-  removeExpiredTokens: (context) => ({ records: decideRemoveExpiredTokens(context) }),
+  removeExpiredTokens: (context) => ({
+    records: decideRemoveExpiredTokens(context),
+    notice: expiringTokensWarning(context),
+  }),
 };
 
 export function decidePeriodic(work: PeriodicTask, context: DecisionContext): PeriodicDecision {

@@ -90,7 +90,7 @@ async function listenerOf({ key, cert }: Identity) {
   });
   const expiringAfter = (days: number): string[] =>
     expiringCertificates(new Map([['SSL', listener]]), Date.now() + days * dayMs).map(({ subject }) => subject);
-  return { listener, expiringAfter };
+  return { listener, expiringAfter, stores };
 }
 
 test('each certificate of the chain is reported by name, with a notice that suits its lifetime', async () => {
@@ -104,4 +104,16 @@ test('another trusted CA is reported only if a client depends on it', async () =
   expect(expiringAfter(170)).toEqual([]);
   listener.inbound?.principalOf(new X509Certificate((await issueCertificate(authority, valid('app', 365))).cert));
   expect(expiringAfter(170)).toEqual(['O=x,CN=ca']);
+});
+
+test("the root of a client's chain is reported across reloads, until it leaves the trust store", async () => {
+  const { listener, expiringAfter, stores } = await listenerOf(testNode);
+  const value = new X509Certificate((await issueCertificate(authority, valid('intermediate', 365))).cert);
+  listener.inbound?.principalOf(
+    Object.defineProperty(new X509Certificate(testNode.cert), 'issuerCertificate', { value }),
+  );
+  stores.set('ssl.keystore.certificate.chain', testNode.cert + testNode.cert);
+  expect([await listener.refresh(), expiringAfter(170)]).toEqual([true, ['O=x,CN=ca']]);
+  stores.set('ssl.truststore.certificates', testNode.cert);
+  expect([await listener.refresh(), expiringAfter(170)]).toEqual([true, []]);
 });

@@ -38,6 +38,8 @@ interface Current {
   readonly stored: readonly X509Certificate[];
   /** The node's certificate, its CAs and the CAs of the clients that have connected. Other trusted CAs may expire. */
   readonly inUse: Set<X509Certificate>;
+  /** For each CA of a client, one certificate that it issued. A reload looks up their CAs again. */
+  readonly issuedBy: Map<X509Certificate, X509Certificate>;
   readonly server: TlsOptions;
   /** Client options with a secure context that all connections share, because creating one is slow. */
   readonly client: ConnectionOptions;
@@ -60,7 +62,7 @@ export class ListenerCertificates {
     this.inbound = {
       options: () => this.#current.server,
       principalOf: (certificate) => {
-        addIssuers(this.#current, certificate);
+        addClientIssuers(this.#current, certificate);
         const name = mapping(subjectName(certificate.raw));
         return name === undefined ? undefined : `User:${name}`;
       },
@@ -116,6 +118,7 @@ export class ListenerCertificates {
   async #successor(ssl: SslSettings): Promise<Current> {
     const next = await readCurrent(this.#options, ssl);
     if (this.certificate && next.certificate) checkSameName(ssl, this.certificate, next.certificate);
+    for (const issued of this.#current.issuedBy.values()) addClientIssuers(next, issued);
     return next;
   }
 }
@@ -151,15 +154,28 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslS
   if (certificate !== undefined) addIssuers(chains, certificate);
   return {
     ...chains,
+    issuedBy: new Map(),
     certificate,
     server: serverTlsOptions(ssl, stores),
     client: { ...client, secureContext: nodeTls().createSecureContext(client) },
   };
 }
 
-function addIssuers({ stored, inUse }: Pick<Current, 'stored' | 'inUse'>, certificate: X509Certificate): void {
+/** Follows the chain that a client presented up to the first stored CA. */
+function addClientIssuers(current: Current, certificate: X509Certificate): void {
+  const issuer = addIssuers(current, certificate);
+  if (issuer !== undefined) current.issuedBy.set(issuer, certificate);
+  else if (certificate.issuerCertificate !== undefined) addClientIssuers(current, certificate.issuerCertificate);
+}
+
+/** Marks the stored CAs of a certificate as in use, and returns its direct issuer. */
+function addIssuers(
+  { stored, inUse }: Pick<Current, 'stored' | 'inUse'>,
+  certificate: X509Certificate,
+): X509Certificate | undefined {
   const issuer = stored.find((one) => certificate.checkIssued(one) && certificate.verify(one.publicKey));
   if (issuer !== undefined && !inUse.has(issuer)) addIssuers({ stored, inUse: inUse.add(issuer) }, issuer);
+  return issuer;
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   decideExpireDelegationToken,
   decideRemoveExpiredTokens,
   decideRenewDelegationToken,
+  expiringTokensWarning,
   type Expiry,
 } from './delegation-tokens.ts';
 
@@ -111,4 +112,14 @@ test.each([{ 'max.delegation.tokens': 1 }, { 'max.delegation.tokens.per.user': 1
 test('a token whose principals exceed max.delegation.token.bytes is rejected', () => {
   expect(create(new CoreHarness({ settings: { 'max.delegation.token.bytes': 124 } }))).toHaveProperty('tokenId');
   expect(create(new CoreHarness({ settings: { 'max.delegation.token.bytes': 123 } }))).toBe(ErrorCode.POLICY_VIOLATION);
+});
+
+test('a token is announced shortly before it expires', () => {
+  const harness = new CoreHarness();
+  create(harness);
+  const { context } = harness;
+  const warnings = [20, 22, 25].map((hours) =>
+    expiringTokensWarning({ ...context, wallNow: context.wallNow + hours * hour }),
+  );
+  expect(warnings).toEqual([undefined, expect.stringContaining('of User:alice in 120 min'), undefined]);
 });

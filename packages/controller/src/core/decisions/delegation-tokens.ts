@@ -122,6 +122,21 @@ function changed({ wallNow }: DecisionContext, { token, principal }: TokenChange
   };
 }
 
+/** Names the tokens that are in the last tenth of their renewal period, or expire before the next check. */
+export function expiringTokensWarning({ image, settings: { current }, wallNow }: DecisionContext): string | undefined {
+  const names = [...image.delegationTokens.values()].flatMap(
+    ({ tokenId, owner, issueTimestamp, expirationTimestamp: at }) => {
+      const periodMs = Math.min(at - issueTimestamp, current['delegation.token.expiry.time.ms']);
+      const noticeMs = Math.max(periodMs / 10, current['delegation.token.expiry.check.interval.ms']);
+      return at > wallNow && at - wallNow <= noticeMs
+        ? `${tokenId} of ${owner} in ${Math.ceil((at - wallNow) / 60_000)} min`
+        : [];
+    },
+  );
+  if (names.length === 0) return undefined;
+  return `delegation tokens expire soon (${names.length}); renew or replace them: ${names.slice(0, 10).join(', ')}`;
+}
+
 export function decideRemoveExpiredTokens({ image, wallNow }: DecisionContext): MetadataRecord[] {
   return Array.from(image.delegationTokens.values())
     .filter((token) => hasExpired(token, wallNow))
