@@ -23,7 +23,7 @@ import type { ApiMeter } from './network-metrics.ts';
 import type { Peer } from './peer.ts';
 import type { PipelinedCall } from './pipeline.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
-import { Rejections, type RejectedItem, type StructLists } from './rejections.ts';
+import { Rejections, type RejectedItem, type StructLists, type TopicNameOf } from './rejections.ts';
 import type { RequestContext } from './request-context.ts';
 import type { SaslServerAuthenticator } from './sasl/server-authenticator.ts';
 import type { SlowHandlerLimiter } from './slow-handler-limiter.ts';
@@ -77,6 +77,7 @@ export interface ApiRoute {
   readonly handler: BoundHandler;
   readonly meter: ApiMeter;
   readonly responseLists: StructLists;
+  readonly topicNameOf?: TopicNameOf | undefined;
   readonly scheduler: Scheduler;
   readonly slowHandlers: SlowHandlerLimiter;
   readonly largeRequests: LargeRequests;
@@ -351,7 +352,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #handle(request: unknown): void {
     const { handle } = this.route.handler;
     this.#frame = undefined;
-    const rejections = new Rejections(this.apiName, request);
+    const rejections = new Rejections(this.apiName, request, this.route.topicNameOf);
     let reply: unknown;
     this.#isHandling = true;
     try {

@@ -32,7 +32,7 @@ import { bind, handler, type BoundHandler, type VersionRange } from './handler.t
 import { defaultMaxRequestElements, LargeRequests } from './large-requests.ts';
 import { NetworkMetrics } from './network-metrics.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
-import { structListsOf } from './rejections.ts';
+import { structListsOf, type TopicNameOf } from './rejections.ts';
 import { SlowHandlerLimiter } from './slow-handler-limiter.ts';
 
 /** Size limit for ApiVersions requests. It is small because unauthenticated clients can send them. */
@@ -50,6 +50,8 @@ export interface DispatcherOptions {
   /** socket.request.max.elements, which applies to every API. Defaults to 50,000. */
   readonly maxRequestElements?: (() => number) | undefined;
   readonly requestUsage?: RequestUsage;
+  /** Resolves topic IDs for the log of rejected requests. */
+  readonly topicNameOf?: TopicNameOf;
   /**
    * This broker's identity. A client that expects another node must rebootstrap (KIP-1242). If absent, the client's
    * expectation is not checked.
@@ -94,6 +96,7 @@ export class Dispatcher {
       usage: options.requestUsage,
       meter: networkMetrics.meterOf(handler.api.name),
       responseLists: structListsOf(handler.api.response.declaration.fields),
+      topicNameOf: options.topicNameOf,
       clock: world.clock,
     });
     for (const handler of this.handlers) {

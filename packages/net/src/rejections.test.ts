@@ -18,7 +18,7 @@ import { Rejections, structListsOf } from './rejections.ts';
 import { startListener, until } from './testing/wire.ts';
 
 function rejectedIn(api: Api, request: object, response: object) {
-  const rejections = new Rejections(api.name, request);
+  const rejections = new Rejections(api.name, request, (topicId) => (topicId === 'known-id' ? 'orders' : undefined));
   rejections.search(response, structListsOf(api.response.declaration.fields));
   return rejections.items;
 }
@@ -111,4 +111,10 @@ test('a rebalance and an existing topic are not rejections', () => {
 test('the message about an invalid setting is omitted', () => {
   const responses = [{ resourceName: '1', errorCode: ErrorCode.INVALID_CONFIG, errorMessage: 'Invalid value hush' }];
   expect(rejectedIn(AlterConfigs, {}, { responses })).toEqual([{ error: 'INVALID_CONFIG', resource: '1' }]);
+});
+
+test('a topic ID is reported as the name of the topic', () => {
+  const partitions = [{ partitionIndex: 0, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }];
+  const responses = [{ topicId: 'known-id', partitions }];
+  expect(rejectedIn(ShareFetch, { groupId: 'g' }, { responses })).toMatchObject([{ resource: 'g, orders-0' }]);
 });

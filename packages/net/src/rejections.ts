@@ -53,15 +53,19 @@ export interface RejectedItem {
   readonly reason: string | undefined;
 }
 
+export type TopicNameOf = (topicId: string) => string | undefined;
+
 /** Collects the first rejected item for each error code in the response to one request. */
 export class Rejections {
   readonly #api: string;
   readonly #subject: unknown;
+  readonly #topicNameOf: TopicNameOf | undefined;
   #items: RejectedItem[] | undefined;
 
-  constructor(api: string, request: unknown) {
+  constructor(api: string, request: unknown, topicNameOf?: TopicNameOf) {
     const { groupId, transactionalId, v3AndBelowTransactionalId, queue } = request as Struct;
     this.#api = api;
+    this.#topicNameOf = topicNameOf;
     this.#subject = groupId ?? transactionalId ?? v3AndBelowTransactionalId ?? queue;
   }
 
@@ -85,7 +89,8 @@ export class Rejections {
     const error = errorName(code);
     if (routineErrors.has(error) || routineErrors.has(`${this.#api} ${error}`)) return;
     if (this.#items?.some((one) => one.error === error) === true) return;
-    const name = [item, parent].flatMap((one) => nameFields.map((field) => one[field])).find(Boolean);
+    const key = [item, parent].flatMap((one) => nameFields.map((field) => one[field])).find(Boolean);
+    const name = (typeof key === 'string' && this.#topicNameOf?.(key)) || key;
     const partition = item['partitionIndex'] ?? item['index'] ?? item['partition'];
     const names = new Set([this.#subject, partition === undefined ? name : [name, partition].join('-')]);
     // The message about an invalid setting could quote a secret.

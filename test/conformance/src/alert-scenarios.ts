@@ -435,6 +435,15 @@ export const alertScenarios: readonly Scenario[] = [
     series: { [rejections]: '_x5 1+1x55' },
     alerts: [{ alert: 'TidelogRequestsRejected', labels: { error: 'PRODUCER_FENCED' }, from: 21 }],
   },
+  {
+    name: 'a write is rejected every 50 minutes',
+    minutes: 199,
+    series: {
+      [rejections.replace('PRODUCER_FENCED', 'INVALID_RECORD').replace(/request="\w+"/, 'request="Produce"')]:
+        '1x49 2x49 3x49 4x49',
+    },
+    alerts: [{ alert: 'TidelogRequestsRejected', labels: { error: 'INVALID_RECORD' }, from: 195 }],
+  },
   { name: 'a deploy fences the previous producers', series: { [rejections]: '_x5 1+1x8 9x46' }, alerts: [] },
   {
     name: 'the bucket denies only deletions',

@@ -28,8 +28,8 @@ const byDuration = [...Map.groupBy(scenarios, ({ minutes = 60 }) => minutes)];
 
 const healthyNodes = Object.fromEntries(
   ['a', 'b'].flatMap((instance) => [
-    [`up{instance="${instance}"}`, '1x180'],
-    [finding('no-quorum', instance), '0x180'],
+    [`up{instance="${instance}"}`, '1x200'],
+    [finding('no-quorum', instance), '0x200'],
   ]),
 );
 

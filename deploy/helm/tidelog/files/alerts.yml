@@ -277,8 +277,13 @@ groups:
           description: The log of the active controller names the object and the error.
           runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
       # The errors must last for ten minutes, so that a deploy that fences the previous instances raises nothing.
+      # The second condition finds infrequent writers: writes were rejected in each of three consecutive hours.
       - alert: TidelogRequestsRejected
-        expr: sum by (kafka_cluster, error) (rate(kafka_network_requestmetrics_errors_total{job="tidelog"}[5m])) > 0
+        expr: >-
+          sum by (kafka_cluster, error) (rate(kafka_network_requestmetrics_errors_total{job="tidelog"}[5m])) > 0
+          or count_over_time((sum by (kafka_cluster, error) (rate(kafka_network_requestmetrics_errors_total{
+          job="tidelog", request=~"Produce|AddJobs", error!~"PRODUCER_FENCED|INVALID_PRODUCER_EPOCH"
+          }[65m])) > 0)[3h:1h]) >= 3
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -60,9 +60,9 @@ export class RecentLog {
     const [kind, key] = [isRejection(message) ? 'rejection' : level, logEntryKey(entry)] as const;
     const kept = getOrCreate(this.#kinds, kind, () => new Map<string, Kept>());
     for (const [other, { at }] of kept) if (entry.at - at >= keptMs) kept.delete(other);
-    const { at = entry.at, repeatedMs = 0 } = kept.get(key) ?? {};
+    const { at = entry.at, repeatedMs = 0, count = 0 } = kept.get(key) ?? {};
     kept.delete(key);
-    kept.set(key, { ...entry, repeatedMs: repeatedMs + entry.at - at });
+    kept.set(key, { ...entry, repeatedMs: repeatedMs + entry.at - at, count: count + 1 });
     if (kept.size <= maxEntries[kind]) return;
     // Drop the oldest entry of the client that has the most, so that it cannot displace another client.
     const byClient = Map.groupBy(kept, ([, one]) => `${one.fields['principal']} ${one.fields['remoteAddress']}`);

@@ -534,9 +534,25 @@ test('a broker is reported once, from its third crash', () => {
 });
 
 test.each([
-  [100, 'info'],
-  [10_000, 'warning'],
-])('rejections that have repeated for %i ms have the severity %s', (repeatedMs, severity) => {
+  [100, 10, 'info'],
+  [10_000, 2, 'info'],
+  [10_000, 10, 'warning'],
+])('rejections that have repeated for %i ms and %i times have the severity %s', (repeatedMs, count, severity) => {
   const entry = { level: 'warn', message: 'EndTxn was rejected with PRODUCER_FENCED', fields: {}, agoMs: 0 } as const;
-  expect(severitiesOf(report(1, { recentLog: [{ ...entry, repeatedMs }] }))).toEqual([`${severity} requests-rejected`]);
+  expect(severitiesOf(report(1, { recentLog: [{ ...entry, repeatedMs, count }] }))).toEqual([
+    `${severity} requests-rejected`,
+  ]);
+});
+
+test.each([
+  ['access denied', 'TOPIC_AUTHORIZATION_FAILED', 'access-denied'],
+  ['SASL authentication failed', 'SASL_AUTHENTICATION_FAILED', 'authentication-failed'],
+])('"%s" and its rejection make one finding, which does not hide another client', (message, error, cause) => {
+  const entry = { level: 'warn', message: `Any was rejected with ${error}`, agoMs: 0 } as const;
+  const recentLog = [
+    { ...entry, message, fields: { remoteAddress: 'a', resource: 'TOPIC:t' } },
+    { ...entry, fields: { remoteAddress: 'a', resource: 't-0' }, repeatedMs: 10_000, count: 10 },
+    { ...entry, fields: { remoteAddress: 'b', resource: 't-0' } },
+  ];
+  expect(severitiesOf(report(1, { recentLog }))).toEqual([`warning ${cause}`, 'info requests-rejected']);
 });

@@ -5,6 +5,7 @@ import type { LogEntry, NodeReport } from './node-report.ts';
 import { acceptLossAdvice, duration, numbered, someOf } from './phrases.ts';
 
 const repeatedCrashes = 3;
+const repeatedRejections = 4;
 const maxClockSkewMs = 10_000;
 
 export function hostFindings(reports: readonly NodeReport[]): Finding[] {
@@ -94,13 +95,35 @@ function logFindings(reports: readonly NodeReport[]): Finding[] {
     entries.toSorted((a, b) => a.agoMs - b.agoMs),
     (entry) => logEntryKey(entry),
   );
-  return [...same.values()].flatMap((all) => {
+  const latest = [...same.values()].flatMap((all) => all.slice(0, 1).map((entry) => ({ ...entry, all })));
+  const denials = latest.map((entry) => denialOf(entry, latest));
+  return latest.flatMap((entry, index) => {
+    if (denials.includes(entry)) return [];
+    const { all, message, fields } = entry;
     const ids = all.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b);
-    const found = all[0] === undefined ? [] : logFinding(all[0], numbered('node', ids));
+    const found = logFinding(denials[index] ?? entry, numbered('node', ids));
+    if (!isRejection(message)) return found;
     // A brief rejection is only a note, as when a deploy fences the previous instance or an operator mistypes a name.
-    const isBrief = all.every(({ message, repeatedMs = 0 }) => isRejection(message) && repeatedMs < briefMs);
-    return isBrief ? found.map((one): Finding => ({ ...one, severity: 'info' })) : found;
+    const isBrief = all.every(({ repeatedMs = 0, count = 1 }) => repeatedMs < briefMs || count < repeatedRejections);
+    const effect = denials[index] === undefined ? '' : ` ${message} (clientId=${fields['clientId'] ?? ''}).`;
+    return found.map((one): Finding => ({
+      ...one,
+      problem: one.problem + effect,
+      severity: isBrief ? 'info' : 'warning',
+    }));
   });
+}
+
+/** Returns the ACL denial or failed authentication that explains a rejection. The two make one finding. */
+function denialOf({ message, fields, agoMs }: LogEntry, entries: readonly LogEntry[]): LogEntry | undefined {
+  const matching = entries.filter(({ message: text, fields: { principal, host, remoteAddress, resource = '' } }) => {
+    if ((host ?? remoteAddress) !== fields['remoteAddress']) return false;
+    if (text.startsWith('SASL authentication failed')) return message.endsWith('with SASL_AUTHENTICATION_FAILED');
+    const [type, name = ''] = resource.split(':');
+    if (text !== 'access denied' || !message.endsWith(`with ${type}_AUTHORIZATION_FAILED`)) return false;
+    return principal === fields['principal'] && (type === 'CLUSTER' || fields['resource']?.includes(name) === true);
+  });
+  return matching.toSorted((a, b) => Math.abs(a.agoMs - agoMs) - Math.abs(b.agoMs - agoMs))[0];
 }
 
 /** Entries with the same key are repetitions of one problem. */

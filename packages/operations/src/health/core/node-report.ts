@@ -336,4 +336,6 @@ export interface LogEntry {
   readonly agoMs: number;
   /** The time between the first and the latest occurrence. */
   readonly repeatedMs?: number;
+  /** The number of logged occurrences. */
+  readonly count?: number;
 }
