@@ -61,6 +61,8 @@ interface Term {
   needsRoot: boolean;
   uploaded?: { readonly image: MetadataImage; readonly key: string };
   rounds: number;
+  /** The rounds since the last committed key that have failed to publish a new checkpoint. */
+  unpublished: number;
   /** The newest checkpoint, if the next one may repeat it. */
   repeatable?: Repeatable | undefined;
 }
@@ -182,7 +184,8 @@ export class CheckpointWriter {
           'until the URL is corrected (docs/operate/backup.md#the-url-is-wrong)',
       );
     }
-    return { epoch, generation, consistentAt, mayBeOutdated, entries, settings, needsRoot: true, rounds: 0 };
+    const initial = { needsRoot: true, rounds: 0, unpublished: 0 };
+    return { epoch, generation, consistentAt, mayBeOutdated, entries, settings, ...initial };
   }
 
   async #runRound(term: Term): Promise<void> {
@@ -310,28 +313,33 @@ export class CheckpointWriter {
       epochs: report.coordinatorEpochs,
       transactions: decodeUnfinished(report.transactions),
     }));
-    const sequence = (controller.image.remoteCheckpoint ?? noProgress).sequence + 1;
+    let { sequence } = controller.image.remoteCheckpoint ?? noProgress;
     let draft = undefined as CheckpointDraft | undefined;
     let repeated = repeatable?.reportsDigest === reportsDigest && mayRepeat(term, repeatable, cut) && repeatable;
     const isCommitted = await controller.commit(epoch, (latest) => {
       const { unfinished, isComplete } = currentTransactions(coordinators, latest);
       const wasHeld = isComplete && reports.every((report) => report.wasHeld);
       draft = new CheckpointDraft({ ...result, wasHeld, unfinished }, latest);
-      if (draft.records.length > 0 || !draft.isConsistent()) repeated = false;
+      if (draft.records.length > 0 || draft.isConsistent() !== repeatable?.checkpoint.isConsistent) repeated = false;
+      // An outage of the bucket leaves a gap of one sequence number, and then retries the next one without a commit.
+      if (repeated || (draft.records.length === 0 && term.unpublished > 1)) return [];
+      sequence++;
       const progress = { ...progressRecord(latest), ...(repeatable && { consistentAt: term.consistentAt }), sequence };
-      return repeated ? [] : [...draft.records, progress];
+      return [...draft.records, progress];
     });
     if (!isCommitted || draft === undefined || ownership.generation !== generation) return dropped;
     term.rounds++;
+    this.#reportIfPartial(draft, cut);
     if (repeated) return this.#repeat(term, repeated, cut);
     term.repeatable = undefined;
+    const isRetry = term.unpublished++ > 0;
     const { partitions } = draft;
     // The leaders' entries can add a restored topic too, and its origin must stay until they are stored.
     term.needsRoot ||= [...missingOrigins].some((topicId) => partitions.has(partitionId({ topicId, partition: 0 })));
     const checkpoint = await this.#prepare(term, cut, reports, draft, sequence);
     if (!(await this.#publish(term, checkpoint))) return dropped;
     // Only a gap in the sequence numbers reveals the loss of a flagged checkpoint, and a repetition would fill it.
-    const isPlain = checkpoint.isConsistent && !checkpoint.isRoot && !checkpoint.dropsTopic;
+    const isPlain = !isRetry && !checkpoint.isRoot && !checkpoint.dropsTopic;
     // Without a commit, only the reports of all brokers show that none of them follows another controller.
     if (isPlain && reports.length === [...image.cluster.aliveBrokers()].length)
       term.repeatable = { checkpoint, image, reportsDigest };
@@ -354,7 +362,6 @@ export class CheckpointWriter {
     const absent = reports.length < image.cluster.brokers.size || reports.length === 0 ? term.settings : [];
     term.settings = [...leastDeleting([...reports.flatMap((report) => report.settings), ...absent]), ...history];
     const isConsistent = draft.isConsistent();
-    this.#reportIfPartial(draft, cut);
     const name = { generation, sequence, time, durationMs, isConsistent, isRoot: term.needsRoot, dropsTopic };
     const key = checkpointKey(name);
     if (isConsistent) term.mayBeOutdated = false;
@@ -380,18 +387,19 @@ export class CheckpointWriter {
     const { bucket, controller, settings } = this.#context;
     const { round, time, durationMs } = cut;
     const imageKey = await this.#uploadImage(term, cut);
-    const content = { ...previous.checkpoint, round, time, durationMs, imageKey, consistentAt: time };
+    const consistentAt = previous.checkpoint.isConsistent ? time : term.consistentAt;
+    const content = { ...previous.checkpoint, round, time, durationMs, imageKey, consistentAt };
     const checkpoint = { ...content, key: checkpointKey(content) };
     // The brokers read the checkpoint that the metadata names, so it is replaced before it expires, or if it is lost.
-    const named = must(controller.image.remoteCheckpoint);
+    const named = must(parseCheckpointKey(must(controller.image.remoteCheckpoint).key));
     const mustCommit =
-      Math.abs(time - named.consistentAt) >= settings.current['remote.gc.delay.ms'] ||
+      Math.abs(time - named.time) >= settings.current['remote.gc.delay.ms'] ||
       (term.rounds % roundsPerCheck === 0 && !(await hasBothCopies(bucket, named.key)));
     if (!mustCommit) await putWithCopy(bucket, checkpoint.key, await encodeCheckpoint(checkpoint, this.#scheduler));
     else if (!(await this.#publish(term, checkpoint))) return dropped;
     term.repeatable = { ...previous, checkpoint };
-    term.consistentAt = time;
-    return { ...proceed, consistentAt: time };
+    term.consistentAt = consistentAt;
+    return checkpoint.isConsistent ? { ...proceed, consistentAt } : proceed;
   }
 
   /**
@@ -406,6 +414,7 @@ export class CheckpointWriter {
     const body = await encodeCheckpoint(checkpoint, this.#scheduler);
     await bucket.put(copyKey(key), body);
     if (!(await commit({ key }))) return false;
+    term.unpublished = 0;
     await bucket.put(key, body);
     term.needsRoot = false;
     term.consistentAt = consistentAt;

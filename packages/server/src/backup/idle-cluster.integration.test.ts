@@ -47,6 +47,39 @@ test('during an outage of the bucket, an idle node neither writes metadata nor r
   expect(cluster.node().backup?.consistentAt).toBeLessThanOrEqual(failedAt);
 });
 
+test('a record that waits for the bucket causes no metadata records, and is backed up afterward', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.produce('orders', ['before']);
+  await cluster.backedUp();
+  const tails = new Set<string>();
+  cluster.bucket.intercept = ({ key }) => {
+    if (key.startsWith('tails/')) tails.add(key);
+    throw new BucketError('denied', key, 'no access');
+  };
+  await cluster.produce('orders', ['during']);
+  await eventually(() => tails.size).toBeGreaterThan(3);
+  const { offset } = imageOf(cluster);
+  await eventually(() => tails.size).toBeGreaterThan(tails.size + 3);
+  expect(imageOf(cluster).offset).toBe(offset);
+  cluster.bucket.intercept = undefined;
+  await cluster.backedUp();
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(cluster.bucket);
+  expect(await restored.consume('orders')).toEqual(['before', 'during']);
+});
+
+test('an offline partition causes neither metadata records nor progress', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket(), 3);
+  await cluster.kafka.admin.createTopics({ sole: { partitions: 3, replicationFactor: 1 } });
+  await cluster.backedUp();
+  await cluster.stop(3);
+  const stoppedAt = clock.wall();
+  await untilIdle(cluster);
+  expect(cluster.node().backup?.consistentAt).toBeLessThanOrEqual(stoppedAt);
+  await cluster.start(3);
+  await cluster.backedUp();
+});
+
 test('the checkpoint that the metadata names is replaced if it is lost, and before it expires', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
   const { objects } = cluster.bucket;
