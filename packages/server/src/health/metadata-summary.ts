@@ -37,8 +37,12 @@ export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions
     overrideOf('topic', configs.topic(topic), 'min.insync.replicas') ?? settings['min.insync.replicas'];
   const internalTopics: Record<string, number> = {};
   const reassignments: Reassignment[] = [];
+  let syncingTopicWithLowMinIsr: string | undefined;
   for (const { name: topic, partitions } of topics) {
     yield;
+    const syncs = overrideOf('topic', configs.topic(topic), 'flush.before.ack') ?? settings['log.flush.before.ack'];
+    const replicas = partitions.get(0)?.replicas.length ?? 0;
+    if (syncs && replicas >= 3 && minIsrOf(topic) === 1) syncingTopicWithLowMinIsr ??= topic;
     let offline = 0;
     for (const [partition, { leader, isr, addingReplicas }] of partitions) {
       if (leader < 0) offline++;
@@ -60,6 +64,7 @@ export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions
   return {
     metadata: {
       internalTopics,
+      syncingTopicWithLowMinIsr,
       lowMinIsrs: lowMinIsrs(image, settings, minIsrOf),
       emptyBrokers: yield* emptyBrokers(image),
       partitions: yield* summarizePartitions(topics, minIsrOf, domains),

@@ -162,6 +162,8 @@ export interface MetadataSummary {
   readonly partitions: PartitionSummary;
   /** The internal topics that exist, with the number of their offline partitions. */
   readonly internalTopics: Readonly<Record<string, number>>;
+  /** A topic with flush.before.ack, three or more replicas and min.insync.replicas=1, if there is one. */
+  readonly syncingTopicWithLowMinIsr?: string | undefined;
   /** The internal topics whose min.insync.replicas is lower than the value with which they would be created now. */
   readonly lowMinIsrs?: readonly { readonly topic: string; readonly actual: number; readonly expected: number }[];
   /** The unfenced brokers without replicas that a rebalance could use. Drained brokers are omitted. */

@@ -135,6 +135,13 @@ function settingFindings(report: NodeReport, ofNodes: readonly Finding[]): Findi
     findings.push(finding('misconfiguration', problem, { remedy }));
   }
   const [inSync = 1, replicas = 1] = [settings['min.insync.replicas'], settings['default.replication.factor']];
+  const { syncingTopicWithLowMinIsr: syncing } = metadata;
+  if (syncing !== undefined) {
+    const problem = `After a power cut, ${syncing} can stay offline until all nodes return: min.insync.replicas is 1.`;
+    const entity = inSync > 1 ? syncing : '--entity-type brokers --entity-default';
+    const remedy = `Run "tidelog configs alter ${entity} --add-config min.insync.replicas=2".`;
+    findings.push(finding('misconfiguration', problem, { remedy }));
+  }
   if (inSync > replicas) {
     // Writes still succeed, because the effective minimum ISR size is capped at the replication factor.
     const why = `min.insync.replicas is ${inSync}, but default.replication.factor is ${replicas}`;
