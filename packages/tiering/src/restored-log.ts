@@ -49,7 +49,7 @@ export class RestoredLog {
 
   /** The producers that have an open transaction at the end of the log. */
   get openTransactions(): ProducerState[] {
-    return this.log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
+    return this.log.producers.describe().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
   }
 
   /**

@@ -166,8 +166,8 @@ type Recover = (instead?: LogRecovery) => Promise<number>;
 
 function wrapRecovery(around: (state: LogState, recover: Recover) => Promise<number>): () => void {
   return wrap(LogRecovery.prototype, 'run', (original) => {
-    return function run(this: LogRecovery): Promise<number> {
-      return around(this.state, (instead) => original.call(instead ?? this));
+    return function run(this: LogRecovery, options): Promise<number> {
+      return around(this.state, (instead) => original.call(instead ?? this, options));
     };
   });
 }

@@ -126,7 +126,7 @@ export class HangingTransactions {
     for (const replica of this.#deps.replicas.all()) {
       const { topic, partition, role, log, leaderEpoch } = replica;
       if (role !== 'leader' || replica.lastStableOffset === replica.highWatermark) continue;
-      for (const producer of log?.activeProducers() ?? []) {
+      for (const producer of log?.producers.describe() ?? []) {
         if (producer.currentTxnStartOffset < 0) continue;
         const key = JSON.stringify([partitionId(replica), leaderEpoch, producer]);
         open.push({ ...producer, replica, topic, partition, key, startedAt: -1 });

@@ -48,7 +48,7 @@ async function run(seed: number): Promise<void> {
     expect(young(after.entries), 'uncleanable section').toEqual(young(before.entries));
     for (const entry of after.entries)
       expect(model.written[indexOf(model, entry)]).toMatchObject(withoutAbortFlag(entry));
-    const producers = log.activeProducers();
+    const producers = log.producers.describe();
     await fixture.world.advance(random.below(2500));
     const dice = random.below(4);
     if (dice === 0) log = await fixture.restart();
@@ -63,7 +63,7 @@ async function run(seed: number): Promise<void> {
       expect(latestOf(again.entries), 'latest values after a restart').toEqual(model.latest());
       expect(again.bytes.equals(after.bytes), 'log bytes after a restart').toBe(true);
       for (const { producerId, lastSequence } of producers) {
-        const found = log.activeProducers().find((other) => other.producerId === producerId);
+        const found = log.producers.describe().find((other) => other.producerId === producerId);
         expect(found?.lastSequence, `last sequence of producer ${producerId}`).toBe(lastSequence);
       }
     }

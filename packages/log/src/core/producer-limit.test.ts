@@ -134,7 +134,7 @@ test('eviction keeps producers with a recent batch, an uncommitted batch or an o
   await produce(2, 1);
   log.updateHighWatermark(5);
   expect(evict()).toBe(1);
-  expect(log.activeProducers().map(({ producerId }) => producerId)).toEqual([2, 3, 4]);
+  expect(log.producers.describe().map(({ producerId }) => producerId)).toEqual([2, 3, 4]);
   expect(await produce(1, 1)).toBe('accepted');
 });
 

@@ -8,6 +8,7 @@
  * The CRC covers the rest of the group. Its seed is the file's number, so that blocks of a removed file do not pass.
  */
 import { crc32c, DiskError, unknownFormat, type Disk } from '@tidelog/core';
+import { hasBlankSector } from '../segment/torn-write.ts';
 
 const version = 1;
 const groupHeaderBytes = 9;
@@ -73,7 +74,10 @@ export async function encodeGroup<Range extends SegmentRange>(
 }
 
 /** Returns the entries before the first torn group, and the size of the rest. Throws DiskError for a newer format. */
-export function decodeFile(file: JournalFileName, content: Buffer): { entries: JournalEntry[]; tornBytes: number } {
+export function decodeFile(
+  file: JournalFileName,
+  content: Buffer,
+): { entries: JournalEntry[]; tornBytes: number; isCorrupt: boolean } {
   const entries: JournalEntry[] = [];
   let rest = content;
   while (rest.length >= groupHeaderBytes) {
@@ -89,7 +93,9 @@ export function decodeFile(file: JournalFileName, content: Buffer): { entries: J
     }
     rest = rest.subarray(group.length);
   }
-  return { entries, tornBytes: rest.length };
+  const size = rest.length < groupHeaderBytes ? Infinity : Math.max(groupHeaderBytes, rest.readUInt32BE(4));
+  const isCorrupt = size <= rest.length && !hasBlankSector(rest.subarray(0, size), content.length - rest.length);
+  return { entries, tornBytes: rest.length, isCorrupt };
 }
 
 function checksumOf({ number }: JournalFileName, group: Buffer): number {

@@ -20,7 +20,8 @@ export async function replayJournal(
   let hasSkipped = false;
   try {
     for (const file of files) {
-      const { entries, tornBytes } = decodeFile(file, await disk.readFileAsync(file.path));
+      const { entries, tornBytes, isCorrupt } = decodeFile(file, await disk.readFileAsync(file.path));
+      hasSkipped ||= isCorrupt;
       logger.info({ path: file.path, entries: entries.length, tornBytes }, 'replaying the journal');
       for (const entry of entries) {
         if (entry.bytes.length === 0) bySegment.delete(entry.name);

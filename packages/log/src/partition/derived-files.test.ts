@@ -68,8 +68,8 @@ async function observe({ fixture, model }: Scenario, log: PartitionLog): Promise
     newest: await world.run(log.maxTimestamp()),
     epochs: committed.map(({ offset }) => log.epochAt(offset)).join(''),
     // Ignore the producers' timestamps, because compaction can lower the timestamp of a producer's last batch.
-    producers: log
-      .activeProducers()
+    producers: log.producers
+      .describe()
       .map((one) => ({ ...one, lastTimestamp: 0 }))
       .sort((a, b) => a.producerId - b.producerId),
   };

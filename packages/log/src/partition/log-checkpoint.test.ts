@@ -7,6 +7,7 @@ import { LogMaintenance } from './log-maintenance.ts';
 
 function checkpointOfLog() {
   const log = {
+    config: { flushBeforeAck: false },
     offsets: new LogOffsets(),
     segments: new LogSegments<Segment>(),
     status: { isClosed: false, confirmedEnd: (end: number) => end },

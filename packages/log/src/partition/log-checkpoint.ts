@@ -14,6 +14,7 @@ import type { LogStatus } from './log-status.ts';
 
 /** The parts of the log's state that LogCheckpoint needs. */
 interface CheckpointHost {
+  readonly config: { readonly flushBeforeAck: boolean };
   readonly offsets: LogOffsets;
   readonly segments: LogSegments<Segment>;
   readonly status: Pick<LogStatus, 'isClosed' | 'confirmedEnd'>;
@@ -79,9 +80,11 @@ export class LogCheckpoint {
 
   /** The offsets that are safe to checkpoint. They remain valid after the pending truncation, if there is one. */
   get offsets(): CheckpointOffsets {
-    const { highWatermark, next } = this.#log.offsets;
+    const { highWatermark: committed, recoveryPoint: synced, next } = this.#log.offsets;
+    // A syncing follower that is catching up has not acknowledged its unsynced records, so it cannot lose them.
+    const highWatermark = this.#log.config.flushBeforeAck ? Math.min(committed, synced) : committed;
     // The next startup must find an unconfirmed last batch again.
-    const recoveryPoint = Math.min(this.#log.offsets.recoveryPoint, this.#log.status.confirmedEnd(next));
+    const recoveryPoint = Math.min(synced, this.#log.status.confirmedEnd(next));
     const start = this.#log.losses.startToCheckpoint;
     const { cleanPoint } = this.#log.maintenance;
     const pending = this.#pendingTruncation;

@@ -197,8 +197,8 @@ test('a log that is recreated on a full disk fails its appends while stale check
   const { disk } = fixture.world;
   await fixture.put(fixture.log(), ['a']);
   await fixture.restart();
+  disk.capacityBytes = 0;
   await fixture.world.run(fixture.store.delete('t', 0));
-  disk.capacityBytes = disk.usedBytes();
   await fixture.put(fixture.log(), ['rejected']);
   expect(fixture.events.at(-1)).toBe(`failed ${ErrorCode.KAFKA_STORAGE_ERROR}`);
   expect(disk.stat('/data/t-0')).toBeUndefined();

@@ -137,7 +137,7 @@ test('truncating a marker reopens its transaction even if the producer has expir
   await abort(fixture, log, 4);
   for (let pass = 0; pass < 2; pass++) log.expireProducers({ ageOf: () => Infinity });
   const restarted = await fixture.restart();
-  expect(restarted.activeProducers()).toEqual([]);
+  expect(restarted.producers.describe()).toEqual([]);
   await fixture.world.run(restarted.truncateTo(1));
   await abort(fixture, restarted, 4);
   expect(restarted.abortedTransactions({ from: 0, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);

@@ -172,7 +172,7 @@ class Run {
     const random = this.#random;
     const producerId = 1 + random.below(4);
     const { sequence: expected, openAt } = replay(this.#history).producers.get(producerId) ?? newProducer;
-    const { lastSequence = -1 } = this.#log.activeProducers().find((one) => one.producerId === producerId) ?? {};
+    const { lastSequence = -1 } = this.#log.producers.describe().find((one) => one.producerId === producerId) ?? {};
     const sequence = this.#mayHaveForgotten(producerId) ? lastSequence + 1 : expected;
     const marker = openAt >= 0 && random.below(2) === 0 ? (['abort', 'commit'] as const)[random.below(2)] : undefined;
     const timestamp = this.#fixture.world.clock.wall() + this.#serial++;
@@ -317,7 +317,7 @@ class Run {
       aborted.some((one) => one.producerId === producerId && one.from <= firstOffset && firstOffset < one.to);
     const isHidden = ({ producerId, firstOffset: from, endOffset: to }: Batch): boolean =>
       log.abortedTransactions({ from, to }).some((one) => one.producerId === producerId);
-    const states = new Map(log.activeProducers().map((state) => [state.producerId, state]));
+    const states = new Map(log.producers.describe().map((state) => [state.producerId, state]));
     const isOpen = (producerId: number): boolean => (states.get(producerId)?.currentTxnStartOffset ?? -1) >= 0;
     const known = [...producers].filter(([id]) => isOpen(id) || !this.#mayHaveForgotten(id));
     expect({

@@ -78,7 +78,7 @@ class Scenario {
       records: Array.from(batchesOf(Chunks.of(bytes)), ({ header }) => header.maxTimestamp),
       epochs: kept.map((offset) => log.epochAt(offset)),
       newest: (await world.run(log.maxTimestamp()))?.offset,
-      producer: log.activeProducers()[0]?.lastTimestamp,
+      producer: log.producers.describe()[0]?.lastTimestamp,
       snapshots: snapshots.map(
         (name) => decodeSnapshot(world.disk.readFile(`${log.path}/${name}`))?.[0]?.lastTimestamp,
       ),

@@ -135,7 +135,7 @@ async function recover(
   const { segments, losses } = state;
   const index = segments.floorIndex(recoveryPoint);
   // A log can roll after its last sync. The recovery point then covers the segment's batches, but not its indexes.
-  const hasJustRolled = segments.floor(recoveryPoint).baseOffset === state.offsets.recoveryPoint;
+  const hasJustRolled = index > 0 && segments.floor(recoveryPoint).baseOffset === state.offsets.recoveryPoint;
   await restoreIndexes(state, segments.all.slice(0, index), hasJustRolled ? segments.all[index - 1] : undefined);
   const durableEnd = Math.min(recoveryPoint, segments.all[index + 1]?.baseOffset ?? Infinity);
   restoreCheckpointedPrefix(state, segments.floor(recoveryPoint), durableEnd);
@@ -144,7 +144,7 @@ async function recover(
   const mayHaveGaps = !state.options.isRaftLog;
   const lostOffsets = [...losses.missingSegments.map(({ from }) => from), ...(mayHaveGaps ? orphans.values() : [])];
   const recovery = new LogRecovery(state, recoveryPoint, snapshots, lostOffsets);
-  return { end: await recovery.run(), unsavedSnapshots: recovery.unsavedSnapshots };
+  return { end: await recovery.run({ hasJustRolled }), unsavedSnapshots: recovery.unsavedSnapshots };
 }
 
 /** Loads the producer state after a clean shutdown, which leaves a snapshot at the log end offset. */

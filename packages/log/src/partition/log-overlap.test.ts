@@ -55,7 +55,7 @@ test('a log stays readable if a truncation cannot create the next segment', asyn
   const log = await fill(fixture, fixture.log(), 6);
   rejectNewSegments(fixture.world);
   await fixture.world.run(log.truncateTo(5));
-  expect([log.offline, log.activeProducers()]).toMatchObject([undefined, [{ lastSequence: 4 }]]);
+  expect([log.offline, log.producers.describe()]).toMatchObject([undefined, [{ lastSequence: 4 }]]);
   expect((await readAll(fixture.world, log)).next).toBe(5);
 });
 
@@ -70,7 +70,7 @@ test('a truncation retries loading the producer state while a full disk blocks i
   world.disk.fault = undefined;
   await world.advance(1000);
   await world.run(truncated);
-  expect([log.offline, log.activeProducers()]).toMatchObject([undefined, [{ lastSequence: 4 }]]);
+  expect([log.offline, log.producers.describe()]).toMatchObject([undefined, [{ lastSequence: 4 }]]);
 });
 
 test('retention frees space if the directory has no space for the longer names of deleted files', async () => {
@@ -120,7 +120,10 @@ test.each(['sync', 'writeAsync'] as const)('a segment checkpoint ends while each
   isSlow = false;
   world.disk.flipBit(`${log.path}/00000000000000000000.log`, { position: 64, bit: 0 });
   const again = await fixture.kill();
-  expect([again.offline, again.activeProducers()]).toMatchObject([undefined, [{ lastSequence: log.logEndOffset - 1 }]]);
+  expect([again.offline, again.producers.describe()]).toMatchObject([
+    undefined,
+    [{ lastSequence: log.logEndOffset - 1 }],
+  ]);
 });
 
 test('a hung disk does not stop retention and checkpoints in another directory', async () => {
@@ -164,7 +167,7 @@ test.each([
   world.disk.fault = undefined;
   const again = await fixture.kill();
   expect([again.logStartOffset, again.logEndOffset]).toEqual([4, end]);
-  expect(again.activeProducers()).toMatchObject([{ lastSequence: 5 }]);
+  expect(again.producers.describe()).toMatchObject([{ lastSequence: 5 }]);
 });
 
 test('a hung disk does not stop the removal of a deleted log in another directory', async () => {
@@ -409,7 +412,7 @@ test('a superseded truncation does not retry loading the producer state', async 
   world.disk.fault = () => 'EIO';
   await world.advance(2000);
   await world.run(first);
-  expect([log.offline, log.activeProducers()]).toMatchObject([undefined, [{ lastSequence: 1 }]]);
+  expect([log.offline, log.producers.describe()]).toMatchObject([undefined, [{ lastSequence: 1 }]]);
 });
 
 test('a checkpoint omits the restart of a log that begins while it waits for another log', async () => {

@@ -314,11 +314,12 @@ function canFollow(previous: Predecessor, header: BatchHeader | undefined): bool
 }
 
 /** Yields the valid batches of a segment. A batch length can be corrupt, so it searches for the next one. */
-async function* intactBatches(
+export async function* intactBatches(
   file: DiskFile,
   { size, baseOffset, endOffset }: Readonly<Record<'size' | 'baseOffset' | 'endOffset', number>>,
   scheduler: Scheduler,
-): AsyncGenerator<Batch & { readonly position: number }> {
+  from = 0,
+): AsyncGenerator<Batch & { readonly position: number }, undefined> {
   let previous: Predecessor = { nextOffset: baseOffset, partitionLeaderEpoch: -1 };
   let slice: Buffer = Buffer.alloc(0);
   let sliceStart = 0;
@@ -341,7 +342,7 @@ async function* intactBatches(
     if (hasJumped && canFollow(previous, next) && !canFollow(header, next)) return false;
     return verifyCrc(bytes, 0, header);
   };
-  for (let position = 0; position < size;) {
+  for (let position = from; position < size;) {
     const bytes = await read(position, batchHeaderLength);
     if (bytes.length < batchHeaderLength) return;
     const header = must(readBatchHeader(Chunks.of(bytes)));

@@ -91,7 +91,7 @@ test('a fully truncated log keeps no old transaction, regardless of when the pro
     await fixture.world.run(log.truncateFullyAndStartAt(1));
     died = end();
     const again = await fixture.kill();
-    if (again.logStartOffset === 1) expect(again.activeProducers(), `operation ${n}`).toEqual([]);
+    if (again.logStartOffset === 1) expect(again.producers.describe(), `operation ${n}`).toEqual([]);
   }
 });
 

@@ -31,7 +31,7 @@ async function openWithLocalDeletion(options?: FixtureOptions): ReturnType<typeo
 
 function stateOf(log: PartitionLog): unknown {
   const { logStartOffset: start, localLogStartOffset: localStart, logEndOffset: end } = log;
-  const lastSequence = log.activeProducers()[0]?.lastSequence;
+  const lastSequence = log.producers.describe()[0]?.lastSequence;
   return { start, localStart, end, epoch0End: log.endOffsetForEpoch(0).endOffset, lastSequence };
 }
 

@@ -40,7 +40,7 @@ test.each(['kill', 'crash'] as const)('recovery skips the checkpointed batches a
   const again = await fixture[failure]();
   expect([again.offline, again.logEndOffset, fixture.warnings]).toEqual([undefined, 17, []]);
   expect(again.abortedTransactions({ from: 0, to: 17 })).toEqual([{ producerId: 5, firstOffset: 0 }]);
-  expect(again.activeProducers()).toMatchObject([{ lastSequence: 1, currentTxnStartOffset: 2 }]);
+  expect(again.producers.describe()).toMatchObject([{ lastSequence: 1, currentTxnStartOffset: 2 }]);
   expect(again.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 15 });
   const read = again.read({ offset: 0, maxBytes: 1000, minOneBatch: true, upTo: 17 });
   expect(await fixture.world.run(Promise.resolve(read))).toMatchObject({ kind: 'error' });
@@ -93,7 +93,7 @@ test('a truncation does not load a snapshot that a checkpoint is removing', asyn
   for (let i = 0; i < 10; i++) await world.advance(200);
   await world.run(Promise.all([checkpointed, truncated]));
   expect([log.offline, log.logEndOffset]).toEqual([undefined, 13]);
-  expect(log.activeProducers()).toMatchObject([{ producerId: 5, lastSequence: 0 }]);
+  expect(log.producers.describe()).toMatchObject([{ producerId: 5, lastSequence: 0 }]);
 });
 
 test('recovery reads the whole segment if an index does not match the checkpoint', async () => {
@@ -146,7 +146,7 @@ test.each(['bytes', 'inodes'])('a log recovers and applies retention on a disk w
   await world.advance(2000);
   await world.run(log.flush());
   log = await fixture.crash();
-  expect(log.activeProducers()).toMatchObject([{ producerId: 5, lastSequence: 0 }]);
+  expect(log.producers.describe()).toMatchObject([{ producerId: 5, lastSequence: 0 }]);
 });
 
 test('a full disk does not keep an outdated cleaner checkpoint or take the directory offline', async () => {

@@ -8,7 +8,7 @@ const headerBytes = 61;
 const lengthOverhead = 12;
 const currentMagic = 2;
 /** The position in a batch where the CRC field ends. The CRC covers all bytes from here on. */
-const crcEnd = 21;
+export const crcEnd = 21;
 
 export class BatchScan {
   readonly bytes: Buffer;

@@ -25,6 +25,8 @@ import { TransactionIndexFile } from './transaction-index-file.ts';
 const scanBytes = 64 * 1024;
 
 export interface SegmentHost {
+  readonly config: { readonly flushBeforeAck: boolean };
+  readonly isConfigured: boolean;
   readonly files: FileQueue;
   readonly context: { readonly handles: FileHandles; readonly cache: IndexCache };
 }
@@ -69,6 +71,7 @@ export class Segment {
   #path: string;
   readonly #files: FileQueue;
   readonly #handles: FileHandles;
+  readonly #host: SegmentHost;
   readonly #cache: IndexCache;
   readonly #onCorruptIndex: SegmentStart['onCorruptIndex'];
   #indexes: SegmentIndexes;
@@ -93,6 +96,7 @@ export class Segment {
     this.#files = host.files;
     this.#handles = host.context.handles;
     this.transactions = new TransactionIndexFile(host.files, start.hasTxnIndex);
+    this.#host = host;
     this.#cache = host.context.cache;
     this.#onCorruptIndex = start.onCorruptIndex;
     this.#indexes = this.newIndexes();
@@ -289,6 +293,9 @@ export class Segment {
     const path = this.#path;
     this.#handles.forget(path);
     this.#files.commit(() => this.#files.withFile(path, 'write', (file) => file.truncateAsync(position)));
+    // After a power failure, a mix of old and new batches would look corrupt to a syncing broker.
+    if (this.#host.config.flushBeforeAck || !this.#host.isConfigured)
+      this.#files.commit(() => this.#files.withFile(path, 'write', (file) => file.sync()));
     this.sizeInBytes = position;
   }
 

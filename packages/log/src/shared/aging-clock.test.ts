@@ -23,7 +23,7 @@ async function filled() {
     // Call twice, because an idle producer is removed only by the second call.
     for (let i = 0; i < 2; i++) await world.run(fixture.store.expireProducers());
     await world.run(fixture.store.checkpoint());
-    return { records: 100 - log.logStartOffset, producers: log.activeProducers().length };
+    return { records: 100 - log.logStartOffset, producers: log.producers.describe().length };
   };
   return { fixture, world, expire };
 }

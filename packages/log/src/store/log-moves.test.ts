@@ -103,7 +103,7 @@ class Moving {
       (_, i) => `record ${log.logStartOffset + i}`,
     );
     expect(await this.values()).toEqual(expected);
-    expect(log.activeProducers()).toMatchObject([{ producerId: 7, lastSequence: log.logEndOffset - 1 }]);
+    expect(log.producers.describe()).toMatchObject([{ producerId: 7, lastSequence: log.logEndOffset - 1 }]);
     expect(log.epochAt(4)).toBe(1);
   }
 }

@@ -66,3 +66,13 @@ test('a power cut at any step of a roll causes no warning', async () => {
     if (operations <= step) break;
   }
 });
+
+test('a syncing follower does not report the loss of committed records that it had not synced', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  await fixture.put(log, ['a']);
+  log.reconfigure({ ...fixture.config, flushBeforeAck: true });
+  log.updateHighWatermark(1);
+  await fixture.world.run(fixture.store.checkpoint());
+  expect([(await fixture.crash()).logEndOffset, fixture.warnings]).toEqual([0, []]);
+});

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LogFixture, type FixtureOptions } from '../testing/log-fixture.ts';
+import { batch, LogFixture, type FixtureOptions } from '../testing/log-fixture.ts';
 import { atEachStep } from '../testing/test-world.ts';
 
 const segment = (offset: number): string => `/data/t-0/${String(offset).padStart(20, '0')}.log`;
@@ -36,9 +36,7 @@ test('the epoch outlasts crashes and clean shutdowns until the next registration
 });
 
 test.each<[string, (disk: LogFixture['world']['disk']) => void]>([
-  ['a corrupt batch', (disk) => disk.flipBit(segment(2), { position: 65, bit: 0 })],
   ['a hole', (disk) => disk.remove(segment(1))],
-  ['a lost last segment', (disk) => disk.remove(segment(2))],
   ['a lost log', (disk) => disk.removeDirectory('/data/t-0')],
   ['lost recovery points', (disk) => disk.remove('/data/recovery-point-offset-checkpoint')],
   ['an empty file', (disk) => disk.replaceFile('/data/.synced-epoch', Buffer.alloc(0))],
@@ -92,3 +90,85 @@ test.each([true, false])('flush.before.ack=%s wins at any step of the opposite c
     return true;
   });
 });
+
+test.each<[string, (disk: LogFixture['world']['disk']) => void]>([
+  ['a corrupt batch', (disk) => disk.flipBit(segment(2), { position: 65, bit: 0 })],
+  ['a lost last segment', (disk) => disk.remove(segment(2))],
+])('%s keeps its log offline, and leaves the epoch to the other logs', async (_, damage) => {
+  const fixture = await registered();
+  damage(fixture.world.disk);
+  expect((await fixture.kill()).offline).toBeDefined();
+  expect([await epochAfterCrash(fixture), fixture.log().offline]).toEqual([5, expect.any(Error)]);
+});
+
+/** Flips a bit in one of three synced batches above the saved recovery point, and restarts the store. */
+async function withFlippedBit(index: number, byte: number): Promise<LogFixture> {
+  const fixture = await registered({ config: { flushBeforeAck: true } });
+  const log = fixture.log();
+  for (const value of 'def') await fixture.put(log, [value]);
+  await fixture.world.run(log.flush());
+  fixture.world.disk.flipBit(segment(0), { position: (log.sizeInBytes / 6) * (3 + index) + byte, bit: 3 });
+  await fixture.kill();
+  return fixture;
+}
+
+test.each([0, 7, 9, 11, 15, 16, 18, 23, 65])('corruption in byte %d of a recent batch is not torn', async (byte) => {
+  const fixture = await withFlippedBit(1, byte);
+  expect(fixture.log().offline?.message).toContain('an intact batch follows');
+  expect((await fixture.restart()).offline).toBeDefined();
+  await fixture.world.run(fixture.store.salvage(fixture.log()));
+  expect([fixture.log().offline, fixture.log().logEndOffset]).toEqual([undefined, 6]);
+});
+
+test.each([0, 7, 9, 11, 16, 65])('corruption in byte %d of the last batch voids the epoch', async (byte) => {
+  const fixture = await withFlippedBit(2, byte);
+  expect([fixture.store.syncedEpoch.previous, await epochAfterCrash(fixture)]).toEqual([-1, -1]);
+  expect(fixture.log().offline).toBeUndefined();
+});
+
+test('a corrupt journal voids the epoch', async () => {
+  const fixture = await registered({ config: { flushBeforeAck: true } });
+  const { world } = fixture;
+  const logs = [fixture.log(0), fixture.log(1)];
+  for (const value of 'def') {
+    for (const log of logs) fixture.append(log, batch([value]));
+    await fixture.write();
+    await world.run(Promise.all(logs.map((log) => log.flush())));
+  }
+  const journal = world.disk.list('/data').find((name) => name.endsWith('.journal'));
+  world.disk.flipBit(`/data/${journal}`, { position: 65, bit: 0 });
+  expect(await epochAfterCrash(fixture)).toBe(-1);
+});
+
+test('torn and reordered writes keep the epoch, also after a truncation', async () => {
+  const fixture = await registered({ seed: 1, config: { flushBeforeAck: true } });
+  const { world } = fixture;
+  for (let round = 0; round < 60; round++) {
+    const log = fixture.log();
+    const append = (): unknown => fixture.append(log, batch(['x'.repeat(world.random.below(900))]));
+    for (let count = 0; count < 5; count++) append();
+    await world.run(log.flush());
+    if (round % 2 === 0) await world.run(log.truncateTo(log.logEndOffset - 4));
+    for (let count = 0; count < 6; count++) {
+      append();
+      if (count % 2 === 1) await fixture.write();
+    }
+    expect([(await fixture.crash(0.6)).offline, fixture.store.syncedEpoch.previous]).toEqual([undefined, 5]);
+  }
+  expect([...new Set(fixture.warnings)]).toEqual(['truncating the log at an incomplete write']);
+});
+
+test.each(['delete', 'markStray', 'an interrupted delete'] as const)(
+  'two crashes after %s keep the epoch',
+  async (how) => {
+    const fixture = await registered();
+    const { store, world } = fixture;
+    await fixture.put(fixture.log(1), ['a']);
+    await world.run(fixture.log(1).flush());
+    await world.run(store.checkpointSegments());
+    if (how === 'an interrupted delete') world.disk.rename('/data/t-1', '/data/t-1.a-delete');
+    else await world.run<unknown>(store[how]('t', 1));
+    await fixture.kill();
+    expect([fixture.store.syncedEpoch.previous, await epochAfterCrash(fixture)]).toEqual([5, 5]);
+  },
+);

@@ -1,15 +1,18 @@
 /** These nodes skip fsync, so the tests keep their page cache. The simulator also discards unsynced data. */
 import { must, type MemoryDisk } from '@tidelog/core';
+import { diagnoseNode, type NodeReport } from '@tidelog/operations';
+import { DescribeNode } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
 
 const values = numbers(0, 5);
 
-async function startWithRecords(size: number): Promise<BackedUpCluster> {
+async function startWithRecords(size: number, settings = {}): Promise<BackedUpCluster> {
   const cluster = await BackedUpCluster.start(new MemoryBucket(), size, {
     'log.flush.before.ack': true,
     'metadata.log.reserved.bytes': 400_000,
+    ...settings,
   });
   await cluster.kafka.admin.createTopics({ orders: { partitions: 1 } });
   await cluster.produce('orders', values);
@@ -50,6 +53,32 @@ test('the intact replicas lead although a node with a corrupt log returns last',
   await eventually(() => cluster.partition('orders')?.isr.toSorted((a, b) => a - b)).toEqual([1, 2]);
   await cluster.start(3);
   await eventually(() => cluster.node(3).store.get('orders', 0)?.logEndOffset).toBe(5);
+});
+
+test('no record is lost if each node has a corrupt recent batch in another topic', async () => {
+  await using cluster = await startWithRecords(3, { 'replica.high.watermark.checkpoint.interval.ms': 1e9 });
+  for (const id of cluster.ids) {
+    await cluster.kafka.admin.createTopics({ [`t${id}`]: { partitions: 1 } });
+    for (const value of values) await cluster.produce(`t${id}`, [value]);
+  }
+  const segments = cluster.ids.map((id) => [id, segmentOf(cluster, id, `t${id}`)] as const);
+  crash(cluster);
+  for (const [id, path] of segments) diskOf(cluster, id).flipBit(path, { position: 65, bit: 0 });
+  await cluster.start();
+  for (const id of cluster.ids) {
+    await eventually(() => cluster.partition(`t${id}`)?.isr).toHaveLength(3);
+    expect(await cluster.consume(`t${id}`)).toEqual(values);
+  }
+  expect(logged(cluster, /may have lost/)).toEqual([]);
+});
+
+test('doctor warns about a syncing topic that needs all nodes after a power cut', async () => {
+  await using cluster = await startWithRecords(3, { 'min.insync.replicas': 1 });
+  const remedies = async () => {
+    const { healthReport } = await cluster.send(DescribeNode, { includeHealthReport: true });
+    return JSON.stringify(diagnoseNode(JSON.parse(String(healthReport)) as NodeReport));
+  };
+  await eventually(remedies).toContain('--entity-default --add-config min.insync.replicas=2');
 });
 
 test('a single syncing node reports its crash, but no loss', async () => {

@@ -117,7 +117,7 @@ async function copy(world: World, segments: readonly string[], log: PartitionLog
   await flush();
   // Abort the open transactions. No coordinator knows them, so they would otherwise block read_committed consumers
   // permanently.
-  const open = log.activeProducers().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
+  const open = log.producers.describe().filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
   for (const producer of open) {
     const position = { baseOffset: log.nextOffset, partitionLeaderEpoch: 0, timestamp: wallNow };
     append(Chunks.of(buildEndTxnMarker({ ...producer, ...position, committed: false })));

@@ -39,7 +39,7 @@ test.each([
   cluster.reconnect(1, 2);
   const log = cluster.broker(1).replicas.get('events', 0)?.log;
   await until(() => log?.highWatermark === 3, 'the former leader to catch up');
-  expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
+  expect([log?.logStartOffset, log?.producers.describe()]).toEqual([2, []]);
 });
 
 test.each([
@@ -65,7 +65,7 @@ test.each([
   const log = cluster.broker(1).replicas.get('events', 0)?.log;
   // Wait until the former leader reaches offset 2, from where it can join the ISR and be elected.
   await until(() => log?.logEndOffset === 2, 'the former leader to catch up');
-  expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
+  expect([log?.logStartOffset, log?.producers.describe()]).toEqual([2, []]);
 });
 
 test('DeleteRecords stops waiting for a stopped follower when its connection closes', async () => {

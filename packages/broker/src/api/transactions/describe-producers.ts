@@ -52,7 +52,7 @@ function describe(replicas: Replicas, topic: string, partitionIndex: number): Pa
     partitionIndex,
     errorCode: ErrorCode.NONE,
     errorMessage: null,
-    activeProducers: replica.log.activeProducers(),
+    activeProducers: replica.log.producers.describe(),
   };
 }
 

@@ -1,0 +1,9 @@
+/** Tells a torn write from corruption. A power failure leaves an append short, or with zeros in some of its sectors. */
+const sectorBytes = 512;
+
+/** Returns true if the bytes, which start at `position` in their file, are all zero within any one sector. */
+export function hasBlankSector(bytes: Buffer, position: number): boolean {
+  for (let at = -(position % sectorBytes); at < bytes.length; at += sectorBytes)
+    if (bytes.subarray(Math.max(0, at), at + sectorBytes).every((byte) => byte === 0)) return true;
+  return false;
+}
