@@ -13,8 +13,8 @@ import { ConfigSource, topicConfigValues, type EffectiveConfigs } from './effect
  */
 export function logConfigOf(effective: EffectiveConfigs) {
   const values = topicConfigValues(effective);
-  // A queue is created with small segments, which must not limit the size of a job.
-  const minSegmentBytes = values['job.queue.enable'] ? values['max.message.bytes'] : 0;
+  // A queue is created with small segments, which must not limit the size of a job (at most 16 MiB).
+  const minSegmentBytes = values['job.queue.enable'] ? Math.min(values['max.message.bytes'], 16_777_216) : 0;
   const segmentBytes = values['internal.segment.bytes'] ?? Math.max(values['segment.bytes'], minSegmentBytes);
   return {
     segmentBytes: values['remote.storage.enable'] ? Math.min(segmentBytes, maxTieredSegmentBytes) : segmentBytes,

@@ -129,8 +129,8 @@ const differences = `## Deliberate differences
   [counts only writes](../design/networking.md#backpressure).
 - **The coordinators' topics have smaller segments**, such as \`offsets.topic.segment.bytes\`, so that a failover
   replays less.
-- **A producer whose transactional ID has expired** gets a new producer ID with its next epoch instead of 0, so it can
-  retry InitProducerId.
+- **A producer that initializes again after its transactional ID has expired** gets a new producer ID with its next
+  epoch instead of 0, so it can retry InitProducerId.
 - **Segments roll before \`segment.bytes\`** on a [small disk](../develop/topics.md#retention-and-compaction),
   so that retention can free it.
 - **One slow record does not block a share group's partition**, because only locked records count against
