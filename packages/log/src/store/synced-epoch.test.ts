@@ -172,3 +172,22 @@ test.each(['delete', 'markStray', 'an interrupted delete'] as const)(
     expect([fixture.store.syncedEpoch.previous, await epochAfterCrash(fixture)]).toEqual([5, 5]);
   },
 );
+
+test.each([false, true])('deletions share one checkpoint write, and free their space: full disk=%s', async (isFull) => {
+  const fixture = await registered();
+  const { store, world, config } = fixture;
+  const partitions = [1, 2, 3];
+  for (const partition of partitions) await fixture.put(fixture.log(partition), ['a']);
+  await world.run(store.checkpointSegments());
+  let writes = 0;
+  world.disk.fault = (operation, path) => {
+    if (operation !== 'write' || !path.includes('recovery-point')) return undefined;
+    writes++;
+    return isFull ? 'ENOSPC' : undefined;
+  };
+  for (const partition of partitions) await world.run(store.delete('t', partition));
+  await world.advance(config.fileDeleteDelayMs);
+  expect([writes, world.disk.list('/data').filter((name) => name.startsWith('t-'))]).toEqual([1, ['t-0']]);
+  await fixture.kill();
+  expect(fixture.store.syncedEpoch.previous).toBe(isFull ? -1 : 5);
+});
