@@ -58,6 +58,8 @@ export class DirectoryHealth {
   cordoned = false;
   /** The number of logs in this directory. */
   logCount = 0;
+  /** True if the previous process left `.synced-epoch`, even if recovery has removed it since. */
+  hadSyncedEpoch = false;
   /** The names of removed logs that may still have entries in the checkpoint files. */
   readonly staleCheckpointEntries = new Set<string>();
   /**

@@ -126,6 +126,20 @@ test.each([0, 7, 9, 11, 16, 65])('corruption in byte %d of the last batch voids 
   expect(fixture.log().offline).toBeUndefined();
 });
 
+test('corruption is not torn after an earlier log has voided the epoch', async () => {
+  const fixture = await registered({ config: { flushBeforeAck: true }, store: { recoveryConcurrency: 1 } });
+  const { world } = fixture;
+  for (const log of [fixture.log(0), fixture.log(1)]) {
+    for (const value of 'de') await fixture.put(log, [value]);
+    await world.run(log.flush());
+  }
+  world.disk.flipBit(segment(0), { position: fixture.log().sizeInBytes - 2, bit: 0 });
+  world.disk.flipBit(segment(0).replace('t-0', 't-1'), { position: 65, bit: 0 });
+  await fixture.kill();
+  expect(fixture.store.syncedEpoch.previous).toBe(-1);
+  expect(fixture.log(1).offline?.message).toContain('an intact batch follows');
+});
+
 test('a corrupt journal voids the epoch', async () => {
   const fixture = await registered({ config: { flushBeforeAck: true } });
   const { world } = fixture;
