@@ -37,6 +37,20 @@ test('a crash with torn writes keeps an arbitrary subset of whole sectors', () =
   expect(seen).toEqual(new Set(['0 - -', '512 1 -', '1024 0 1', '1024 1 1']));
 });
 
+test('a write that survives a crash includes the earlier writes to its sector', () => {
+  const seen = new Set<string>();
+  for (let seed = 1; seed < 60; seed++) {
+    const disk = new MemoryDisk();
+    disk.replaceFile('/f', Buffer.alloc(0));
+    const file = disk.open('/f', 'write');
+    file.write([Buffer.from('ab')], 0);
+    file.write([Buffer.from('c')], 2);
+    disk.crash(new SeededRandom(seed), 0.5);
+    seen.add(disk.readFile('/f').toString());
+  }
+  expect(seen).toEqual(new Set(['', 'ab', 'abc']));
+});
+
 test('a buffer returned by read() is not affected by later changes to the file', () => {
   const disk = new MemoryDisk();
   const file = disk.open('/f', 'write');

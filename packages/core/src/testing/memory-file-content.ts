@@ -9,9 +9,13 @@ import type { Random } from '../random.ts';
 
 const sectorBytes = 512;
 
-type Change =
-  | { readonly kind: 'write'; readonly position: number; readonly bytes: Buffer }
-  | { readonly kind: 'truncate'; readonly size: number };
+interface Write {
+  readonly kind: 'write';
+  readonly position: number;
+  readonly bytes: Buffer;
+}
+
+type Change = Write | { readonly kind: 'truncate'; readonly size: number };
 
 export class MemoryFileContent {
   #visible = Buffer.alloc(0);
@@ -76,19 +80,26 @@ export class MemoryFileContent {
     }
   }
 
-  /** Simulates a power failure. Each unsynced sector survives with `keepProbability`. */
+  /**
+   * Simulates a power failure. Each unsynced write to a sector survives with `keepProbability`, and then includes the
+   * earlier writes to that sector.
+   */
   crash(random: Random, keepProbability: number): void {
+    const unwritten = new Map<number, Write[]>();
     for (const change of this.#changes) {
       if (change.kind === 'truncate') {
         if (random.next() < keepProbability) this.#applyDurably(change);
+        for (const [sector, writes] of unwritten) unwritten.set(sector, truncated(writes, change.size));
         continue;
       }
       for (let at = 0; at < change.bytes.length;) {
         const position = change.position + at;
         const end = Math.min(change.bytes.length, at + sectorBytes - (position % sectorBytes));
-        if (random.next() < keepProbability) {
-          this.#applyDurably({ kind: 'write', position, bytes: change.bytes.subarray(at, end) });
-        }
+        const sector = Math.floor(position / sectorBytes);
+        const writes = unwritten.get(sector) ?? [];
+        writes.push({ kind: 'write', position, bytes: change.bytes.subarray(at, end) });
+        unwritten.set(sector, writes);
+        if (random.next() < keepProbability) for (const write of writes.splice(0)) this.#applyDurably(write);
         at = end;
       }
     }
@@ -118,6 +129,11 @@ export class MemoryFileContent {
       this.#durableSize = Math.max(this.#durableSize, end);
     }
   }
+}
+
+function truncated(writes: readonly Write[], size: number): Write[] {
+  const remaining = writes.filter(({ position }) => position < size);
+  return remaining.map(({ kind, position, bytes }) => ({ kind, position, bytes: bytes.subarray(0, size - position) }));
 }
 
 function grown(buffer: Buffer, size: number): Buffer<ArrayBuffer> {

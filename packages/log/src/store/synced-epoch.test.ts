@@ -140,6 +140,16 @@ test('corruption is not torn after an earlier log has voided the epoch', async (
   expect(fixture.log(1).offline?.message).toContain('an intact batch follows');
 });
 
+test('a corrupt batch that ends in zeros is not torn if its last sector has later data', async () => {
+  const fixture = await registered({ config: { flushBeforeAck: true } });
+  const log = fixture.log();
+  const position = log.sizeInBytes + 90;
+  for (const value of ['\0'.repeat(400), 'e']) await fixture.put(log, [value]);
+  await fixture.world.run(log.flush());
+  fixture.world.disk.flipBit(segment(0), { position, bit: 0 });
+  expect((await fixture.kill()).offline?.message).toContain('an intact batch follows');
+});
+
 test('a corrupt journal voids the epoch', async () => {
   const fixture = await registered({ config: { flushBeforeAck: true } });
   const { world } = fixture;
