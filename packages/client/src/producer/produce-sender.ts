@@ -239,15 +239,28 @@ export class ProduceSender {
       const elapsedMs = world.clock.monotonic() - sentAt;
       this.#requestSizeOf(nodeId).record(bytes, elapsedMs);
       for (const { queue, batch } of parts) queue.onResponse(elapsedMs, batch.byteLength);
+      this.#updateRetryClocks(nodeId, parts, undefined);
     } catch (error) {
       // The request made progress until at most one request timeout ago.
-      for (const { queue } of parts) queue.setFailing(Math.max(sentAt, world.clock.monotonic() - requestTimeoutMs));
+      this.#updateRetryClocks(nodeId, parts, Math.max(sentAt, world.clock.monotonic() - requestTimeoutMs));
       this.#requestSizes.delete(nodeId);
       this.#onRequestFailed(nodeId, parts, error);
     } finally {
       accumulator.ended(nodeId);
       this.#options.onSpaceFreed();
       this.wake();
+    }
+  }
+
+  /** The outcome of a request counts for all partitions of its broker, including those that wait to be sent. */
+  #updateRetryClocks(nodeId: number, parts: readonly Sendable[], failingSince: Millis | undefined): void {
+    if (this.#options.retryTimeoutMs === undefined) return;
+    const { metadata, world } = this.#cluster;
+    const now = world.clock.monotonic();
+    for (const { queue } of parts) queue.retryClock.onRequestEnded(now, failingSince);
+    for (const { topic, partition, retryClock } of this.#options.accumulator.activeQueues) {
+      const leaderId = metadata.image.leaderOf(topic, partition)?.nodeId;
+      if (leaderId === nodeId) retryClock.onRequestEnded(now, failingSince);
     }
   }
 
@@ -275,6 +288,7 @@ export class ProduceSender {
     for (const part of parts) {
       const { topic, partition } = part.queue;
       const response = byPartition.get(`${topic}-${partition}`);
+      part.queue.retryClock.hasError = response?.errorCode !== ErrorCode.NONE;
       if (response === undefined)
         this.#retry(part, new KafkaError('PROTOCOL_ERROR', 'The Produce response has no entry for the partition'));
       else this.#settle(part, response);

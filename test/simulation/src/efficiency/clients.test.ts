@@ -139,6 +139,35 @@ describe('a producer that limits only its retries, as that of @tidelog/kafkajs d
     const { ms } = await measure(0, () => expect(send()).rejects.toMatchObject({ code: 'TIMED_OUT' }));
     expect(ms / 1000).toBeCloseTo(40, -1);
   });
+
+  test('delivers a backlog of 100 partitions over a slow link that breaks repeatedly', async () => {
+    const { cluster, far } = await start(slow, 100);
+    const reset = () => cluster.sim.network.resetSome(must(cluster.sim.nodes[0]?.owner), 1);
+    for (const ms of [20_000, 65_000, 110_000]) void cluster.sleep(ms).then(reset);
+    expect(await cluster.run(() => far.producer(options).send('t', recordsOf(400, 5000)))).toHaveLength(400);
+  });
+
+  test.for(['silent', 'down'])('fails only the 100 partitions of the one broker that is %s', async (state) => {
+    const cluster = new LinkedCluster(3);
+    const far = cluster.client('far');
+    const producer = far.producer(options);
+    const { forth } = cluster.shape('far', 'n3', distant);
+    cluster.shape('far', 'n1', slow);
+    await cluster.run(async () => {
+      await cluster.sleep(5000);
+      const assignment = Array.from({ length: 100 }, () => [3]);
+      await far.admin.createTopics({ lost: { assignment }, t: { assignment: [[1], [2]] } });
+      await producer.send('lost', recordsOf(500, 1));
+      if (state === 'silent') forth.cut();
+      else cluster.sim.nodes[2]?.kill();
+      const startedAt = cluster.now;
+      const healthy = producer.send('t', recordsOf(320, 5000));
+      const sends = recordsOf(1000, 5000).map((record) => producer.send('lost', record));
+      await Promise.all(sends.map((send) => expect(send).rejects.toMatchObject({ code: 'TIMED_OUT' })));
+      expect((cluster.now - startedAt) / 1000).toBeCloseTo(40, -1);
+      expect(await healthy).toHaveLength(320);
+    });
+  });
 });
 
 test('a producer adapts its batches to a small max.message.bytes, and keeps their order', async () => {

@@ -108,6 +108,10 @@ export class Accumulator {
     return this.#active.size === 0;
   }
 
+  get activeQueues(): Iterable<PartitionQueue> {
+    return this.#active;
+  }
+
   get hasUnsent(): boolean {
     return this.#active.values().some(({ head }) => head !== undefined);
   }
@@ -214,10 +218,9 @@ export class Accumulator {
     const { deliveryTimeoutMs, retryTimeoutMs } = this.#settings;
     if (retryTimeoutMs === undefined) return createdAt + deliveryTimeoutMs;
     const hasLeader = leaderOf(queue) !== undefined;
-    queue.setFailing(hasLeader && queue.failures === 0 ? undefined : now);
-    const deadline = Math.max(createdAt, queue.failingSince) + retryTimeoutMs;
-    // A retry that was due in time may wait for earlier requests, or be a slow upload.
-    return hasLeader && queue.notBefore < deadline ? Infinity : deadline;
+    const deadline = Math.max(createdAt, queue.retryClock.update(now, hasLeader)) + retryTimeoutMs;
+    // The request in flight may be a slow upload, so only a failure or a backoff past the deadline expires a batch.
+    return hasLeader && Math.max(queue.notBefore, queue.retryClock.failedAt) < deadline ? Infinity : deadline;
   }
 
   /** A compressed batch grows only as far as the round trip requires, because share consumers download it whole. */

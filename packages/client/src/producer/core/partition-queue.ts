@@ -15,6 +15,7 @@
  */
 import { assert, type Millis } from '@tidelog/core';
 import type { Batch, ProducerIdAndEpoch } from './batch.ts';
+import { RetryClock } from './retry-clock.ts';
 
 /** How to retry a failed batch. */
 export type RetryMode =
@@ -38,6 +39,7 @@ const maxQueueingMs: Millis = 200;
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
+  readonly retryClock = new RetryClock();
   /** The batches waiting to be sent, oldest first. Only the last may be open. */
   readonly #waiting: Batch[] = [];
   /** The batches in flight, oldest first. */
@@ -53,7 +55,6 @@ export class PartitionQueue {
   #nextSequence = 0;
   #notBefore: Millis = -Infinity;
   #failures = 0;
-  #failingSince: Millis = Infinity;
   #roundTripMs: Millis = Infinity;
   #nextOrdinal = 0;
   #exhaustedId = -1;
@@ -81,15 +82,6 @@ export class PartitionQueue {
   /** The number of consecutive failed attempts. */
   get failures(): number {
     return this.#failures;
-  }
-
-  get failingSince(): Millis {
-    return this.#failingSince;
-  }
-
-  /** Records a time at which the partition was failing, or with undefined that it has recovered. */
-  setFailing(at: Millis | undefined): void {
-    this.#failingSince = at === undefined ? Infinity : Math.min(this.#failingSince, at);
   }
 
   /** The shortest time to a response from the current leader since the last failure. */
