@@ -325,11 +325,6 @@ test.each<[string, Failing]>([
   expect(await observe(ours, failing)).toEqual(await observe(original, failing));
 });
 
-test.each(['eachMessage', 'eachBatch'])('a retry of %s does not wait for the long poll', async (handler) => {
-  const outcome = await observe(ours, { handler, times: 2, config: { maxWaitTimeInMs: 3_600_000 } });
-  expect(outcome).toMatchObject({ crash: undefined, resumesAt: 3 });
-});
-
 test('the crash describes a thrown object that has no message', async () => {
   expect(await observe(ours, { thrown: { code: 402 } })).toMatchObject({ crash: { message: '{ code: 402 }' } });
 });

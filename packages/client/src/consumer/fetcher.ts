@@ -248,12 +248,6 @@ export class Fetcher {
     // Do not let the broker wait on a partition's first fetch, so that the consumer learns the end offset immediately
     // even if there are no records.
     const isNew = buffers.some(({ fetch }) => fetch.endOffset === undefined);
-    // Paused partitions keep at most half of the buffer space, so that they cannot starve the others.
-    let pausedBytes = 0;
-    for (const buffer of all.all) {
-      if (!buffer.isReadable) pausedBytes += buffer.bufferedBytes;
-      if (pausedBytes > maxBufferedBytes / 2) buffer.evictIfPaused();
-    }
     // Request at most half of the free buffer space, leaving the rest for fetches from other brokers. A small limit
     // cannot stall the consumer, because a broker always returns at least one batch.
     const freeBytes = (maxBufferedBytes - all.bufferedBytes - this.#requestedBytes) / 2;

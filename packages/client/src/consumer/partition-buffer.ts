@@ -9,7 +9,7 @@
  *   bufferedBytes is 0 if and only if no batch is buffered
  *   without a position, nothing is buffered and nothing is committable
  */
-import { assert, Chunks, must, type Millis, type Uuid } from '@tidelog/core';
+import { assert, Chunks, type Millis, type Uuid } from '@tidelog/core';
 import {
   batchesOf,
   BatchRecord,
@@ -79,8 +79,6 @@ export class PartitionBuffer {
   #isRevoked = false;
   #progress: Progress | undefined;
   readonly #batches: BufferedBatch[] = [];
-  /** The batches that the latest lease has removed from `#batches`, while a `rewind` may restore them. */
-  #leasedBatches: BufferedBatch[] | undefined;
   #bufferedBytes = 0;
   #bufferedRecords = 0;
   #maxDecompressedBytes = defaultMaxRecordsBytes;
@@ -228,31 +226,11 @@ export class PartitionBuffer {
     this.#moveTo(undefined);
   }
 
-  /**
-   * Moves delivery back to the first abandoned record. Returns false if there is nothing to redeliver. A paused
-   * partition keeps its batches, so that it resumes without waiting for a long poll. Any other partition fetches them
-   * again, which paces a handler that never makes progress.
-   */
+  /** Moves the position back to the first abandoned record. Returns false if there is nothing to redeliver. */
   rewind(): boolean {
     if (this.#progress?.hasAbandoned !== true) return false;
-    const { committable } = this.#progress;
-    const kept = this.#isPaused ? [...(this.#leasedBatches ?? []), ...this.#batches] : [];
-    this.#moveTo(committable);
-    if ((kept[0]?.header.baseOffset ?? Infinity) > committable) return true;
-    for (const batch of kept.filter(({ header }) => header.nextOffset > committable)) {
-      // A handler may have modified a key or value in place.
-      if (!verifyCrc(batch.bytes, 0, batch.header)) break;
-      this.#append(batch);
-    }
+    this.#moveTo(this.#progress.committable);
     return true;
-  }
-
-  /** Discards a paused partition's undelivered records, which are fetched again when it resumes. Leases stay valid. */
-  evictIfPaused(): void {
-    const progress = this.#progress;
-    if (!this.#isPaused || progress === undefined || this.#bufferedBytes === 0) return;
-    this.#moveTo(progress.next);
-    this.#progress = progress;
   }
 
   /**
@@ -320,8 +298,12 @@ export class PartitionBuffer {
       if (header.nextOffset <= this.#position) continue;
       if (header.recordCount < header.nextOffset - Math.min(header.baseOffset, this.#position)) this.#gaps++;
       last = { header, bytes, isVisible, heldBytes: bytes.byteLength, fetchedAt: fetchedBytes };
-      this.#append(last);
+      this.#batches.push(last);
+      this.#bufferedBytes += bytes.byteLength;
+      if (isVisible) this.#bufferedRecords += Math.min(header.recordCount, header.nextOffset - this.#position);
       restBytes -= bytes.byteLength;
+      this.#position = header.nextOffset;
+      this.#positionEpoch = header.partitionLeaderEpoch;
     }
     if (last === undefined) return;
     // Apache Kafka may end a response with a partial batch, which the consumer fetches again later. Count its bytes
@@ -339,7 +321,6 @@ export class PartitionBuffer {
     const progress = this.#progress;
     if (progress === undefined) return undefined;
     const first = this.#first(progress.next);
-    this.#leasedBatches = undefined;
     if (first === undefined) {
       progress.skipTo(this.#readTo);
       this.#deliveredEpoch = this.#positionEpoch;
@@ -385,18 +366,8 @@ export class PartitionBuffer {
   /** Called once by each lease, when it is released. */
   onLeaseEnded(): void {
     if (--this.#activeLeases > 0) return;
-    if (this.#progress?.hasAbandoned !== true) this.#leasedBatches = undefined;
     this.#idle?.resolve();
     this.#idle = undefined;
-  }
-
-  #append(batch: BufferedBatch): void {
-    const { recordCount, nextOffset, partitionLeaderEpoch } = batch.header;
-    this.#batches.push(batch);
-    this.#bufferedBytes += batch.heldBytes;
-    if (batch.isVisible) this.#bufferedRecords += Math.min(recordCount, nextOffset - must(this.#position));
-    this.#position = nextOffset;
-    this.#positionEpoch = partitionLeaderEpoch;
   }
 
   /** Returns the next visible record at or after `from`. A fetched batch may start before the requested offset. */
@@ -418,7 +389,6 @@ export class PartitionBuffer {
       }
       this.#readTo = batch.header.nextOffset;
       this.#batches.shift();
-      (this.#leasedBatches ??= []).push(batch);
       this.#bufferedBytes -= batch.heldBytes;
     }
   }
@@ -445,7 +415,7 @@ export class PartitionBuffer {
   #moveTo(offset: number | undefined): void {
     this.#batches.length = 0;
     this.#bufferedBytes = this.#bufferedRecords = 0;
-    this.#cursor = this.#leasedBatches = undefined;
+    this.#cursor = undefined;
     this.#progress = offset === undefined ? undefined : new Progress(offset);
     this.#readTo = offset ?? 0;
     this.#position = offset;
