@@ -210,8 +210,8 @@ export class Cluster implements AsyncDisposable {
       onMismatch: () => this.metadata.image.clearBrokers(),
     };
     const { idleTimeoutMs: maxIdleMs = 540_000 } = options;
-    this.#connections = new ConnectionPool({ world, logger, clientId, security, expected, maxIdleMs, ...times });
-    this.#connections.hasAuthenticated = options.hasAuthenticated === true;
+    const poolOptions = { world, logger, clientId, security, expected, maxIdleMs, ...times };
+    this.#connections = new ConnectionPool(poolOptions, options.hasAuthenticated);
     this.metadata = new MetadataCache({
       world,
       maxAgeMs: options.metadataMaxAgeMs ?? defaults.metadataMaxAgeMs,

@@ -33,14 +33,19 @@ export class ConnectionPool {
   readonly #options: ConnectionPoolOptions;
   readonly #byPurpose = new Map<ConnectionPurpose, Connections>();
   #closed = false;
-  /** True once a broker has accepted the credentials. A later failure may be a fault of the identity provider. */
-  hasAuthenticated = false;
+  #hasAuthenticated: boolean;
   /** The result of the latest authentication. */
   #authentication: { readonly failure?: string; readonly failedAt?: Millis } = {};
   #hasWarnedOfOldBroker = false;
 
-  constructor(options: ConnectionPoolOptions) {
+  constructor(options: ConnectionPoolOptions, hasAuthenticated = false) {
     this.#options = options;
+    this.#hasAuthenticated = hasAuthenticated;
+  }
+
+  /** True once a broker has accepted the credentials. A later failure may be a fault of the identity provider. */
+  get hasAuthenticated(): boolean {
+    return this.#hasAuthenticated;
   }
 
   get isClosed(): boolean {
@@ -61,12 +66,12 @@ export class ConnectionPool {
         ...this.#options,
         contiguousResponses: true,
         onVersions: (address, versions) => {
-          this.hasAuthenticated = true;
+          this.#hasAuthenticated = true;
           this.#authentication = {};
           this.#warnOnce(oldBrokerWarning(address, versions));
         },
         onAuthenticationFailed: ({ code, message }) => {
-          if (code === 'authentication' && !this.hasAuthenticated) return;
+          if (code === 'authentication' && !this.#hasAuthenticated) return;
           if (this.problems.length === 0) this.#options.logger.warn({}, `${message}; retrying`);
           this.#authentication = { failure: message, failedAt: this.#options.world.clock.monotonic() };
         },

@@ -288,7 +288,7 @@ export class ProduceSender {
     for (const part of parts) {
       const { topic, partition } = part.queue;
       const response = byPartition.get(`${topic}-${partition}`);
-      part.queue.retryClock.hasError = response?.errorCode !== ErrorCode.NONE;
+      part.queue.retryClock.onPartitionResponse({ hasError: response?.errorCode !== ErrorCode.NONE });
       if (response === undefined)
         this.#retry(part, new KafkaError('PROTOCOL_ERROR', 'The Produce response has no entry for the partition'));
       else this.#settle(part, response);

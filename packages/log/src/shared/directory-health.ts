@@ -58,8 +58,6 @@ export class DirectoryHealth {
   cordoned = false;
   /** The number of logs in this directory. */
   logCount = 0;
-  /** True if the previous process left `.synced-epoch`, even if recovery has removed it since. */
-  hadSyncedEpoch = false;
   /** The names of removed logs that may still have entries in the checkpoint files. */
   readonly staleCheckpointEntries = new Set<string>();
   /**
@@ -70,6 +68,7 @@ export class DirectoryHealth {
   /** Writes the directory's current checkpoints and resolves when they are durable. Rejects with DiskError. */
   saveCheckpoints: (() => Promise<void>) | undefined;
   #offline: LogOfflineError | undefined;
+  #hadSyncedEpoch = false;
   #slow = false;
   #debtPaidAt: Millis = 0;
   /** The duration of the latest synchronous write that stalled. */
@@ -85,6 +84,15 @@ export class DirectoryHealth {
 
   get offline(): LogOfflineError | undefined {
     return this.#offline;
+  }
+
+  /** True if the previous process left `.synced-epoch`, even if recovery has removed it since. */
+  get hadSyncedEpoch(): boolean {
+    return this.#hadSyncedEpoch;
+  }
+
+  onOpened(found: { readonly hadSyncedEpoch: boolean }): void {
+    this.#hadSyncedEpoch = found.hadSyncedEpoch;
   }
 
   get slow(): boolean {

@@ -8,7 +8,7 @@ test.for([
   const clock = new RetryClock();
   clock.onRequestEnded(10, undefined);
   clock.onRequestEnded(20, 5);
-  clock.hasError = hasError;
+  clock.onPartitionResponse({ hasError });
   clock.onRequestEnded(30, undefined);
   expect(clock.update(40, true)).toBe(since);
 });

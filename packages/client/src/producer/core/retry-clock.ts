@@ -6,17 +6,21 @@ import type { Millis } from '@tidelog/core';
 
 export class RetryClock {
   /** True if the last response for this partition was an error. Responses for other partitions then do not count. */
-  hasError = false;
+  #hasError = false;
   #progressAt: Millis = -Infinity;
   #failingSince: Millis = Infinity;
   #failedAt: Millis = -Infinity;
+
+  onPartitionResponse({ hasError }: { readonly hasError: boolean }): void {
+    this.#hasError = hasError;
+  }
 
   /** Records the end of any request to the leader. `failingSince` is undefined if the leader responded. */
   onRequestEnded(now: Millis, failingSince: Millis | undefined): void {
     if (failingSince !== undefined) {
       this.#failingSince = Math.min(this.#failingSince, Math.max(this.#progressAt, failingSince));
       this.#failedAt = now;
-    } else if (!this.hasError) {
+    } else if (!this.#hasError) {
       this.#progressAt = now;
       this.#failingSince = Infinity;
       this.#failedAt = -Infinity;
@@ -25,7 +29,7 @@ export class RetryClock {
 
   /** Returns when the current failures began, or Infinity if the partition is not failing. */
   update(now: Millis, hasLeader: boolean): Millis {
-    const isFailing = !hasLeader || this.hasError || this.#failedAt > -Infinity;
+    const isFailing = !hasLeader || this.#hasError || this.#failedAt > -Infinity;
     this.#failingSince = isFailing ? Math.min(this.#failingSince, now) : Infinity;
     return this.#failingSince;
   }
