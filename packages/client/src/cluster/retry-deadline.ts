@@ -1,6 +1,6 @@
 /** Timeouts, cancellation and retry backoff. */
 import { backoffMs, sleep, type Backoff, type Millis, type World } from '@tidelog/core';
-import { KafkaError } from '../kafka-error.ts';
+import { hasCode, KafkaError } from '../kafka-error.ts';
 
 export interface RetryDeadlineOptions {
   readonly world: World;
@@ -35,7 +35,9 @@ export class RetryDeadline {
   /** Records a failed attempt. The last failure becomes the `cause` of the `TIMED_OUT` error. */
   recordFailure(failure: unknown): void {
     this.#failures++;
-    this.#lastFailure = failure;
+    // An attempt that the deadline itself has ended explains less than an earlier failure.
+    const isCutShort = this.remainingMs < 1 && hasCode(failure, 'REQUEST_TIMED_OUT');
+    if (!isCutShort || this.#lastFailure === undefined) this.#lastFailure = failure;
   }
 
   /** Waits for the retry backoff. Returns false immediately if the deadline would pass during the wait. */
