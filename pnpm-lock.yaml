@@ -386,6 +386,9 @@ importers:
       '@tidelog/metadata':
         specifier: workspace:*
         version: link:../metadata
+      '@tidelog/mirror':
+        specifier: workspace:*
+        version: link:../mirror
       '@tidelog/operations':
         specifier: workspace:*
         version: link:../operations
@@ -627,6 +630,18 @@ importers:
       protobufjs:
         specifier: 8.8.1
         version: 8.8.1
+
+  packages/mirror:
+    dependencies:
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../client
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../core
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../protocol
 
   packages/net:
     dependencies:
@@ -1128,6 +1143,9 @@ importers:
       '@tidelog/metadata':
         specifier: workspace:*
         version: link:../../packages/metadata
+      '@tidelog/mirror':
+        specifier: workspace:*
+        version: link:../../packages/mirror
       '@tidelog/net':
         specifier: workspace:*
         version: link:../../packages/net

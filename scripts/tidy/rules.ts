@@ -21,6 +21,7 @@ export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>>
   schemas: ['client'],
   registry: ['core', 'protocol', 'metadata', 'client', 'schemas'],
   operations: ['core', 'protocol', 'metadata', 'client'],
+  mirror: ['core', 'protocol', 'client'],
   console: [
     'core',
     'protocol',
@@ -57,6 +58,7 @@ export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>>
   // Besides starting servers, the CLI reads log files (dump-log) and sends protocol requests.
   cli: [
     'core',
+    'mirror',
     'protocol',
     'config',
     'net',

@@ -18,6 +18,7 @@ const subjects: Readonly<Record<string, Readonly<Record<string, CommandLoader>>>
     'delete-records': async () => (await import('./commands/delete-records.ts')).addDeleteRecords,
     schemas: async () => (await import('./commands/schemas.ts')).addSchemas,
     configs: async () => (await import('./commands/configs.ts')).addConfigs,
+    mirror: async () => (await import('./commands/mirror.ts')).addMirror,
   },
   'Groups, queues and transactions': {
     groups: async () => (await import('./commands/groups.ts')).addGroups,

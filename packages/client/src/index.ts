@@ -26,7 +26,8 @@ export {
   OffsetFetch,
 } from '@tidelog/protocol';
 export { parseBrokers } from './bootstrap.ts';
-export { throwIfError, brokerError } from './kafka-error.ts';
+export { brokerError, hasCode, isRetriableError, throwIfError } from './kafka-error.ts';
+export { untilAborted, within } from './cluster/retry-deadline.ts';
 export { configSources } from './admin/configs.ts';
 export {
   flattenPartitions,

@@ -1,0 +1,7 @@
+/** The operations of `tidelog mirror`. See docs/design/mirror.md. */
+export { cutOver } from './cutover.ts';
+export { planMirror, type MirrorPlan } from './dry-run.ts';
+export { runMirror, TakenOverError } from './mirror.ts';
+export type { MirrorOptions } from './options.ts';
+export { mirrorStatus, type MirrorStatus } from './status.ts';
+export { verifyMirror } from './verify.ts';
