@@ -40,10 +40,13 @@ export interface ProduceSenderOptions {
   readonly onLost: (count: number, error: Error) => void;
 }
 
-type PartitionResponse = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
+type ProduceResponse = ResponseOf<typeof Produce>;
+type PartitionResponse = ProduceResponse['responses'][number]['partitionResponses'][number];
 
 /** Batches up to this size are compressed on the event loop (about 0.1 ms). Larger ones use the thread pool. */
 const compressedOnTheLoop = 16_384;
+/** A broken connection counts against a batch only after this many retries, which is the default limit of kafkajs. */
+const connectionRetries = 5;
 /** The batch metadata for acks=0, where there is no response. */
 const noAppendInfo: AppendInfo = { logAppendTimeMs: -1, logStartOffset: -1 };
 
@@ -232,19 +235,20 @@ export class ProduceSender {
       if (acks === 0) {
         await this.#cluster.sendOneWay(routeTo.broker(nodeId), Produce, request, options);
         for (const part of parts) this.#deliver(part, -1, noAppendInfo);
+        this.#recordProgress(nodeId, parts);
       } else {
-        this.#onResponse(parts, await this.#cluster.requestOnce(routeTo.broker(nodeId), Produce, request, options));
+        const response = await this.#cluster.requestOnce(routeTo.broker(nodeId), Produce, request, options);
+        this.#onResponse({ nodeId, parts }, response, sentAt);
       }
       const bytes = parts.reduce((sum, { batch }) => sum + batch.byteLength, 0);
       const elapsedMs = world.clock.monotonic() - sentAt;
       this.#requestSizeOf(nodeId).record(bytes, elapsedMs);
       for (const { queue, batch } of parts) queue.onResponse(elapsedMs, batch.byteLength);
-      this.#updateRetryClocks(nodeId, parts, undefined);
     } catch (error) {
-      // The request made progress until at most one request timeout ago.
-      this.#updateRetryClocks(nodeId, parts, Math.max(sentAt, world.clock.monotonic() - requestTimeoutMs));
       this.#requestSizes.delete(nodeId);
       this.#onRequestFailed(nodeId, parts, error);
+      const suspects = parts.filter(({ batch }) => batch.attempts > connectionRetries);
+      this.#recordFailure({ nodeId, parts }, suspects, sentAt);
     } finally {
       accumulator.ended(nodeId);
       this.#options.onSpaceFreed();
@@ -252,16 +256,28 @@ export class ProduceSender {
     }
   }
 
-  /** The outcome of a request counts for all partitions of its broker, including those that wait to be sent. */
-  #updateRetryClocks(nodeId: number, parts: readonly Sendable[], failingSince: Millis | undefined): void {
+  #recordProgress(nodeId: number, completed: readonly Sendable[]): void {
     if (this.#options.retryTimeoutMs === undefined) return;
-    const { metadata, world } = this.#cluster;
-    const now = world.clock.monotonic();
-    for (const { queue } of parts) queue.retryClock.onRequestEnded(now, failingSince);
-    for (const { topic, partition, retryClock } of this.#options.accumulator.activeQueues) {
-      const leaderId = metadata.image.leaderOf(topic, partition)?.nodeId;
-      if (leaderId === nodeId) retryClock.onRequestEnded(now, failingSince);
-    }
+    const now = this.#cluster.world.clock.monotonic();
+    for (const { queue } of completed) queue.retryClock.reset(now);
+    for (const queue of this.#queuesOf(nodeId)) queue.retryClock.leader.onProgress(now);
+  }
+
+  /** A failure counts for all partitions of the broker, and lasts until the end of their backoff. */
+  #recordFailure({ nodeId, parts }: PlannedRequest, suspects: readonly Sendable[], sentAt: Millis): void {
+    if (this.#options.retryTimeoutMs === undefined) return;
+    const now = this.#cluster.world.clock.monotonic();
+    // The request made progress until at most one request timeout ago.
+    const from = Math.max(sentAt, now - this.#cluster.requestTimeoutMs);
+    for (const { queue } of suspects) queue.retryClock.own.onFailure(from, Math.max(now, queue.notBefore));
+    for (const { retryClock, notBefore } of [...parts.map(({ queue }) => queue), ...this.#queuesOf(nodeId)])
+      retryClock.leader.onFailure(from, Math.max(now, notBefore));
+  }
+
+  #queuesOf(nodeId: number): PartitionQueue[] {
+    const { image } = this.#cluster.metadata;
+    const queues = [...this.#options.accumulator.activeQueues];
+    return queues.filter(({ topic, partition }) => image.leaderOf(topic, partition)?.nodeId === nodeId);
   }
 
   #requestOf(parts: readonly Sendable[]): RequestInputOf<typeof Produce> {
@@ -277,7 +293,7 @@ export class ProduceSender {
     return { transactionalId: transactions?.id ?? null, acks, timeoutMs: 30_000, topicData };
   }
 
-  #onResponse(parts: readonly Sendable[], { responses, nodeEndpoints }: ResponseOf<typeof Produce>): void {
+  #onResponse({ nodeId, parts }: PlannedRequest, { responses, nodeEndpoints }: ProduceResponse, sentAt: Millis): void {
     const { image } = this.#cluster.metadata;
     image.addBrokers(nodeEndpoints);
     const byPartition = new Map<string, PartitionResponse>();
@@ -285,14 +301,23 @@ export class ProduceSender {
       const topic = name === '' ? image.nameOf(topicId) : name;
       for (const one of partitionResponses) byPartition.set(`${topic}-${one.index}`, one);
     }
+    const completed: Sendable[] = [];
+    const failed: Sendable[] = [];
     for (const part of parts) {
-      const { topic, partition } = part.queue;
-      const response = byPartition.get(`${topic}-${partition}`);
-      part.queue.retryClock.onPartitionResponse({ hasError: response?.errorCode !== ErrorCode.NONE });
+      const { queue, batch } = part;
+      const response = byPartition.get(`${queue.topic}-${queue.partition}`);
+      const isOldest = queue.isNext(batch);
+      batch.failure = undefined;
       if (response === undefined)
         this.#retry(part, new KafkaError('PROTOCOL_ERROR', 'The Produce response has no entry for the partition'));
       else this.#settle(part, response);
+      // One error or election fails the whole window, which can take longer than the retry timeout on a slow link.
+      if (!isOldest) continue;
+      if (batch.failure === undefined) completed.push(part);
+      else if ((image.leaderOf(queue.topic, queue.partition)?.nodeId ?? nodeId) === nodeId) failed.push(part);
     }
+    if (failed.length > 0) this.#recordFailure({ nodeId, parts: failed }, failed, sentAt);
+    if (completed.length > 0) this.#recordProgress(nodeId, completed);
   }
 
   #settle(part: Sendable, response: PartitionResponse): void {

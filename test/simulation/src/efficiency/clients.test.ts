@@ -168,6 +168,60 @@ describe('a producer that limits only its retries, as that of @tidelog/kafkajs d
       expect(await healthy).toHaveLength(320);
     });
   });
+
+  /** Starts a leader behind a slow link that returns NOT_ENOUGH_REPLICAS for the topic `bad`. */
+  async function startRejecting(partitions: number) {
+    const cluster = new LinkedCluster(3);
+    const { admin } = cluster.client('near');
+    const producer = cluster.client('far').producer(options);
+    cluster.shape('far', 'n1', slow);
+    await cluster.run(async () => {
+      await cluster.sleep(5000);
+      const assignment = Array.from({ length: partitions }, () => [1, 3]);
+      await admin.createTopics({ bad: { assignment, config: { 'min.insync.replicas': 2 } }, t: { assignment: [[1]] } });
+      await producer.send('bad', { value: 'first' });
+      cluster.sim.nodes[2]?.kill();
+      await cluster.sleep(15_000);
+    });
+    return { cluster, producer, startedAt: cluster.now };
+  }
+
+  test('times out if a slow leader returns errors for 40 partitions', async () => {
+    const { cluster, producer, startedAt } = await startRejecting(40);
+    const sends = recordsOf(500, 5000).map((record) => producer.send('bad', record).catch(() => cluster.now));
+    const seconds = (await cluster.run(() => Promise.all(sends))).map((at) => (Number(at) - startedAt) / 1000);
+    expect(Math.min(...seconds)).toBeCloseTo(40, -1);
+    // The requests in flight take another 20 seconds.
+    expect(Math.max(...seconds)).toBeLessThan(65);
+  });
+
+  test('times out for a failing partition while the backlog of another continues', async () => {
+    const { cluster, producer, startedAt } = await startRejecting(1);
+    const healthy = producer.send('t', recordsOf(300, 5000));
+    await cluster.run(() => expect(producer.send('bad', { value: 'x' })).rejects.toMatchObject({ code: 'TIMED_OUT' }));
+    expect(cluster.now - startedAt).toBeLessThan(65_000);
+    expect(await cluster.run(() => healthy)).toHaveLength(300);
+  });
+
+  test('retries a window that one error has failed, even if its upload exceeded the limit', async () => {
+    const { cluster, producer } = await startRejecting(1);
+    void cluster.sleep(20_000).then(() => cluster.sim.nodes[2]?.start());
+    expect(await cluster.run(() => producer.send('bad', recordsOf(6, 200_000)))).toHaveLength(6);
+  });
+
+  test('times out for a batch that always breaks the connection, although others succeed', async () => {
+    const cluster = new LinkedCluster(1, { 'socket.request.max.bytes': '100000' });
+    const kafka = cluster.client('far');
+    const producer = kafka.producer(options);
+    await cluster.run(async () => {
+      await kafka.admin.createTopics({ bad: { partitions: 1 }, t: { partitions: 1 } });
+      const errors: unknown[] = [];
+      producer.send('bad', recordsOf(1, 200_000)).catch((error: unknown) => errors.push(error));
+      for (const end = cluster.now + 50_000; cluster.now < end; await cluster.sleep(2000))
+        await producer.send('t', { value: 'x' });
+      expect(errors).toMatchObject([{ code: 'TIMED_OUT' }]);
+    });
+  });
 });
 
 test('a producer adapts its batches to a small max.message.bytes, and keeps their order', async () => {

@@ -217,10 +217,8 @@ export class Accumulator {
   #deadlineOf(queue: PartitionQueue, { createdAt }: Batch, { now, leaderOf }: PlanContext): Millis {
     const { deliveryTimeoutMs, retryTimeoutMs } = this.#settings;
     if (retryTimeoutMs === undefined) return createdAt + deliveryTimeoutMs;
-    const hasLeader = leaderOf(queue) !== undefined;
-    const deadline = Math.max(createdAt, queue.retryClock.update(now, hasLeader)) + retryTimeoutMs;
-    // The request in flight may be a slow upload, so only a failure or a backoff past the deadline expires a batch.
-    return hasLeader && Math.max(queue.notBefore, queue.retryClock.failedAt) < deadline ? Infinity : deadline;
+    queue.retryClock.onLeaderLookup(now, leaderOf(queue));
+    return queue.retryClock.deadlineOf(createdAt, retryTimeoutMs);
   }
 
   /** A compressed batch grows only as far as the round trip requires, because share consumers download it whole. */

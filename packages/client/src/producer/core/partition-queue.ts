@@ -133,6 +133,7 @@ export class PartitionQueue {
   }
 
   add(batch: Batch): void {
+    if (this.isEmpty) this.retryClock.reset(batch.createdAt);
     this.open?.close();
     this.#waiting.push(batch);
   }

@@ -1,14 +1,32 @@
 import { expect, test } from 'vitest';
+import { Batch } from './batch.ts';
+import { PartitionQueue } from './partition-queue.ts';
 import { RetryClock } from './retry-clock.ts';
 
-test.for([
-  { hasError: false, since: Infinity },
-  { hasError: true, since: 10 },
-])('a response resets the clock unless the partition has an error ($hasError)', ({ hasError, since }) => {
+test('after progress of other partitions, only its own failure expires a batch', () => {
   const clock = new RetryClock();
-  clock.onRequestEnded(10, undefined);
-  clock.onRequestEnded(20, 5);
-  clock.onPartitionResponse({ hasError });
-  clock.onRequestEnded(30, undefined);
-  expect(clock.update(40, true)).toBe(since);
+  clock.own.onFailure(5, 10);
+  clock.leader.onFailure(5, 10);
+  clock.leader.onProgress(90);
+  clock.leader.onFailure(50, 100);
+  expect(clock.deadlineOf(0, 40)).toBe(Infinity);
+  clock.own.onFailure(100, 110);
+  expect([clock.deadlineOf(0, 40), clock.deadlineOf(80, 40)]).toEqual([45, Infinity]);
+});
+
+test('the time without a leader adds to that of earlier failures', () => {
+  const clock = new RetryClock();
+  clock.leader.onFailure(5, 30);
+  clock.onLeaderLookup(30, undefined);
+  expect(clock.deadlineOf(0, 40)).toBe(45);
+  clock.onLeaderLookup(35, 1);
+  expect(clock.deadlineOf(0, 40)).toBe(Infinity);
+});
+
+test('an idle partition forgets its failures', () => {
+  const queue = new PartitionQueue('t', 0);
+  queue.retryClock.leader.onFailure(0, 40);
+  queue.add(new Batch(1000, 'none'));
+  queue.retryClock.leader.onFailure(1020, 1050);
+  expect(queue.retryClock.deadlineOf(1000, 40)).toBe(Infinity);
 });

@@ -1,41 +1,52 @@
 /**
- * Measures how long a partition has been failing, for `retryTimeoutMs`. A partition is failing while it has no leader,
- * requests to its leader fail, or the leader returns errors for it. Waiting for earlier requests is not a failure.
+ * Measures how long a partition has been failing, for `retryTimeoutMs`. Waiting for earlier requests is not a failure,
+ * and a request in flight may be a slow upload. While there is a leader, only another failure expires a batch.
  */
 import type { Millis } from '@tidelog/core';
 
-export class RetryClock {
-  /** True if the last response for this partition was an error. Responses for other partitions then do not count. */
-  #hasError = false;
+/** The period that the failures since the last progress cover. */
+class FailurePeriod {
   #progressAt: Millis = -Infinity;
-  #failingSince: Millis = Infinity;
-  #failedAt: Millis = -Infinity;
+  #from: Millis = Infinity;
+  #until: Millis = -Infinity;
 
-  onPartitionResponse({ hasError }: { readonly hasError: boolean }): void {
-    this.#hasError = hasError;
+  onProgress(now: Millis): void {
+    this.#progressAt = now;
+    this.#from = Infinity;
+    this.#until = -Infinity;
   }
 
-  /** Records the end of any request to the leader. `failingSince` is undefined if the leader responded. */
-  onRequestEnded(now: Millis, failingSince: Millis | undefined): void {
-    if (failingSince !== undefined) {
-      this.#failingSince = Math.min(this.#failingSince, Math.max(this.#progressAt, failingSince));
-      this.#failedAt = now;
-    } else if (!this.#hasError) {
-      this.#progressAt = now;
-      this.#failingSince = Infinity;
-      this.#failedAt = -Infinity;
-    }
+  onFailure(from: Millis, until: Millis): void {
+    this.#from = Math.min(this.#from, Math.max(this.#progressAt, from));
+    this.#until = until;
   }
 
-  /** Returns when the current failures began, or Infinity if the partition is not failing. */
-  update(now: Millis, hasLeader: boolean): Millis {
-    const isFailing = !hasLeader || this.#hasError || this.#failedAt > -Infinity;
-    this.#failingSince = isFailing ? Math.min(this.#failingSince, now) : Infinity;
-    return this.#failingSince;
+  deadlineOf(createdAt: Millis, timeoutMs: Millis, leaderlessSince: Millis): Millis {
+    const deadline = Math.max(createdAt, Math.min(this.#from, leaderlessSince)) + timeoutMs;
+    return leaderlessSince < Infinity || this.#until >= deadline ? deadline : Infinity;
+  }
+}
+
+export class RetryClock {
+  /** The failures of the partition's oldest batch. The progress of other partitions does not end them. */
+  readonly own = new FailurePeriod();
+  /** The failures of all requests to the leader, including those that this partition only waits for. */
+  readonly leader = new FailurePeriod();
+  #leaderlessSince: Millis = Infinity;
+
+  reset(now: Millis): void {
+    this.own.onProgress(now);
+    this.leader.onProgress(now);
+    this.#leaderlessSince = Infinity;
   }
 
-  /** When a request to the leader last failed. */
-  get failedAt(): Millis {
-    return this.#failedAt;
+  onLeaderLookup(now: Millis, leaderId: number | undefined): void {
+    this.#leaderlessSince = leaderId === undefined ? Math.min(this.#leaderlessSince, now) : Infinity;
+  }
+
+  /** Returns when a waiting batch expires, or Infinity if that takes another failure. */
+  deadlineOf(createdAt: Millis, timeoutMs: Millis): Millis {
+    const own = this.own.deadlineOf(createdAt, timeoutMs, this.#leaderlessSince);
+    return Math.min(own, this.leader.deadlineOf(createdAt, timeoutMs, this.#leaderlessSince));
   }
 }
