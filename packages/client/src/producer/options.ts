@@ -42,9 +42,9 @@ export interface ProducerOptions {
   readonly lingerMs?: Millis | undefined;
   /**
    * The maximum batch size in bytes, before compression (batch.size). A share consumer downloads a whole batch for
-   * each acquisition if the batch is compressed or the broker is Apache Kafka. Lower it, for example to 65536, for
-   * compressed topics that share consumers read.
-   * @defaultValue 64 to 512 KiB, depending on the link. 64 KiB if the producer is not idempotent.
+   * each acquisition if the batch is compressed or the broker is Apache Kafka. A partition sends at most
+   * `maxInFlight` batches per round trip, so raise this size to send more compressed data to a distant broker.
+   * @defaultValue 64 to 512 KiB, depending on the link. 64 KiB with compression or without idempotence.
    */
   readonly batchBytes?: number | undefined;
   /**

@@ -65,9 +65,6 @@ interface Draft {
   uncompressedBytes: number;
 }
 
-/** Five batches of this size per millisecond of round trip carry about 80 MB/s. */
-const batchBytesPerMs = 16_384;
-
 export class Accumulator {
   readonly #settings: AccumulatorSettings;
   /** The non-empty queues, least recently served first. */
@@ -173,7 +170,7 @@ export class Accumulator {
       else if (queue.maySend(nodeId, now) && (this.#inFlight.get(nodeId) ?? 0) < this.#settings.maxInFlight) {
         const linkBytes = context.linkBytesOf(nodeId);
         const pacedBytes = Math.max(this.#settings.baseBatchBytes, queue.pacedBytes);
-        const batch = this.#headWithin(queue, Math.min(linkBytes, pacedBytes, this.#maxBytesOf(queue, head.codec)));
+        const batch = this.#headWithin(queue, Math.min(linkBytes, pacedBytes, queue.maxBatchBytes));
         // A batch that cannot be sent yet stays open for more records.
         if (!this.#fitsInRequest(drafts.get(nodeId), batch, linkBytes)) continue;
         if (this.#trySeal(batch, toCompress)) this.#draft(drafts, nodeId, { queue, batch });
@@ -221,10 +218,9 @@ export class Accumulator {
     return queue.retryClock.deadlineOf(createdAt, retryTimeoutMs);
   }
 
-  /** A compressed batch grows only as far as the round trip requires, because share consumers download it whole. */
-  #maxBytesOf({ maxBatchBytes, roundTripMs }: PartitionQueue, codec: Codec): number {
-    if (codec === 'none') return maxBatchBytes;
-    return Math.min(maxBatchBytes, Math.max(this.#settings.baseBatchBytes, Math.ceil(roundTripMs * batchBytesPerMs)));
+  /** A compressed batch does not grow with the link, because share consumers download it for each acquisition. */
+  #maxBytesOf({ maxBatchBytes }: PartitionQueue, codec: Codec): number {
+    return codec === 'none' ? maxBatchBytes : Math.min(maxBatchBytes, this.#settings.baseBatchBytes);
   }
 
   /** Records share the deadline of their batch, so an old batch must accept no more. Returns when to check again. */

@@ -55,6 +55,7 @@ export class PartitionQueue {
   #nextSequence = 0;
   #notBefore: Millis = -Infinity;
   #failures = 0;
+  /** The shortest time to a response from the current leader since the last failure. */
   #roundTripMs: Millis = Infinity;
   #nextOrdinal = 0;
   #exhaustedId = -1;
@@ -82,11 +83,6 @@ export class PartitionQueue {
   /** The number of consecutive failed attempts. */
   get failures(): number {
     return this.#failures;
-  }
-
-  /** The shortest time to a response from the current leader since the last failure. */
-  get roundTripMs(): Millis {
-    return this.#roundTripMs;
   }
 
   /** The batch size that builds no queue on the way to the leader or its followers. It grows like a TCP window. */
