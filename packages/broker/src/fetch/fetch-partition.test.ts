@@ -12,6 +12,7 @@ function resendsHighWatermark(isFollower: boolean, change: Partial<FetchPosition
   const owner = { isFollower, wakesForHighWatermark: false, onDirty: () => undefined, wake: () => undefined };
   const partition = new FetchPartition({ topic: 'events', topicId: '', partition: 0 }, position, owner);
   partition.sentHighWatermark = 5;
+  partition.sentLogStartOffset = 5;
   partition.move({ ...position, ...change });
   return partition.sentHighWatermark !== 5;
 }
@@ -24,4 +25,8 @@ test('the high watermark is resent to a follower that repeats its offset or has 
 test('the leader does not resend an unchanged high watermark to an advancing follower or a consumer', () => {
   expect(resendsHighWatermark(true, { fetchOffset: 6 })).toBe(false);
   expect(resendsHighWatermark(false, {})).toBe(false);
+});
+
+test('the offsets are resent to an advancing follower that has not adopted the log start offset', () => {
+  expect(resendsHighWatermark(true, { fetchOffset: 6, logStartOffset: 4 })).toBe(true);
 });

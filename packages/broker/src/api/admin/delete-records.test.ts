@@ -99,3 +99,27 @@ test.each([1, 2])('DeleteRecords succeeds only when replica %d has saved the off
   await store.runPeriodicCheckpoint();
   expect(await retried).toBe(ErrorCode.NONE);
 });
+
+test.each([
+  { where: 'outside', elr: [], errorCode: ErrorCode.NONE },
+  { where: 'in', elr: [2], errorCode: ErrorCode.REQUEST_TIMED_OUT },
+])('a stopped replica $where the ELR cannot undo an acknowledged deletion', async ({ elr, errorCode }) => {
+  const cluster = await TestCluster.start({ brokers: 2 });
+  onTestFinished(() => cluster.stop());
+  const { controller } = cluster;
+  controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  await produce(cluster.broker(1), { topicId, values: ['a', 'b', 'c'] });
+  const stopped = await cluster.stopBroker(2);
+  controller.fence(2, true);
+  controller.commit({ type: 'partitionChange', topicId, partitionId: 0, isr: [1], eligibleLeaderReplicas: elr });
+  const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+  const response = await cluster.broker(1).request(DeleteRecords, { topics, timeoutMs: 1000 });
+  expect(response.topics[0]?.partitions[0]?.errorCode).toBe(errorCode);
+  expect(cluster.broker(1).replicas.get('events', 0)?.logStartOffset).toBe(2);
+
+  controller.fence(2, false);
+  const { replicas } = await cluster.startBroker(2, stopped);
+  await until(() => controller.image.topics.partition(topicId, 0)?.isr.length === 2, 'the replica to rejoin the ISR');
+  if (errorCode !== ErrorCode.NONE) await cluster.broker(1).request(DeleteRecords, { topics, timeoutMs: 5000 });
+  expect(replicas.get('events', 0)?.log?.savedStartOffset).toBe(2);
+});

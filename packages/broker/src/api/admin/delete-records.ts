@@ -1,7 +1,8 @@
 /**
  * Handles DeleteRecords v0-2. It advances the log start offset to the given offset (-1 means the high watermark) and
- * responds when every live replica has saved that offset. Internal topics are rejected, and so are compact-only topics,
- * which must keep the latest record of each key. In a tiered topic, the controller commits the offset first.
+ * responds when every live or electable replica has saved that offset. Internal topics are rejected, and so are
+ * compact-only topics, which must keep the latest record of each key. In a tiered topic, the controller commits the
+ * offset first.
  */
 import { isInternalTopic, type Deadline, type Deadlines, type Millis } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';

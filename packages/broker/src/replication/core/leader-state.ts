@@ -11,6 +11,9 @@
  * an AlterPartition response. This matters when min.insync.replicas is raised just before the ISR shrinks below the new
  * value. The controller then keeps the removed replica eligible for election. If the leader applied the smaller ISR
  * while still using the old minimum, it would acknowledge records that the eligible replica lacks.
+ *
+ * Every replica that can win a clean election has saved every acknowledged deletion of records. DeleteRecords waits for
+ * the maximal ISR and the ELR, and any other follower must save the log start offset before it joins the ISR.
  */
 import { assert, type Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -67,6 +70,9 @@ export class LeaderState {
   logEndOffset: number;
   logStartOffset: number;
   partitionEpoch: number;
+  /** No acknowledged deletion, in this leader epoch or an earlier one, exceeds this offset. */
+  #deletedBelow: number;
+  #elr: readonly number[] = [];
   #recovering: boolean;
   #replicationFactor: number;
   #minInsyncReplicas: number;
@@ -96,6 +102,7 @@ export class LeaderState {
     this.highWatermark = log.highWatermark;
     this.logEndOffset = log.logEndOffset;
     this.logStartOffset = log.logStartOffset;
+    this.#deletedBelow = log.logStartOffset;
     this.#trackFollowers(assignment, context.now);
   }
 
@@ -120,6 +127,7 @@ export class LeaderState {
     this.#trackFollowers(assignment, now);
     this.#advance(now, out);
     this.#release(out);
+    this.#releaseDeletes(out);
     this.#proposeRecovered(out);
     this.#proposeExpansion(now, out);
   }
@@ -210,6 +218,7 @@ export class LeaderState {
       case ErrorCode.OPERATION_NOT_ATTEMPTED:
         this.inSync.revert();
         this.#advance(now, out);
+        this.#releaseDeletes(out);
         return;
       case ErrorCode.FENCED_LEADER_EPOCH:
       case ErrorCode.INVALID_UPDATE_VERSION:
@@ -279,6 +288,7 @@ export class LeaderState {
   }
 
   #trackFollowers(assignment: PartitionAssignment, now: Millis): void {
+    this.#elr = assignment.elr ?? [];
     for (const id of this.followers.keys()) if (!assignment.replicas.includes(id)) this.followers.delete(id);
     for (const id of assignment.replicas) {
       if (id === this.#options.localId || this.followers.has(id)) continue;
@@ -331,6 +341,7 @@ export class LeaderState {
     for (const follower of this.followers.values()) {
       if (this.inSync.committed.includes(follower.brokerId)) continue;
       if (follower.logEndOffset < this.highWatermark || follower.logEndOffset < this.epochStartOffset) continue;
+      if (Math.max(0, follower.logStartOffset) < this.#deletedBelow) continue;
       if (!follower.isActive(this.logEndOffset, now, this.#options.replicaLagTimeMaxMs)) continue;
       if (this.#isEligible(follower)) joining.push(follower.brokerId);
     }
@@ -374,11 +385,12 @@ export class LeaderState {
     releaseUpTo(this.#commits, { offset: this.highWatermark, error }, out);
   }
 
-  /** The smallest log start offset among the live replicas, or -1 until each of them has reported one. */
+  /** The smallest log start offset among the live or electable replicas, or -1 until each of them has reported one. */
   get lowWatermark(): number {
     let low = this.logStartOffset;
-    for (const follower of this.followers.values()) {
-      if (this.#options.brokers.isAlive(follower.brokerId)) low = Math.min(low, follower.logStartOffset);
+    for (const { brokerId, logStartOffset } of this.followers.values()) {
+      const isElectable = this.inSync.maximal.includes(brokerId) || this.#elr.includes(brokerId);
+      if (isElectable || this.#options.brokers.isAlive(brokerId)) low = Math.min(low, logStartOffset);
     }
     return low;
   }
@@ -386,6 +398,7 @@ export class LeaderState {
   #releaseDeletes(out: PartitionEffect[]): void {
     if (this.#deletes.length === 0) return;
     const { lowWatermark } = this;
+    this.#deletedBelow = Math.max(this.#deletedBelow, lowWatermark);
     const waiting = this.#deletes;
     this.#deletes = [];
     for (const entry of waiting) {

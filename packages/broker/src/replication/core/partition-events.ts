@@ -15,6 +15,8 @@ export interface PartitionAssignment {
   /** The members of `replicas` that a reassignment is adding. Defaults to none. */
   readonly addingReplicas?: readonly number[];
   readonly isr: readonly number[];
+  /** The eligible leader replicas (KIP-966). Defaults to none. */
+  readonly elr?: readonly number[];
   /** True after an unclean election, until the leader reports the partition as recovered (KIP-704). */
   readonly recovering: boolean;
 }
@@ -38,7 +40,7 @@ export interface AppendWaiter {
   onAcknowledged(error: ErrorCode): void;
 }
 
-/** A DeleteRecords request that waits until every live replica's log start offset has reached its offset. */
+/** A DeleteRecords request that waits until every live or electable replica has saved its offset. */
 export interface LowWatermarkWaiter {
   readonly settled: boolean;
   onLowWatermark(error: ErrorCode, lowWatermark: number): void;
