@@ -9,15 +9,22 @@ import kafkajs from '@tidelog/kafkajs';
 import { SchemaRegistry } from '@tidelog/schemas';
 import { createCluster } from '@tidelog/testing';
 
+const attempts = 20;
+
 await test('the test kit serves a schema registry', async (context) => {
   const cluster = await createCluster({ schemaRegistry: true });
   context.after(() => cluster.close());
-  const response = await fetch(`${cluster.schemaRegistryUrl}/subjects/orders-value/versions`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ schema: '"string"' }),
-  });
-  assert.equal((await response.json()).id, 1);
+  const register = () =>
+    fetch(`${cluster.schemaRegistryUrl}/subjects/orders-value/versions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ schema: '"string"' }),
+    });
+  let response = await register();
+  // On a slow machine, requests time out while the registry creates and loads its topic.
+  for (let attempt = 1; attempt < attempts && response.status >= 500; attempt++) response = await register();
+  const body = await response.text();
+  assert.equal(JSON.parse(body).id, 1, body);
 });
 
 for (const storage of ['memory', 'disk']) {
@@ -50,7 +57,8 @@ await test('the client skips only the record that a registry serde finds invalid
   const kafka = new Kafka(cluster.bootstrap);
   context.after(() => kafka.close().finally(() => cluster.close()));
 
-  const totals = topic('totals', { value: new SchemaRegistry(cluster.schemaRegistryUrl).avro('long') });
+  const registry = new SchemaRegistry({ url: cluster.schemaRegistryUrl, attempts });
+  const totals = topic('totals', { value: registry.avro('long') });
   await kafka.producer().send('totals', { value: Buffer.from([0, 0x7f, 0, 0, 0, 0]) });
   await kafka.producer().send(totals, { value: 2n ** 63n - 1n });
 

@@ -18,6 +18,8 @@ import { requireTools } from './support/requirements.ts';
 const codecs = ['gzip', 'snappy', 'lz4', 'zstd'] as const;
 const cwd = mkdtempSync(join(tmpdir(), 'tidelog-arm64-'));
 const node = join(cwd, 'node');
+/** Each test needs minutes of CPU time in the emulator, and a busy machine can be ten times slower. */
+const timeout = 1_800_000;
 
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
@@ -26,7 +28,7 @@ async function startServer(httpPort: number | undefined) {
   const server = spawn(node, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
   onTestFinished(() => void server.kill('SIGKILL'));
   const status = async (): Promise<number> => (await fetch(`http://127.0.0.1:${httpPort}/readyz`)).status;
-  await expect.poll(status, { timeout: 300_000, interval: 2000 }).toBe(200);
+  await expect.poll(status, { timeout: timeout / 2, interval: 2000 }).toBe(200);
   return server;
 }
 
@@ -41,7 +43,7 @@ describe('on a Cortex-A53', requireTools('qemu-arm64', 'arm64-node', 'kcat'), ()
     writeFileSync(node, `#!/bin/sh\nulimit -c 0\nexec ${command} -r "${node}.cjs" "$@"\n`, { mode: 0o755 });
   });
 
-  test('a server converts between all codecs over TLS, and recovers after a kill', async () => {
+  test('a server converts between all codecs over TLS, and recovers after a kill', { timeout }, async () => {
     const [port, controllerPort, httpPort] = await freePorts(3);
     const address = `localhost:${port}`;
     const request = 'req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost';
@@ -77,10 +79,10 @@ describe('on a Cortex-A53', requireTools('qemu-arm64', 'arm64-node', 'kcat'), ()
     for (const topic of codecs) expect(kcat(`-C -t ${topic} -e -q -X check.crcs=true`) === expected, topic).toBe(true);
   });
 
-  test('the packages pass their smoke test', () => {
+  test('the packages pass their smoke test', { timeout }, () => {
     cpSync(join(root, 'scripts/release/smoke-test.mjs'), join(cwd, 'smoke-test.mjs'));
     const args = ['--test-reporter=tap', 'smoke-test.mjs'];
-    const { status, stdout } = spawnSync(node, args, { cwd, encoding: 'utf8', timeout: 900_000 });
+    const { status, stdout } = spawnSync(node, args, { cwd, encoding: 'utf8', timeout });
     expect(status, stdout).toBe(0);
   });
 });
