@@ -66,6 +66,7 @@ export class Journal {
     const options = { transactionalId: this.topic, allowAutoTopicCreation: false, closeTimeoutMs: 1000 };
     this.#producer ??= this.#kafka.producer(options);
     this.set('owner', owner);
+    this.set('problems', []);
     await this.touch();
     await this.#read(await this.#kafka.cluster.topicMetadata(this.topic));
     // The commit marker may not have been written yet, so the earlier owner may have been read.

@@ -1,4 +1,4 @@
-/** Requests to the leader of several partitions. Each is a single attempt, because a retry must locate the copy first. */
+/** Requests to the leader of several partitions. None is retried, because a retry must locate the copy first. */
 import { KafkaError, partitionName, routeTo, throwIfError, type Cluster } from '@tidelog/client';
 import { Chunks, must, type Uuid } from '@tidelog/core';
 import {

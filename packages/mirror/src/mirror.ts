@@ -181,6 +181,8 @@ export class Mirror {
     for (const line of describeProblems(Array.from(before.keys(), (subject) => ({ subject, reason: 'recovered' }))))
       logger.info({}, line);
     this.journal.set('problems', this.#problems.slice(0, maxSavedProblems));
+    // The next heartbeat reports a failure of this write.
+    if (added.length + before.size > 0) this.journal.save().catch(() => undefined);
     const copying = partitions.filter(({ checkpoint }) => checkpoint.state === 'copying');
     const records = counted(
       sumOf(copying, ({ checkpoint }) => checkpoint.copied - checkpoint.start),

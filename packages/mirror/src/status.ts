@@ -138,7 +138,7 @@ export async function inspectGroups(options: MirrorOptions, { journal, partition
   const topics = new Set(partitions.map(({ source }) => source.topic));
   for (const groupId of running) {
     const assigned = results[groupId]?.members.flatMap(({ assignment }) => Object.keys(assignment)) ?? [];
-    const isAffected = assigned.length === 0 ? states.has(groupId) : assigned.some((topic) => topics.has(topic));
+    const isAffected = states.has(groupId) || assigned.some((topic) => topics.has(topic));
     if (isAffected && results[groupId]?.state !== 'Empty') states.set(groupId, 'active');
   }
   return { groups: Array.from(states, ([group, state]): GroupStatus => ({ group, state })), problems };

@@ -29,7 +29,8 @@ interface MirrorFlags extends Pick<MirrorOptions, 'name' | 'merge' | 'acls'> {
 
 const sides = '--from old:9092 --to new:9092';
 const exitCodes = `
-The exit code is 1 if the command has found a problem, 2 if it could not finish, and 3 if another process has taken over.`;
+The exit code is 1 if the command has found a problem, 2 if it could not
+finish, and 3 if another process has taken over.`;
 const runExamples = [
   `mirror ${sides} --dry-run`,
   `mirror ${sides} --from-config old.properties --acls`,

@@ -203,6 +203,8 @@ export class MirroredPartition {
     this.#sourceEnd = lastStableOffset;
     if (ranges.length === 0 && (last !== undefined || this.lag === 0)) this.#failure = undefined;
     if (last === undefined) return;
+    // A limit that a rejection has lowered recovers slowly, because the target's own limit is unknown.
+    if (this.#failure === undefined) this.#maxBatchBytes = Math.min(maxBatchBytes, 1.1 * this.#maxBatchBytes);
     if (!this.matchesPlan(ranges, last.nextOffset)) this.#beginEpoch();
     const { copied, planned } = this.#checkpoint;
     let number = copied;

@@ -12,12 +12,13 @@ export interface Problem {
 }
 
 const copyAgain = 'Delete the target topic to copy it again';
+const restart = `${copyAgain}. With --merge, recreate the source topic instead`;
 export const reasons = {
   notEmpty: 'the target topic has other records. Delete it, use --merge, or leave it out with --topic',
   foreignWrite: `the target has records that this mirror did not write. Stop their producer. ${copyAgain}`,
   recreated: `the source topic was recreated, and the target has records of the previous one. ${copyAgain}`,
-  truncated: `the source was truncated after its records were copied. ${copyAgain}; with --merge, use a new source topic`,
-  rolledBack: `the target or the journal has lost acknowledged records. ${copyAgain}; with --merge, use a new source topic`,
+  truncated: `the source was truncated after its records were copied. ${restart}`,
+  rolledBack: `the target or the journal has lost acknowledged records. ${restart}`,
 };
 
 export function problemOf(subject: string, error: unknown, topic?: string): Problem {

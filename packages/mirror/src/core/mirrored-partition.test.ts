@@ -1,0 +1,89 @@
+import { zeroUuid } from '@tidelog/core';
+import { BatchHeader, buildBatch } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { MirroredPartition, type Checkpoint } from './mirrored-partition.ts';
+import { OffsetMap } from './offset-map.ts';
+import { reasons } from './problems.ts';
+import { firstCheckpoint } from './topic-plan.ts';
+
+/** Returns a partition after a restart. It has planned the source offsets 100 to 109, and may have sent them. */
+function restarted({ merge = false, copied = 0, ...changes }: Partial<Checkpoint> & { merge?: boolean } = {}) {
+  const first = firstCheckpoint({ targetPartition: 0, producerId: 7, nextOffset: 110, searchFrom: 0 }, undefined);
+  const checkpoint = { ...first, copied, planned: copied + 10, lastEpoch: 3, ...changes };
+  const source = { topic: 'orders', topicId: zeroUuid, partition: 0 };
+  return new MirroredPartition(source, zeroUuid, checkpoint, new OffsetMap(0, [`${copied},100`]), { merge });
+}
+
+/** Returns the header of a batch with four records. */
+function batch(producerId: number, baseOffset: number, recordBytes = 1): BatchHeader {
+  const records = new Array(4).fill({ key: null, value: Buffer.alloc(recordBytes), timestamp: 0 });
+  return new BatchHeader(buildBatch({ records, baseOffset, producerId, producerEpoch: 0, baseSequence: 0 }), 0);
+}
+
+test('a migration resumes after the last batch if the batch is its own', () => {
+  const partition = restarted();
+  expect(partition.onTargetEnd(4, [])).toBe(3);
+  expect(partition.onTargetBatches(4, [batch(7, 0)])).toBe('located');
+  expect(partition.position).toBe(104);
+});
+
+test('a foreign record is noticed at the end, before an own batch, and beyond the plan', () => {
+  expect(() => restarted().onTargetBatches(4, [batch(8, 0)])).toThrow(reasons.foreignWrite);
+  expect(() => restarted().onTargetBatches(5, [batch(7, 1)])).toThrow(reasons.foreignWrite);
+  expect(() => restarted().onTargetEnd(11, [])).toThrow(reasons.foreignWrite);
+});
+
+test('records that the target has lost are copied again if the map still has them', () => {
+  const partition = restarted();
+  partition.onTargetBatches(4, [batch(7, 0)]);
+  partition.onTargetEnd(0, []);
+  expect(partition.position).toBe(100);
+  expect(() => restarted({ copied: 50 }).onTargetEnd(40, [])).toThrow(reasons.rolledBack);
+});
+
+test('a merge resumes at a sequence number that has wrapped around', () => {
+  const partition = restarted({ merge: true, copied: 2 ** 31 - 3 });
+  partition.onTargetEnd(900, [{ producerId: 7, producerEpoch: 0, lastSequence: 1 }]);
+  expect(partition.position).toBe(105);
+});
+
+test('a merge searches the log if its producer has expired', () => {
+  const partition = restarted({ merge: true, searchFrom: 20 });
+  expect(partition.onTargetEnd(32, [])).toBe(20);
+  expect(partition.onTargetBatches(32, [batch(8, 20)])).toBe('searching');
+  expect(partition.onTargetEnd(32, [])).toBe(24);
+  expect(partition.onTargetBatches(32, [batch(7, 24), batch(8, 28)])).toBe('located');
+  expect(partition.position).toBe(104);
+});
+
+test('the search ends after 16 MiB of other records', () => {
+  const partition = restarted({ merge: true });
+  expect(partition.onTargetBatches(900, new Array(16).fill(batch(8, 0, 2 ** 18)))).toBe('abandoned');
+  expect(partition.checkpoint).toMatchObject({ copied: 0, searchFrom: 900 });
+});
+
+test.each([
+  { ranges: [{ offset: 100, count: 5 }], nextOffset: 105, producerEpoch: 0, planned: 10 },
+  { ranges: [{ offset: 100, count: 15 }], nextOffset: 115, producerEpoch: 0, planned: 15 },
+  { ranges: [{ offset: 101, count: 9 }], nextOffset: 110, producerEpoch: 1, planned: 9 },
+  { ranges: [{ offset: 100, count: 9 }], nextOffset: 110, producerEpoch: 1, planned: 9 },
+])('a new epoch begins only if a planned record is gone: %j', ({ ranges, nextOffset, ...expected }) => {
+  const partition = restarted();
+  partition.plan({ ranges, last: { nextOffset, partitionLeaderEpoch: 3 } }, 200);
+  expect(partition.checkpoint).toMatchObject(expected);
+});
+
+test('a producer ID is replaced before its epochs are exhausted', () => {
+  const partition = restarted({ producerEpoch: 32_765, copied: 5 });
+  expect(partition.onOutOfRange(120, 200)).toBe(20);
+  expect(partition.needsProducerId).toBe(true);
+  partition.onProducerId(9);
+  expect(partition.checkpoint).toMatchObject({ producerId: 9, producerEpoch: 0, base: 5 });
+});
+
+test('a truncated source stops the partition permanently', () => {
+  const partition = restarted();
+  partition.onValidated(4, 110);
+  expect(() => partition.onValidated(5, 109)).toThrow(reasons.truncated);
+  expect(restarted(partition.checkpoint).isDue(Infinity)).toBe(false);
+});

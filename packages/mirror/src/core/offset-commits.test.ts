@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { needsCommit } from './offset-commits.ts';
+
+const at = (offset: number) => ({ offset, translated: offset, metadata: '' });
+
+test.each([
+  { name: 'the target has no offset', wanted: 50, isDue: true },
+  { name: 'the source has advanced', wanted: 60, current: 50, last: 50, isDue: true },
+  { name: 'the source was reset', wanted: 20, current: 70, last: 50, isDue: true },
+  { name: 'a delayed commit has landed', wanted: 50, current: 40, last: 50, unconfirmed: [40], isDue: true },
+  { name: 'the offset predates the migration', wanted: 5, current: 10, isDue: true },
+  { name: 'the offset belongs to other records', wanted: 50, current: 500, isDue: true },
+  { name: 'the group has moved', wanted: 50, current: 70, last: 50, isDue: false },
+  { name: 'the group has moved before its last offset was copied', wanted: 60, current: 70, last: 50, isDue: false },
+  { name: 'the group has moved before any offset was copied', wanted: 50, current: 70, isDue: false },
+  { name: 'the group was reset on the target', wanted: 50, current: 20, last: 50, isDue: false },
+])('if $name, a commit is due: $isDue', ({ wanted, current, last, unconfirmed = [], isDue }) => {
+  const history = { last: last === undefined ? undefined : at(last), unconfirmed };
+  const onTarget = current === undefined ? undefined : at(current);
+  expect(needsCommit(at(wanted), onTarget, history, { start: 10, planned: 100 })).toBe(isDue);
+});
