@@ -32,7 +32,9 @@ interface Task {
 /** The limits on the fetched bytes of one round, and of all routes together. */
 const maxRoundBytes = 4 * 1024 * 1024;
 const maxTotalBytes = 16 * 1024 * 1024;
-const roundMs: Millis = 4000;
+const roundMs: Millis = 8000;
+/** A round cannot serve more partitions with a backlog, and listing them all would waste a slow link. */
+const maxLaggingPartitions = 64;
 /** A route without a backlog pauses between rounds, because each costs a journal transaction. */
 const lingerMs: Millis = 200;
 const replicationPolls = 10;
@@ -111,7 +113,13 @@ export class Copier {
   }
 
   /** Returns true if the source has more records. */
-  async #round(route: string, all: Task[]): Promise<boolean> {
+  async #round(route: string, due: Task[]): Promise<boolean> {
+    // The broker fills a Fetch response in request order.
+    due.sort((a, b) => (this.#servedAt.get(a.partition) ?? 0) - (this.#servedAt.get(b.partition) ?? 0));
+    let lagging = 0;
+    const all = due.filter(
+      ({ partition }) => partition.lag === 0 || partition.problem || lagging++ < maxLaggingPartitions,
+    );
     // A long poll needs its own connection.
     const source = new Leader(this.#options.source.cluster, 'source', `mirror-${route}`);
     const since = this.#now - this.#options.intervalMs;
@@ -131,7 +139,7 @@ export class Copier {
     for (let left = tasks; left.length > 0 && !this.#dispatcher.isStopped; await this.#produce(left))
       left = left.filter(({ batches }) => batches.length > 0);
     size.record(bytes, this.#now - startedAt);
-    return tasks.some(({ partition }) => partition.lag > 0);
+    return due.some(({ partition }) => partition.lag > 0 && partition.problem === undefined);
   }
 
   async #validate(leader: Leader, all: Task[]): Promise<void> {
@@ -192,8 +200,6 @@ export class Copier {
 
   /** Fetches and plans the next batches, and returns the fetched bytes. */
   async #fetch(leader: Leader, tasks: Task[], maxBytes: number): Promise<number> {
-    // The broker fills the response in request order.
-    tasks.sort((a, b) => (this.#servedAt.get(a.partition) ?? 0) - (this.#servedAt.get(b.partition) ?? 0));
     const positions = tasks.map(({ source, partition }) => ({ ...source, fetchOffset: partition.position }));
     const fetchedOf = await leader.fetch(positions, {
       maxBytes: Math.ceil(maxBytes),

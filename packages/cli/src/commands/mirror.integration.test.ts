@@ -88,8 +88,7 @@ test('a topic and its group migrate, return, and migrate again', async () => {
 test('cutover leaves the mirror running while the source has a member, even one without offsets', async () => {
   await copied('busy');
   await using consumer = source.consumer({ topics: ['busy'], group: 'reader', commit: 'manual' });
-  void consumer.run(() => undefined);
-  await from.waitForGroup('reader', { members: 1 });
+  await new Promise((resolve) => void consumer.run(resolve));
   expect(await cli('busy', 'cutover')).toEqual(output(1, /group reader: .*members on the source/));
   await from.produce('busy', letters('d'));
   await copyOf('busy').toBe('abcd');
