@@ -15,3 +15,12 @@ test.for([
   const plan = accumulator.plan({ now: 0, identity: undefined, leaderOf: () => 1, linkBytesOf: () => Infinity });
   expect(plan.toCompress.map((batch) => batch.count)).toEqual([count]);
 });
+
+test.for([undefined, 'first'] as const)('one split makes all parts of a batch fit the link (atomic: %s)', (atomic) => {
+  const accumulator = new Accumulator(settingsOf({}));
+  const queue = new PartitionQueue('t', 0);
+  const record = { key: null, value: Buffer.alloc(1000), headers: [], timestamp: 0, atomic };
+  for (let index = 0; index < 504; index++) accumulator.append(queue, record, () => 0);
+  accumulator.plan({ now: 1000, identity: undefined, leaderOf: () => 1, linkBytesOf: () => 65_536 });
+  expect(queue.batches.map(({ count }) => count)).toEqual(Array(9).fill(56));
+});

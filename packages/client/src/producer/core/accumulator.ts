@@ -239,7 +239,8 @@ export class Accumulator {
   #headWithin(queue: PartitionQueue, maxBytes: number): Batch {
     const batch = must(queue.head);
     if (batch.byteLength <= maxBytes || !batch.isDivisible) return batch;
-    this.split({ queue, batch }, splitBatch(batch));
+    // A split encodes every record again. The margin avoids a second one for parts of uneven size.
+    this.split({ queue, batch }, splitBatch(batch, Math.ceil((1.1 * batch.byteLength) / maxBytes)));
     return this.#headWithin(queue, maxBytes);
   }
 

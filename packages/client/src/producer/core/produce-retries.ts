@@ -1,5 +1,5 @@
 /** Decides whether, when and in what form a failed batch is sent again. */
-import { Chunks, type Backoff, type Millis, type Random } from '@tidelog/core';
+import { Chunks, must, type Backoff, type Millis, type Random } from '@tidelog/core';
 import { ErrorCode, isRetriable, recordsOf } from '@tidelog/protocol';
 import { RetryBackoff } from '../../cluster/core/backoff.ts';
 import { Batch } from './batch.ts';
@@ -70,18 +70,24 @@ export class RefreshBackoff {
 }
 
 /**
- * Splits a batch that is too large for its topic or link. The client does not know the topic's max.message.bytes, so it
- * simply splits the batch in half. A batch of atomic groups is split only between two groups.
+ * Splits a batch that is too large for its topic or link. The client does not know the topic's max.message.bytes, so
+ * the default is two halves. A batch of atomic groups is split only between two groups.
  */
-export function splitBatch(batch: Batch): Batch[] {
-  const { groupStarts } = batch;
-  const half = groupStarts?.[groupStarts.length >> 1] ?? Math.ceil(batch.count / 2);
+export function splitBatch(batch: Batch, maxParts = 2): Batch[] {
+  const { groupStarts, createdAt, codec, byteLength } = batch;
+  const units = groupStarts?.length ?? batch.count;
+  const length = Math.min(units, maxParts);
+  const ends = Array.from({ length: length - 1 }, (_, index) => {
+    const unit = ((index + 1) * units) / length;
+    return groupStarts?.[Math.floor(unit)] ?? Math.ceil(unit);
+  });
   const starts = new Set(groupStarts);
-  const parts = [new Batch(batch.createdAt, batch.codec), new Batch(batch.createdAt, batch.codec)] as const;
+  const parts = Array.from({ length }, () => new Batch(createdAt, codec, Math.ceil((1.1 * byteLength) / length)));
   const receipts = new Map(batch.receipts.map(({ index, receipt }) => [index, receipt]));
-  let index = 0;
+  let [index, partIndex] = [0, 0];
   for (const { key, value, headers, timestamp } of recordsOf(Chunks.of(batch.toBytes(false)))) {
-    const part = parts[index < half ? 0 : 1];
+    if (index === ends[partIndex]) partIndex++;
+    const part = must(parts[partIndex]);
     const pairs = headers.map((header) => [header.key, header.value] as const);
     const atomic = starts.has(index) ? 'first' : undefined;
     part.append({ key, value, headers: pairs, timestamp, atomic }, Infinity, receipts.get(index));
@@ -89,5 +95,5 @@ export function splitBatch(batch: Batch): Batch[] {
   }
   batch.delegateTo(parts);
   for (const part of parts) part.close();
-  return [...parts];
+  return parts;
 }
