@@ -94,7 +94,7 @@ test('cutover leaves the mirror running while the source has a member, even one 
   await copyOf('busy').toBe('abcd');
 });
 
-test('a target topic with records is left alone, and the other topics are copied', async () => {
+test('a target topic with records is not changed, and the other topics are copied', async () => {
   await from.createTopics({ 'used.a': { partitions: 2, records: letters('abc'), config: { 'retention.ms': 1e8 } } });
   await to.createTopics({ 'used.a': { partitions: 2, records: letters('x', 1) } });
   await (await copied('used')).log().toMatch(/^used.a: the target topic has other records/);
