@@ -37,8 +37,7 @@ test('the table shows the latest result of each cell, and only findings about th
   recordResult(file, { ...result, system: 'kafka', outageMs: 59_900, isUnresolved: true, doctor: undefined });
   recordResult(file, { ...result, outageMs: 4240 });
   expect(formatTable(readResults(file)).split('\n').slice(2)).toEqual([
-    '| hung disk | broker | 4.2 s | over 59 s | 5.0 s | `slow-disk` |',
-    '| hung disk | controller | not measured | not measured | not measured | not measured |',
+    '| hung disk | 4.2 s; not measured | over 59 s; not measured | 5.0 s; not measured | `slow-disk` |',
   ]);
 });
 

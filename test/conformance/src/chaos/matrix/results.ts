@@ -78,27 +78,24 @@ export function formatOutage({ outageMs, isUnresolved }: Measurement): string {
 }
 
 /** Returns the causes of the findings that name the faulty node. */
-export function formatDiagnosis({ doctor = [], nodeId }: Measurement): string {
-  const causes = new Set(doctor.filter((finding) => namesNode(finding, nodeId)).map(({ cause }) => `\`${cause}\``));
+export function formatDiagnosis(...measurements: Measurement[]): string {
+  const findings = measurements.flatMap(({ doctor = [], nodeId }) => doctor.filter((one) => namesNode(one, nodeId)));
+  const causes = new Set(findings.map(({ cause }) => `\`${cause}\``));
   return [...causes].join(', ') || 'nothing';
 }
 
+/** Returns one row per fault. A cell has the outage for each of the `targets`. */
 export function formatTable(results: readonly CellResult[]): string {
-  const rows = [...new Set(results.map(({ fault }) => fault))].flatMap((fault) => {
-    return targets.map((target) => {
-      const [tidelog, kafka] = (['tidelog', 'kafka'] as const).map((system) => {
-        return results.find((result) => isSameCell(result, { system, fault, target }));
-      });
-      const cells = [
-        tidelog && formatOutage(tidelog),
-        kafka && formatOutage(kafka),
-        tidelog?.clientOutageMs === undefined ? undefined : seconds(tidelog.clientOutageMs),
-        tidelog && formatDiagnosis(tidelog),
-      ];
-      return [fault, target, ...cells.map((cell) => cell ?? 'not measured')];
-    });
+  const clientOutage = ({ clientOutageMs: ms }: Measurement) => (ms === undefined ? undefined : seconds(ms));
+  const rows = [...Map.groupBy(results, ({ fault }) => fault)].map(([fault, all]) => {
+    const cell = (system: Cell['system'], format: typeof clientOutage = formatOutage): string =>
+      targets
+        .map((target) => all.find((result) => isSameCell(result, { system, fault, target })))
+        .map((result) => (result && format(result)) ?? 'not measured')
+        .join('; ');
+    return [fault, cell('tidelog'), cell('kafka'), cell('tidelog', clientOutage), formatDiagnosis(...all)];
   });
-  const header = ['Fault', 'Node', 'Tidelog', 'Apache Kafka', 'Tidelog with its own client', '`doctor` reports'];
+  const header = ['Fault', 'Tidelog', 'Apache Kafka', 'Tidelog with its own client', '`doctor` reports'];
   return [header, header.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }
 
