@@ -70,6 +70,14 @@ test('Metadata returns the authorized operations for topics and the cluster only
   expect(withOperations.topics[0]?.topicAuthorizedOperations).toBe(writeAndDescribe);
 });
 
+test('Metadata returns the authorized operations for a missing topic that the client may describe', async () => {
+  const request = { topics: [{ name: 'new' }], allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true };
+  const operationsOf = async (authorizer: Authorizer): Promise<number | undefined> =>
+    (await brokerWith(authorizer)(Metadata, request)).topics[0]?.topicAuthorizedOperations;
+  expect(await operationsOf(allow('WRITE', 'DESCRIBE'))).toBe(writeAndDescribe);
+  expect(await operationsOf(allow('CREATE'))).toBe(omitted);
+});
+
 test('DescribeCluster returns authorized operations only with DESCRIBE on the cluster', async () => {
   const include = { includeClusterAuthorizedOperations: true };
   const operationsOf = async (authorizer: Authorizer, request = include): Promise<number> =>

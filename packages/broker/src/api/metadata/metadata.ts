@@ -107,14 +107,14 @@ async function describeTopics(
   });
 }
 
-/** Adds the client's authorized operations to each topic. */
+/** Adds the client's authorized operations to each topic that it may describe. As in Kafka, it need not exist. */
 function withOperations(
   { authorizer }: MetadataDeps,
   topics: readonly TopicResult[],
   context: RequestContext,
 ): readonly TopicResult[] {
   return lazyList(topics, (topic) => {
-    if (topic.errorCode !== ErrorCode.NONE || !topic.name) return topic;
+    if (topic.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED || !topic.name) return topic;
     const resource = { type: 'TOPIC', name: topic.name } as const;
     return { ...topic, topicAuthorizedOperations: authorizedOperations(authorizer, context, resource) };
   });
