@@ -33,6 +33,7 @@ const anyResponse = { retryOn: () => false };
 export async function planMirror(options: MirrorOptions): Promise<MirrorPlan> {
   const { source, target, merge = false } = options;
   const { names, topics: selected, problems, warnings: omitted } = await selectTopics(options);
+  const copied = names.filter((name) => !omitted.some(({ subject }) => subject === name));
   const journal = new Journal(options);
   const fail = (subject: string) => (error: unknown) => void problems.push(problemOf(subject, error));
   await connectTarget(options, names);
@@ -77,14 +78,7 @@ export async function planMirror(options: MirrorOptions): Promise<MirrorPlan> {
     .filter((id) => names.some((name) => Object.hasOwn(results[id] ?? {}, name)))
     .sort();
   const acls = options.acls === true ? await missingAcls(options).catch(fail('ACLs')) : undefined;
-  problems.push(
-    ...(await missingPermissions(
-      options,
-      journal,
-      selected.map(({ name }) => name),
-      groups,
-    )),
-  );
+  problems.push(...(await missingPermissions(options, journal, copied, groups)));
   const never = merge
     ? 'everything except records'
     : `${acls ? '' : 'ACLs (see --acls), '}users, quotas, schemas (see "tidelog schemas copy") and deletions`;
@@ -128,7 +122,7 @@ async function missingPermissions(
     require(kafka, 'cluster', needed, response.clusterAuthorizedOperations);
   };
   const home = merge ? source : target;
-  await onTopics(source, topics, ['READ']);
+  await onTopics(source, topics, ['READ', 'DESCRIBE_CONFIGS']);
   await onTopics(target, topics, merge ? ['READ', 'WRITE'] : ['READ', 'WRITE', 'ALTER', 'ALTER_CONFIGS']);
   await onTopics(home, [journal.topic], merge ? ['READ', 'WRITE'] : ['READ', 'WRITE', 'DESCRIBE_CONFIGS']);
   const missing = home.cluster.metadata.topic(journal.topic) ? {} : { [journal.topic]: { partitions: 1 } };

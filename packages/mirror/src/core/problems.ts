@@ -14,7 +14,9 @@ export interface Problem {
 const copyAgain = 'Delete the target topic to copy it again';
 const restart = `${copyAgain}. With --merge, recreate the source topic instead`;
 export const reasons = {
-  notEmpty: 'the target topic has other records. Delete it, use --merge, or leave it out with --topic',
+  notEmpty:
+    'the target topic has other records. Delete it, use --merge, or leave it out with --topic. ' +
+    'For a rollback, first check that the mirror may read the journal of the migration',
   foreignWrite: `the target has records that this mirror did not write. Stop their producer. ${copyAgain}`,
   recreated: `the source topic was recreated, and the target has records of the previous one. ${copyAgain}`,
   truncated: `the source was truncated after its records were copied. ${restart}`,
