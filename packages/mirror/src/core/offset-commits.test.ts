@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { needsCommit } from './offset-commits.ts';
+import { beforeCommit, needsCommit } from './offset-commits.ts';
 
 const at = (offset: number) => ({ offset, translated: offset, metadata: '' });
 
@@ -7,7 +7,7 @@ test.each([
   { name: 'the target has no offset', wanted: 50, isDue: true },
   { name: 'the source has advanced', wanted: 60, current: 50, last: 50, isDue: true },
   { name: 'the source was reset', wanted: 20, current: 70, last: 50, isDue: true },
-  { name: 'a delayed commit has landed', wanted: 50, current: 40, last: 50, unconfirmed: [40], isDue: true },
+  { name: 'a delayed commit has landed', wanted: 50, current: 40, last: 50, unconfirmed: ['40:'], isDue: true },
   { name: 'the offset predates the migration', wanted: 5, current: 10, isDue: true },
   { name: 'the offset belongs to other records', wanted: 50, current: 500, isDue: true },
   { name: 'the group has moved', wanted: 50, current: 70, last: 50, isDue: false },
@@ -18,4 +18,10 @@ test.each([
   const history = { last: last === undefined ? undefined : at(last), unconfirmed };
   const onTarget = current === undefined ? undefined : at(current);
   expect(needsCommit(at(wanted), onTarget, history, { start: 10, planned: 100 })).toBe(isDue);
+});
+
+test('the metadata of a delayed commit is replaced, but not that of a group that has moved', () => {
+  const history = beforeCommit({ last: at(50), unconfirmed: [] }, { ...at(50), metadata: 'delayed' });
+  const isDue = (metadata: string) => needsCommit(at(50), { offset: 50, metadata }, history, { start: 0, planned: 50 });
+  expect(['delayed', 'moved'].map(isDue)).toEqual([true, false]);
 });

@@ -11,11 +11,12 @@ export interface Translation extends OffsetAndMetadata {
 export interface CommitHistory {
   /** The last translation that was committed or needed no commit. */
   readonly last?: Translation | undefined;
-  /** The offsets of commits without a response. Such a request can still overwrite a later one. */
-  readonly unconfirmed: readonly number[];
+  /** The commits without a response. Such a request can still overwrite a later one. */
+  readonly unconfirmed: readonly string[];
 }
 
 const maxUnconfirmed = 16;
+const commitOf = (offset: number, { metadata }: OffsetAndMetadata): string => `${offset}:${metadata ?? ''}`;
 
 /** Returns true if the mirror must replace `current`, the group's offset on the target. */
 export function needsCommit(
@@ -25,9 +26,10 @@ export function needsCommit(
   { start, planned }: Pick<Checkpoint, 'start' | 'planned'>,
 ): boolean {
   if (current === undefined) return true;
+  const isLate = unconfirmed.includes(commitOf(current.offset, current));
   if (current.offset === wanted.translated)
-    return wanted.metadata !== current.metadata && wanted.metadata !== last?.metadata;
-  if (current.offset === last?.translated || unconfirmed.includes(current.offset)) return true;
+    return wanted.metadata !== current.metadata && (isLate || wanted.metadata !== last?.metadata);
+  if (current.offset === last?.translated || isLate) return true;
   // The offset is not the mirror's. If it is outside the copied records, it is left over from before the migration.
   const isBehind = current.offset < wanted.translated;
   if (last === undefined) return isBehind || current.offset <= start || current.offset > planned;
@@ -35,6 +37,7 @@ export function needsCommit(
 }
 
 /** Returns the history to save before a commit is sent. */
-export function beforeCommit({ last, unconfirmed }: CommitHistory, { translated }: Translation): CommitHistory {
-  return { last, unconfirmed: [...new Set([...unconfirmed, translated])].slice(-maxUnconfirmed) };
+export function beforeCommit({ last, unconfirmed }: CommitHistory, wanted: Translation): CommitHistory {
+  const commits = new Set([...unconfirmed, commitOf(wanted.translated, wanted)]);
+  return { last, unconfirmed: [...commits].slice(-maxUnconfirmed) };
 }
