@@ -18,7 +18,7 @@ import { requireTools } from './support/requirements.ts';
 const codecs = ['gzip', 'snappy', 'lz4', 'zstd'] as const;
 const cwd = mkdtempSync(join(tmpdir(), 'tidelog-arm64-'));
 const node = join(cwd, 'node');
-/** Each test needs minutes of CPU time in the emulator, and a busy machine can be ten times slower. */
+/** Packing and each emulated test need a minute or more of CPU time, and a busy machine can be ten times slower. */
 const timeout = 1_800_000;
 
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
@@ -41,7 +41,7 @@ describe('on a Cortex-A53', requireTools('qemu-arm64', 'arm64-node', 'kcat'), ()
     writeFileSync(`${node}.cjs`, `process.execPath = ${JSON.stringify(node)};`);
     const command = `qemu-aarch64 -cpu cortex-a53 -L /usr/aarch64-linux-gnu "${toolPath('arm64-node')}"`;
     writeFileSync(node, `#!/bin/sh\nulimit -c 0\nexec ${command} -r "${node}.cjs" "$@"\n`, { mode: 0o755 });
-  });
+  }, timeout);
 
   test('a server converts between all codecs over TLS, and recovers after a kill', { timeout }, async () => {
     const [port, controllerPort, httpPort] = await freePorts(3);
