@@ -6,7 +6,7 @@ import { planSettings } from './core/topic-plan.ts';
 import { Mirror, TakenOverError } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
 import { inspect, inspectGroups, listOffsets, type Inspection } from './status.ts';
-import { describeSettings } from './topics.ts';
+import { describeSettings, isSelected } from './topics.ts';
 
 /** The source must have no writes for this long. */
 const quietMs: Millis = 2000;
@@ -38,6 +38,9 @@ export async function cutOver(options: MirrorOptions): Promise<{ problems: strin
       ...(await groupsIn(['active', 'waiting'], options, after)),
       ...(await writers(options, before)),
     );
+    after.warnings.push(...(await mirror.syncAcls()));
+    for (const topic of mirror.journal.topics.filter((name) => !isSelected(options, name)))
+      after.warnings.push(problemOf(topic, 'not part of this cutover. Start the mirror again to continue its copy'));
     if (problems.length === 0) await finish(options, mirror, after);
     else problems.push({ subject: options.name, reason: 'the mirror has stopped. Start it, or repeat the cutover' });
     return resultOf(problems, after);
@@ -93,7 +96,7 @@ async function drain(options: MirrorOptions, mirror: Mirror, { endOf }: Inspecti
   const publish = () => mirror.journal.save().then(() => mirror.journal.touch());
   for (const step of [
     () => mirror.syncTopics(),
-    () => mirror.syncAcls(),
+
     records,
     () => mirror.syncGroups(),
     publish,

@@ -11,10 +11,10 @@ import {
   type AclOperation,
 } from '@tidelog/protocol';
 import { describeProblems, problemOf, type Problem } from './core/problems.ts';
-import { copiedKeys, planSettings } from './core/topic-plan.ts';
-import { groupPrefix, isCopiedGroup } from './groups.ts';
+import { copiedKeys, groupPrefix, planSettings } from './core/topic-plan.ts';
+import { isCopiedGroup } from './groups.ts';
 import { Journal } from './journal.ts';
-import { missingAcls } from './mirror.ts';
+import { compareAcls } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
 import { connectTarget, describeSettings, isSelected, selectTopics, TopicSync } from './topics.ts';
 
@@ -46,9 +46,9 @@ export async function planMirror(options: MirrorOptions): Promise<MirrorPlan> {
     try {
       const { existing } = await sync.check(topic);
       const settings = settingsOf(name);
-      // The keys that the target supports are unknown until it has a topic. Only the timestamp limits are recent.
+      // The keys that the target supports are unknown until it has a topic. It may lack these.
       const common = Object.entries(planSettings(settings, undefined, 'copy')).filter(
-        ([key]) => !key.endsWith('.max.ms'),
+        ([key]) => !/\.max\.ms$|\.waits\./.test(key),
       );
       const wanted = existing ? {} : { [name]: { partitions, config: Object.fromEntries(common) } };
       const { replicationFactor = Infinity } =
@@ -77,7 +77,7 @@ export async function planMirror(options: MirrorOptions): Promise<MirrorPlan> {
   const groups = Object.keys(results)
     .filter((id) => names.some((name) => Object.hasOwn(results[id] ?? {}, name)))
     .sort();
-  const acls = options.acls === true ? await missingAcls(options).catch(fail('ACLs')) : undefined;
+  const acls = options.acls === true ? await compareAcls(options, journal).catch(fail('ACLs')) : undefined;
   problems.push(...(await missingPermissions(options, journal, copied, groups)));
   const never = merge
     ? 'everything except records'
@@ -85,7 +85,7 @@ export async function planMirror(options: MirrorOptions): Promise<MirrorPlan> {
   topics.sort((a, b) => a.topic.localeCompare(b.topic));
   const notCopied = [...describeProblems(omitted, Infinity), never];
   const findings = { problems: describeProblems(problems, Infinity), warnings: describeProblems(warnings) };
-  return { topics, groups, acls: acls?.length ?? 0, notCopied, ...findings };
+  return { topics, groups, acls: acls?.missing.length ?? 0, notCopied, ...findings };
 }
 
 /** Uses the authorized operations of KIP-430, and otherwise requests that the broker authorizes and then rejects. */

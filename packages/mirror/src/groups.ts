@@ -5,11 +5,9 @@ import { mapConcurrently } from '@tidelog/core';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { beforeCommit, needsCommit } from './core/offset-commits.ts';
 import { problemOf, type Problem } from './core/problems.ts';
+import { groupPrefix } from './core/topic-plan.ts';
 import { keyOf, type Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
-
-/** A mirror commits its progress on the source as this group, followed by its name. */
-export const groupPrefix = 'tidelog-mirror-';
 
 export function isCopiedGroup({ groupId, type }: GroupListing): boolean {
   return type.toLowerCase() !== 'share' && !groupId.startsWith(groupPrefix);
@@ -59,7 +57,7 @@ export async function compareGroups(
       const isDue = needsCommit(wanted, current, history, copy.checkpoint);
       return { topic, partition, copy, key, wanted, current, history, isDue };
     });
-    return { groupId, offsets };
+    return { groupId, offsets, topics: Object.keys(relevant.get(groupId) ?? {}) };
   });
   return { listed, groups, problems };
 }

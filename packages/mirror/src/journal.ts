@@ -24,6 +24,8 @@ interface Entries {
   [key: `topic/${string}`]: { readonly sourceId: Uuid; readonly targetId: Uuid };
   [key: `partition/${string}`]: Checkpoint & { readonly pages: [first: number, count: number] };
   [key: `group/${string}`]: CommitHistory;
+  /** The ACLs that the source has had. */
+  [key: `acl/${string}`]: true;
 }
 
 /** The key has both topic IDs, so a recreated topic never inherits a position. */

@@ -1,5 +1,5 @@
 /** Runs a mirror: the copier, and the periodic tasks that follow topics, groups and ACLs and report the progress. */
-import { isRetriableError, KafkaError, nestPartitions, untilAborted, within } from '@tidelog/client';
+import { aclName, isRetriableError, KafkaError, nestPartitions, untilAborted, within } from '@tidelog/client';
 import {
   counted,
   errorMessage,
@@ -14,7 +14,8 @@ import {
 import { Copier } from './copier.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { describeProblems, ProblemFilter, problemOf, type Problem } from './core/problems.ts';
-import { groupPrefix, syncGroups } from './groups.ts';
+import { groupPrefix } from './core/topic-plan.ts';
+import { syncGroups } from './groups.ts';
 import { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
 import { connectTarget, TopicSync } from './topics.ts';
@@ -138,8 +139,13 @@ export class Mirror {
     return syncGroups(this.#options, this.journal, this.partitions, once);
   }
 
-  async syncAcls(): Promise<void> {
-    if (this.#options.acls === true) await this.#options.target.admin.createAcls(await missingAcls(this.#options));
+  /** Returns the revoked ACLs. They are not deleted, because an operator may revoke them only to fence the source. */
+  async syncAcls(): Promise<Problem[]> {
+    if (this.#options.acls !== true) return [];
+    const { missing, revoked } = await compareAcls(this.#options, this.journal);
+    await this.journal.save();
+    await this.#options.target.admin.createAcls(missing);
+    return revoked.map((name) => problemOf(name, 'the source has revoked this ACL, but the target still has it'));
   }
 
   /** The mirror never reads this group. It serves lag alerts and retention.waits.for.groups. */
@@ -196,8 +202,11 @@ export class Mirror {
   }
 }
 
-export async function missingAcls({ source, target }: MirrorOptions) {
+/** Returns the ACLs that the target lacks, and those that it has although the source has since deleted them. */
+export async function compareAcls({ source, target }: MirrorOptions, journal: Journal) {
   const [wanted, existing] = await Promise.all([source.admin.describeAcls(), target.admin.describeAcls()]);
-  const known = new Set(existing.map((acl) => JSON.stringify(acl)));
-  return wanted.filter((acl) => !known.has(JSON.stringify(acl)));
+  const [onSource, onTarget] = [new Set(wanted.map(aclName)), new Set(existing.map(aclName))];
+  for (const name of onSource) journal.set(`acl/${name}`, true);
+  const revoked = [...onTarget].filter((name) => !onSource.has(name) && journal.get(`acl/${name}`));
+  return { missing: wanted.filter((acl) => !onTarget.has(aclName(acl))), revoked };
 }

@@ -100,7 +100,13 @@ export async function inspect(options: MirrorOptions) {
   for (const partition of partitions) {
     partition.onInspected(endOf(partition.source), targetEndOf(partition.target));
     const { problem, checkpoint } = partition;
-    if (problem !== undefined) problems.push(problem);
+    const { state, generation } = checkpoint;
+    const later =
+      problem && state === 'cut-over'
+        ? await sync.laterCopies(partition.source, partition.target.topicId, generation)
+        : [];
+    if (later.length > 0) warnings.push(partition.problemOf('a rollback has started. Exchange --from and --to'));
+    else if (problem !== undefined) problems.push(problem);
     if (checkpoint.lost > 0)
       warnings.push(partition.problemOf(`the source deleted ${checkpoint.lost} offsets before they were copied`));
   }
@@ -119,16 +125,31 @@ export async function inspect(options: MirrorOptions) {
       : 'stopped';
   const saved = state === 'running' ? (journal.get('problems') ?? []) : [];
   const reported = saved.filter(({ topic }) => topic === undefined || isSelected(options, topic));
-  return { state, journal, partitions, settingsOf, endOf, waitingLag, problems, reported, warnings };
+  return { state, journal, partitions, settingsOf, endOf, waiting, waitingLag, problems, reported, warnings };
 }
 
-export async function inspectGroups(options: MirrorOptions, { journal, partitions, endOf }: Inspection) {
+export async function inspectGroups(options: MirrorOptions, { journal, partitions, endOf, waiting }: Inspection) {
   const { listed, groups, problems } = await compareGroups(options, journal, partitions);
   const states = new Map<string, GroupStatus['state']>();
-  for (const { groupId, offsets } of groups) {
-    const isWaiting = offsets.some(
-      ({ isDue, wanted, copy }) => isDue || copy.position < Math.min(wanted.offset, endOf(copy.source) ?? Infinity),
-    );
+  const read = groups.flatMap(({ offsets }) => offsets);
+  const targetStartOf = await listOffsets(options.target, read, 'earliest', problems);
+  const sourceStartOf = await listOffsets(options.source, read, 'earliest', problems);
+  for (const { groupId, offsets, topics } of groups) {
+    const expired = offsets.find((one) => {
+      const isOnSource = one.wanted.offset >= (sourceStartOf(one) ?? 0);
+      return isOnSource && Math.max(one.wanted.translated, one.current?.offset ?? 0) < (targetStartOf(one) ?? 0);
+    });
+    const advice = 'Let the group read them on the source, or reset its offsets there';
+    if (expired !== undefined)
+      problems.push(
+        problemOf(`group ${groupId}`, `the target has deleted its next records of ${expired.topic}. ${advice}`),
+      );
+    const isIncomplete = expired !== undefined || waiting.some(({ topic }) => topics.includes(topic));
+    const isWaiting =
+      isIncomplete ||
+      offsets.some(
+        ({ isDue, wanted, copy }) => isDue || copy.position < Math.min(wanted.offset, endOf(copy.source) ?? Infinity),
+      );
     const hasMoved = offsets.some(({ current, wanted }) => current?.offset !== wanted.translated);
     if (offsets.length > 0) states.set(groupId, isWaiting ? 'waiting' : hasMoved ? 'moved' : 'ready');
   }

@@ -3,8 +3,9 @@ import { brokerError, hasCode, murmur2, settle, type AdminOptions, type Kafka, t
 import { getOrCreate, isInternalTopic, mapConcurrently, must, zeroUuid, type Millis, type Uuid } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { MirroredPartition, TopicIdPartition } from './core/mirrored-partition.ts';
-import { problemOf, reasons, type Problem } from './core/problems.ts';
+import { problemOf, type Problem } from './core/problems.ts';
 import {
+  checkTargetEnd,
   copiedKeys,
   firstCheckpoint,
   hasSettings,
@@ -124,6 +125,8 @@ export class TopicSync {
           const checkpoint = firstCheckpoint({ ...start, producerId, nextOffset }, reverse?.checkpoint);
           this.#journal.add(one, targetId, checkpoint, reverse?.map.inverted());
         }
+        if ((this.#journal.get(`topic/${topic.name}`)?.targetId ?? targetId) !== targetId)
+          logger.warn({}, `${topic.name}: the target topic has a new ID, so all retained records are sent again`);
         this.#journal.set(`topic/${topic.name}`, { sourceId: topic.topicId, targetId });
         this.#partitions.set(topic.name, this.#journal.partitionsOf(topic));
       } catch (error) {
@@ -153,17 +156,17 @@ export class TopicSync {
       const source = { topic: name, topicId, partition };
       const own = existing && this.#journal.partition(source, existing.topicId)?.checkpoint;
       if (own !== undefined && own.state !== 'cut-over') continue;
-      const reverse = existing && (await this.#predecessorOf(source, existing.topicId, own?.generation ?? -1));
+      const others = existing ? await this.laterCopies(source, existing.topicId, own?.generation ?? -1) : [];
+      const reverse = planPredecessor(others, this.#options);
       if (own !== undefined && reverse === undefined) continue;
       ends ??= must((await target.admin.listOffsets({ [name]: 'latest' }))[name]);
       const isSpread = merge && count !== partitions.length;
       const targetPartition = isSpread ? ((murmur2(Buffer.from(topicId)) >>> 0) + partition) % count : partition;
       const searchFrom = ends[targetPartition] ?? 0;
       const { sourceId = topicId } = this.#journal.get(`topic/${name}`) ?? {};
-      if (!merge && searchFrom !== (reverse?.checkpoint.nextOffset ?? 0))
-        throw new Error(sourceId === topicId ? reasons.notEmpty : reasons.recreated);
+      if (!merge) checkTargetEnd(searchFrom, reverse, { isRecreated: sourceId !== topicId });
       if (!merge && count > partitions.length)
-        throw new Error(`the target topic has ${count} partitions instead of ${partitions.length}. Delete it`);
+        throw new Error(`the target topic has ${count} partitions. Delete it if it is unused, or leave it out`);
       starts.push({ source, targetPartition, searchFrom, reverse });
     }
     return { existing, starts };
@@ -189,7 +192,7 @@ export class TopicSync {
   }
 
   /** Looks for later generations of a partition in all journals on both clusters. */
-  async #predecessorOf(source: TopicIdPartition, targetId: Uuid, generation: number) {
+  async laterCopies(source: TopicIdPartition, targetId: Uuid, generation: number) {
     const key = `${source.topic}/${source.partition}/${targetId}`;
     const maxAgeMs = this.#compared.has(key) ? (generation < 0 ? otherJournalsMs : Infinity) : 0;
     if (this.#others === undefined || this.#others.loadedAt < this.#passStartedAt - maxAgeMs) {
@@ -204,7 +207,7 @@ export class TopicSync {
       return isLater ? { name: journal.name, isReverse: partition === reverse, partition } : [];
     });
     this.#compared.add(key);
-    return planPredecessor(copies, this.#options);
+    return copies;
   }
 
   /** Loads the other journals of one cluster, as far as its ACLs allow. */

@@ -25,8 +25,7 @@ export async function verifyMirror(
   await mapConcurrently(partitions, 8, async (partition) => {
     const comparison = new Comparison(options, partition, settingsOf(partition.source.topic));
     const difference = await comparison.run(() => ++records % 10_000 === 0 && report());
-    if (difference !== undefined)
-      problems.push(partition.problemOf(`${difference}. Delete the target topic to copy it again`));
+    if (difference !== undefined) problems.push(partition.problemOf(partition.diverged(difference)));
     if (comparison.hasExpired)
       warnings.push(partition.problemOf('retention has deleted more on the target than on the source'));
     done++;

@@ -9,7 +9,9 @@ import { addMirror } from './mirror.ts';
 let [from, to] = [] as unknown as [TestCluster, TestCluster];
 let [source, target] = [] as unknown as [Kafka, Kafka];
 beforeAll(async () => {
-  [from, to] = await Promise.all([createCluster(), createCluster()]);
+  const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+  const settings = { 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' };
+  [from, to] = await Promise.all([createCluster({ settings }), createCluster({ settings })]);
   [source, target] = [new Kafka(from.bootstrap), new Kafka(to.bootstrap)];
 });
 afterAll(async () => {
@@ -76,7 +78,7 @@ test('a topic and its group migrate, return, and migrate again', async () => {
   await expect.poll(() => textOf(from, 'trip')).toBe('abcde');
   expect(await cutOver(back.options)).toMatchObject({ problems: [] });
   expect(await source.admin.committedOffsets('traveler')).toEqual({ trip: { 0: 5 } });
-  expect(await cli('trip', 'status')).toEqual(output(1, /has grown since the cutover/));
+  expect(await cli('trip', 'status')).toEqual(output(0, /a rollback has started/));
   expect(await forward.ended).toBeInstanceOf(TakenOverError);
 
   await from.produce('trip', letters('f'));
@@ -92,6 +94,33 @@ test('cutover leaves the mirror running while the source has a member, even one 
   expect(await cli('busy', 'cutover')).toEqual(output(1, /group reader: .*members on the source/));
   await from.produce('busy', letters('d'));
   await copyOf('busy').toBe('abcd');
+});
+
+test('after a cutover, a late record and a revoked ACL are reported, and no advice loses records', async () => {
+  const acl = { principal: 'User:eve', operation: 'READ', resourceType: 'TOPIC', resourceName: 'after' } as const;
+  await source.admin.createAcls([acl]);
+  await from.createTopics({ after: { records: letters('abc') } });
+  const mirror = start('after', { acls: true });
+  await copyOf('after').toBe('abc');
+  await expect.poll(() => target.admin.describeAcls()).toMatchObject([acl]);
+  await source.admin.deleteAcls(acl);
+  await mirror.log().toMatch(/has revoked/);
+  expect(await cli('after', 'cutover', '--acls')).toEqual(output(0, /Warning: ALLOW User:eve READ.*has revoked/));
+  await from.produce('after', letters('d'));
+  await target.admin.deleteRecords({ after: { 0: 1 } });
+  expect(await cli('after', 'verify')).toEqual(output(1, /has grown since the cutover.*keep both topics/s));
+  await start('after', { source: target, target: source })
+    .log()
+    .toMatch(/offset 4 instead of 3.*save any records/);
+});
+
+test('the target retains unread records as the source does, and a group cannot move without them', async () => {
+  await copied('unread', { config: { 'retention.waits.for.groups': 'slow,tidelog-mirror-unread' } });
+  expect((await target.admin.describeConfig({ topic: 'unread' }))['retention.waits.for.groups']?.value).toBe('slow');
+  await source.admin.alterConsumerGroupOffsets('slow', { unread: { 0: 1 } });
+  await target.admin.deleteRecords({ unread: { 0: 2 } });
+  expect(await cli('unread', 'status')).toEqual(output(1, /slow +waiting.*has deleted its next records/s));
+  expect(await cli('unread', 'cutover')).toEqual(output(1, /has deleted its next records/));
 });
 
 test('a target topic with records is not changed, and the other topics are copied', async () => {

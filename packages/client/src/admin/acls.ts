@@ -97,7 +97,7 @@ function checkFields(what: string, fields: AclFilter): void {
   checkOptions(what, fields, { ...resource, principal: true, host: true, operation: true, permission: true });
 }
 
-function aclName(acl: NewAcl): string {
+export function aclName(acl: NewAcl): string {
   const { permission = 'ALLOW', principal, operation, host = '*', patternType = 'LITERAL' } = acl;
   const resource = `${patternType} ${acl.resourceType} ${acl.resourceName}`;
   return `${permission} ${principal} ${operation} from ${host} on ${resource}`;

@@ -50,13 +50,13 @@ test('a large batch passes through without a copy, unless it exceeds the limit',
 });
 
 test('the append time becomes the timestamp of each record', () => {
-  const input = fetched({ records: [record(70_000)], timestampType: 'LogAppendTime', maxTimestamp: 99 });
+  const input = fetched({ records: [record(600_000)], timestampType: 'LogAppendTime', maxTimestamp: 99 });
   expect(decoded(new BatchEncoder({}).encode(input, 0, 1e6))[0]?.timestamp).toBe(99);
 });
 
 test('headers are added to a large batch too', () => {
   const encoder = new BatchEncoder({ headers: [{ name: 'site', value: 'tromsø' }] });
-  const [copy] = decoded(encoder.encode(fetched({ records: [record(70_000)] }), 0, 1e6));
+  const [copy] = decoded(encoder.encode(fetched({ records: [record(600_000)] }), 0, 1e6));
   expect(copy?.headers).toEqual([{ key: Buffer.from('site'), value: Buffer.from('tromsø') }]);
 });
 

@@ -40,8 +40,8 @@ export interface Encoded {
   last?: Pick<BatchHeader, 'nextOffset' | 'partitionLeaderEpoch'>;
 }
 
-/** Each batch costs a round trip, so smaller ones are joined. */
-const passThroughBytes = 65_536;
+/** Each batch costs a round trip, so smaller ones are joined. That is cheap only without compression. */
+const passThroughBytes = (codec: BatchHeader['codec']): number => (codec === 'none' ? 500_000 : 65_536);
 const minBytesPerCodec = 16_384;
 /** The largest encoding of a record's length, attributes, timestamp, offset, key length and header count. */
 const maxRecordOverhead = 31;
@@ -160,7 +160,9 @@ function emptyBatch(): { -readonly [Key in Exclude<keyof Batch, 'bytes'>]: Batch
 
 function canPassThrough(header: BatchHeader, maxBytes: number): boolean {
   const isAsProduced = header.recordCount === header.lastOffsetDelta + 1 && !header.hasDeleteHorizon;
-  const fits = header.sizeInBytes >= passThroughBytes && (header.sizeInBytes <= maxBytes || header.recordCount === 1);
+  const fits =
+    header.sizeInBytes >= passThroughBytes(header.codec) &&
+    (header.sizeInBytes <= maxBytes || header.recordCount === 1);
   return isAsProduced && fits && header.timestampType === 'CreateTime';
 }
 

@@ -17,7 +17,7 @@ import { assert, backoffMs, sumOf, type Millis, type TopicPartition, type Uuid }
 import type { BatchHeader } from '@tidelog/protocol';
 import { seal, type Batch, type Encoded } from './batch-encoder.ts';
 import type { OffsetMap } from './offset-map.ts';
-import { problemOf, reasons, type Problem } from './problems.ts';
+import { problemOf, reasons, remedies, type Problem } from './problems.ts';
 
 export interface TopicIdPartition extends TopicPartition {
   readonly topicId: Uuid;
@@ -103,11 +103,19 @@ export class MirroredPartition {
   }
 
   get problem(): Problem | undefined {
-    return this.#checkpoint.state === 'truncated' ? this.problemOf(reasons.truncated) : this.#failure?.problem;
+    return this.#checkpoint.state === 'truncated'
+      ? this.problemOf(this.diverged(reasons.truncated))
+      : this.#failure?.problem;
   }
 
   problemOf(error: unknown): Problem {
     return problemOf(partitionName(this.source), error, this.source.topic);
+  }
+
+  /** Adds the operator's next step to a difference between the two sides. */
+  diverged(reason: string): Error {
+    const phase = this.#merge ? 'merge' : this.#checkpoint.state === 'cut-over' ? 'cutOver' : 'migration';
+    return new Error(`${reason}. ${remedies[phase]}`);
   }
 
   offsetOf(number: number): number {
@@ -137,7 +145,8 @@ export class MirroredPartition {
     const { nextOffset, lastEpoch } = this.#checkpoint;
     if (lastEpoch >= 0 && endOffset >= 0 && endOffset < nextOffset) this.#becomeTruncated();
     // A broker with stale metadata looks like a cluster that was rolled back, but only briefly.
-    if (sourceEpoch >= 0 && sourceEpoch < lastEpoch) throw new KafkaError('FENCED_LEADER_EPOCH', reasons.truncated);
+    if (sourceEpoch >= 0 && sourceEpoch < lastEpoch)
+      throw new KafkaError('FENCED_LEADER_EPOCH', this.diverged(reasons.truncated).message);
     this.#sourceEpoch = sourceEpoch;
   }
 
@@ -159,7 +168,7 @@ export class MirroredPartition {
     const { copied, planned, searchFrom } = this.#checkpoint;
     const own = producers.find((producer) => this.#isOwn(producer));
     if (!this.#merge) {
-      if (end > planned) throw new Error(reasons.foreignWrite);
+      if (end > planned) throw this.diverged(reasons.foreignWrite);
       if (end > copied) return end - 1;
       this.#setCopied(end, end);
     } else if (own !== undefined) this.#setCopied(this.#numberAfter(own), Math.min(searchFrom, end));
@@ -173,7 +182,7 @@ export class MirroredPartition {
     const last = batches.at(-1);
     if (!this.#merge) {
       const isOwn = last === undefined || (this.#isOwn(last) && this.#numberAfter(last) === last.nextOffset);
-      if (!isOwn) throw new Error(reasons.foreignWrite);
+      if (!isOwn) throw this.diverged(reasons.foreignWrite);
       this.#setCopied(end, end);
       return 'located';
     }
@@ -247,7 +256,7 @@ export class MirroredPartition {
 
   onAcknowledged({ recordCount }: Batch, result: { baseOffset: number; logStartOffset: number }, now: Millis): void {
     const { copied } = this.#checkpoint;
-    if (!this.#merge && result.baseOffset !== copied) throw new Error(reasons.foreignWrite);
+    if (!this.#merge && result.baseOffset !== copied) throw this.diverged(reasons.foreignWrite);
     this.#update({ copied: copied + recordCount, searchFrom: result.baseOffset + recordCount });
     this.map.prune(this.#merge ? copied - mergeHistory : Math.min(copied, result.logStartOffset) - 1);
     if (this.#failure?.problem.isTransient === false) this.#maxBatchBytes = maxBatchBytes;
@@ -281,8 +290,8 @@ export class MirroredPartition {
       const advice = `Move its producers to the target, and send the records from offset ${nextOffset} again`;
       if (sourceEnd > nextOffset) this.onFailure(`the source has grown since the cutover. ${advice}`, 0);
       if (targetEnd < planned) this.onFailure(`the target has lost the copied records from offset ${targetEnd}`, 0);
-    } else if (sourceEnd < nextOffset) this.onFailure(reasons.truncated, 0);
-    else if (targetEnd > planned) this.onFailure(reasons.foreignWrite, 0);
+    } else if (sourceEnd < nextOffset) this.onFailure(this.diverged(reasons.truncated), 0);
+    else if (targetEnd > planned) this.onFailure(this.diverged(reasons.foreignWrite), 0);
     else this.#update({ copied: targetEnd });
   }
 
@@ -293,7 +302,7 @@ export class MirroredPartition {
   /** The state is permanent, because the source reuses the offsets and eventually forgets the leader epoch. */
   #becomeTruncated(): never {
     this.#update({ state: 'truncated' });
-    throw new Error(reasons.truncated);
+    throw this.diverged(reasons.truncated);
   }
 
   /** Discards the plan. A sequence number must always mean the same record, so that needs a new producer epoch. */
@@ -307,7 +316,7 @@ export class MirroredPartition {
 
   #setCopied(copied: number, searchFrom: number): void {
     const isMapped = copied >= this.#checkpoint.copied || copied >= this.map.numberOf(0);
-    if (copied < this.#checkpoint.base || !isMapped) throw new Error(reasons.rolledBack);
+    if (copied < this.#checkpoint.base || !isMapped) throw this.diverged(reasons.rolledBack);
     this.#update({ copied, searchFrom });
   }
 

@@ -11,16 +11,17 @@ export interface Problem {
   readonly isTransient?: boolean;
 }
 
-const copyAgain = 'Delete the target topic to copy it again';
-const restart = `${copyAgain}. With --merge, recreate the source topic instead`;
 export const reasons = {
-  notEmpty:
-    'the target topic has other records. Delete it, use --merge, or leave it out with --topic. ' +
-    'For a rollback, first check that the mirror may read the journal of the migration',
-  foreignWrite: `the target has records that this mirror did not write. Stop their producer. ${copyAgain}`,
-  recreated: `the source topic was recreated, and the target has records of the previous one. ${copyAgain}`,
-  truncated: `the source was truncated after its records were copied. ${restart}`,
-  rolledBack: `the target or the journal has lost acknowledged records. ${restart}`,
+  foreignWrite: 'the target has records that this mirror did not write. Stop their producer',
+  truncated: 'the source was truncated after its records were copied',
+  rolledBack: 'the target or the journal has lost acknowledged records',
+};
+
+/** The next steps after the two sides have diverged. None of them loses a record. */
+export const remedies = {
+  migration: 'To start over, save any records that only the target has, and delete the target topic',
+  merge: 'To send all retained records of all topics again, stop the mirror and delete its _tidelog_mirror_ topic',
+  cutOver: 'The target has been in use since the cutover, so keep both topics',
 };
 
 export function problemOf(subject: string, error: unknown, topic?: string): Problem {

@@ -1,6 +1,10 @@
 /** Decides which settings a target topic gets, and where the copy of a partition starts. */
 import type { ResourceConfig } from '@tidelog/client';
 import type { Checkpoint, MirroredPartition } from './mirrored-partition.ts';
+import { remedies } from './problems.ts';
+
+/** A mirror commits its progress on the source as this group, followed by its name. */
+export const groupPrefix = 'tidelog-mirror-';
 
 export type Settings = ResourceConfig['entries'];
 
@@ -26,7 +30,9 @@ const effective = [
   'max.message.bytes',
   'compression.type',
 ];
-export const copiedKeys: readonly string[] = [...effective, 'segment.ms', 'segment.bytes', 'min.cleanable.dirty.ratio'];
+const waitsKey = 'retention.waits.for.groups';
+const explicit = ['segment.ms', 'segment.bytes', 'min.cleanable.dirty.ratio', waitsKey, 'retention.waits.max.bytes'];
+export const copiedKeys: readonly string[] = [...effective, ...explicit];
 
 /** Returns the settings of a target topic. `known` has the keys that the target cluster supports. */
 export function planSettings(source: Settings, known: Settings | undefined, phase: 'copy' | 'final') {
@@ -35,6 +41,8 @@ export function planSettings(source: Settings, known: Settings | undefined, phas
     const { value = null, source: origin } = source[key] ?? {};
     if (value !== null && (effective.includes(key) || origin === 'DYNAMIC_TOPIC_CONFIG')) settings[key] = value;
   }
+  const groups = settings[waitsKey]?.split(',').map((group) => group.trim());
+  if (groups !== undefined) settings[waitsKey] = groups.filter((group) => !group.startsWith(groupPrefix)).join();
   if (Number(settings['segment.bytes']) < minSegmentBytes) settings['segment.bytes'] = String(minSegmentBytes);
   if (phase === 'copy') Object.assign(settings, duringCopy);
   if (phase === 'copy' && Number(settings['max.message.bytes']) < minMessageBytes)
@@ -63,6 +71,19 @@ export function planPredecessor(others: readonly OtherCopy[], { merge = false })
   if (latest.partition.checkpoint.state === 'cut-over' && !merge) return latest.partition;
   const advice = merge ? 'Leave it out with --topic' : 'Run "tidelog mirror cutover" for that mirror first';
   throw new Error(`mirror "${latest.name}" copies this topic in the opposite direction. ${advice}`);
+}
+
+/** Throws unless the target partition of a new migration is empty, or ends where the reversed one has left it. */
+export function checkTargetEnd(end: number, reverse: MirroredPartition | undefined, { isRecreated = false }): void {
+  const expected = reverse?.checkpoint.nextOffset ?? 0;
+  if (end === expected) return;
+  if (reverse !== undefined) {
+    const change = `partition ${reverse.source.partition} of the target ends at offset ${end} instead of ${expected}`;
+    throw new Error(`${change}, where it ended at the cutover. ${remedies.migration}`);
+  }
+  const advice = "Use --merge, or leave it out with --topic. A rollback needs Read on the first mirror's journal";
+  const reason = isRecreated ? 'the source topic was recreated' : `the target topic has other records. ${advice}`;
+  throw new Error(`${reason}. ${remedies.migration}`);
 }
 
 /** Returns the checkpoint of a new copy. After a cutover in the opposite direction, it continues where that ended. */
