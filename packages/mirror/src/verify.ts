@@ -112,7 +112,9 @@ class Comparison {
   #onMissing(record: Record, expected: number): void {
     // A pruned map translates old offsets to its first number, which is below the target's log start offset.
     const isDeleted = this.#policy.includes('delete') && expected < this.#target.logStartOffset;
-    if (isDeleted && this.#mayExpire(record.timestamp)) this.hasExpired = true;
+    // On the way back, the target may have deleted its own records after they were copied.
+    if (isDeleted && (expected < this.#partition.checkpoint.start || this.#mayExpire(record.timestamp)))
+      this.hasExpired = true;
     else this.#add(record, `the record at source offset ${record.offset} is missing on the target`);
   }
 
