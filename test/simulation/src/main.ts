@@ -10,14 +10,15 @@ import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
 import { describeAvailability } from './liveness/liveness-check.ts';
 import { directedRun, livenessScenarios, permanentFaults, type LivenessScenario } from './liveness/partial-faults.ts';
-import type { Mutation } from './mutating.ts';
-import { updateMutationSeeds } from './mutation-search.ts';
+import { mirrorMutations } from './mirror/mirror-mutations.ts';
+import { runMirrorSeed } from './mirror/run-mirror-seed.ts';
+import { updateMutationSeeds, type SearchedMutation } from './mutation-search.ts';
 import { mutations as otherMutations, testedMutations } from './mutations.ts';
 import { runSeed, type RunResult } from './run-seed.ts';
 import { runIncidents } from './tiering/incidents/run-incidents.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';
 
-const mutations = [...otherMutations, ...tieringMutations];
+const mutations = [...otherMutations, ...tieringMutations, ...mirrorMutations];
 
 const flags = readFlags(help(), {
   seed: { type: 'string' },
@@ -28,6 +29,7 @@ const flags = readFlags(help(), {
   debug: { type: 'boolean', default: false },
   all: { type: 'boolean', default: false },
   incidents: { type: 'boolean', default: false },
+  mirror: { type: 'boolean', default: false },
   ordinary: { type: 'boolean', default: false },
   keep: { type: 'boolean', default: false },
   mutation: { type: 'string' },
@@ -41,7 +43,7 @@ const flags = readFlags(help(), {
 /** Seeds that are a multiple of this number run twice, and their trace hashes must be equal. */
 const determinismInterval = 20;
 
-if (flags['update-mutation-seeds']) await updateMutationSeeds(testedMutations);
+if (flags['update-mutation-seeds']) await updateMutationSeeds([...testedMutations, ...mirrorMutations]);
 else process.exitCode = await main();
 
 async function main(): Promise<number> {
@@ -90,7 +92,7 @@ async function run(seed: number, liveness: LivenessScenario | undefined): Promis
     liveness === undefined || flags.ordinary
       ? { seed, mutation, liveness, faults: faultsOf(flags.faults), faultMs: faultMs(), settings: settings() }
       : { seed, mutation, ...directedRun(liveness, settings()) };
-  const simulate = flags.incidents ? runIncidents : runSeed;
+  const simulate = flags.incidents ? runIncidents : flags.mirror ? runMirrorSeed : (named?.run ?? runSeed);
   const result = await simulate({ ...options, onLine: flags.verbose || flags.debug ? print : undefined });
   const runsTwice = flags.twice || seed % determinismInterval === 0;
   if (!runsTwice || result.violation !== undefined) return result;
@@ -126,7 +128,7 @@ function scenariosOf(text: string, seed: number): LivenessScenario[] {
   throw new Error(`unknown scenario "${text}"; expected part of: ${livenessScenarios.map((s) => s.name).join('; ')}`);
 }
 
-function mutationOf(name: string | undefined): Mutation | undefined {
+function mutationOf(name: string | undefined): SearchedMutation | undefined {
   if (name === undefined) return undefined;
   const found = mutations.find((mutation) => mutation.name.includes(name));
   if (found === undefined)
@@ -151,7 +153,9 @@ function report(result: RunResult, liveness: LivenessScenario | undefined): void
   }
   const invariant = 'invariant' in violation ? String(violation.invariant) : 'determinism';
   const twice = invariant === 'determinism' ? ' --twice' : '';
-  const switches = (['all', 'ordinary', 'incidents'] as const).map((name) => (flags[name] ? ` --${name}` : ''));
+  const switches = (['all', 'ordinary', 'incidents', 'mirror'] as const).map((name) =>
+    flags[name] ? ` --${name}` : '',
+  );
   const given = (['mutation', 'faults', 'fault-seconds', 'settings'] as const).map((name) => {
     return flags[name] === undefined ? '' : ` --${name} '${flags[name]}'`;
   });
@@ -186,6 +190,7 @@ function help(): string {
     '--twice                   check every seed for determinism, not only one in 20',
     '--all                     enable all optional workloads and fault categories',
     '--incidents               lose disks, objects and topics, and recover them from the backup',
+    '--mirror                  run "tidelog mirror" between clusters, with its own faults and settings',
     "--mutation 'name'         inject a known bug, which the simulator should detect",
     '  --ordinary              with the settings and faults of the seed, not those of the mutation',
     "--liveness 'name'         require progress during each permanent fault that matches, or 'all'",

@@ -13,6 +13,11 @@ import { Violation } from './violation.ts';
 const maxSeed = 40;
 const defaultFaultMs = 60_000;
 
+export interface SearchedMutation extends Pick<Mutation, 'name' | 'breaks' | 'faultMs' | 'apply'> {
+  /** The kind of run that exposes the bug. Defaults to `runSeed`. */
+  readonly run?: typeof runSeed;
+}
+
 export interface Detection {
   readonly seed: number;
   /** How long faults were injected before the violation, in virtual milliseconds. */
@@ -25,12 +30,12 @@ export interface Detection {
  *
  * @throws Error if no seed detects the mutation.
  */
-export async function detect(mutation: Mutation): Promise<Detection> {
-  const { name, breaks, faultMs = defaultFaultMs } = mutation;
+export async function detect(mutation: SearchedMutation): Promise<Detection> {
+  const { name, breaks, faultMs = defaultFaultMs, run = runSeed } = mutation;
   const first = (recorded as Partial<Record<string, number>>)[name] ?? 1;
   const others = new Set<string>();
   for (const seed of new Set([first, ...Array.from({ length: maxSeed }, (_, index) => index + 1)])) {
-    const { violation, virtualMs } = await runSeed({ seed, mutation, faultMs });
+    const { violation, virtualMs } = await run({ seed, mutation, faultMs });
     if (violation === undefined) continue;
     if (!(violation instanceof Violation)) throw violation;
     if (breaks.includes(violation.invariant)) return { seed, faultMs: Math.min(virtualMs, faultMs) };
@@ -40,7 +45,7 @@ export async function detect(mutation: Mutation): Promise<Detection> {
 }
 
 /** Rewrites mutation-seeds.json, and prints each mutation's seed as it is found. */
-export async function updateMutationSeeds(mutations: readonly Mutation[]): Promise<void> {
+export async function updateMutationSeeds(mutations: readonly SearchedMutation[]): Promise<void> {
   const seeds: Record<string, number> = {};
   for (const mutation of mutations) {
     const { seed } = await detect(mutation);

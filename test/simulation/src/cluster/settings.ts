@@ -31,6 +31,8 @@ export type QuorumKind = 'static' | 'dynamic' | 'auto-join' | 'upgraded';
 export interface ClusterSettings {
   /** The number of brokers. The first three are also controllers, unless the controllers are dedicated. */
   readonly brokers: number;
+  /** A node's host name is this letter and its ID. Only a run with several clusters can use another one than `n`. */
+  readonly hostPrefix: string;
   readonly partitions: number;
   /** The replication factor of the workloads' topics. */
   readonly replicationFactor: number;
@@ -230,6 +232,7 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
   const brokers = random.next() < 0.7 ? 3 : 4;
   return {
     brokers,
+    hostPrefix: 'n',
     partitions: 1 + random.below(3),
     flushBeforeAck: random.next() < 0.5,
     segmentBytes: oneOf(1_073_741_824, 100_000, 20_000),
@@ -295,11 +298,12 @@ const expiryProperties = {
 };
 
 export function propertiesOf(nodeId: number, settings: ClusterSettings): Properties {
+  const host = `${settings.hostPrefix}${nodeId}`;
   const isBroker = nodeId <= settings.brokers;
   const isController = controllerIdsOf(settings).includes(nodeId);
   const roles = [
-    ...(isBroker ? [{ name: 'broker', listener: `PLAINTEXT://n${nodeId}:${brokerPort}` }] : []),
-    ...(isController ? [{ name: 'controller', listener: `CONTROLLER://n${nodeId}:${controllerPort}` }] : []),
+    ...(isBroker ? [{ name: 'broker', listener: `PLAINTEXT://${host}:${brokerPort}` }] : []),
+    ...(isController ? [{ name: 'controller', listener: `CONTROLLER://${host}:${controllerPort}` }] : []),
   ];
   const hasRetention = settings.machineFaults || settings.retentionBytes >= 0 || settings.cleanedTopics;
   const texts = {
@@ -337,7 +341,7 @@ export function propertiesOf(nodeId: number, settings: ClusterSettings): Propert
 function quorumProperties(settings: ClusterSettings): Readonly<Record<string, string>> {
   const { quorum } = settings;
   const controllerIds = controllerIdsOf(settings);
-  const servers = controllerIds.map((id) => `n${id}:${controllerPort}`);
+  const servers = controllerIds.map((id) => `${settings.hostPrefix}${id}:${controllerPort}`);
   if (quorum === 'static' || quorum === 'upgraded') {
     return { 'controller.quorum.voters': servers.map((server, i) => `${controllerIds[i]}@${server}`).join(',') };
   }
@@ -357,7 +361,7 @@ export function initialVotersOf(
   if (quorum === 'static' || quorum === 'upgraded') return () => undefined;
   if (quorum === 'auto-join') return (nodeId) => ({ kind: nodeId === 1 ? 'standalone' : 'none' });
   const voters = controllerIds.map((nodeId) => {
-    return { nodeId, host: `n${nodeId}`, port: controllerPort, directoryId: randomUuid(random) };
+    return { nodeId, host: `${settings.hostPrefix}${nodeId}`, port: controllerPort, directoryId: randomUuid(random) };
   });
   return (nodeId) => (controllerIds.includes(nodeId) ? { kind: 'initialControllers', voters } : { kind: 'none' });
 }

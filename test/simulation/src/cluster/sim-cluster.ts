@@ -3,7 +3,7 @@
  * first one ends the run.
  */
 import { shardFailureMessage } from '@tidelog/coordinator';
-import type { LogFields, SeededRandom } from '@tidelog/core';
+import { randomUuid, type LogFields, type SeededRandom } from '@tidelog/core';
 import type { MemoryBucket } from '@tidelog/remote';
 import { LossBudget } from '../faults/loss-budget.ts';
 import { ClockWatch } from '../oracle/clock-watch.ts';
@@ -41,6 +41,8 @@ export interface SimClusterOptions {
   readonly onLine: (line: LogLine) => void;
   /** The content of the object store, if another cluster shares it. */
   readonly bucket?: MemoryBucket | undefined;
+  /** Another cluster, whose scheduler and network this one shares. */
+  readonly neighbor?: SimCluster | undefined;
 }
 
 const clusterId = 'c2ltdWxhdGlvbi1jbHVzdA';
@@ -51,7 +53,7 @@ const clusterId = 'c2ltdWxhdGlvbi1jbHVzdA';
 const driftRange = 0.002;
 
 export class SimCluster {
-  readonly scheduler = new Scheduler();
+  readonly scheduler: Scheduler;
   readonly settings: ClusterSettings;
   readonly network: SimNetwork;
   /** Undefined in a run without tiering. */
@@ -79,11 +81,12 @@ export class SimCluster {
   #corruption: Corruption | undefined;
   #violation: Error | undefined;
 
-  constructor({ random, settings, onLine, bucket }: SimClusterOptions) {
+  constructor({ random, settings, onLine, bucket, neighbor }: SimClusterOptions) {
+    this.scheduler = neighbor?.scheduler ?? new Scheduler();
     this.settings = settings;
     this.onLine = onLine;
     this.budget = new LossBudget(this);
-    this.network = new SimNetwork(this.scheduler, random.fork());
+    this.network = neighbor?.network ?? new SimNetwork(this.scheduler, random.fork());
     this.objectStore = settings.tiering ? new SimObjectStore(this.scheduler, random.fork(), bucket) : undefined;
     this.scheduler.onError = (error, owner) => this.fail(error, owner);
     const host: NodeHost = {
@@ -91,7 +94,7 @@ export class SimCluster {
       scheduler: this.scheduler,
       network: this.network,
       objectStore: this.objectStore,
-      clusterId,
+      clusterId: neighbor === undefined ? clusterId : randomUuid(random),
       log: (line) => this.#line(line),
       onFatal: (node, error) => this.#onFatal(node, error),
       fail: (violation) => this.fail(violation),
