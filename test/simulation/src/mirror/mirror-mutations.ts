@@ -73,7 +73,8 @@ export const mirrorMutations: readonly Required<SearchedMutation>[] = [
         'set',
         (original) =>
           function (this: Journal, key, value) {
-            original.call(this, key, key.startsWith('group/') ? { ...(value as object), unconfirmed: [] } : value);
+            if (key.startsWith('group/')) Object.assign(value, { unconfirmed: [] });
+            original.call(this, key, value);
           },
       ),
   },
