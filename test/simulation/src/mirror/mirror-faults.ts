@@ -147,6 +147,7 @@ export class MirrorNemesis {
   }
 
   heal(): void {
+    this.#setup.target.note('the faults end');
     this.#isActive = false;
     for (const run of this.#repairs) run();
   }

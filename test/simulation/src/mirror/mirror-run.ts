@@ -38,16 +38,13 @@ export class MirrorRun {
 
   /** Runs the workload and the mirror under faults, and then heals the faults. */
   async copy(faultMs: Millis): Promise<void> {
-    const { scenario, target, random } = this.#setup;
+    const { scenario, random } = this.#setup;
     const moves = !scenario.merge && !scenario.hasLateRequests && random.next() < 0.6;
     this.#host.start();
     await Promise.all([
       this.workload.run(faultMs),
       moves ? this.#operator.sleep(faultMs * random.next()).then(() => this.#moveGroup(faultMs)) : undefined,
-      this.#operator.sleep(faultMs + idleFaultMs).then(() => {
-        target.note('the faults end');
-        this.#nemesis.heal();
-      }),
+      this.#operator.sleep(faultMs + idleFaultMs).then(() => this.#nemesis.heal()),
     ]);
   }
 

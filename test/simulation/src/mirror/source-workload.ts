@@ -132,7 +132,8 @@ export class SourceWorkload {
   /** An offset can be that of a marker, or of an aborted or removed record. */
   async #commitOffsets(): Promise<void> {
     const random = this.#random;
-    for (const group of this.#scenario.merge ? [] : this.#groups) {
+    if (this.#scenario.merge) return;
+    for (const group of this.#groups) {
       const chosen = [...this.#ends.values()].filter(() => random.next() < 0.6);
       const offsets = nestPartitions(chosen, ({ end }) => ({
         offset: group === movingGroup ? end : random.below(end + 1),
