@@ -55,7 +55,10 @@ export async function compareGroups(
       const [current, history] = [currents[topic]?.[partition], journal.get(key) ?? { unconfirmed: [] }];
       const wanted = { ...value, translated: copy.translate(value.offset) };
       const isDue = needsCommit(wanted, current, history, copy.checkpoint);
-      return { topic, partition, copy, key, wanted, current, history, isDue };
+      // Until the journal has the last commit, the mirror cannot distinguish the group's own commits from older ones.
+      const isSaved =
+        !isDue && history.last?.translated === wanted.translated && history.last.metadata === wanted.metadata;
+      return { topic, partition, copy, key, wanted, current, history, isDue, isSaved };
     });
     return { groupId, offsets, topics: Object.keys(relevant.get(groupId) ?? {}) };
   });

@@ -148,7 +148,8 @@ export async function inspectGroups(options: MirrorOptions, { journal, partition
     const isWaiting =
       isIncomplete ||
       offsets.some(
-        ({ isDue, wanted, copy }) => isDue || copy.position < Math.min(wanted.offset, endOf(copy.source) ?? Infinity),
+        ({ isSaved, wanted, copy }) =>
+          !isSaved || copy.position < Math.min(wanted.offset, endOf(copy.source) ?? Infinity),
       );
     const hasMoved = offsets.some(({ current, wanted }) => current?.offset !== wanted.translated);
     if (offsets.length > 0) states.set(groupId, isWaiting ? 'waiting' : hasMoved ? 'moved' : 'ready');
