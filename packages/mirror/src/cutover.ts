@@ -36,7 +36,7 @@ export async function cutOver(options: MirrorOptions): Promise<{ problems: strin
     problems.push(
       ...after.problems,
       ...(await groupsIn(['active', 'waiting'], options, after)),
-      ...(await writers(options, before)),
+      ...(await writers(options, { ...after, endOf: before.endOf })),
     );
     after.warnings.push(...(await mirror.syncAcls()));
     for (const topic of mirror.journal.topics.filter((name) => !isSelected(options, name)))
@@ -94,13 +94,7 @@ async function drain(options: MirrorOptions, mirror: Mirror, { endOf }: Inspecti
   const filter = new ProblemFilter();
   // The coordinator begins a transaction only after the previous one has become visible to readers.
   const publish = () => mirror.journal.save().then(() => mirror.journal.touch());
-  for (const step of [
-    () => mirror.syncTopics(),
-
-    records,
-    () => mirror.syncGroups(),
-    publish,
-  ]) {
+  for (const step of [() => mirror.syncTopics(), records, () => mirror.syncGroups(), publish]) {
     for (;;) {
       const problems = (await step().catch((error: unknown) => [problemOf(options.name, error)])) ?? [];
       mirror.journal.fenced.throwIfAborted();

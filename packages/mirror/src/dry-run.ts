@@ -1,15 +1,7 @@
 /** Lists what a mirror would and would not copy, and the permissions that it lacks. It changes nothing. */
 import { routeTo, settle, type Kafka } from '@tidelog/client';
 import { mapConcurrently, zeroUuid } from '@tidelog/core';
-import {
-  AclOperationCode,
-  DescribeCluster,
-  EndTxn,
-  ErrorCode,
-  Heartbeat,
-  Metadata,
-  type AclOperation,
-} from '@tidelog/protocol';
+import { AclOperationCode, EndTxn, ErrorCode, Heartbeat, Metadata, type AclOperation } from '@tidelog/protocol';
 import { describeProblems, problemOf, type Problem } from './core/problems.ts';
 import { copiedKeys, groupPrefix, planSettings } from './core/topic-plan.ts';
 import { isCopiedGroup } from './groups.ts';
@@ -116,9 +108,9 @@ async function missingPermissions(
     if (errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED) require(kafka, `group ${groupId}`, ['READ']);
   };
   const onCluster = async (kafka: Kafka, needed: AclOperation[]): Promise<void> => {
-    const response = await kafka.cluster.request(routeTo.anyBroker, DescribeCluster, {
-      includeClusterAuthorizedOperations: true,
-    });
+    // Metadata has this field up to version 10. Unlike DescribeCluster, it also exists before Kafka 2.8.
+    const request = { topics: [], allowAutoTopicCreation: false, includeClusterAuthorizedOperations: true };
+    const response = await kafka.cluster.request(routeTo.anyBroker, Metadata, request, { maxVersion: 10 });
     require(kafka, 'cluster', needed, response.clusterAuthorizedOperations);
   };
   const home = merge ? source : target;

@@ -91,7 +91,9 @@ export async function inspect(options: MirrorOptions) {
   const partitions: MirroredPartition[] = [];
   for (const topic of topics) {
     const targetId = target.cluster.metadata.topic(topic.name)?.topicId;
-    const started = journal.partitionsOf(topic).filter((one) => merge || one.target.topicId === targetId);
+    const started: MirroredPartition[] = [];
+    for (const one of journal.partitionsOf(topic))
+      if (merge || (one.target.topicId === targetId && !(await sync.isSuperseded(one)))) started.push(one);
     partitions.push(...started);
     if (started.length === topic.partitions.length) continue;
     const reason = merge ? notStarted : await sync.check(topic).then(() => notStarted, errorMessage);
@@ -100,13 +102,7 @@ export async function inspect(options: MirrorOptions) {
   for (const partition of partitions) {
     partition.onInspected(endOf(partition.source), targetEndOf(partition.target));
     const { problem, checkpoint } = partition;
-    const { state, generation } = checkpoint;
-    const later =
-      problem && state === 'cut-over'
-        ? await sync.laterCopies(partition.source, partition.target.topicId, generation)
-        : [];
-    if (later.length > 0) warnings.push(partition.problemOf('a rollback has started. Exchange --from and --to'));
-    else if (problem !== undefined) problems.push(problem);
+    if (problem !== undefined) problems.push(problem);
     if (checkpoint.lost > 0)
       warnings.push(partition.problemOf(`the source deleted ${checkpoint.lost} offsets before they were copied`));
   }
@@ -117,7 +113,10 @@ export async function inspect(options: MirrorOptions) {
   const startOf = await listOffsets(source, waiting, 'earliest', []);
   const waitingLag = sumOf(waiting, (one) => Math.max(0, (endOf(one) ?? 0) - (startOf(one) ?? 0)));
   const dueAt = (journal.get('seenAt') ?? 0) + (journal.get('owner')?.intervalMs ?? -Infinity) + heartbeatGraceMs;
-  const isCutOver = partitions.length > 0 && partitions.every(({ checkpoint }) => checkpoint.state === 'cut-over');
+  const isCutOver =
+    partitions.length > 0 &&
+    waiting.length === 0 &&
+    partitions.every(({ checkpoint }) => checkpoint.state === 'cut-over');
   const state: MirrorStatus['state'] = isCutOver
     ? 'cut-over'
     : source.cluster.world.clock.wall() < dueAt
@@ -128,7 +127,10 @@ export async function inspect(options: MirrorOptions) {
   return { state, journal, partitions, settingsOf, endOf, waiting, waitingLag, problems, reported, warnings };
 }
 
-export async function inspectGroups(options: MirrorOptions, { journal, partitions, endOf, waiting }: Inspection) {
+export async function inspectGroups(
+  options: MirrorOptions,
+  { journal, partitions, endOf, waiting, settingsOf }: Inspection,
+) {
   const { listed, groups, problems } = await compareGroups(options, journal, partitions);
   const states = new Map<string, GroupStatus['state']>();
   const read = groups.flatMap(({ offsets }) => offsets);
@@ -136,6 +138,7 @@ export async function inspectGroups(options: MirrorOptions, { journal, partition
   const sourceStartOf = await listOffsets(options.source, read, 'earliest', problems);
   for (const { groupId, offsets, topics } of groups) {
     const expired = offsets.find((one) => {
+      if (settingsOf(one.topic)['cleanup.policy']?.value === 'compact') return false;
       const isOnSource = one.wanted.offset >= (sourceStartOf(one) ?? 0);
       return isOnSource && Math.max(one.wanted.translated, one.current?.offset ?? 0) < (targetStartOf(one) ?? 0);
     });

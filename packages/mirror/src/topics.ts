@@ -3,7 +3,7 @@ import { brokerError, hasCode, murmur2, settle, type AdminOptions, type Kafka, t
 import { getOrCreate, isInternalTopic, mapConcurrently, must, zeroUuid, type Millis, type Uuid } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { MirroredPartition, TopicIdPartition } from './core/mirrored-partition.ts';
-import { problemOf, type Problem } from './core/problems.ts';
+import { describeProblems, problemOf, type Problem } from './core/problems.ts';
 import {
   checkTargetEnd,
   copiedKeys,
@@ -19,7 +19,7 @@ import type { MirrorOptions } from './options.ts';
 
 const internalTopics = /^(__|_schemas$|_confluent|_redpanda)/;
 const queueKey = 'job.queue.enable';
-/** How long the journals of other mirrors are reused for a topic that could not start. */
+/** How long the journals of other mirrors are reused for a topic that is cut over or could not start. */
 const otherJournalsMs: Millis = 30_000;
 
 /** Returns the settings of a topic, or throws the error that describing them gave. */
@@ -39,7 +39,7 @@ export function isSelected({ topics }: MirrorOptions, name: string): boolean {
   return !isInternalTopic(name) && !name.startsWith(journalPrefix) && (topics?.(name) ?? !internalTopics.test(name));
 }
 
-/** Returns the source topics to copy with their settings, and the selected job queues, which cannot be copied. */
+/** Returns the source topics to copy with their settings, and warnings about what cannot be copied. */
 export async function selectTopics(options: MirrorOptions, attempts: AdminOptions = {}) {
   const { admin, cluster } = options.source;
   const names = (await admin.listTopics(attempts)).filter((name) => isSelected(options, name));
@@ -54,6 +54,8 @@ export async function selectTopics(options: MirrorOptions, attempts: AdminOption
       problems.push(problemOf(name, error, name));
     }
   }
+  if (topics.some(({ topicId }) => topicId === zeroUuid))
+    warnings.push(problemOf('source', 'before Kafka 2.8, only "tidelog mirror verify" detects a recreated topic'));
   if (names.length === 0) problems.push({ subject: 'source', reason: 'no topic matches. Check --topic and the ACLs' });
   return { names, topics, settingsOf, problems, warnings };
 }
@@ -75,6 +77,7 @@ export class TopicSync {
   readonly #compared = new Set<string>();
   #others: { readonly journals: Promise<Journal[][]>; readonly loadedAt: Millis } | undefined;
   #passStartedAt: Millis = -Infinity;
+  #warnings: string[] = [];
 
   constructor(options: MirrorOptions, journal: Journal) {
     this.#options = options;
@@ -93,7 +96,10 @@ export class TopicSync {
   /** Brings the target's topics up to date, and returns the problems of those for which that failed. */
   async sync(attempts: AdminOptions): Promise<Problem[]> {
     const { source, target, merge = false, logger } = this.#options;
-    const { names, topics, settingsOf, problems } = await selectTopics(this.#options, attempts);
+    const { names, topics, settingsOf, problems, warnings } = await selectTopics(this.#options, attempts);
+    const lines = describeProblems(warnings);
+    for (const line of lines) if (!this.#warnings.includes(line)) logger.warn({}, line);
+    this.#warnings = lines;
     this.#passStartedAt = source.cluster.world.clock.monotonic();
     const listed = new Set(names);
     for (const name of this.#partitions.keys().filter((known) => !listed.has(known))) {
@@ -123,7 +129,7 @@ export class TopicSync {
           );
           const nextOffset = must(offsets[one.topic]?.[one.partition]);
           const checkpoint = firstCheckpoint({ ...start, producerId, nextOffset }, reverse?.checkpoint);
-          this.#journal.add(one, targetId, checkpoint, reverse?.map.inverted());
+          this.#journal.add(one, targetId, checkpoint, reverse?.invertedMap());
         }
         if ((this.#journal.get(`topic/${topic.name}`)?.targetId ?? targetId) !== targetId)
           logger.warn({}, `${topic.name}: the target topic has a new ID, so all retained records are sent again`);
@@ -156,7 +162,7 @@ export class TopicSync {
       const source = { topic: name, topicId, partition };
       const own = existing && this.#journal.partition(source, existing.topicId)?.checkpoint;
       if (own !== undefined && own.state !== 'cut-over') continue;
-      const others = existing ? await this.laterCopies(source, existing.topicId, own?.generation ?? -1) : [];
+      const others = existing ? await this.#laterCopies(source, existing.topicId, own?.generation ?? -1) : [];
       const reverse = planPredecessor(others, this.#options);
       if (own !== undefined && reverse === undefined) continue;
       ends ??= must((await target.admin.listOffsets({ [name]: 'latest' }))[name]);
@@ -170,6 +176,11 @@ export class TopicSync {
       starts.push({ source, targetPartition, searchFrom, reverse });
     }
     return { existing, starts };
+  }
+
+  /** Returns true if a rollback has followed the partition's cutover, so that the partition must start again. */
+  async isSuperseded({ source, target, checkpoint: { state, generation } }: MirroredPartition): Promise<boolean> {
+    return state === 'cut-over' && (await this.#laterCopies(source, target.topicId, generation)).length > 0;
   }
 
   #isCutOver({ name: topic, topicId }: Topic, existing: Topic | undefined): boolean {
@@ -192,9 +203,9 @@ export class TopicSync {
   }
 
   /** Looks for later generations of a partition in all journals on both clusters. */
-  async laterCopies(source: TopicIdPartition, targetId: Uuid, generation: number) {
+  async #laterCopies(source: TopicIdPartition, targetId: Uuid, generation: number) {
     const key = `${source.topic}/${source.partition}/${targetId}`;
-    const maxAgeMs = this.#compared.has(key) ? (generation < 0 ? otherJournalsMs : Infinity) : 0;
+    const maxAgeMs = this.#compared.has(key) ? otherJournalsMs : 0;
     if (this.#others === undefined || this.#others.loadedAt < this.#passStartedAt - maxAgeMs) {
       const journals = Promise.all([this.#loadJournals({ merge: true }), this.#loadJournals({ merge: false })]);
       journals.catch(() => (this.#others = undefined));

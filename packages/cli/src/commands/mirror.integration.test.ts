@@ -78,7 +78,8 @@ test('a topic and its group migrate, return, and migrate again', async () => {
   await expect.poll(() => textOf(from, 'trip')).toBe('abcde');
   expect(await cutOver(back.options)).toMatchObject({ problems: [] });
   expect(await source.admin.committedOffsets('traveler')).toEqual({ trip: { 0: 5 } });
-  expect(await cli('trip', 'status')).toEqual(output(0, /a rollback has started/));
+  for (const command of ['status', 'verify', 'cutover'])
+    expect(await cli('trip', command)).toEqual(output(1, /trip: the copy has not started/));
   expect(await forward.ended).toBeInstanceOf(TakenOverError);
 
   await from.produce('trip', letters('f'));

@@ -11,6 +11,7 @@ import {
 } from '@tidelog/protocol';
 import { sizeOfVarint, sizeOfVarlong, writeBatchHeader, writeVarint, writeVarlong } from '@tidelog/protocol';
 import type { BatchHeader, BatchSlice, Codec, RecordCursor } from '@tidelog/protocol';
+import { remedies } from './problems.ts';
 
 export interface Fetched {
   readonly records: Chunks | null;
@@ -50,7 +51,7 @@ const magicPosition = 16;
 /** Yields the batches of a response, and whether a `read_committed` consumer receives their records. */
 export function* checkedBatches({ records, abortedTransactions }: Fetched): Generator<[BatchSlice, boolean]> {
   if (records === null || records.byteLength <= magicPosition) return;
-  const advice = 'Repair it, or skip it with "tidelog delete-records"';
+  const advice = remedies.skip;
   if (records.contiguous(magicPosition, 1)[0] !== 2) throw new Error(`a batch predates Kafka 0.11. ${advice}`);
   const visible = new VisibleBatches(abortedTransactions);
   for (const batch of batchesOf(records)) {

@@ -81,6 +81,15 @@ test('a producer ID is replaced before its epochs are exhausted', () => {
   expect(partition.checkpoint).toMatchObject({ producerId: 9, producerEpoch: 0, base: 5 });
 });
 
+test('a rollback translates the end of the copy to the offset after a trailing marker', () => {
+  const map = restarted({ nextOffset: 111 }).invertedMap();
+  expect([9, 10].map((offset) => map.numberOf(offset))).toEqual([109, 111]);
+  // The first new record follows an aborted transaction.
+  map.append(111, 14);
+  expect([10, 12, 14, 15].map((offset) => map.numberOf(offset))).toEqual([111, 111, 111, 112]);
+  expect(map.offsetOf(111)).toBe(14);
+});
+
 test('a truncated source stops the partition permanently', () => {
   const partition = restarted();
   partition.onValidated(4, 110);

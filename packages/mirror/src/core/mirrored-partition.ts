@@ -127,6 +127,13 @@ export class MirroredPartition {
     return Math.min(this.map.numberOf(offset), this.#checkpoint.copied);
   }
 
+  /** Returns the map of a rollback. Its last run skips any transaction markers at the end of the source. */
+  invertedMap(): OffsetMap {
+    const map = this.map.inverted();
+    map.append(this.#checkpoint.nextOffset, this.#checkpoint.planned);
+    return map;
+  }
+
   isDue(now: Millis): boolean {
     return this.#checkpoint.state === 'copying' && now >= (this.#failure?.retryAt ?? now);
   }
@@ -271,7 +278,7 @@ export class MirroredPartition {
       this.onFailure(conflicts.test(code) ? new KafkaError(code, `${message}`, { retriable: true }) : error, now);
     } else if (batch.recordCount > 1) this.#maxBatchBytes = batch.size / 2;
     else {
-      const advice = 'Change the settings of the topic, or skip the record with "tidelog delete-records" on the source';
+      const advice = `Change the topic's settings on the ${this.#merge ? 'target' : 'source'}. ${remedies.skip}`;
       this.onFailure(`the record at source offset ${this.position} was rejected. ${message}. ${advice}`, now);
     }
   }

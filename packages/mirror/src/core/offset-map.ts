@@ -38,7 +38,7 @@ export class OffsetMap {
     return this.#project(0, number);
   }
 
-  /** Maps a number, which must be higher than all others, and the numbers that follow it. */
+  /** Maps a number, which must not be lower than any other, and the numbers that follow it. */
   append(number: number, offset: number): void {
     const last = this.#pages.length - 1;
     const pairs = this.#pairsOf(last);

@@ -17,10 +17,11 @@ export const reasons = {
   rolledBack: 'the target or the journal has lost acknowledged records',
 };
 
-/** The next steps after the two sides have diverged. None of them loses a record. */
+/** The next steps for a partition that has stopped. Each says what it would delete. */
 export const remedies = {
   migration: 'To start over, save any records that only the target has, and delete the target topic',
   merge: 'To send all retained records of all topics again, stop the mirror and delete its _tidelog_mirror_ topic',
+  skip: 'If the source no longer needs it or any earlier record, "tidelog delete-records" skips it',
   cutOver: 'The target has been in use since the cutover, so keep both topics',
 };
 
