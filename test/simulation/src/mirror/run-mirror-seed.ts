@@ -94,6 +94,7 @@ async function migrate(simulation: Simulation): Promise<void> {
   if (!scenario.returns) return;
   target.note('the way back begins');
   const back = createRun({ ...simulation, target: source, scenario: { ...scenario, recordAgeMs: 0 } }, target, copies);
+  await back.workload.skipDeletedRecords();
   await back.workload.prepare(forth.workload.topics);
   await back.copy(faultMs / 2);
   await back.finish();

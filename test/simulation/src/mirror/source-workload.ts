@@ -33,6 +33,8 @@ export class SourceWorkload {
   #count = 0;
   /** The partition whose records are deleted. The way back uses another one, so that each side lacks some records. */
   #trimmed = 'events-0';
+  /** The lowest offset of events-0 to which a group is reset. */
+  #resetFloor = 0;
 
   constructor(kafka: Kafka, history: CopyHistory, scenario: Scenario, random: SeededRandom) {
     this.#kafka = kafka;
@@ -58,6 +60,14 @@ export class SourceWorkload {
     await this.burst();
     if (existing.length > 0) this.#trimmed = 'events-1';
     else if (this.#random.next() < 0.3) await this.#deleteRecords();
+  }
+
+  /** Keeps the groups after the records that the old cluster may have deleted. A cutover rightly requires that. */
+  async skipDeletedRecords(): Promise<void> {
+    const { admin } = this.#kafka;
+    const ends = await admin.listOffsets({ events: { 0: 'latest' } });
+    this.#resetFloor = must(ends['events']?.[0]);
+    for (const group of groups) await admin.alterConsumerGroupOffsets(group, ends);
   }
 
   /** Writes a few records, and commits offsets. */
@@ -135,8 +145,9 @@ export class SourceWorkload {
     if (this.#scenario.merge) return;
     for (const group of this.#groups) {
       const chosen = [...this.#ends.values()].filter(() => random.next() < 0.6);
-      const offsets = nestPartitions(chosen, ({ end }) => ({
-        offset: group === movingGroup ? end : random.below(end + 1),
+      const floorOf = (one: TopicPartition): number => (partitionName(one) === 'events-0' ? this.#resetFloor : 0);
+      const offsets = nestPartitions(chosen, (one) => ({
+        offset: group === movingGroup ? one.end : Math.max(floorOf(one), random.below(one.end + 1)),
         metadata: `${this.#history.name}${++this.#count}`,
       }));
       if (chosen.length > 0) await this.#kafka.admin.alterConsumerGroupOffsets(group, offsets);
