@@ -42,7 +42,10 @@ export function reportOf(results: Results): Report {
   );
   const path = 'images/performance-summary.svg';
   charts.set(path, chartOf(brokers.filter(({ baseline }) => baseline !== undefined)));
-  blocks.set('summary chart', `![A bar chart that compares Tidelog and ${kafkaLabel} in throughput, latency and resource use](../${path})`);
+  blocks.set(
+    'summary chart',
+    `![A bar chart that compares Tidelog and ${kafkaLabel} in throughput, latency and resource use](../${path})`,
+  );
   blocks.set('summary', `${tableOf(brokers)}\n\n${tableOf(clients)}`.trim());
   blocks.set('environment', environmentOf(Object.values(results)));
   blocks.set('warm-up', warmUpOf(results));
