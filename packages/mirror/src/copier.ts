@@ -169,8 +169,10 @@ export class Copier {
         const { partition, target } = task;
         const [end, isUncertain] = [endOf(target).offset, partition.isUncertain(target.currentLeaderEpoch)];
         if (isUncertain && end < logEndOf(target).endOffset) {
-          if (poll < replicationPolls) return void tasks.push(task);
-          throw new KafkaError('NOT_ENOUGH_REPLICAS', 'the target has not replicated its last records');
+          if (poll === replicationPolls)
+            throw new KafkaError('NOT_ENOUGH_REPLICAS', 'the target has not replicated its last records');
+          tasks.push(task);
+          return;
         }
         const offset = partition.onTargetEnd(end, merge && isUncertain ? producersOf(target).activeProducers : []);
         const result =

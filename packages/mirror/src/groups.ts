@@ -81,8 +81,8 @@ export async function syncGroups(...args: Parameters<typeof compareGroups>): Pro
       if (due.length > 0) await target.admin.alterConsumerGroupOffsets(groupId, changes, { retry: false });
       for (const { key, history, wanted } of due) journal.set(key, { ...history, last: wanted });
     } catch (error) {
-      if (!hasCode(error, 'NON_EMPTY_GROUP')) return void problems.push(problemOf(`group ${groupId}`, error));
-      for (const { key, history } of due) journal.set(key, history);
+      if (!hasCode(error, 'NON_EMPTY_GROUP')) problems.push(problemOf(`group ${groupId}`, error));
+      else for (const { key, history } of due) journal.set(key, history);
     }
   });
   await journal.save();

@@ -16,7 +16,7 @@ function restarted({ merge = false, copied = 0, ...changes }: Partial<Checkpoint
 
 /** Returns the header of a batch with four records. */
 function batch(producerId: number, baseOffset: number, recordBytes = 1): BatchHeader {
-  const records = new Array(4).fill({ key: null, value: Buffer.alloc(recordBytes), timestamp: 0 });
+  const records = Array.from({ length: 4 }, () => ({ key: null, value: Buffer.alloc(recordBytes), timestamp: 0 }));
   return new BatchHeader(buildBatch({ records, baseOffset, producerId, producerEpoch: 0, baseSequence: 0 }), 0);
 }
 
