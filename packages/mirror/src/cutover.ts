@@ -27,6 +27,8 @@ export async function cutOver(options: MirrorOptions): Promise<{ problems: strin
   const problems = [...before.problems, ...before.reported.filter(({ topic, isTransient }) => topic && !isTransient)];
   await sleep(source.cluster.world, quietMs);
   problems.push(...(await groupsIn(['active'], options, before)), ...(await writers(options, before)));
+  if (before.state === 'cut-over')
+    before.warnings.push(problemOf(options.name, 'already cut over, so nothing was copied'));
   if (problems.length > 0 || before.state === 'cut-over') return resultOf(problems, before);
   const mirror = new Mirror(options);
   try {

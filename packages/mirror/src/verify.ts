@@ -27,7 +27,7 @@ export async function verifyMirror(
     const difference = await comparison.run(() => ++records % 10_000 === 0 && report());
     if (difference !== undefined) problems.push(partition.problemOf(partition.diverged(difference)));
     if (comparison.hasExpired)
-      warnings.push(partition.problemOf('retention has deleted more on the target than on the source'));
+      warnings.push(partition.problemOf('the target has deleted old records that the source still has'));
     done++;
     report();
   });
@@ -113,7 +113,8 @@ class Comparison {
     // A pruned map translates old offsets to its first number, which is below the target's log start offset.
     const isDeleted = this.#policy.includes('delete') && expected < this.#target.logStartOffset;
     // On the way back, the target may have deleted its own records after they were copied.
-    if (isDeleted && (expected < this.#partition.checkpoint.start || this.#mayExpire(record.timestamp)))
+    const { generation, start } = this.#partition.checkpoint;
+    if (isDeleted && ((generation === 1 && expected < start) || this.#mayExpire(record.timestamp)))
       this.hasExpired = true;
     else this.#add(record, `the record at source offset ${record.offset} is missing on the target`);
   }

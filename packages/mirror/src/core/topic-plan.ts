@@ -69,7 +69,7 @@ export function planPredecessor(others: readonly OtherCopy[], { merge = false })
   if (latest === undefined) return undefined;
   if (!latest.isReverse) throw new Error(`mirror "${latest.name}" copies this topic. Use --name ${latest.name}`);
   if (latest.partition.checkpoint.state === 'cut-over' && !merge) return latest.partition;
-  const advice = merge ? 'Leave it out with --topic' : 'Run "tidelog mirror cutover" for that mirror first';
+  const advice = merge ? 'Leave it out with --topic' : 'Exchange --from and --to to check that mirror or cut it over';
   throw new Error(`mirror "${latest.name}" copies this topic in the opposite direction. ${advice}`);
 }
 
