@@ -202,6 +202,18 @@ class Run {
       const next = model.entries.find((entry) => entry.epoch > epoch);
       expect(log.endOffsetForEpoch(epoch).endOffset).toBe(next?.firstOffset ?? model.end);
     }
+    this.checkRetries();
+  }
+
+  /** The producer may retry any of its last five batches. */
+  checkRetries(): void {
+    let baseSequence = this.model.sequence;
+    for (const { values, firstOffset } of this.model.entries.slice(-5).toReversed()) {
+      baseSequence -= values.length;
+      const records = batch(values, { producerId: 77, producerEpoch: 0, baseSequence });
+      const outcome = this.fixture.append(this.log, records, { leaderEpoch: this.model.epoch });
+      expect(outcome).toMatchObject({ kind: 'duplicate', firstOffset });
+    }
   }
 }
 
