@@ -68,7 +68,7 @@ class Log {
 
 const textsOf = (records: Buffer): string[] => records.toString('latin1').match(/<\d+>/g) ?? [];
 
-function run(seed: number, { losesRecords }: { readonly losesRecords: boolean }): void {
+function run(seed: number, { losesRecords = false, failsSingleBatches = false }): void {
   const random = new SeededRandom(seed);
   const settings = { codec: 'none', batchBytes: 300, lingerMs: 3, maxRequestBytes: 1000, maxInFlight: 5 } as const;
   const accumulator = new Accumulator({
@@ -95,7 +95,8 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
     const log = logs[queue.partition] as Log;
     const errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const result = isLeader ? log.append(part) : { errorCode, offset: -1 };
-    if (isLost) return fail([part]);
+    // For example, a batch times out after its append, and the next one is committed just in time.
+    if (isLost || (failsSingleBatches && random.below(4) === 0)) return fail([part]);
     const outcome = produceOutcome(result.errorCode, batch.count);
     if (outcome === 'delivered') {
       accumulator.settled(part, { delivered: true });
@@ -167,4 +168,8 @@ test('every record is written once, in order, at the offset reported to the prod
 
 test('the producer continues without duplicates after brokers lose acknowledged records', () => {
   for (let seed = 100; seed <= 120; seed++) run(seed, { losesRecords: true });
+});
+
+test('a batch is written once if it fails repeatedly while later batches succeed', () => {
+  for (let seed = 200; seed <= 210; seed++) run(seed, { failsSingleBatches: true });
 });

@@ -36,3 +36,18 @@ test('the parts of a split batch are retried in order, even if their requests fa
   for (const part of parts.map(() => queue.send(1, undefined)).toReversed()) queue.failed(part, 'same', 0);
   expect(queue.batches.map(({ createdAt }) => createdAt)).toEqual([1, 2]);
 });
+
+test.each(['in flight', 'retried'])('no batch follows an overtaken batch that is %s', (state) => {
+  const queue = new PartitionQueue('t', 0);
+  for (let count = 0; count < 5; count++) queue.add(new Batch(0));
+  const send = (): Batch => queue.send(1, { producerId: 7, epoch: 0 });
+  queue.settled(send(), { delivered: true });
+  const [earlier, later] = [send(), send()];
+  if (state === 'retried') queue.failed(earlier, 'same', 0);
+  queue.settled(later, { delivered: true });
+  if (state === 'retried') send();
+  expect(queue.maySend(1, 0)).toBe(false);
+  queue.settled(earlier, { delivered: true });
+  send();
+  expect(queue.maySend(1, 0)).toBe(true);
+});

@@ -10,6 +10,9 @@
  * retries, because the broker may have appended it and only the response was lost. Sequences restart under a new epoch
  * only if the broker rejects the oldest batch as out of sequence, which proves that the batch was never appended.
  *
+ * That proof holds only if at most four later batches were appended, because a broker remembers the last five. If batch
+ * 1 times out and batches 2 to 5 succeed, batch 6 therefore waits until batch 1 is settled.
+ *
  * The first batch is sent alone, because a broker with no state for the producer accepts any sequence number. If the
  * first batch were rejected, for example as too large, a second batch in flight would be appended ahead of it.
  */
@@ -45,6 +48,8 @@ export class PartitionQueue {
   /** The batches in flight, oldest first. */
   readonly #inFlight: Batch[] = [];
   readonly #returned: Batch[] = [];
+  /** The batches that were still unsettled when a later batch was settled. */
+  readonly #overtaken = new WeakSet<Batch>();
   #sentTo = -1;
   /** Until this time, the broker can be assumed to know this producer's last sequence number. */
   #knownUntil: Millis = -Infinity;
@@ -147,6 +152,7 @@ export class PartitionQueue {
   /** Returns true if sending the next batch to this broker cannot break ordering. */
   maySend(nodeId: number, now: Millis): boolean {
     if (this.#waiting.length === 0 || this.#returned.length > 0) return false;
+    if (this.#inFlight.some((batch) => this.#overtaken.has(batch))) return false;
     // Without sequence numbers, the next batch would overtake one that is rejected as too large and then split.
     const last = this.#inFlight.at(-1);
     if (last?.sequence === -1 && last.count > 1 && last.wireLength > this.#acceptedBytes) return false;
@@ -182,6 +188,8 @@ export class PartitionQueue {
   /** Removes an in-flight batch that was delivered or has failed permanently. */
   settled(batch: Batch, { delivered }: { readonly delivered: boolean }): void {
     this.#removeInFlight(batch);
+    for (const other of [...this.#inFlight, ...this.#returned])
+      if (other.ordinal < batch.ordinal) this.#overtaken.add(other);
     this.#hasSequenceGap = !delivered;
     if (delivered) {
       this.#failures = 0;
