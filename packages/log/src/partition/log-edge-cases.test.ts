@@ -383,3 +383,12 @@ test('a read reports an aborted transaction that starts and ends in other segmen
   expect(fixture.world.disk.list('/data/t-0').filter((name) => name.endsWith('.log'))).toHaveLength(4);
   expect(log.abortedTransactions({ from: 1, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
 });
+
+test.each(['maxMessageBytes', 'segmentBytes'])('a retry is still a duplicate after %s was lowered', async (limit) => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  const send = (baseSequence: number) => fixture.append(log, batch(['x'.repeat(200)], { ...idempotent, baseSequence }));
+  expect(send(0)).toMatchObject({ kind: 'accepted' });
+  log.reconfigure({ ...fixture.config, [limit]: 100 });
+  expect([send(0), send(1)]).toMatchObject([{ kind: 'duplicate', firstOffset: 0 }, { kind: 'rejected' }]);
+});
