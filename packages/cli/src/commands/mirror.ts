@@ -1,11 +1,12 @@
 /** `tidelog mirror`: copies topics and group offsets between any two Kafka-compatible clusters. */
 import type { Codec, Kafka } from '@tidelog/client';
-import { counted, isLegalTopicName, silentLogger, sumOf } from '@tidelog/core';
+import { counted, createNodeWorld, isLegalTopicName, silentLogger, sumOf } from '@tidelog/core';
 import { cutOver, mirrorStatus, planMirror, runMirror, TakenOverError, verifyMirror } from '@tidelog/mirror';
 import type { MirrorOptions, MirrorPlan, MirrorStatus } from '@tidelog/mirror';
 import { Option, type Command } from 'commander';
 import { createClient } from '../support/admin.ts';
 import { collect, keyValues, readClientConfig } from '../support/common-options.ts';
+import { freezeYoungGeneration, receivedBuffersCollector } from '../support/garbage-collection.ts';
 import { examples } from '../support/help-examples.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { profileFile, profileNames } from '../support/profiles.ts';
@@ -130,7 +131,8 @@ async function connect(brokers: string, configFile: string | undefined): Promise
     tls,
     sasl,
   } = (configFile === undefined ? profile : await readClientConfig(configFile)) ?? {};
-  return createClient(profile?.bootstrapServers ?? brokers, Number(timeoutMs), { clientId, tls, sasl });
+  const world = createNodeWorld({ onReceived: receivedBuffersCollector() });
+  return createClient(profile?.bootstrapServers ?? brokers, Number(timeoutMs), { clientId, tls, sasl, world });
 }
 
 /** Reports on standard error, with `--json` as one object per line. */
@@ -152,6 +154,7 @@ function reporters({ json = false }: MirrorFlags): Pick<MirrorOptions, 'logger' 
 
 async function run(options: MirrorOptions, flags: MirrorFlags): Promise<void> {
   if (flags.dryRun === true) return print(await planMirror(options), flags, printPlan);
+  freezeYoungGeneration();
   const stop = new AbortController();
   using _ = onStopSignal(() => stop.abort());
   await runMirror(options, stop.signal);

@@ -10,11 +10,11 @@ export const noRetry = { retry: false } as const;
 export function createClient(
   brokers: string,
   timeoutMs: number,
-  identity: ClientIdentity = {},
+  options: ClientIdentity & Pick<KafkaOptions, 'world'> = {},
   requestListener?: RequestListener,
 ): Kafka {
-  const { clientId = 'tidelog-cli', tls, sasl } = identity;
-  return new Kafka({ brokers, clientId, tls, sasl, timeoutMs, requestTimeoutMs: timeoutMs, requestListener });
+  const { clientId = 'tidelog-cli', tls, sasl, world } = options;
+  return new Kafka({ brokers, clientId, tls, sasl, world, timeoutMs, requestTimeoutMs: timeoutMs, requestListener });
 }
 
 /** Throws if no broker is reachable. Other errors are left to the command, which can explain them better. */

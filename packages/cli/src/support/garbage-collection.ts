@@ -1,5 +1,5 @@
 /**
- * Garbage collector tuning for a dedicated server process. V8's defaults are a poor fit for a broker, which allocates
+ * Garbage collector tuning for a dedicated broker or mirror process. V8's defaults are a poor fit, as both allocate
  * many buffers but few objects. The tuning is not applied to a node embedded in another program, such as a test.
  */
 import { getHeapSpaceStatistics } from 'node:v8';
@@ -43,6 +43,14 @@ export function collectLessOften(): void {
  */
 export function disablePretenuring(): void {
   setV8Flag('--no-allocation-site-pretenuring');
+}
+
+/**
+ * Keeps the young generation at its current size. `receivedBuffersCollector` limits it only under frequent socket
+ * reads, so it would grow to 56 MiB in an idle mirror of 1,000 partitions.
+ */
+export function freezeYoungGeneration(): void {
+  setV8Flag('--semi-space-growth-factor=1');
 }
 
 /**
