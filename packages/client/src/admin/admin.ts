@@ -150,7 +150,8 @@ export class Admin {
    * up to the high watermark.
    *
    * @throws {ItemsFailedError} `OFFSET_OUT_OF_RANGE` if an offset is above the high watermark, `POLICY_VIOLATION` if
-   * the topic's `cleanup.policy` does not include `delete`, or `UNKNOWN_TOPIC_OR_PARTITION`, by partition.
+   * the topic's `cleanup.policy` does not include `delete`, or `UNKNOWN_TOPIC_OR_PARTITION`, by partition. After
+   * `REQUEST_TIMED_OUT`, some replicas may have deleted the records.
    * @throws {KafkaError} `INVALID_ARGUMENT` if an offset is negative. Nothing is deleted in that case.
    * @example
    * ```ts
