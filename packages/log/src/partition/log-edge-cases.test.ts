@@ -384,11 +384,15 @@ test('a read reports an aborted transaction that starts and ends in other segmen
   expect(log.abortedTransactions({ from: 1, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
 });
 
-test.each(['maxMessageBytes', 'segmentBytes'])('a retry is still a duplicate after %s was lowered', async (limit) => {
-  const fixture = await LogFixture.open();
-  const log = fixture.log();
-  const send = (baseSequence: number) => fixture.append(log, batch(['x'.repeat(200)], { ...idempotent, baseSequence }));
-  expect(send(0)).toMatchObject({ kind: 'accepted' });
-  log.reconfigure({ ...fixture.config, [limit]: 100 });
-  expect([send(0), send(1)]).toMatchObject([{ kind: 'duplicate', firstOffset: 0 }, { kind: 'rejected' }]);
-});
+test.each([{ maxMessageBytes: 100 }, { segmentBytes: 100 }, { cleanupPolicy: ['compact'] as const }])(
+  'a retry is still a duplicate after a change to %j',
+  async (change) => {
+    const fixture = await LogFixture.open();
+    const log = fixture.log();
+    const send = (baseSequence: number) =>
+      fixture.append(log, batch(['x'.repeat(200)], { ...idempotent, baseSequence }));
+    expect(send(0)).toMatchObject({ kind: 'accepted' });
+    log.reconfigure({ ...fixture.config, ...change });
+    expect([send(0), send(1)]).toMatchObject([{ kind: 'duplicate', firstOffset: 0 }, { kind: 'rejected' }]);
+  },
+);
