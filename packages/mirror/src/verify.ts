@@ -114,7 +114,7 @@ class Comparison {
     const isDeleted = this.#policy.includes('delete') && expected < this.#target.logStartOffset;
     // On the way back, the target may have deleted its own records after they were copied.
     const { generation, start } = this.#partition.checkpoint;
-    if (isDeleted && ((generation === 1 && expected < start) || this.#mayExpire(record.timestamp)))
+    if (isDeleted && ((generation % 2 === 1 && expected < start) || this.#mayExpire(record.timestamp)))
       this.hasExpired = true;
     else this.#add(record, `the record at source offset ${record.offset} is missing on the target`);
   }
