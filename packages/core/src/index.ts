@@ -25,6 +25,7 @@ export { brandErrorClasses } from './error-brands.ts';
 export { eventDefinitions, logEvent, type LogEvent } from './events.ts';
 export { silentLogger, type LogFields, type Logger, type LogLevel } from './logger.ts';
 export { bindHostOf, isLoopback } from './loopback.ts';
+export { addIpv6Loopback } from './node-localhost.ts';
 export { nativeLibrary } from './native-library.ts';
 export { PerClientLog } from './per-client-log.ts';
 export { RateLimitedLog } from './rate-limited-log.ts';

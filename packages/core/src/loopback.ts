@@ -5,7 +5,7 @@ export function isLoopback(host: string): boolean {
 
 /**
  * Returns the host that Node.js must listen on to behave like Java. 0.0.0.0 becomes empty, which includes IPv6 if that
- * is available. localhost becomes 127.0.0.1, although macOS and Windows resolve it to ::1 first.
+ * is available. localhost becomes 127.0.0.1, whichever address the system prefers, and `addIpv6Loopback` adds ::1.
  */
 export function bindHostOf(host: string): string {
   if (host === '0.0.0.0') return '';

@@ -6,7 +6,7 @@
 import type { Server as HttpServer } from 'node:http';
 import type { Server, ServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
-import { bindHostOf, errorMessage, must } from '@tidelog/core';
+import { addIpv6Loopback, bindHostOf, errorMessage, must } from '@tidelog/core';
 import type { ListenerTls } from '@tidelog/net';
 
 export interface HttpListener {
@@ -44,6 +44,7 @@ export async function listen(app: HttpApp, { host, port, tls, killSignal }: Http
   const destroyConnections = limitConnections(app.server);
   app.server.requestTimeout = requestTimeoutMs;
   await app.listen({ host: bindHostOf(host), port });
+  if (host === 'localhost') await addIpv6Loopback(app.server, { noDelay: true, allowHalfOpen: tls === undefined });
   const address = app.server.address();
   const kill = (): void => {
     app.server.close();
