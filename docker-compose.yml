@@ -1,17 +1,18 @@
 # A three-node cluster on one machine, with Prometheus and Grafana. Each node is both a broker and a controller.
 #
 #   docker compose up --build --wait
-#   kcat -b localhost:9092 -L
+#   kcat -b 127.0.0.1:9092 -L
 #
-# Clients on the host connect to localhost:9092, 9094 or 9096. Other containers connect to broker-1:9092 and so on.
+# Clients on the host connect to 127.0.0.1:9092, 9094 or 9096. Other containers connect to broker-1:9092 and so on.
 # The listeners have no authentication, so all ports are published only on the loopback address.
+# They are not published on ::1, because that fails on a machine without IPv6.
 # Schema registry: http://localhost:8081 on the host, and http://broker-1:8081 in other containers.
 # Console: http://localhost:8090. Unless you set ADMIN_TOKEN, broker-1 generates a token at its first start:
 #
 #   docker compose logs broker-1 | grep token=                           the sign-in link
 #   docker compose exec broker-1 cat /var/lib/kafka/data/admin.token     the token
 #
-# Dashboards: http://localhost:3000. Alerts: http://localhost:9090/alerts (docs/operate/monitoring.md).
+# Dashboards: http://localhost:9400. Alerts: http://localhost:9090/alerts (docs/operate/monitoring.md).
 
 x-broker: &broker
   image: ${TIDELOG_IMAGE:-tidelog:local}
@@ -52,7 +53,7 @@ services:
       dockerfile: deploy/Dockerfile
     hostname: broker-1
     # Only this broker publishes the console port, because any broker's console shows the whole cluster.
-    ports: ['127.0.0.1:9092:29092', '127.0.0.1:8080:8080', '127.0.0.1:8081:8081', '127.0.0.1:8090:8090']
+    ports: ['127.0.0.1:9092:29092', '127.0.0.1:9404:8080', '127.0.0.1:8081:8081', '127.0.0.1:8090:8090']
     volumes: ['broker-1:/var/lib/kafka/data']
     environment:
       <<: *settings
@@ -61,29 +62,29 @@ services:
       KAFKA_ADMIN_LISTENERS: http://0.0.0.0:8090
       KAFKA_ADMIN_TOKEN: ${ADMIN_TOKEN:-}
       KAFKA_ADMIN_TOKEN_FILE: /var/lib/kafka/data/admin.token
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-1:9092,EXTERNAL://localhost:9092,INTERNAL://broker-1:9091
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-1:9092,EXTERNAL://127.0.0.1:9092,INTERNAL://broker-1:9091
 
   broker-2:
     <<: *broker
     pull_policy: never
     hostname: broker-2
-    ports: ['127.0.0.1:9094:29092', '127.0.0.1:8082:8080', '127.0.0.1:8181:8081']
+    ports: ['127.0.0.1:9094:29092', '127.0.0.1:9405:8080', '127.0.0.1:8181:8081']
     volumes: ['broker-2:/var/lib/kafka/data']
     environment:
       <<: *settings
       KAFKA_NODE_ID: 2
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-2:9092,EXTERNAL://localhost:9094,INTERNAL://broker-2:9091
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-2:9092,EXTERNAL://127.0.0.1:9094,INTERNAL://broker-2:9091
 
   broker-3:
     <<: *broker
     pull_policy: never
     hostname: broker-3
-    ports: ['127.0.0.1:9096:29092', '127.0.0.1:8084:8080', '127.0.0.1:8281:8081']
+    ports: ['127.0.0.1:9096:29092', '127.0.0.1:9406:8080', '127.0.0.1:8281:8081']
     volumes: ['broker-3:/var/lib/kafka/data']
     environment:
       <<: *settings
       KAFKA_NODE_ID: 3
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-3:9092,EXTERNAL://localhost:9096,INTERNAL://broker-3:9091
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-3:9092,EXTERNAL://127.0.0.1:9096,INTERNAL://broker-3:9091
 
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
@@ -97,7 +98,7 @@ services:
   grafana:
     image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.0}
     restart: unless-stopped
-    ports: ['127.0.0.1:3000:3000']
+    ports: ['127.0.0.1:9400:3000']
     environment:
       # Anonymous read access is acceptable because the port is published only on the loopback address.
       GF_AUTH_ANONYMOUS_ENABLED: 'true'

@@ -46,3 +46,8 @@ test('every long-running service returns after a restart of the Docker engine', 
   );
   expect(stopped.map(({ name }) => name)).toEqual(['create-bucket']);
 });
+
+test("the ports of applications and of Kafka's companions stay free", () => {
+  const published = base.flatMap(({ ports = [] }) => ports).map((mapping) => Number(mapping.split(':')[1]));
+  expect(published.filter((port) => [3000, 8000, 8080, 8082, 8083, 8088, 9000].includes(port))).toEqual([]);
+});

@@ -53,10 +53,12 @@ export {
 export { allowEveryoneKey, authorizerKeys, superUsersKey } from './node/extra-keys.ts';
 export { withImageSecrets } from './node/image-secrets.ts';
 export {
+  checkAdvertisedHost,
   combinedNodeSettings,
   formatProperties,
   replicationSettings,
   toProperties,
+  withAdvertisedListener,
   type NodeAddress,
   type NodeSettings,
 } from './node/local-cluster.ts';

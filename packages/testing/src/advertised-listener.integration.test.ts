@@ -1,6 +1,6 @@
 import { Kafka } from '@tidelog/client';
 import { expect, test } from 'vitest';
-import { fixedPorts } from './advertised-listener.ts';
+import { fixedPorts } from './fixed-ports.ts';
 import { freePorts } from './free-ports.ts';
 import { readArguments, runWithCluster, type RunOptions } from './run-with-cluster.ts';
 import { createCluster } from './test-cluster.ts';

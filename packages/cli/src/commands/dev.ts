@@ -5,11 +5,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { checkAdvertisedHost } from '@tidelog/config';
 import { counted, createNodeWorld, randomUuid } from '@tidelog/core';
 import { InvalidArgumentError, type Command } from 'commander';
 import { BrokerProcess } from '../dev/broker-process.ts';
 import { layoutOf, type Layout } from '../dev/core/layout.ts';
-import type { PortPlan } from '../dev/core/port-plan.ts';
+import type { BrokerPorts, PortPlan } from '../dev/core/port-plan.ts';
 import {
   brokerDirectory,
   createDirectories,
@@ -28,6 +29,7 @@ interface DevFlags {
   readonly brokers?: number;
   readonly data: string;
   readonly port?: number;
+  readonly advertisedHost?: string;
   readonly ephemeral?: boolean;
   readonly override: string[];
 }
@@ -44,6 +46,10 @@ export function addDev(program: Command): void {
       numberUpTo(maxBrokers),
     )
     .option('--port <n>', 'first port to use (default: 9092, or the next free port)', numberUpTo(highestPort))
+    .option(
+      '--advertised-host <host>',
+      'also listen on all interfaces, for containers that reach this machine as <host>',
+    )
     .option('--data <directory>', 'data directory', 'data')
     .option('--ephemeral', 'store data in a temporary directory that is deleted on exit')
     .option('--override <key=value>', 'set a configuration key on every broker (repeatable)', collect, [])
@@ -52,6 +58,7 @@ export function addDev(program: Command): void {
 }
 
 async function runDev(flags: DevFlags): Promise<void> {
+  if (flags.advertisedHost !== undefined) checkAdvertisedHost(flags.advertisedHost);
   const ephemeral = flags.ephemeral === true ? mkdtempSync(join(tmpdir(), 'tidelog-')) : undefined;
   try {
     await runCluster(flags, ephemeral ?? resolve(flags.data));
@@ -77,6 +84,7 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
       ports: plan.brokers,
       data,
       clusterId,
+      advertisedHost: flags.advertisedHost,
       overrides: flags.override,
       onLine,
     });
@@ -93,7 +101,7 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
   }
   const all = Promise.all(brokers.map(({ ended }) => ended));
   await showProgress(brokers, status);
-  if (!isStopping() && brokers.every(({ isRunning }) => isRunning)) console.log(welcome(plan, data));
+  if (!isStopping() && brokers.every(({ isRunning }) => isRunning)) console.log(welcome(plan, data, flags));
   const codes = await all;
   status.clear();
   process.exitCode = codes.every((code) => code === 0) ? 0 : 1;
@@ -115,7 +123,7 @@ async function showProgress(brokers: readonly BrokerProcess[], status: StatusLin
   status.clear();
 }
 
-function welcome({ brokers }: PortPlan, data: string): string {
+function welcome({ brokers }: PortPlan, data: string, { advertisedHost }: DevFlags): string {
   const ports = brokers.map(({ kafka }) => kafka);
   const where = ports[0] === 9092 ? '' : ` --bootstrap-server localhost:${ports[0]}`;
   return `
@@ -123,12 +131,20 @@ ${counted(brokers.length, 'broker')} ready. Bootstrap: ${ports.map((port) => `lo
 Console: http://localhost:${brokers[0]?.admin}
 Schema registry: http://localhost:${brokers[0]?.registry}
 Data and logs: ${data}     Metrics: http://localhost:${brokers[0]?.http}/metrics
-
+${advertisedHost === undefined ? '' : containerAddresses(brokers, advertisedHost)}
 Try it in another terminal:
   ${invocation('produce', `hello "hello, world"${where}`)}
   ${invocation('consume', `hello${where}`)}
 
 Press Ctrl-C to stop the cluster.`;
+}
+
+function containerAddresses(brokers: readonly BrokerPorts[], host: string): string {
+  return `
+Bootstrap for containers: ${brokers.map(({ external }) => `${host}:${external}`).join(',')}
+Schema registry for containers: http://${host}:${brokers[0]?.registry}
+Other machines can also connect to these ports, without authentication.
+`;
 }
 
 function alreadyRunning({ bootstrap }: FoundCluster, port: number, data: string): string {

@@ -1,5 +1,6 @@
 /** Finds free ports for the brokers of `tidelog dev`. */
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
+import { NodeNetwork } from '@tidelog/core';
 import { holderText, portHolder } from '../support/port-holder.ts';
 import { defaultPort, planPorts, type PortPlan } from './core/port-plan.ts';
 
@@ -57,10 +58,13 @@ function acceptsConnections(port: number): Promise<boolean> {
   });
 }
 
-function canListen(port: number): Promise<boolean> {
-  return new Promise((done) => {
-    const server = createServer();
-    server.once('error', () => done(false));
-    server.listen(port, '127.0.0.1', () => void server.close(() => done(true)));
-  });
+async function canListen(port: number): Promise<boolean> {
+  try {
+    const listening = await new NodeNetwork().listen({ host: 'localhost', port }, (socket) => socket.destroy());
+    await listening.close();
+    return true;
+  } catch {
+    // The broker would fail in the same way, whatever the reason.
+    return false;
+  }
 }

@@ -49,6 +49,38 @@ export function replicationSettings(brokers: number): NodeSettings {
   };
 }
 
+/** Throws unless `host` is a name or an IPv4 address that a client can connect to. */
+export function checkAdvertisedHost(host: string): void {
+  if (/^[\w.-]+$/.test(host) && host !== '0.0.0.0') return;
+  throw new Error(
+    `invalid advertised host "${host}": expected the host name or IPv4 address that clients connect to, ` +
+      'such as host.docker.internal',
+  );
+}
+
+/**
+ * Adds the listener EXTERNAL for clients in containers, on all interfaces and with the security settings of the
+ * listener PLAINTEXT. It is a separate listener, because the host usually cannot resolve `host.docker.internal`.
+ */
+export function withAdvertisedListener(
+  settings: NodeSettings,
+  local: Pick<NodeAddress, 'host' | 'port'>,
+  advertised: Pick<NodeAddress, 'host' | 'port'>,
+): NodeSettings {
+  const protocols = String(settings['listener.security.protocol.map'] ?? 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT');
+  const protocol = /\bPLAINTEXT:(\w+)/.exec(protocols)?.[1] ?? 'PLAINTEXT';
+  const copies = Object.entries(settings).map(
+    ([key, value]) => [key.replace('listener.name.plaintext.', 'listener.name.external.'), value] as const,
+  );
+  return {
+    ...Object.fromEntries(copies),
+    ...settings,
+    listeners: `${String(settings['listeners'])},EXTERNAL://0.0.0.0:${advertised.port}`,
+    'advertised.listeners': `PLAINTEXT://${local.host}:${local.port},EXTERNAL://${advertised.host}:${advertised.port}`,
+    'listener.security.protocol.map': `${protocols},EXTERNAL:${protocol}`,
+  };
+}
+
 /** Converts the values to strings and drops those that are undefined. */
 export function toProperties(settings: NodeSettings): Map<string, string> {
   return new Map(Object.entries(settings).flatMap(([key, value]) => (value === undefined ? [] : [[key, `${value}`]])));
