@@ -94,3 +94,9 @@ test('replaces the generated blocks and keeps the handwritten text', () => {
   const filled = fillBlocks(`${block('a', 'old')} kept ${block('b', 'old')}`, new Map([['a', 'new']]));
   expect(filled).toBe(`${block('a', 'new')} kept ${block('b', 'No results have been recorded.')}`);
 });
+
+test('a table explains a ratio that is not the quotient of its columns', () => {
+  const paired = { name: 'time', unit: 'ms', values: [1, 2, 6], baseline: { name: 'Apache Kafka', values: [4, 8, 2] } };
+  const { blocks } = reportOf({ tls: runOf('2027-01-01', paired) });
+  expect(blocks.get('tls')).toContain('| time | 2 ms | 4 ms | 0.25× |\n\nA ratio is');
+});
