@@ -21,7 +21,7 @@ export interface AcquiredRecords {
   readonly records: { readonly record: BatchRecord; readonly deliveryCount: number }[];
   /** The acquired offsets that hold a transaction marker or were removed by compaction. */
   readonly gaps: number[];
-  /** The acquired offsets whose batch is corrupt or missing. Reporting them as gaps would discard their records. */
+  /** The acquired offsets whose batch is corrupt or truncated. Reporting them as gaps would discard their records. */
   readonly unreadable: number[];
   /** The codec of an unreadable batch, if the fault lies with this runtime and not with the batch. */
   missingCodec?: Codec | 'unknown';
@@ -34,6 +34,7 @@ export function readAcquired(bytes: Chunks | null, ranges: readonly AcquiredRang
   const sorted = ranges.toSorted((one, other) => one.firstOffset - other.firstOffset);
   const end = (sorted.at(-1)?.lastOffset ?? -1) + 1;
   let index = 0;
+  let endsInGap: boolean | undefined;
   let decoded: { readonly batch: BatchSlice; readonly records: Map<number, BatchRecord> | undefined } | undefined;
   for (const { firstOffset, lastOffset, deliveryCount } of sorted) {
     for (let offset = firstOffset; offset <= lastOffset; offset++) {
@@ -44,11 +45,22 @@ export function readAcquired(bytes: Chunks | null, ranges: readonly AcquiredRang
         if (batch && !decoded?.records && !isAvailable(batch.header.codec)) acquired.missingCodec = batch.header.codec;
       }
       const record = decoded?.records?.get(offset);
-      if (record !== undefined) acquired.records.push({ record, deliveryCount });
-      else (decoded?.records === undefined ? acquired.unreadable : acquired.gaps).push(offset);
+      if (record !== undefined) {
+        acquired.records.push({ record, deliveryCount });
+        continue;
+      }
+      // Kafka also acquires the offsets of batches that compaction has removed, even after the response's last batch.
+      const isGap = decoded === undefined ? (endsInGap ??= endsIntact(bytes, batches)) : decoded.records !== undefined;
+      (isGap ? acquired.gaps : acquired.unreadable).push(offset);
     }
   }
   return acquired;
+}
+
+/** Returns false if corruption could hide records after the last offset that the batch headers declare. */
+function endsIntact(bytes: Chunks | null, batches: readonly BatchSlice[]): boolean {
+  const parsedBytes = batches.reduce((sum, batch) => sum + batch.bytes.byteLength, 0);
+  return parsedBytes === (bytes?.byteLength ?? 0) && batches.every((batch) => verifyCrc(batch.bytes, 0, batch.header));
 }
 
 /** Returns the application records from `start` up to `end` by offset, or undefined if the batch is corrupt. */

@@ -79,6 +79,19 @@ test('releases the records of a corrupt or missing batch instead of discarding t
   ]);
 });
 
+test('acknowledges the offsets after the last batch as gaps, because compaction has removed them', () => {
+  const scenario = new Scenario();
+  expect(scenario.acquire([batchOf(0, 1)], 0, 3)).toHaveLength(2);
+  expect(scenario.out.filter(({ kind }) => kind === 'report')).toEqual([]);
+  expect(acknowledgementsOf(scenario.session.nextRequest(undefined))).toEqual([[2, 3, gap]]);
+});
+
+test('releases the records of a truncated last batch', () => {
+  const scenario = new Scenario();
+  expect(scenario.acquire([batchOf(0, 1), batchOf(2, 3).subarray(0, -1)], 0, 3)).toHaveLength(2);
+  expect(acknowledgementsOf(scenario.session.nextRequest(undefined))).toEqual([[2, 3, release]]);
+});
+
 test('sends one acknowledgement request behind a long poll, and nothing behind any other request', () => {
   const scenario = new Scenario();
   const { session } = scenario;
