@@ -4,6 +4,7 @@
  * arrives.
  */
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';
+import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import { lengthOf } from './core/range-list.ts';
 import { appendAcquired, type AcquiredRecords } from './core/share-partition-core.ts';
@@ -29,10 +30,7 @@ export interface DelayedShareFetchOptions {
   readonly minBytes: number;
   readonly maxBytes: number;
   readonly maxWaitMs: Millis;
-  /** Reserves response memory and returns the bytes granted (see RequestContext.reserveResponse). */
-  readonly reserve: (bytes: number) => number;
-  /** Registers a callback for when the response has been sent. */
-  readonly onSent: (callback: () => void) => void;
+  readonly context: RequestContext;
 }
 
 /** Limits the work of one attempt if the deliverable records are scattered or many records must be skipped. */
@@ -87,14 +85,14 @@ export class DelayedShareFetch {
     this.wake();
   }
 
-  /** Runs synchronously unless it reads from disk or skips records. */
+  /** Runs synchronously unless it reads from disk, indexes a large batch or skips records. */
   async #run(): Promise<void> {
-    const { partitions, maxBytes, reserve } = this.#options;
+    const { partitions, maxBytes, context } = this.#options;
     this.#isRunning = true;
     while (this.#isWoken && this.#records === 0) {
       this.#isWoken = false;
       const ready = this.#readyPartitions();
-      const granted = ready.length === 0 ? 0 : reserve(maxBytes);
+      const granted = ready.length === 0 ? 0 : context.reserveResponse(maxBytes);
       this.#readsLeft = maxReadsPerAttempt + ready.length;
       for (const [index, partition] of ready.entries()) {
         // Each partition gets an equal share of the remaining bytes. The first batch is exempt (KAFKA-19823).
@@ -111,7 +109,7 @@ export class DelayedShareFetch {
         partition.error = partition.source.error;
       hasFailed ||= partition.error !== ErrorCode.NONE;
     }
-    reserve(this.#bytes);
+    context.reserveResponse(this.#bytes);
     if (this.#records > 0 || hasFailed || this.#isFinal) this.#finish(() => this.#done.resolve());
   }
 
@@ -127,7 +125,7 @@ export class DelayedShareFetch {
     partition: FetchedPartition,
     { byteLimit, granted }: { readonly byteLimit: number; readonly granted: number },
   ): Generator<Promise<unknown>, void, unknown> {
-    const { memberId, maxRecords, isRecordLimit, deadlines, onSent } = this.#options;
+    const { memberId, maxRecords, isRecordLimit, deadlines, context } = this.#options;
     const { reader } = partition.source;
     let growth = 1;
     // A response must not contain a batch twice, so each read continues after the previous one.
@@ -146,9 +144,10 @@ export class DelayedShareFetch {
         preferredBytes: byteLimit - this.#bytes,
         maxBytes: granted - this.#bytes,
         isAborted: this.#isAbortedNow,
+        context,
       });
       const result = step instanceof Promise ? ((yield step) as FetchStepResult) : step;
-      if (result.release !== undefined) onSent(result.release);
+      if (result.release !== undefined) context.onSent(result.release);
       this.#add(partition, result);
       if (result.isFull || result.error !== ErrorCode.NONE) return;
       if (result.acquired.length > 0) continue;

@@ -6,6 +6,7 @@ import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { Now } from './core/share-partition-core.ts';
 import type { WaitingLimit } from './core/waiting-limit.ts';
+import type { IndexedBatchCache } from './indexed-batch-cache.ts';
 import type { ShareMetrics } from './share-metrics.ts';
 
 export interface ShareDeps {
@@ -16,6 +17,7 @@ export interface ShareDeps {
   readonly replicas: Replicas;
   readonly remoteReads: RemoteReads;
   readonly waitingLimit: WaitingLimit;
+  readonly indexedBatches: IndexedBatchCache;
   readonly persister: ShareStatePersister;
 }
 

@@ -18,6 +18,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import { WaitingLimit } from './core/waiting-limit.ts';
 import { DeadLetterWriter, type DeadLetterServices } from './dead-letter-writer.ts';
+import { IndexedBatchCache } from './indexed-batch-cache.ts';
 import type { ShareDeps } from './share-deps.ts';
 import { ShareMetrics, type SharePartitionStats } from './share-metrics.ts';
 import { SharePartition } from './share-partition.ts';
@@ -51,7 +52,17 @@ export class SharePartitionManager {
     const waitingLimit = new WaitingLimit(limit.max);
     registerLimit(metrics, { ...limit, measure: () => waitingLimit.used });
     const shareMetrics = new ShareMetrics(metrics, { stats: () => this.stats() });
-    this.#deps = { world, logger, log, metrics: shareMetrics, replicas, remoteReads, persister, waitingLimit };
+    this.#deps = {
+      world,
+      logger,
+      log,
+      metrics: shareMetrics,
+      replicas,
+      remoteReads,
+      persister,
+      waitingLimit,
+      indexedBatches: new IndexedBatchCache(),
+    };
     this.#deadLetters = new DeadLetterWriter({ ...options, ...this.#deps });
     this.#configuredImage = replicas.image;
   }

@@ -1,4 +1,5 @@
 /** Tests that share consumers and queue workers download each record once, and before its lock expires. */
+import { hash } from 'node:crypto';
 import type { Kafka } from '@tidelog/client';
 import { must } from '@tidelog/core';
 import { expect, test } from 'vitest';
@@ -18,22 +19,24 @@ function start(shape: LinkShape) {
   return { cluster, near: cluster.client('near'), far: cluster.client('far'), ...cluster.shape('far', 'n1', shape) };
 }
 
-async function fillTopic(kafka: Kafka, values: string[]): Promise<void> {
-  await kafka.admin.createTopics({ t: { partitions: 1 } });
+async function fillTopic(kafka: Kafka, values: string[], compression = 'producer'): Promise<void> {
+  await kafka.admin.createTopics({ t: { partitions: 1, config: { 'compression.type': compression } } });
   await kafka.admin.alterConfig({ group: 'g' }, { 'share.auto.offset.reset': 'earliest' });
   const records = values.map((value) => ({ value }));
   await kafka.producer().send('t', records);
 }
 
 test.for([
-  { ...local, concurrency: 4 },
-  { ...slow, concurrency: 200 },
+  { ...local, concurrency: 4, compression: 'uncompressed' },
+  { ...local, concurrency: 4, compression: 'lz4' },
+  { ...slow, concurrency: 200, compression: 'uncompressed' },
+  { ...slow, concurrency: 200, compression: 'lz4' },
 ])(
-  'a share consumer at $mbitPerSecond Mbit/s downloads each record of large batches once',
-  async ({ concurrency, ...shape }) => {
+  'a share consumer at $mbitPerSecond Mbit/s downloads each record of large $compression batches once',
+  async ({ concurrency, compression, ...shape }) => {
     const { cluster, near, far, back } = start(shape);
-    const values = Array.from({ length: 220 }, (_, n) => `${n}`.padEnd(5000));
-    await cluster.run(() => fillTopic(near, values));
+    const values = Array.from({ length: 220 }, (_, n) => hash('shake256', `${n}`, { outputLength: 2500 }));
+    await cluster.run(() => fillTopic(near, values, compression));
     const received: string[] = [];
     const consumer = far.shareConsumer({ group: 'g', topics: ['t'] });
     await cluster.run(() =>

@@ -53,6 +53,13 @@ export class LogScan {
     return end - offset;
   }
 
+  /** Returns true if none of the offsets has been delivered or finished yet. */
+  isUndelivered({ firstOffset, lastOffset }: OffsetRange): boolean {
+    const { available, unread } = this.#ranges;
+    const range = (available.nextOffset(firstOffset) === firstOffset ? available : unread).ceiling(firstOffset);
+    return range?.deliveryCount === 0 && range.firstOffset <= firstOffset && range.lastOffset >= lastOffset;
+  }
+
   /** Applies the result of a read at `offset`. `batches` must be consecutive in the log. */
   onRead(offset: number, batches: readonly LogBatch[]): void {
     let end = offset;

@@ -1,0 +1,74 @@
+import { Chunks, Scheduler } from '@tidelog/core';
+import { batchesOf } from '@tidelog/protocol';
+import { hash } from 'node:crypto';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { valuesIn } from '../testing/records.ts';
+import { ShareBroker } from '../testing/share-broker.ts';
+import { acknowledgement, summaryOf, type ShareFetchResponse } from '../testing/share-member.ts';
+
+let broker: ShareBroker;
+beforeAll(async () => void (broker = await ShareBroker.start()));
+afterEach(() => broker.disconnectAll());
+afterAll(() => broker.stop());
+
+const values = Array.from({ length: 1500 }, (_, n) => hash('sha512', String(n)));
+const records = values.map((value) => ({ value: Buffer.from(value) }));
+const expected = values.map((value, offset) => `${offset}:${value}`);
+
+const bytesIn = ({ responses }: ShareFetchResponse): Chunks => responses[0]?.partitions[0]?.records ?? Chunks.empty;
+
+describe.for(['none', 'gzip'] as const)('with the codec %s', (codec) => {
+  test('each member receives only the records that it has acquired', async () => {
+    const queue = await broker.createQueue();
+    await queue.add(records, { codec });
+    expect(valuesIn(bytesIn(await queue.member('a').send({ maxRecords: 2 })))).toEqual(expected.slice(0, 2));
+    expect(valuesIn(bytesIn(await queue.member('b').send({ maxRecords: 3 })))).toEqual(expected.slice(2, 5));
+  });
+
+  test('a whole batch is sent as it is stored, and a redelivery is trimmed', async () => {
+    const queue = await broker.createQueue();
+    await queue.add(records, { codec });
+    const member = queue.member('a');
+    const whole = await member.send({ shareAcquireMode: 0 });
+    expect([...batchesOf(bytesIn(whole))]).toMatchObject([{ header: { codec, recordCount: 1500 } }]);
+    const again = await member.send({ shareAcquireMode: 0, acknowledge: [acknowledgement('RELEASE', 0)] });
+    expect(valuesIn(bytesIn(again))).toEqual(expected.slice(0, 1));
+  });
+
+  test.for([0, 1])('a fetch in acquire mode %d takes no more of a batch than fits into MaxBytes', async (mode) => {
+    const queue = await broker.createQueue();
+    await queue.add(records, { codec });
+    const response = await queue.member('a').send({ maxRecords: 2000, maxBytes: 65_536, shareAcquireMode: mode });
+    expect([summaryOf(response), valuesIn(bytesIn(response))]).toEqual(['0-474#1', expected.slice(0, 475)]);
+  });
+});
+
+test('a compressed batch that is smaller than its acquired records is sent whole', async () => {
+  const queue = await broker.createQueue();
+  await queue.add(
+    Array.from({ length: 10 }, () => ({ value: Buffer.alloc(10_000) })),
+    { codec: 'zstd' },
+  );
+  const response = await queue.member('a').send({ maxRecords: 2 });
+  expect(summaryOf(response)).toBe('0-1#1');
+  expect(bytesIn(response).byteLength).toBeLessThan(1000);
+});
+
+test("a batch is indexed in the request's steps, and a member that disconnects meanwhile acquires nothing", async () => {
+  const queue = await broker.createQueue();
+  await queue.add(records, { codec: 'gzip' });
+  const member = queue.member('a');
+  const { promise: started, resolve: onStarted } = Promise.withResolvers<void>();
+  const { promise: resumed, resolve: resume } = Promise.withResolvers<void>();
+  member.context.inSteps = async (steps) => {
+    onStarted();
+    await resumed;
+    return Scheduler.of({ clock: broker.time, timers: broker.time }).run(steps);
+  };
+  const interrupted = member.fetch({ maxRecords: 2 });
+  await started;
+  const waiting = queue.member('b').fetch({ maxRecords: 2 });
+  member.disconnect();
+  resume();
+  expect([await interrupted, await waiting]).toEqual(['', '0-1#1']);
+});
