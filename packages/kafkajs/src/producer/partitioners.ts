@@ -41,11 +41,13 @@ function byHash(hash: (key: Buffer) => number): ICustomPartitioner {
     return ({ topic, partitionMetadata, message: { key, partition } }) => {
       if (partition !== undefined && partition !== null) return partition;
       if (key !== undefined && key !== null) return positive(hash(keyBytes(key))) % partitionMetadata.length;
-      const turn = (turns.get(topic) ?? Math.floor(Math.random() * 0x7fffffff)) + 1;
+      const { length } = partitionMetadata;
+      const first = (turns.get(topic) ?? Math.floor(Math.random() * length)) + 1;
+      let turn = first;
+      // Skip the partitions without a leader. If none has one, this ends at the first again.
+      while (turn < first + length && (partitionMetadata[turn % length]?.leader ?? -1) < 0) turn++;
       turns.set(topic, turn);
-      const led = partitionMetadata.filter(({ leader }) => leader >= 0);
-      const candidates = led.length > 0 ? led : partitionMetadata;
-      return candidates[positive(turn) % candidates.length]?.partitionId ?? 0;
+      return partitionMetadata[turn % length]?.partitionId ?? 0;
     };
   };
 }
