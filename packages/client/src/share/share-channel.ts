@@ -115,14 +115,14 @@ export class ShareChannel {
     return out;
   }
 
-  #send({ epoch, fetch, partitions, forgotten }: ShareRequest): Promise<ShareResponse> {
+  #send({ epoch, fetch, partitions, fetched, forgotten }: ShareRequest): Promise<ShareResponse> {
     const { cluster, groupId, memberId, maxFetchWaitMs } = this.#host;
     const target = routeTo.broker(this.#nodeId);
     const options = {
       purpose: this.#purpose,
       requestTimeoutMs: cluster.requestTimeoutMs + maxFetchWaitMs,
       waitMs: fetch?.mayWait === true ? maxFetchWaitMs : 0,
-      routedPartitions: () => Array.from(partitions.keys(), ({ id }) => id),
+      routedPartitions: () => [...partitions.keys(), ...fetched].map(({ id }) => id),
     };
     const topics = byTopicId(
       Array.from(partitions, ([{ id }, sent]) => {

@@ -2,6 +2,7 @@ import { Chunks, must, SeededRandom, type Uuid } from '@tidelog/core';
 import { buildBatch, buildEndTxnMarker, ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { defaultBackoff } from '../../cluster/core/backoff.ts';
+import { KafkaError } from '../../kafka-error.ts';
 import { withoutZstd } from '../../testing/without-zstd.ts';
 import { planFetches } from './fetch-quotas.ts';
 import type { RecordLock } from './partition-locks.ts';
@@ -49,6 +50,24 @@ function acknowledgementsOf(request: ShareRequest | undefined): number[][] {
   const batches = [...must(request).partitions.values()].flatMap((sent) => sent?.toBatches() ?? []);
   return batches.map((one) => [one.firstOffset, one.lastOffset, ...one.acknowledgeTypes]);
 }
+
+test('a fetch lists only the partitions that are new to the session or have acknowledgements', () => {
+  const scenario = new Scenario();
+  const { session } = scenario;
+  const assign = (...all: number[]) => session.assign(all.map((partition) => ({ topic: 't', topicId, partition })));
+  const fetch = (): number[] => {
+    const request = must(session.nextRequest(quota));
+    scenario.respond(request);
+    return Array.from(request.partitions.keys(), ({ id }) => id.partition);
+  };
+  assign(0, 1);
+  expect([fetch(), fetch()]).toEqual([[0, 1], []]);
+  session.acknowledge(must(scenario.acquire([batchOf(0)], 0, 0)[0]), 'accept');
+  assign(0, 1, 2);
+  expect(fetch()).toEqual([2, 0]);
+  session.abort(new KafkaError('REQUEST_TIMED_OUT', 'no response'), scenario.out);
+  expect(fetch()).toEqual([0, 1, 2]);
+});
 
 test('delivers only acquired records, and reports markers and compacted offsets as gaps', () => {
   const scenario = new Scenario();

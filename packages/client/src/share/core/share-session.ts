@@ -35,6 +35,8 @@ export interface ShareRequest {
   /** Set for a ShareFetch, and undefined for a ShareAcknowledge. */
   readonly fetch: FetchQuota | undefined;
   readonly partitions: ReadonlyMap<PartitionLocks, Acknowledgements | undefined>;
+  /** The partitions that the request fetches from, including those that it does not list. */
+  readonly fetched: Iterable<PartitionLocks>;
   readonly forgotten: readonly TopicIdPartition[];
 }
 
@@ -67,6 +69,8 @@ export class ShareSession {
   readonly #options: ShareSessionOptions;
   readonly #backoff: RetryBackoff;
   readonly #partitions = new Map<string, PartitionLocks>();
+  /** Includes every partition with locks or unsent acknowledgements, so that a request need not visit the others. */
+  readonly #active = new Set<PartitionLocks>();
   #assigned: ReadonlySet<PartitionLocks> = new Set();
   /** The partitions that the broker has in the session. */
   #listed: ReadonlySet<PartitionLocks> = new Set();
@@ -89,7 +93,7 @@ export class ShareSession {
 
   get heldCount(): number {
     let count = 0;
-    for (const partition of this.#partitions.values()) count += partition.heldCount;
+    for (const partition of this.#active) count += partition.heldCount;
     return count;
   }
 
@@ -119,7 +123,7 @@ export class ShareSession {
   checkLocks(now: Millis, out: SessionEffect[]): void {
     if (now < this.#checkAt) return;
     const stallMs = now - this.#checkAt;
-    this.#checkAt = Math.min(...Array.from(this.#partitions.values(), (one) => one.check(now, stallMs, out)));
+    this.#checkAt = Math.min(...Array.from(this.#active, (one) => one.check(now, stallMs, out)));
   }
 
   /**
@@ -149,7 +153,8 @@ export class ShareSession {
   nextRequest(quota: FetchQuota | undefined): ShareRequest | undefined {
     const [first, second] = this.#inFlight;
     if (second !== undefined || (first !== undefined && first.fetch?.mayWait !== true)) return undefined;
-    const acknowledged = [...this.#partitions.values()].filter(({ unsent }) => unsent !== undefined);
+    for (const one of this.#active) if (one.heldCount === 0 && one.unsent === undefined) this.#active.delete(one);
+    const acknowledged = [...this.#active].filter(({ unsent }) => unsent !== undefined);
     const isUnused = first === undefined && this.#assigned.size === 0 && this.heldCount === 0;
     if (this.#isClosing || isUnused) return this.isOpen ? this.#send(closeEpoch, undefined, acknowledged) : undefined;
     // A ShareFetch can carry the acknowledgements only if they contain no renewal and all their partitions are
@@ -157,7 +162,7 @@ export class ShareSession {
     const canRide = acknowledged.every((one) => this.#assigned.has(one) && one.unsent?.hasRenewals === false);
     if (quota !== undefined && canRide) {
       const fetch = { maxRecords: quota.maxRecords, mayWait: quota.mayWait && acknowledged.length === 0 };
-      return this.#send(this.#epoch, fetch, [...this.#assigned]);
+      return this.#send(this.#epoch, fetch, acknowledged);
     }
     return acknowledged.length > 0 ? this.#send(this.#epoch, undefined, acknowledged) : undefined;
   }
@@ -211,11 +216,16 @@ export class ShareSession {
     this.#reset(out);
   }
 
-  #send(epoch: number, fetch: FetchQuota | undefined, named: readonly PartitionLocks[]): ShareRequest {
-    const forgotten = fetch === undefined ? [] : [...this.#listed].filter((one) => !this.#assigned.has(one));
-    if (fetch !== undefined) this.#listed = this.#assigned;
-    const partitions = new Map(named.map((partition) => [partition, partition.takeUnsent()]));
-    const request = { epoch, fetch, partitions, forgotten: forgotten.map(({ id }) => id) };
+  /** A request lists only the partitions that have acknowledgements, or that join or leave the session. */
+  #send(epoch: number, fetch: FetchQuota | undefined, acknowledged: readonly PartitionLocks[]): ShareRequest {
+    const isUpdate = fetch !== undefined && this.#listed !== this.#assigned;
+    const added = isUpdate ? [...this.#assigned].filter((one) => !this.#listed.has(one)) : [];
+    const forgotten = isUpdate ? [...this.#listed].filter((one) => !this.#assigned.has(one)) : [];
+    if (isUpdate) this.#listed = this.#assigned;
+    const partitions = new Map<PartitionLocks, Acknowledgements | undefined>(added.map((one) => [one, undefined]));
+    for (const partition of acknowledged) partitions.set(partition, partition.takeUnsent());
+    const fetched = fetch === undefined ? [] : this.#listed;
+    const request = { epoch, fetch, partitions, fetched, forgotten: forgotten.map(({ id }) => id) };
     this.#epoch = (this.#epoch % maxEpoch) + 1;
     this.#inFlight.push(request);
     return request;
@@ -226,6 +236,7 @@ export class ShareSession {
     let error = partition.errorOf('Cannot fetch from', result.errorCode, result.errorMessage);
     if (error === undefined) {
       const acquired = readAcquired(result.records, result.acquiredRecords);
+      this.#active.add(partition);
       partition.onAcquired(acquired, times, out);
       this.#hasBacklog ||= acquired.records.length + acquired.gaps.length > 0;
       if (acquired.unreadable.length === 0) return true;
