@@ -2,7 +2,7 @@
  * Takes batches from the partition buffers, by count or by time. While a batch fills, its records stay in the buffer,
  * so waiting for it never delays a rebalance or `close`.
  */
-import type { Millis, Timer, World } from '@tidelog/core';
+import { getOrCreate, type Millis, type Timer, type World } from '@tidelog/core';
 import { checkAtLeast, type OptionNames } from '../check-options.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { maxLeaseBytes, type PartitionBuffer, type RecordLease } from './partition-buffer.ts';
@@ -31,10 +31,10 @@ export class BatchCollector {
   readonly #runtime: ConsumerRuntime;
   readonly #maxMessages: number;
   readonly #maxWaitMs: Millis;
-  /** When each incomplete batch must be delivered. */
-  readonly #deadlines = new WeakMap<PartitionBuffer, Millis>();
-  #timer: Timer | undefined;
-  #wakesAt: Millis = Infinity;
+  /** The timer of each incomplete batch that is still waiting for records. */
+  readonly #timers = new Map<PartitionBuffer, Timer>();
+  /** The partitions whose batch is due, however small it is. */
+  readonly #due = new WeakSet<PartitionBuffer>();
 
   constructor(world: World, runtime: ConsumerRuntime, { maxMessages = 500, maxWaitMs = 0 }: BatchOptions) {
     checkAtLeast('maxMessages', maxMessages, 1);
@@ -45,46 +45,45 @@ export class BatchCollector {
     this.#maxWaitMs = maxWaitMs;
   }
 
-  /** Takes a batch that is due from a partition for which `isFree` is true. Returns undefined if there is none. */
-  take(isFree: (buffer: PartitionBuffer) => boolean = () => true): RecordLease | undefined {
-    const { buffers } = this.#runtime;
-    if (this.#maxWaitMs === 0) return buffers.take(this.#maxMessages, isFree);
-    const isMemoryFull = buffers.bufferedBytes >= this.#runtime.maxBufferedBytes;
-    return this.takeNow((one) => (isMemoryFull || !this.#canGrow(one) || this.#hasWaited(one)) && isFree(one));
+  /** Takes a batch that is due, as `AssignedPartitions.take` does. Returns undefined if there is none. */
+  take(isFree: (buffer: PartitionBuffer) => boolean): RecordLease | undefined {
+    return this.takeNow((buffer) => this.#isDue(buffer) && isFree(buffer));
   }
 
-  /** Like `take`, but does not wait for the batch to fill. */
+  /** Like `take`, but does not wait for the batch to fill. A batch that is already waiting must be offered first. */
   takeNow(isFree: (buffer: PartitionBuffer) => boolean): RecordLease | undefined {
     return this.#runtime.buffers.take(this.#maxMessages, (buffer) => {
       if (!isFree(buffer)) return false;
-      this.#deadlines.delete(buffer);
+      this.#timers.get(buffer)?.cancel();
+      this.#timers.delete(buffer);
+      this.#due.delete(buffer);
       return true;
     });
   }
 
   stop(): void {
-    this.#timer?.cancel();
+    for (const timer of this.#timers.values()) timer.cancel();
   }
 
-  #canGrow({ bufferedRecords, bufferedBytes, position = 0, fetch }: PartitionBuffer): boolean {
-    const { partitionFetchBytes = maxLeaseBytes } = this.#runtime.options;
-    if (bufferedRecords <= 0 || bufferedRecords >= this.#maxMessages) return false;
-    return bufferedBytes < Math.min(maxLeaseBytes, partitionFetchBytes) && position < (fetch.stopOffset ?? Infinity);
-  }
-
-  /** Returns true if the partition's deadline has passed. Otherwise arranges a wake-up for that deadline. */
-  #hasWaited(buffer: PartitionBuffer): boolean {
-    const now = this.#world.clock.monotonic();
-    const deadline = this.#deadlines.get(buffer) ?? now + this.#maxWaitMs;
-    this.#deadlines.set(buffer, deadline);
-    if (deadline <= now) return true;
-    if (deadline >= this.#wakesAt) return false;
-    this.#timer?.cancel();
-    this.#wakesAt = deadline;
-    this.#timer = this.#world.timers.after(Math.ceil(deadline - now), () => {
-      this.#wakesAt = Infinity;
-      this.#runtime.buffers.filled.wake();
-    });
+  /** Returns true if the partition's batch must be delivered now. Otherwise offers it again at its deadline. */
+  #isDue(buffer: PartitionBuffer): boolean {
+    if (this.#maxWaitMs === 0 || this.#due.has(buffer) || !this.#canGrow(buffer)) return true;
+    if (this.#maxWaitMs === Infinity) return false;
+    getOrCreate(this.#timers, buffer, () => this.#world.timers.after(this.#maxWaitMs, () => this.#onDeadline(buffer)));
     return false;
+  }
+
+  #canGrow(buffer: PartitionBuffer): boolean {
+    const { bufferedRecords, bufferedBytes, position = 0, fetch } = buffer;
+    if (bufferedRecords <= 0 || bufferedRecords >= this.#maxMessages || bufferedBytes >= maxLeaseBytes) return false;
+    return this.#runtime.buffers.hasSpace(buffer) && position < (fetch.stopOffset ?? Infinity);
+  }
+
+  #onDeadline(buffer: PartitionBuffer): void {
+    const { buffers } = this.#runtime;
+    this.#timers.delete(buffer);
+    this.#due.add(buffer);
+    buffers.offer(buffer);
+    buffers.filled.wake();
   }
 }

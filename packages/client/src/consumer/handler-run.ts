@@ -50,7 +50,7 @@ export class HandlerRun {
     this.#runtime = runtime;
     this.#handler = handler as MessageHandler<AnyMessage>;
     this.#orderBy = options.orderBy ?? 'partition';
-    this.#waiting = new HeldRecords(runtime.maxBufferedBytes);
+    this.#waiting = new HeldRecords(runtime.buffers.limits.maxBufferedBytes);
     this.#loop = new RunLoop(cluster.logger, runtime, options);
     this.#failures = new FailurePolicy(cluster, runtime, options);
     this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd);
@@ -131,6 +131,7 @@ export class HandlerRun {
     }
     lease.release();
     if (lane !== undefined) this.#continueLane(lane);
+    this.#runtime.buffers.offer(lease.buffer);
     this.#loop.onEnded();
   }
 

@@ -65,7 +65,7 @@ export class ConsumerStream extends Readable {
     this.#runtime = runtime;
     this.#onEnd = onEnd;
     this.#onFailed = onFailed;
-    this.#held = new HeldRecords(runtime.maxBufferedBytes);
+    this.#held = new HeldRecords(runtime.buffers.limits.maxBufferedBytes);
     this.#decoder = runtime.createDecoder(() => this.destroyed);
   }
 

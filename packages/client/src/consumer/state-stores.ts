@@ -155,6 +155,7 @@ export class StateStores {
         positions.reloadPosition(buffer);
       } else this.#failure ??= { error };
     }
+    buffers.offer(buffer);
     buffers.filled.wake();
   }
 }

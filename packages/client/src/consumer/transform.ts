@@ -113,8 +113,10 @@ export async function transformBatches<M extends Message<unknown, unknown>>(
       const isWanted = (): boolean => clock.monotonic() - startedAt < decodeTimeoutMs;
       const decoder = new RecordDecoder<RecordLease>(transform.cluster, { isWanted });
       await handle(transform, first, messages, transaction);
-      while (clock.monotonic() - startedAt < commitIntervalMs && canShare(transform, first)) {
-        const next = takeAnother((buffer) => !parts.has(buffer) && stores?.isReady(buffer) !== false);
+      const sharesUntil = startedAt + (canShare(transform, first) ? commitIntervalMs : 0);
+      offerBuffered(runtime);
+      while (clock.monotonic() < sharesUntil && !isStopping(transform)) {
+        const next = takeAnother((buffer) => !parts.has(buffer) && canJoin(transform, buffer));
         if (next === undefined) break;
         const part = { ...next, decoder, topicId: next.lease.buffer.topicId };
         parts.set(part.lease.buffer, part);
@@ -138,6 +140,7 @@ export async function transformBatches<M extends Message<unknown, unknown>>(
     }
     throw error;
   } finally {
+    offerBuffered(runtime);
     for (const [buffer, { lease, topicId }] of parts)
       reloadIfRegained(transform, { buffer, topicId, offset: lease.from });
   }
@@ -171,16 +174,31 @@ async function handle<M extends Message<unknown, unknown>>(
 }
 
 /**
- * Returns true if the transaction may take another batch. A repeated batch needs its own transaction, so that it cannot
+ * Returns true if the transaction may take other batches. A repeated batch needs its own transaction, so that it cannot
  * keep aborting the others. So does a batch whose position must be committed first. While such a batch is ready, no
  * transaction is shared, because the round-robin order could otherwise skip it indefinitely.
  */
-function canShare<M>({ runtime, signal, stores, failed }: Transform<M>, first: Part): boolean {
-  if (runtime.isEnded || signal?.aborted === true || failed.has(first.lease.buffer)) return false;
-  return !runtime.buffers.all.some((buffer) => {
+function canShare<M>(transform: Transform<M>, first: Part): boolean {
+  const { runtime, stores, failed } = transform;
+  if (failed.has(first.lease.buffer)) return false;
+  return runtime.buffers.all.every((buffer) => {
     const isReady = buffer.bufferedBytes > 0 && buffer.isReadable && stores?.isReady(buffer) !== false;
-    return isReady && (failed.has(buffer) || buffer.commits.isCommitRequired || isRepositioned(buffer));
+    return !isReady || canJoin(transform, buffer);
   });
+}
+
+function canJoin<M>({ stores, failed }: Transform<M>, buffer: PartitionBuffer): boolean {
+  if (failed.has(buffer) || buffer.commits.isCommitRequired || isRepositioned(buffer)) return false;
+  return stores?.isReady(buffer) !== false;
+}
+
+function isStopping<M>({ runtime, signal }: Transform<M>): boolean {
+  return runtime.isEnded || signal?.aborted === true;
+}
+
+/** A batch that cannot begin a transaction may join one, and the reverse, so each phase checks the batches again. */
+function offerBuffered({ buffers }: ConsumerRuntime): void {
+  for (const buffer of buffers.all) if (buffer.bufferedBytes > 0) buffers.offer(buffer);
 }
 
 function isRepositioned({ commits, committable = Infinity }: PartitionBuffer): boolean {

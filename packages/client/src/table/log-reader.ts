@@ -14,7 +14,7 @@ import { Interrupted } from '../consumer/handler-calls.ts';
 import { blockedPartitions, unresponsiveAfterMs } from '../consumer/health.ts';
 import { reportTo } from '../consumer/message-batch.ts';
 import type { InvalidMessageHandler, Message, RecordSource } from '../consumer/message.ts';
-import type { RecordLease } from '../consumer/partition-buffer.ts';
+import type { PartitionBuffer, RecordLease } from '../consumer/partition-buffer.ts';
 import { DeserializationError, type RecordDecoder } from '../consumer/record-decoder.ts';
 import type { TimeSlice } from '../consumer/time-slice.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
@@ -62,11 +62,13 @@ export class LogReader {
   readonly #stopped = new AbortController();
   /** The applied position of each partition. A buffer gets a new source whenever its position jumps. */
   readonly #applied = new Map<number, Omit<TablePosition, 'topicId'> & { readonly source: RecordSource }>();
+  /** The partitions that have changed since `#applied` was last updated. */
+  readonly #changed: Set<PartitionBuffer>;
   readonly #progress = new Condition();
   readonly #followsSlowLoad: boolean;
   #wasSlow = false;
   #topicId: Uuid | undefined;
-  #gapsWhenLoaded = Infinity;
+  #gapsWhenLoaded: Map<PartitionBuffer, number> | undefined;
   /** The record for which `onInvalid` is running. */
   #invalid: string | undefined;
 
@@ -77,6 +79,7 @@ export class LogReader {
     this.#followsSlowLoad = previous !== undefined && previous.#wasSlow;
     const partitions = partition === undefined ? undefined : [partition];
     this.#runtime = new ConsumerRuntime(cluster, { topics: [topic], partitions });
+    this.#changed = this.#runtime.buffers.trackChanges();
     this.#decoder = this.#runtime.createDecoder(() => false);
   }
 
@@ -113,9 +116,11 @@ export class LogReader {
       this.#runtime.start();
       await this.#readUntil(() => this.#hasReached(ends) || this.#hasNewLeader(ends));
     } while (!this.#hasReached(ends));
-    this.#gapsWhenLoaded = this.#gaps;
+    const { all } = this.#runtime.buffers;
+    this.#gapsWhenLoaded = new Map(all.map((buffer) => [buffer, buffer.gaps]));
     // The monotonic clock may pause while the machine is suspended.
-    if (this.#gaps > 0) await this.#checkLoadTime(Math.max(clock.monotonic() - monotonic, clock.wall() - wall));
+    if (all.some(({ gaps }) => gaps > 0))
+      await this.#checkLoadTime(Math.max(clock.monotonic() - monotonic, clock.wall() - wall));
     this.#check();
   }
 
@@ -152,10 +157,6 @@ export class LogReader {
     this.#progress.notifyAll();
     this.#runtime.stop();
     return this.#runtime.closed;
-  }
-
-  get #gaps(): number {
-    return this.#runtime.buffers.all.reduce((sum, { gaps }) => sum + gaps, 0);
   }
 
   async #readUntil(isDone: () => boolean): Promise<void> {
@@ -196,6 +197,7 @@ export class LogReader {
       if (lease.isStale) return;
       records.forEach((record, index) => record.keyLength < 0 || apply(record, messages[index], source.partition));
       lease.markProcessed();
+      this.#changed.add(lease.buffer);
       this.#onApplied();
     } finally {
       lease.release();
@@ -203,10 +205,11 @@ export class LogReader {
   }
 
   #onApplied(): void {
-    for (const { partition, source, committable: offset, deliveredEpoch: leaderEpoch } of this.#runtime.buffers.all) {
+    for (const { partition, source, committable: offset, deliveredEpoch: leaderEpoch } of this.#changed) {
       if (offset !== undefined && offset !== this.#applied.get(partition)?.offset)
         this.#applied.set(partition, { source, offset, leaderEpoch });
     }
+    this.#changed.clear();
     this.#progress.notifyAll();
   }
 
@@ -236,18 +239,21 @@ export class LogReader {
   }
 
   #reasonToStop(): unknown {
-    const { failure, buffers } = this.#runtime;
+    const { failure } = this.#runtime;
     if (failure !== undefined) return failure;
     if (this.#cluster.isClosed) return new KafkaError('CLOSED', 'The client is closed');
     const topicId = this.#cluster.metadata.topic(this.#options.topic.name)?.topicId;
     if (topicId !== undefined && topicId !== (this.#topicId ?? topicId))
       return new Discontinuity('the topic was deleted and recreated');
-    const moved = buffers.all.find(
-      ({ partition, source }) => source !== (this.#applied.get(partition)?.source ?? source),
-    );
-    if (moved !== undefined) return new Discontinuity(`records of ${moved.name} were truncated or deleted`);
-    // A reader that keeps up sees every offset. One that was overtaken by compaction may have missed a tombstone.
-    return this.#gaps > this.#gapsWhenLoaded ? new Discontinuity('unread records were compacted') : undefined;
+    for (const buffer of this.#changed) {
+      const { name, partition, source, gaps } = buffer;
+      if (source !== (this.#applied.get(partition)?.source ?? source))
+        return new Discontinuity(`records of ${name} were truncated or deleted`);
+      // A reader that keeps up sees every offset. One that was overtaken by compaction may have missed a tombstone.
+      if (this.#gapsWhenLoaded !== undefined && gaps > (this.#gapsWhenLoaded.get(buffer) ?? 0))
+        return new Discontinuity('unread records were compacted');
+    }
+    return undefined;
   }
 
   /**

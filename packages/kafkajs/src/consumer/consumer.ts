@@ -105,7 +105,6 @@ export class GroupConsumer implements Consumer {
   readonly #events: Events<ConsumerPayloads>;
   readonly #client: ClientHandle;
   readonly #subscriptions = new Subscriptions();
-  #paused = new PausedPartitions();
   #run: GroupRun | undefined;
   #restart: Timer | undefined;
   #crashedMemberId: string | undefined;
@@ -202,15 +201,13 @@ export class GroupConsumer implements Consumer {
   readonly pause = (wanted: PauseOf[] = []): void => {
     checkPauses(wanted);
     const run = this.#running();
-    for (const one of wanted) this.#paused.pause(one);
-    run.applyPauses();
+    for (const one of wanted) run.pause(one);
   };
 
   readonly resume = (wanted: PauseOf[] = []): void => {
     checkPauses(wanted);
     const run = this.#running();
-    for (const one of wanted) this.#paused.resume(one, run.partitionsOf(one.topic));
-    run.applyPauses();
+    for (const one of wanted) run.resume(one);
   };
 
   readonly paused = (): TopicPartitions[] => {
@@ -232,8 +229,6 @@ export class GroupConsumer implements Consumer {
   async #start(run: ConsumerRunConfig): Promise<void> {
     this.#restart?.cancel();
     this.#logger.info('Starting', { groupId: this.#config.groupId });
-    // As in kafkajs, pauses do not outlive a run.
-    this.#paused = new PausedPartitions();
     // Assign this synchronously, so that `seek` and `pause` work before the connection is established.
     this.#run = new GroupRun({
       client: this.#client,
@@ -242,7 +237,8 @@ export class GroupConsumer implements Consumer {
       run,
       config: this.#config,
       subscriptions: this.#subscriptions,
-      paused: this.#paused,
+      // As in kafkajs, pauses do not outlive a run.
+      paused: new PausedPartitions(),
       retry: this.#retry,
       events: this.#events,
       logger: this.#logger,

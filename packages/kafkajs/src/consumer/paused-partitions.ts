@@ -25,8 +25,10 @@ export class PausedPartitions {
   }
 
   pause({ topic, partitions }: PauseOf): void {
-    if (partitions === undefined) this.#topics.add(topic);
-    else this.#partitions.set(topic, new Set([...(this.#partitions.get(topic) ?? []), ...partitions.map(partitionIn)]));
+    if (partitions === undefined) return void this.#topics.add(topic);
+    const paused = this.#partitions.get(topic) ?? new Set();
+    for (const partition of partitions.map(partitionIn)) paused.add(partition);
+    this.#partitions.set(topic, paused);
   }
 
   /** Resumes a topic or partitions. If the whole topic was paused, the other `assigned` partitions stay paused. */

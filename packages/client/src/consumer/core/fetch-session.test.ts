@@ -17,7 +17,9 @@ class SessionHarness {
   readonly session = new FetchSession<Reader>();
 
   send(wanted: readonly Reader[]): string {
-    const { sessionId, sessionEpoch, updated, forgotten } = this.session.next(wanted);
+    for (const partition of this.session.requested) this.session.delete(partition);
+    for (const partition of wanted) this.session.set(partition);
+    const { sessionId, sessionEpoch, updated, forgotten } = this.session.next();
     const positions = updated.map(({ partition, position }) => `${partition}@${position}`);
     const gone = forgotten.map(({ partition }) => `-${partition}`);
     return [`${sessionId}/${sessionEpoch}`, ...positions, ...gone].join(' ');
@@ -103,7 +105,8 @@ test('sends a full fetch when a partition is reassigned or its topic is recreate
 test('isAt is true only while the position matches the last requested offset', () => {
   const { session } = new SessionHarness();
   const [zero, one] = [read(0), read(1)];
-  session.next([zero]);
+  session.set(zero);
+  session.next();
   expect([zero, one].map((each) => session.isAt(each))).toEqual([true, false]);
   zero.position++;
   expect(session.isAt(zero)).toBe(false);

@@ -45,17 +45,42 @@ export class FetchSession<P extends ReadPartition> {
   #epoch: number = SessionEpoch.BEGIN;
   /** The state of each partition as last sent to the broker. */
   readonly #sent = new Map<P, SentState>();
+  readonly #wanted = new Set<P>();
+  /** The partitions that were passed to `set` or `delete` since the last request. */
+  readonly #touched = new Set<P>();
 
-  /** Builds the request that updates the broker's session to exactly these partitions. */
-  next(wanted: readonly P[]): SessionRequest<P> {
-    const changed = wanted.filter((partition) => !this.#isSent(partition));
-    const forgotten = this.#unwanted(wanted);
+  /** True if the next request would have no partition to fetch. */
+  get isEmpty(): boolean {
+    return this.#wanted.size === 0;
+  }
+
+  /** The partitions that the last request fetches, including those that it does not list. */
+  get requested(): Iterable<P> {
+    return this.#sent.keys();
+  }
+
+  /** Adds a partition to the next request. Call it again whenever the partition's fields change. */
+  set(partition: P): void {
+    this.#wanted.add(partition);
+    this.#touched.add(partition);
+  }
+
+  delete(partition: P): void {
+    if (this.#wanted.delete(partition)) this.#touched.add(partition);
+  }
+
+  /** Builds the request that brings the broker's session up to date. */
+  next(): SessionRequest<P> {
+    const touched = [...this.#touched];
+    this.#touched.clear();
+    const changed = touched.filter((partition) => this.#wanted.has(partition) && !this.#isSent(partition));
+    const forgotten = touched.filter((partition) => !this.#wanted.has(partition) && this.#sent.has(partition));
     const isFull = this.#epoch === SessionEpoch.BEGIN || this.#isReplaced(changed, forgotten);
     if (isFull) {
       this.#epoch = SessionEpoch.BEGIN;
       this.#sent.clear();
     }
-    const updated = isFull ? wanted : changed;
+    const updated = isFull ? [...this.#wanted] : changed;
     for (const partition of forgotten) this.#sent.delete(partition);
     for (const partition of updated) {
       const { topicId, position, leaderEpoch } = partition;
@@ -102,14 +127,6 @@ export class FetchSession<P extends ReadPartition> {
     const { topicId, position, leaderEpoch } = partition;
     const sent = this.#sent.get(partition);
     return sent?.position === position && sent?.leaderEpoch === leaderEpoch && sent.topicId === topicId;
-  }
-
-  #unwanted(wanted: readonly P[]): P[] {
-    let known = 0;
-    for (const partition of wanted) if (this.#sent.has(partition)) known++;
-    if (known === this.#sent.size) return [];
-    const all = new Set(wanted);
-    return [...this.#sent.keys()].filter((partition) => !all.has(partition));
   }
 
   /**

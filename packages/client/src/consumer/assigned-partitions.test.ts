@@ -1,0 +1,73 @@
+import { Chunks, must } from '@tidelog/core';
+import { buildBatch } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { topic } from '../serde/topic.ts';
+import { AssignedPartitions, defaultBufferLimits } from './assigned-partitions.ts';
+import { PartitionBuffer } from './partition-buffer.ts';
+
+function assigned(count: number, maxBufferedBytes = Infinity): AssignedPartitions {
+  const buffers = new AssignedPartitions({ ...defaultBufferLimits, maxBufferedBytes });
+  buffers.add(Array.from({ length: count }, (_, partition) => new PartitionBuffer(topic('orders'), partition, 0)));
+  for (const buffer of buffers.all) buffer.seek(0);
+  buffers.take(1);
+  return buffers;
+}
+
+/** Buffers one batch with records of about 100 bytes. */
+function fill(buffers: AssignedPartitions, partition: number, count: number): PartitionBuffer {
+  const buffer = must(buffers.get('orders', partition));
+  const records = Array.from({ length: count }, () => ({ key: null, value: Buffer.alloc(90), timestamp: 0 }));
+  buffer.accept(
+    { records: Chunks.of(buildBatch({ records, baseOffset: buffer.position })), abortedTransactions: null },
+    { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: Infinity },
+  );
+  return buffer;
+}
+
+test('delivery visits no idle partition, and visits a busy one again only when it is offered', () => {
+  const buffers = assigned(1000);
+  const visited: number[] = [];
+  const isFree = ({ partition }: PartitionBuffer): boolean => {
+    visited.push(partition);
+    return false;
+  };
+  const busy = fill(buffers, 700, 1);
+  for (let i = 0; i < 3; i++) buffers.take(1, isFree);
+  expect(visited).toEqual([700]);
+  buffers.offer(busy);
+  expect(buffers.take(1)?.buffer).toBe(busy);
+});
+
+test('partitions with a backlog alternate', () => {
+  const buffers = assigned(3);
+  for (const partition of [2, 0]) fill(buffers, partition, 1000);
+  expect(Array.from({ length: 5 }, () => buffers.take(500)?.buffer.partition)).toEqual([2, 0, 2, 0, undefined]);
+});
+
+test('a record or a pause changes only its own partition', () => {
+  const buffers = assigned(1000);
+  const changed = buffers.trackChanges();
+  changed.clear();
+  fill(buffers, 3, 1);
+  buffers.take(10);
+  buffers.setPaused(true, 'orders', 5);
+  expect(Array.from(changed, ({ partition }) => partition)).toEqual([3, 5]);
+});
+
+test('a full budget limits each partition to its share, until a revocation frees the space', () => {
+  const buffers = assigned(4, 10_000);
+  const all = [fill(buffers, 0, 100), fill(buffers, 1, 20), fill(buffers, 2, 1)] as const;
+  expect(all.map((buffer) => buffers.hasSpace(buffer))).toEqual([false, false, true]);
+  buffers.remove([all[0]]);
+  expect(buffers.hasSpace(all[1])).toBe(true);
+});
+
+test('leased records count toward the budget until they are processed', () => {
+  const buffers = assigned(1, 1000);
+  const buffer = fill(buffers, 0, 20);
+  const lease = must(buffers.take(100));
+  expect([buffer.bufferedBytes, buffers.hasSpace(buffer)]).toEqual([0, false]);
+  lease.markProcessed();
+  lease.release();
+  expect([buffers.freeBytes, buffers.hasSpace(buffer)]).toEqual([1000, true]);
+});
