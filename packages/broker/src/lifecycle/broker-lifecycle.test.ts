@@ -40,6 +40,7 @@ function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { respond
     cordonedLogDirs: () => [],
     progress: () => emptyProgressReport,
     hasMetadataLogFailed: () => false,
+    saveEpoch: () => Promise.resolve(),
     onChange: () => undefined,
   });
 }

@@ -76,13 +76,20 @@ export function planRecovery(image: MetadataImage, recovery: Recovery, wallNow: 
       });
     }
   }
-  // The snapshot of a syncing broker looks complete. No disk has epoch 0, so each broker registers as unclean.
-  for (const { id, epoch: _, endpoints, ...broker } of recovery.isRestored ? image.cluster.brokers.values() : []) {
-    const endPoints = [...endpoints.values()];
-    records.push({ ...broker, type: 'registerBroker', brokerId: id, brokerEpoch: 0, endPoints });
-  }
+  records.push(...revisedRegistrations(image, recovery));
   records.push(raiseSchemaIdFloor(image, wallNow, { generation: (owner?.generation ?? 0) + 1 }));
   return { records, outOfSync, lost };
+}
+
+/** Invalidates the broker epochs that no longer prove a broker's logs complete. */
+function* revisedRegistrations({ cluster }: MetadataImage, { isRestored }: Recovery): Generator<MetadataRecord> {
+  for (const { id, epoch, inheritedEpoch, endpoints, ...broker } of cluster.brokers.values()) {
+    // An inherited epoch is always dropped, because the lost records may have unfenced the broker.
+    if (!isRestored && inheritedEpoch === undefined) continue;
+    // The snapshot of a syncing broker looks complete. No disk has epoch 0, so each broker registers as unclean.
+    const brokerEpoch = isRestored ? 0 : epoch;
+    yield { ...broker, type: 'registerBroker', brokerId: id, brokerEpoch, endPoints: [...endpoints.values()] };
+  }
 }
 
 /** Returns the surviving replicas that may lead, or undefined if only out-of-sync replicas survive. */

@@ -11,7 +11,7 @@ function heartbeatResponse(response: Partial<HeartbeatResponse> = {}): Lifecycle
   return { kind: 'heartbeatCompleted', isCaughtUp: true, isFenced: false, shouldShutDown: false, ...response };
 }
 
-function started(): LifecycleCore {
+function saving(): LifecycleCore {
   const core = new LifecycleCore({
     heartbeatIntervalMs: 2000,
     sessionTimeoutMs: 9000,
@@ -20,7 +20,13 @@ function started(): LifecycleCore {
     shutdownWithoutControllerMs: 1000,
   });
   expect(run(core, { kind: 'started' }, 0)).toEqual(['registering', 'sendRegistration']);
-  expect(run(core, { kind: 'registered', brokerEpoch: 7 }, 5)).toEqual(['fenced']);
+  expect(run(core, { kind: 'registered', brokerEpoch: 7 }, 5)).toEqual(['saveEpoch', 'fenced']);
+  return core;
+}
+
+function started(): LifecycleCore {
+  const core = saving();
+  expect(run(core, { kind: 'epochSaved', brokerEpoch: 7 }, 5)).toEqual([]);
   return core;
 }
 
@@ -54,7 +60,30 @@ test('the registration record may arrive before the registration response', () =
   });
   run(core, { kind: 'started' }, 0);
   run(core, { kind: 'metadataApplied', offset: 7, brokerEpoch: 7 }, 1);
-  expect(run(core, { kind: 'registered', brokerEpoch: 7 }, 2)).toEqual(['fenced', 'sendHeartbeat']);
+  expect(run(core, { kind: 'registered', brokerEpoch: 7 }, 2)).toEqual(['saveEpoch', 'fenced']);
+  expect(run(core, { kind: 'epochSaved', brokerEpoch: 7 }, 3)).toEqual(['sendHeartbeat']);
+});
+
+test.each<LifecycleInput>([
+  { kind: 'statusChanged' },
+  { kind: 'controllerChanged' },
+  { kind: 'controllerLost' },
+  { kind: 'epochSaved', brokerEpoch: 3 },
+])('no heartbeat is sent before the new epoch is saved, even after %o', (input) => {
+  const core = saving();
+  expect(run(core, { kind: 'metadataApplied', offset: 7, brokerEpoch: 7 }, 6)).toEqual([]);
+  expect(run(core, input, 7)).toEqual([]);
+});
+
+test('a disk that hangs while the epoch is saved delays the first heartbeat for one session timeout', () => {
+  const core = saving();
+  run(core, { kind: 'metadataApplied', offset: 7, brokerEpoch: 7 }, 6);
+  expect(core.nextDeadline()).toBe(9005);
+  expect(run(core, { kind: 'ticked' }, 9005)).toEqual(['sendHeartbeat']);
+});
+
+test('a controlled shutdown does not wait for the epoch to be saved', () => {
+  expect(run(saving(), { kind: 'shutdownRequested' }, 6)).toEqual(['leaving', 'sendHeartbeat']);
 });
 
 test('a broker that stays fenced sends the next heartbeat after the retry delay', () => {

@@ -10,6 +10,9 @@
  * Heartbeats are sent every broker.heartbeat.interval.ms, and immediately whenever one can change the state: when the
  * broker has applied its own registration or wants to shut down. A cold start therefore never waits for the interval.
  * At most one request is in flight. All times are monotonic.
+ *
+ * The unfencing invalidates the older epoch on the disks, so the first heartbeat waits until the new one is saved.
+ * A hung disk delays it for one session timeout. Continuing is safe, because a crash then counts as a possible loss.
  */
 import { assert, type Core, type Millis } from '@tidelog/core';
 
@@ -25,6 +28,7 @@ export interface HeartbeatResponse {
 export type LifecycleInput =
   | { readonly kind: 'started' }
   | { readonly kind: 'registered'; readonly brokerEpoch: number }
+  | { readonly kind: 'epochSaved'; readonly brokerEpoch: number }
   | { readonly kind: 'registrationFailed'; readonly retriable: boolean; readonly detail: string }
   /**
    * The broker has applied the metadata log up to `offset`. `brokerEpoch` is the epoch of this broker's registration in
@@ -44,6 +48,7 @@ export type LifecycleInput =
 
 export type LifecycleEffect =
   | { readonly kind: 'sendRegistration' }
+  | { readonly kind: 'saveEpoch'; readonly brokerEpoch: number }
   | { readonly kind: 'sendHeartbeat'; readonly wantShutDown: boolean; readonly currentMetadataOffset: number }
   | { readonly kind: 'changed'; readonly state: LifecycleState; readonly detail: string };
 
@@ -68,6 +73,7 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   #wasFenced = false;
   #inFlight = false;
   #nextSendAt: Millis = Infinity;
+  #awaitSaveUntil: Millis = -Infinity;
   #leaveSince: Millis = Infinity;
   #leaveUntil: Millis = Infinity;
 
@@ -93,14 +99,19 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   }
 
   nextDeadline(): Millis {
-    return Math.min(this.#inFlight ? Infinity : this.#nextSendAt, this.#leaveUntil);
+    return Math.min(this.#sendAt, this.#leaveUntil);
   }
 
   step(input: LifecycleInput, now: Millis, out: LifecycleEffect[]): void {
     if (this.#hasEnded) return;
     this.#take(input, now, out);
     if (now >= this.#leaveUntil) this.#become('stopped', 'controlled shutdown timed out', out);
-    else if (!this.#inFlight && now >= this.#nextSendAt) this.#send(out);
+    else if (now >= this.#sendAt) this.#send(out);
+  }
+
+  get #sendAt(): Millis {
+    if (this.#inFlight) return Infinity;
+    return this.#state === 'fenced' ? Math.max(this.#nextSendAt, this.#awaitSaveUntil) : this.#nextSendAt;
   }
 
   #take(input: LifecycleInput, now: Millis, out: LifecycleEffect[]): void {
@@ -111,6 +122,9 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
         return;
       case 'registered':
         return this.#onRegistered(input.brokerEpoch, now, out);
+      case 'epochSaved':
+        if (input.brokerEpoch === this.#brokerEpoch) this.#awaitSaveUntil = -Infinity;
+        return;
       case 'registrationFailed':
         this.#inFlight = false;
         if (!input.retriable) this.#become('failed', input.detail, out);
@@ -145,6 +159,8 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   #onRegistered(brokerEpoch: number, now: Millis, out: LifecycleEffect[]): void {
     this.#inFlight = false;
     this.#brokerEpoch = brokerEpoch;
+    this.#awaitSaveUntil = now + this.#timings.sessionTimeoutMs;
+    out.push({ kind: 'saveEpoch', brokerEpoch });
     // Delay the first heartbeat until the metadata image contains the registration, because an earlier heartbeat cannot
     // unfence the broker.
     this.#nextSendAt = this.#epochInImage === brokerEpoch ? now : Infinity;
