@@ -233,6 +233,29 @@ test.each([{ fenced: true }, { inControlledShutdown: true }])(
   },
 );
 
+test.each([
+  { situation: 'an unfenced broker lists the unfenced brokers', fenced: false, isSuperseded: false, ids: [1, 2] },
+  {
+    situation: 'a broker that its shutdown has fenced lists itself too',
+    fenced: true,
+    isSuperseded: false,
+    ids: [2, 1],
+  },
+  { situation: 'a broker that has withdrawn lists all other brokers', fenced: false, isSuperseded: true, ids: [2, 3] },
+])('$situation', async ({ fenced, isSuperseded, ids }) => {
+  standalone = await StandaloneBroker.start();
+  const { replicas } = standalone.broker;
+  const endPoints = [{ name: 'PLAINTEXT', host: 'host', port: 9092, securityProtocol: 0 }];
+  standalone.onHeartbeat = () => ({ isSuperseded });
+  standalone.register(1, [], { endPoints, fenced });
+  standalone.register(2, [], { endPoints });
+  standalone.register(3, [], { endPoints, fenced: true });
+  await until(() => replicas.image.cluster.broker(3) !== undefined, 'the registrations');
+  if (isSuperseded) await until(() => replicas.withdrawal !== 'none', 'the withdrawal');
+  const { brokers } = await standalone.request(Metadata, { topics: [] });
+  expect(new Set(brokers.map(({ nodeId }) => nodeId))).toEqual(new Set(ids));
+});
+
 test('a superseded broker keeps leading a partition that has no other ISR member', async () => {
   standalone = await StandaloneBroker.start();
   const { replicas } = standalone.broker;
