@@ -17,6 +17,7 @@ const forLongTestsOnly: readonly ToolName[] = [
   'confluent-node-serializers',
   'confluent-python-serializers',
   'deno',
+  'go',
   'helm',
   'kafka-connect',
   'kafka-mirror-maker',

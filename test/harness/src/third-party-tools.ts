@@ -49,6 +49,7 @@ const denoPackage = `@deno/${process.platform}-${process.arch}${process.platform
 
 const tools = {
   chromium: { programs: [{ probe: ['chromium', '--version'], debian: 'chromium', homebrew: 'chromium' }] },
+  go: { programs: [{ probe: ['go', 'version'], homebrew: 'go' }] },
   kcat: { programs: [{ probe: ['kcat', '-V'], debian: 'kcat', homebrew: 'kcat' }] },
   /** Runs a program with a temporary PostgreSQL server. */
   postgres: { programs: [{ probe: ['pg_virtualenv', '-t', 'true'], debian: 'postgresql' }] },

@@ -1,5 +1,5 @@
 /** The shop's cluster: three nodes of the packed `tidelog` command with TLS, SCRAM, ACLs, a registry and a backup. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
@@ -8,7 +8,7 @@ import { silentLogger } from '@tidelog/core';
 import { ProcessCluster, tidelogInstalled } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { expect } from 'vitest';
-import { LoopVolume } from '../chaos/matrix/loop-volume.ts';
+import { cutPower, LoopVolume } from '../chaos/matrix/loop-volume.ts';
 import { runProgram } from '../support/run-program.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';
 
@@ -92,17 +92,7 @@ export class ShopCluster implements AsyncDisposable {
 
   /** Stops all nodes at the same moment, and discards everything that they have not synced. */
   async cutPower(): Promise<void> {
-    await Promise.all(this.processes.nodes.map((node) => node.signal('SIGSTOP')));
-    for (const volume of this.#volumes) {
-      writeFileSync(unsyncedFile(volume), 'not synced');
-      volume.cutPower();
-    }
-    await Promise.all(this.processes.nodes.map((node) => node.signal('SIGKILL')));
-    for (const volume of this.#volumes) volume.remount();
-    const survivors = this.#volumes
-      .map(unsyncedFile)
-      .filter((file) => existsSync(file) && readFileSync(file).length > 0);
-    expect(survivors, 'unsynced files that survived the power cut').toEqual([]);
+    await cutPower(this.processes.nodes, this.#volumes);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -111,8 +101,6 @@ export class ShopCluster implements AsyncDisposable {
     for (const volume of this.#volumes) volume[Symbol.dispose]();
   }
 }
-
-const unsyncedFile = (volume: LoopVolume): string => join(volume.path, '../unsynced');
 
 function tidelog(project: string, command: string): Promise<string> {
   return runProgram({

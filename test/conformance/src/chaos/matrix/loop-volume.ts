@@ -3,8 +3,10 @@
  * Freezing that outer file system stalls the device, while the page cache of the inner one still accepts writes.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { assert } from '@tidelog/core';
+import type { NodeProcess } from '@tidelog/harness';
 
 export class LoopVolume implements Disposable {
   readonly #outer: string;
@@ -77,7 +79,7 @@ export class LoopVolume implements Disposable {
     // Node.js has no ioctl. This one is EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH.
     const shutdown = 'fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), 0x8004587D, struct.pack("I", 2))';
     const script = `import fcntl, os, struct, sys; assert os.path.ismount(sys.argv[1]); ${shutdown}`;
-    execFileSync('python3', ['-I', '-c', script, this.#inner]);
+    execFileSync('python3', ['-I', '-S', '-c', script, this.#inner]);
   }
 
   /** Requires that no process uses the volume. */
@@ -89,6 +91,23 @@ export class LoopVolume implements Disposable {
   [Symbol.dispose](): void {
     this.resume();
     for (const path of [this.#inner, this.#outer]) spawnSync('umount', ['--lazy', path]);
+  }
+}
+
+/** Stops the nodes at the same moment, and discards everything that they have not synced to the volumes. */
+export async function cutPower(nodes: readonly NodeProcess[], volumes: readonly LoopVolume[]): Promise<void> {
+  const unsyncedFile = ({ path }: LoopVolume): string => join(path, '../unsynced');
+  await Promise.all(nodes.map((node) => node.signal('SIGSTOP')));
+  for (const volume of volumes) {
+    // ext4 writes a replaced file early, so this one must be new.
+    rmSync(unsyncedFile(volume), { force: true });
+    writeFileSync(unsyncedFile(volume), 'not synced');
+    volume.cutPower();
+  }
+  await Promise.all(nodes.map((node) => node.signal('SIGKILL')));
+  for (const volume of volumes) volume.remount();
+  for (const file of volumes.map(unsyncedFile)) {
+    assert(!existsSync(file) || readFileSync(file).length === 0, `${file} survived the power cut without a sync`);
   }
 }
 
