@@ -7,6 +7,7 @@ import { LogStore } from '@tidelog/log';
 import { failoverMutations } from './failover-mutations.ts';
 import { groupMutations } from './groups/group-mutations.ts';
 import { healingMutations } from './liveness/healing-mutations.ts';
+import { restartMutations } from './liveness/restart-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
 import { powerMutations } from './power-mutations.ts';
@@ -172,6 +173,7 @@ export const mutations: readonly Mutation[] = [
   ...machineMutations,
   ...failoverMutations,
   ...powerMutations,
+  ...restartMutations,
   ...retentionMutations,
   ...storageMutations,
   ...shareMutations,

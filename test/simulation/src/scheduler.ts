@@ -48,6 +48,7 @@ export class Scheduler {
   /** Called for every event that runs. Useful for debugging. */
   onEvent: ((event: SimEvent, now: Millis) => void) | undefined;
   readonly #queue = new DeadlineQueue<SimEvent>();
+  readonly #interrupts = new WeakMap<Owner, { remaining: number; readonly run: () => void }>();
   readonly #float = new Float64Array(1);
   readonly #words = new Uint32Array(this.#float.buffer);
   #hash = 0x811c9dc5;
@@ -83,6 +84,11 @@ export class Scheduler {
     owner.paused = false;
     const parked = owner.parked.splice(0);
     for (const event of parked) this.#queue.add(event, this.now);
+  }
+
+  /** Lets the process handle this many more events, and calls `run` before the next one. */
+  interrupt(owner: Owner, events: number, run: () => void): void {
+    this.#interrupts.set(owner, { remaining: events, run });
   }
 
   /** Mixes a value, such as the checksum of received bytes, into the trace hash. */
@@ -131,6 +137,8 @@ export class Scheduler {
       if (owner.dead) return;
       if (owner.paused) return void owner.parked.push(event);
       if (owner.busyUntil > time) return void this.#queue.add(event, owner.busyUntil);
+      this.#countEvent(owner);
+      if (owner.dead) return;
     }
     this.#note(event);
     this.#current = owner;
@@ -139,6 +147,13 @@ export class Scheduler {
     } catch (error) {
       this.onError(error, owner);
     }
+  }
+
+  #countEvent(owner: Owner): void {
+    const interrupt = this.#interrupts.get(owner);
+    if (interrupt === undefined || interrupt.remaining-- > 0) return;
+    this.#interrupts.delete(owner);
+    interrupt.run();
   }
 
   #note(event: SimEvent): void {

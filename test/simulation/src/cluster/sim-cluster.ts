@@ -78,6 +78,7 @@ export class SimCluster {
   /** A description of all nodes at the time of the violation. */
   violationState = '';
   readonly onLine: (line: LogLine) => void;
+  readonly #logWatchers = new Set<(line: Omit<LogLine, 'time'>) => void>();
   #corruption: Corruption | undefined;
   #violation: Error | undefined;
 
@@ -156,6 +157,12 @@ export class SimCluster {
     this.#line({ node: 0, level: 'info', message, fields });
   }
 
+  /** Passes every log line to `watcher` until the returned function is called. */
+  watchLog(watcher: (line: Omit<LogLine, 'time'>) => void): () => void {
+    this.#logWatchers.add(watcher);
+    return () => void this.#logWatchers.delete(watcher);
+  }
+
   /** Logs a client action. Printed only with --debug. */
   trace(message: string): void {
     this.#line({ node: 0, level: 'debug', message, fields: {} });
@@ -202,6 +209,7 @@ export class SimCluster {
 
   #line(line: Omit<LogLine, 'time'>): void {
     this.onLine({ ...line, time: this.scheduler.now });
+    for (const watcher of this.#logWatchers) watcher(line);
     if (line.message === shardFailureMessage) this.#onBrokenShard(line);
     if (line.message === 'ended a hanging transaction' && !this.hasLostRecords)
       this.fail(new Violation('last stable offset stuck', `a transaction hung: ${JSON.stringify(line.fields)}`));

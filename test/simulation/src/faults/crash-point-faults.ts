@@ -95,7 +95,7 @@ function crash(context: FaultContext, node: SimNode, operation: string): boolean
   const { budget, cluster, random, note } = context;
   // Cut a starting node's power only with flush.before.ack. Otherwise the power loss could destroy acknowledged data,
   // which the loss budget cannot track because it cannot inspect a starting node's replicas.
-  const mayLosePower = node.state !== 'starting' || cluster.settings.flushBeforeAck;
+  const mayLosePower = !node.isStarting || cluster.settings.flushBeforeAck;
   if (random.next() < 0.6 && mayLosePower && budget.mayLoseUnsynced(node)) {
     const kept = keepProbability(context);
     note(`node ${node.id} loses power before the ${operation}; ${Math.round(kept * 100)} % of sectors survive`);

@@ -12,6 +12,8 @@ export interface FaultContext {
   readonly budget: LossBudget;
   /** Logs a message as the simulator. */
   readonly note: (what: string) => void;
+  /** Returns false once the run has stopped injecting faults. */
+  readonly isActive: () => boolean;
   /** Runs the callback after the delay, unless the run has stopped injecting faults by then. */
   readonly later: (delayMs: number, run: () => void) => void;
 }

@@ -40,6 +40,7 @@ export class LossBudget {
   readonly #cluster: ObservedCluster;
   readonly #partitions: PartitionLosses | undefined;
   #affectedNode: SimNode | undefined;
+  #wasUsed = false;
   #lastRemoval: Millis = -Infinity;
   /** The brokers that may not have fetched from the recovered quorum yet, and the last epoch before that recovery. */
   #quorumRecovery: { behind: readonly SimNode[]; readonly epoch: number } | undefined;
@@ -50,6 +51,11 @@ export class LossBudget {
     // Always track losses per partition with min.insync.replicas=1. A record may then exist on only one replica, so the
     // cluster-wide rule that allows a loss while all replicas are in sync would be unsafe.
     this.#partitions = lossesByPartition || minInsyncReplicas === 1 ? new PartitionLosses(cluster) : undefined;
+  }
+
+  /** True if a fault has been allowed to destroy a replica's data or the metadata quorum. */
+  get wasUsed(): boolean {
+    return this.#wasUsed || this.#quorumRecovery !== undefined;
   }
 
   get isRepairing(): boolean {
@@ -86,9 +92,10 @@ export class LossBudget {
    */
   mayLose(node: SimNode, { restarts = true }: { readonly restarts?: boolean } = {}): boolean {
     if (this.#hasBrokerBehindRecovery()) return false;
-    if (this.#partitions !== undefined) return this.#partitions.mayLose(node, { restarts });
-    if (this.isRepairing || !this.#allInSync()) return false;
+    const isAllowed = this.#partitions?.mayLose(node, { restarts }) ?? (!this.isRepairing && this.#allInSync());
+    if (!isAllowed) return false;
     this.#affectedNode = node;
+    this.#wasUsed = true;
     return true;
   }
 

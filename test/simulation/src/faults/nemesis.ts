@@ -15,6 +15,7 @@ import { crashPointFaults } from './crash-point-faults.ts';
 import { derivedFileFaults } from './derived-file-faults.ts';
 import { diskFaults, repairCorruption } from './disk-faults.ts';
 import { pick, type Fault, type FaultContext } from './fault.ts';
+import { interruptionFaults } from './interruptions.ts';
 import { lastReplicaFaults } from './last-replica-faults.ts';
 import { logDirMoveFaults } from './log-dir-move-faults.ts';
 import { machineFaults } from './machine-faults.ts';
@@ -46,6 +47,7 @@ export const allFaults: readonly Fault[] = [
   ...outageFaults,
   ...derivedFileFaults,
   ...crashPointFaults,
+  ...interruptionFaults,
   ...dedicatedControllerFaults,
   ...emptyVoterFaults,
   ...logDirMoveFaults,
@@ -77,6 +79,7 @@ export class Nemesis {
       admin,
       budget: cluster.budget,
       note: (what) => cluster.note(what),
+      isActive: () => this.#active,
       later: (delayMs, run) => {
         cluster.scheduler.after(delayMs, undefined, 'nemesis', () => {
           if (this.#active) run();

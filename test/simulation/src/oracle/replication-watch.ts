@@ -204,15 +204,15 @@ export class ReplicationWatch {
       // A node that is starting up already fetches but cannot be inspected yet, so use the log end offset that the
       // leader has recorded for it.
       for (const { brokerId, logEndOffset } of replica.core.leader?.followers.values() ?? []) {
-        if (nodes[brokerId - 1]?.state === 'starting') onEnd(brokerId, logEndOffset);
+        if (nodes[brokerId - 1]?.isStarting === true) onEnd(brokerId, logEndOffset);
       }
       leader = replica.core.assignment?.leader ?? -1;
-      if (leader < 0 || nodes[leader - 1]?.state !== 'starting') continue;
+      if (leader < 0 || nodes[leader - 1]?.isStarting !== true) continue;
       known.hiddenAt = scheduler.now;
       // A leader has every record that its follower has.
       onEnd(leader, Math.max(ends.get(leader) ?? 0, replica.logEndOffset));
     }
-    if (nodes.some(({ state }) => state === 'starting')) {
+    if (nodes.some(({ isStarting }) => isStarting)) {
       // Also assume an unobserved leader if no running node leads the metadata quorum. A node that is still starting up
       // may be the active controller, and may have elected a partition leader that no other node knows of yet (seed
       // 25002064).
@@ -223,7 +223,7 @@ export class ReplicationWatch {
 
   /** If the leader and its followers are all starting, only their disks show what they have replicated. */
   #readStartingNodes(known: Replication): void {
-    const starting = this.#cluster.nodes.filter(({ state }) => state === 'starting');
+    const starting = this.#cluster.nodes.filter(({ isStarting }) => isStarting);
     this.#updateEnds(known, new Map(starting.map((node) => [node.id, storedEndOf(node, known)])));
   }
 
