@@ -262,3 +262,16 @@ test('a member rejoins if its subscription changes while JoinGroup is in flight'
   harness.sync(a(0));
   expect(decodeSubscription(harness.subscription).topics).toEqual(['a', 'b']);
 });
+
+test('a closing member backs off after a failed heartbeat, but leaves without delay', () => {
+  const member = new Harness(range);
+  member.step({ kind: 'subscribed', topics: ['a'] });
+  member.join({ generationId: 1 });
+  member.sync(a(0));
+  member.step({ kind: 'closed' });
+  const heartbeat = member.wait();
+  expect(member.step({ kind: 'noResponse' })).toBe('');
+  expect(member.wait()).toBe(heartbeat);
+  member.step({ kind: 'noResponse' });
+  expect(member.step({ kind: 'revoked' })).toContain('leave');
+});

@@ -176,7 +176,11 @@ export class ClassicMember {
         // forever without one.
         if (!this.#isSynced) this.#mustJoin = true;
         if (this.#isLeaving) return this.#end(ErrorCode.NONE, out);
-        if (this.#isClosing) return;
+        if (this.#isClosing) {
+          // Only the heartbeats back off, so that the member leaves as soon as its partitions are revoked.
+          this.#nextHeartbeatAt = now + this.#backoff.next();
+          return;
+        }
         out.push({ kind: 'findCoordinator' });
         return this.#backOff(now);
       case 'joined':
