@@ -21,10 +21,10 @@ export class LinkedCluster {
   readonly #owner = createOwner(100);
 
   /** Starts the brokers, whose hosts are `n1`, `n2` and so on. */
-  constructor(brokers: number, overrides: Record<string, string> = {}) {
+  constructor(brokers: number, overrides: Record<string, string> = {}, { racks = 0 } = {}) {
     const random = this.#random;
     const replication = { brokers, replicationFactor: brokers, minInsyncReplicas: Math.min(brokers, 2) };
-    const picked = { ...pickSettings(random), ...withoutOptionalFeatures, flushBeforeAck: false };
+    const picked = { ...pickSettings(random), ...withoutOptionalFeatures, flushBeforeAck: false, racks };
     this.sim = new SimCluster({ random, settings: { ...picked, ...replication, overrides }, onLine: () => undefined });
     for (const node of this.sim.allNodes) node.start();
   }
