@@ -4,6 +4,7 @@
  */
 import type { Replica } from '@tidelog/broker';
 import { LogStore } from '@tidelog/log';
+import { clientMutations } from './client/client-mutations.ts';
 import { failoverMutations } from './failover-mutations.ts';
 import { groupMutations } from './groups/group-mutations.ts';
 import { healingMutations } from './liveness/healing-mutations.ts';
@@ -177,6 +178,7 @@ export const mutations: readonly Mutation[] = [
   ...retentionMutations,
   ...storageMutations,
   ...shareMutations,
+  ...clientMutations,
   ...healingMutations,
 ];
 

@@ -7,8 +7,9 @@ import { CreatePartitions, CreateTopics, ErrorCode } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { PartitionHistory } from '../oracle/partition-history.ts';
 import { Admin } from '../workload/admin.ts';
+import { Application } from '../workload/application.ts';
+import { LoadProducer } from '../workload/load-producer.ts';
 import { SimClient } from '../workload/sim-client.ts';
-import { SimProducer } from '../workload/sim-producer.ts';
 import { Coordinators } from './coordinators.ts';
 import { ExpiringOffsets } from './expiring-offsets.ts';
 import { coordinatorPartitions, maxPartitions, sharedTopic } from './group-settings.ts';
@@ -25,10 +26,9 @@ export class GroupWorkload {
   readonly #random: SeededRandom;
   readonly #operator: SimClient;
   readonly #admin: Admin;
-  readonly #load: SimClient;
   readonly #groups: readonly SimGroup[];
-  readonly #producers: SimProducer[] = [];
   readonly #expiringOffsets: ExpiringOffsets | undefined;
+  #producer: LoadProducer | undefined;
   #clients = 0;
   #injectsFaults = true;
   #isGrowing = false;
@@ -37,7 +37,6 @@ export class GroupWorkload {
     this.#cluster = cluster;
     this.#random = random;
     this.#operator = this.#newClient();
-    this.#load = this.#newClient();
     const settings = { ...cluster.settings, partitions: firstPartitions };
     this.#admin = new Admin(this.#operator, { settings, topics: [sharedTopic] });
     const coordinators = new Coordinators(cluster);
@@ -71,13 +70,7 @@ export class GroupWorkload {
 
   start(): void {
     if (this.#groups.length === 0) return;
-    this.#load.spawn(async () => {
-      for (;;) {
-        await this.#load.refresh();
-        while (this.#producers.length < this.#load.partitionsOf(sharedTopic)) this.#addProducer();
-        await this.#load.sleep(500);
-      }
-    });
+    this.#startProducer();
     for (const group of this.#groups) group.start();
     this.#expiringOffsets?.start();
     this.#next();
@@ -89,7 +82,7 @@ export class GroupWorkload {
   }
 
   stopProducing(): void {
-    for (const producer of this.#producers) producer.stop();
+    this.#producer?.stop();
     this.#expiringOffsets?.stop();
   }
 
@@ -98,7 +91,7 @@ export class GroupWorkload {
   }
 
   allAcknowledged(): boolean {
-    return this.#producers.every((producer) => producer.isIdle);
+    return this.#producer?.isIdle ?? true;
   }
 
   /**
@@ -120,9 +113,8 @@ export class GroupWorkload {
 
   /** Returns true if every group has consumed every partition up to the leader's log end offset. */
   allDelivered(): boolean {
-    return this.#producers.every((_, partition) => {
-      const end = this.#endOf(partition);
-      return this.#groups.every(({ history }) => history.delivery.endOf(partition) === end);
+    return this.histories.values().every(({ partition, endOffset }) => {
+      return this.#groups.every(({ history }) => history.delivery.endOf(partition) === endOffset);
     });
   }
 
@@ -150,7 +142,7 @@ export class GroupWorkload {
     if (this.#groups.length === 0) return true;
     if (this.#isGrowing) return false;
     const partitions = this.#partitions();
-    return partitions === this.#producers.length && this.#groups.every((group) => holds(group, partitions));
+    return partitions === this.histories.size && this.#groups.every((group) => holds(group, partitions));
   }
 
   #partitions(): number {
@@ -160,14 +152,6 @@ export class GroupWorkload {
       max = Math.max(max, topic?.partitions.size ?? 0);
     }
     return max;
-  }
-
-  #endOf(partition: number): number {
-    for (const node of this.#cluster.nodes) {
-      const replica = node.node?.broker?.broker.replicas.get(sharedTopic, partition);
-      if (replica?.role === 'leader') return replica.logEndOffset;
-    }
-    return -1;
   }
 
   #next(): void {
@@ -218,26 +202,21 @@ export class GroupWorkload {
     });
   }
 
-  #addProducer(): void {
-    const partition = this.#producers.length;
-    const name = `${sharedTopic}-${partition}`;
-    const history = new PartitionHistory(this.#cluster, sharedTopic, partition);
-    this.histories.set(name, history);
-    const producer = new SimProducer({
-      client: this.#load,
-      name: `s${partition}`,
-      topic: sharedTopic,
-      partition,
-      history,
-      idempotent: !this.#cluster.settings.expiry,
-      // Allow only one batch in flight. The leader of a new partition accepts any initial sequence number, so it would
-      // not notice if the first batches were reordered.
-      maxInFlight: 1,
-      intervalMs: 700,
-      codec: 'none',
+  /** Starts a producer that writes to each partition as soon as it exists. */
+  #startProducer(): void {
+    const cluster = this.#cluster;
+    const number = firstClient + this.#clients++;
+    const application = new Application({ cluster, random: this.#random.fork(), name: 's', number });
+    const producer = new LoadProducer({ application, idempotent: !cluster.settings.expiry, intervalMs: 700 });
+    this.#producer = producer;
+    application.spawn(async () => {
+      for (let partition = 0; partition < maxPartitions; partition++) {
+        while (partition >= this.#partitions()) await application.sleep(500);
+        const history = new PartitionHistory(cluster, sharedTopic, partition);
+        this.histories.set(history.name, history);
+        producer.start(history);
+      }
     });
-    this.#producers.push(producer);
-    producer.start();
   }
 
   #historyOf(partition: number): PartitionHistory | undefined {

@@ -20,7 +20,7 @@ import {
 import type { PartitionHistory } from '../oracle/partition-history.ts';
 import { Violation } from '../violation.ts';
 import { onlyNetworkErrors, type SimClient } from '../workload/sim-client.ts';
-import { nameOf } from '../workload/sim-consumer.ts';
+import { nameOf } from '../workload/record-name.ts';
 import type { CoordinatorLink } from './coordinator-link.ts';
 import { sharedTopic } from './group-settings.ts';
 import type { CommitAttempt } from './oracle/committed-offsets.ts';

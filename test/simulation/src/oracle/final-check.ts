@@ -8,7 +8,7 @@ import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { remoteBatchesAt } from '../tiering/oracle/remote-log.ts';
 import { Violation } from '../violation.ts';
-import { nameOf } from '../workload/sim-consumer.ts';
+import { nameOf } from '../workload/record-name.ts';
 import type { PartitionHistory } from './partition-history.ts';
 
 const readBytes = 1_048_576;

@@ -16,6 +16,8 @@ export interface Sent {
 
 export class PartitionHistory {
   readonly name: string;
+  readonly topic: string;
+  readonly partition: number;
   readonly exempt: Exempt;
   readonly #sent = new Map<string, Sent>();
   /** The acknowledged offset of each record. */
@@ -26,20 +28,27 @@ export class PartitionHistory {
   readonly #lastOf = new Map<string, { readonly index: number; readonly offset: number }>();
 
   readonly #cluster: SimCluster;
-  readonly #topic: string;
-  readonly #partition: number;
 
   constructor(cluster: SimCluster, topic: string, partition: number) {
     this.name = `${topic}-${partition}`;
     this.exempt = cluster.exempt;
     this.#cluster = cluster;
-    this.#topic = topic;
-    this.#partition = partition;
+    this.topic = topic;
+    this.partition = partition;
     cluster.replication.watch(topic, partition);
   }
 
   get acknowledgedCount(): number {
     return this.#acknowledged.size;
+  }
+
+  /** The leader's log end offset, or -1 if there is no leader. */
+  get endOffset(): number {
+    for (const { node } of this.#cluster.nodes) {
+      const replica = node?.broker?.broker.replicas.get(this.topic, this.partition);
+      if (replica?.role === 'leader') return replica.logEndOffset;
+    }
+    return -1;
   }
 
   /** The offset below which records may have been deleted. */
@@ -83,7 +92,7 @@ export class PartitionHistory {
   isDeposed(nodeId: number, topicId: string): boolean {
     const { views } = this.#cluster;
     views.poll();
-    return (views.of({ topicId, partition: this.#partition })?.leader ?? nodeId) !== nodeId;
+    return (views.of({ topicId, partition: this.partition })?.leader ?? nodeId) !== nodeId;
   }
 
   onSent(value: string, sent: Sent): void {
@@ -200,7 +209,7 @@ export class PartitionHistory {
   }
 
   #isReplicated(offset: number): boolean {
-    return this.#cluster.replication.isReplicated(this.#topic, this.#partition, offset);
+    return this.#cluster.replication.isReplicated(this.topic, this.partition, offset);
   }
 
   #recordOffset(value: string, offset: number): void {

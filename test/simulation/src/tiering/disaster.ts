@@ -17,8 +17,9 @@ import { partitionKey } from '../oracle/partition-key.ts';
 import { must, repeat, startWatches } from '../run-steps.ts';
 import { stateTopic } from '../transactions/state-topic.ts';
 import { Violation } from '../violation.ts';
+import { Application } from '../workload/application.ts';
+import { LoadProducer } from '../workload/load-producer.ts';
 import { onlyNetworkErrors, SimClient } from '../workload/sim-client.ts';
-import { SimProducer } from '../workload/sim-producer.ts';
 import { BackupProgress, type Sample } from './oracle/backup-progress.ts';
 import {
   checkAtomicity,
@@ -218,11 +219,10 @@ async function fetchOffsets(client: SimClient, groupId: string) {
 }
 
 async function produce(cluster: SimCluster, client: SimClient): Promise<void> {
-  const history = new PartitionHistory(cluster, loadTopic, 0);
-  const options = { intervalMs: 100, maxInFlight: 1, codec: 'none', idempotent: !cluster.settings.expiry } as const;
-  const producer = new SimProducer({ ...options, client, history, name: 'restored', topic: loadTopic, partition: 0 });
-  producer.start();
-  await must(cluster, 'the restored cluster acknowledges records', () => producer.acknowledgedBatches > 2, withinMs);
+  const application = new Application({ cluster, random: client.random.fork(), name: 'restored', number: 2 });
+  const producer = new LoadProducer({ application, intervalMs: 100, idempotent: !cluster.settings.expiry });
+  producer.start(new PartitionHistory(cluster, loadTopic, 0));
+  await must(cluster, 'the restored cluster acknowledges records', producer.progress(), withinMs);
   producer.stop();
   await must(cluster, 'the producer is idle', () => producer.isIdle, withinMs);
 }

@@ -9,7 +9,7 @@ import { batchesIn } from '../oracle/final-check.ts';
 import type { PartitionHistory } from '../oracle/partition-history.ts';
 import { partitionKey } from '../oracle/partition-key.ts';
 import { Violation } from '../violation.ts';
-import { nameOf } from '../workload/sim-consumer.ts';
+import { nameOf } from '../workload/record-name.ts';
 import { BucketWatch, referencedKeys, type CommittedLog } from './oracle/bucket-watch.ts';
 import { watchCheckpoints } from './oracle/checkpoint-watch.ts';
 import { batchesOfSegment } from './oracle/remote-log.ts';

@@ -3,6 +3,8 @@
  * fail with it.
  */
 import {
+  hasCode,
+  isRetriableError,
   Kafka,
   type Assignment,
   type Consumer,
@@ -11,10 +13,12 @@ import {
   type RequestListener,
 } from '@tidelog/client';
 import type { Logger, Millis, SeededRandom } from '@tidelog/core';
-import { InitProducerId } from '@tidelog/protocol';
+import { requestFor } from '@tidelog/net';
+import { InitProducerId, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { createOwner, type Owner } from '../scheduler.ts';
 import { ledgerTopic } from '../transactions/transaction-settings.ts';
+import { Violation } from '../violation.ts';
 import { createSimWorld } from '../world/sim-world.ts';
 
 export interface ApplicationOptions {
@@ -25,8 +29,18 @@ export interface ApplicationOptions {
   readonly number: number;
 }
 
+/** One attempt of a request, before it is sent. */
+interface InterceptedRequest<A extends Api> {
+  /** The request body. If it depends on the version, this is the body for the latest version. */
+  readonly request: RequestInputOf<A>;
+  /** The broker's node ID, or -1 if the client has yet to look it up. */
+  readonly nodeId: number;
+  /** Sends the request, or a replacement. */
+  readonly send: (replacement?: RequestInputOf<A>) => Promise<ResponseOf<A>>;
+}
+
 /** Client timeouts that are shorter than the defaults, so that they expire during a run. */
-const timeouts = { timeoutMs: 20_000, requestTimeoutMs: 5000, metadataMaxAgeMs: 20_000 };
+export const clientTimeouts = { timeoutMs: 20_000, requestTimeoutMs: 5000, metadataMaxAgeMs: 20_000 };
 
 export class Application {
   readonly name: string;
@@ -70,7 +84,7 @@ export class Application {
       if (api === InitProducerId && sentAt !== undefined && error !== undefined) this.lostInitAt = scheduler.now;
     };
     this.kafka = new Kafka({
-      ...timeouts,
+      ...clientTimeouts,
       requestListener: { onSent: (event) => this.requestListener?.onSent?.(event), onCompleted },
       brokers,
       clientId: name,
@@ -122,6 +136,45 @@ export class Application {
     });
   }
 
+  /** Runs a task as this process. A rejection fails the run. */
+  spawn(task: () => Promise<void>): void {
+    this.run(task, (error) => {
+      if (error !== undefined) this.#cluster.fail(error, this.#owner);
+    });
+  }
+
+  /** Reports a violation and throws it. The report ends the run even if the client catches the exception. */
+  fail(invariant: string, detail: string): never {
+    const violation = new Violation(invariant, `${this.name}: ${detail}`);
+    this.#cluster.fail(violation);
+    throw violation;
+  }
+
+  /** Passes the client's requests of one API through `handle`. A later interceptor is closer to the client. */
+  intercept<A extends Api>(api: A, handle: (intercepted: InterceptedRequest<A>) => Promise<ResponseOf<A>>): void {
+    const { cluster } = this.kafka;
+    const original = cluster.requestOnce.bind(cluster);
+    const intercepted: typeof original<A> = (target, requested, body, options) => {
+      if (requested !== api) return original(target, requested, body, options);
+      return handle({
+        request: requestFor(body, Infinity),
+        nodeId: 'nodeId' in target ? target.nodeId : -1,
+        send: (replacement) => original(target, api, replacement ?? body, options),
+      });
+    };
+    Object.assign(cluster, { requestOnce: intercepted });
+  }
+
+  /** Resolves once the client knows the partition. A broker with stale metadata may not report it yet. */
+  async awaitTopic(topic: string, partition = 0): Promise<void> {
+    const { metadata } = this.kafka.cluster;
+    const isKnown = (): boolean => metadata.topic(topic)?.partitions[partition] !== undefined;
+    while (!isKnown()) {
+      await metadata.refresh([topic]).catch(onlyTransientErrors);
+      if (!isKnown()) await this.sleep(200);
+    }
+  }
+
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => void this.kafka.cluster.world.timers.after(ms, resolve));
   }
@@ -155,4 +208,9 @@ export class Application {
     };
     return { debug: log, info: log, warn: log, error: log };
   }
+}
+
+/** A `catch` handler that ignores the client errors that a fault can cause, and rethrows all others. */
+export function onlyTransientErrors(error: unknown): void {
+  if (!isRetriableError(error) && !hasCode(error, 'TIMED_OUT')) throw error;
 }

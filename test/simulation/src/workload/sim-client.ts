@@ -1,6 +1,6 @@
 /**
- * A minimal protocol client, shared by the simulator's producers, consumers and admin client. It manages connections
- * and caches partition leaders. It ignores metadata with an older leader epoch than the cached one (KIP-320).
+ * A minimal protocol client, for the workloads that need control over single requests. It manages connections and
+ * caches partition leaders. It ignores metadata with an older leader epoch than the cached one (KIP-320).
  */
 import { silentLogger, type Millis, type SeededRandom, type World } from '@tidelog/core';
 import { Connection, NetworkError } from '@tidelog/net';

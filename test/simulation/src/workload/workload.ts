@@ -5,11 +5,12 @@ import { loadTopic as topic, rackOf } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { PartitionHistory } from '../oracle/partition-history.ts';
 import { Admin } from './admin.ts';
+import { Application } from './application.ts';
 import { Churn, churnTopic } from './churn.ts';
 import { AvailabilityProbe } from './availability-probe.ts';
+import { LoadConsumer } from './load-consumer.ts';
+import { LoadProducer } from './load-producer.ts';
 import { SimClient } from './sim-client.ts';
-import { SimConsumer } from './sim-consumer.ts';
-import { SimProducer } from './sim-producer.ts';
 import { probeTimestamps } from './timestamp-prober.ts';
 import { VoterOperator } from './voter-operator.ts';
 
@@ -18,8 +19,8 @@ export class Workload {
   readonly histories = new Map<string, PartitionHistory>();
   readonly #cluster: SimCluster;
   readonly #random: SeededRandom;
-  readonly #producers: SimProducer[] = [];
-  readonly #consumers: SimConsumer[] = [];
+  readonly #producers: LoadProducer[] = [];
+  readonly #consumers: LoadConsumer[] = [];
   readonly #voterOperator: VoterOperator | undefined;
   readonly #churn: Churn | undefined;
   #clients = 0;
@@ -28,14 +29,11 @@ export class Workload {
     this.#cluster = cluster;
     this.#random = random;
     this.admin = new Admin(this.#client(), { settings: cluster.settings, topics: [topic] });
-    const { partitions, loadClients } = cluster.settings;
+    const { partitions } = cluster.settings;
     for (let partition = 0; partition < partitions; partition++) {
       const name = `${topic}-${partition}`;
       this.histories.set(name, new PartitionHistory(cluster, topic, partition));
     }
-    for (let i = 0; i < loadClients; i++) this.#addProducers(i);
-    if (cluster.settings.bulk) this.#addBulkProducer();
-    for (let i = 0; i < loadClients; i++) this.#addConsumers(i);
     // With auto-join, the controllers add themselves as voters and need no operator.
     const { quorum } = cluster.settings;
     const needsOperator = quorum === 'dynamic' || quorum === 'upgraded';
@@ -60,7 +58,10 @@ export class Workload {
   }
 
   start(): void {
-    for (const client of [...this.#producers, ...this.#consumers]) client.start();
+    const { loadClients, bulk } = this.#cluster.settings;
+    for (let i = 0; i < loadClients; i++) this.#startProducer(i);
+    if (bulk) this.#startBulkProducer();
+    for (let i = 0; i < loadClients; i++) this.#startConsumer();
     this.#voterOperator?.start();
     this.#churn?.start();
     if (!this.#cluster.settings.derivedFileFaults && !this.#cluster.settings.tiering) return;
@@ -70,8 +71,8 @@ export class Workload {
 
   /** Returns a function that reports whether every producer has had a new batch acknowledged since this call. */
   progress(): () => boolean {
-    const before = this.#producers.map((producer) => producer.acknowledgedBatches);
-    return () => this.#producers.every((producer, i) => producer.acknowledgedBatches > (before[i] ?? 0) + 1);
+    const conditions = this.#producers.map((producer) => producer.progress());
+    return () => conditions.every((holds) => holds());
   }
 
   /** Starts measuring the availability of these partitions of the load topic. */
@@ -86,13 +87,9 @@ export class Workload {
     this.#churn?.stop();
   }
 
-  /** Adds a consumer for each partition that starts at offset 0. `allRead` includes it. */
+  /** Adds a consumer that starts at offset 0. `allRead` includes it. */
   readFromBeginning(): void {
-    this.#addConsumers(0);
-    for (const consumer of this.#consumers.slice(-this.#cluster.settings.partitions)) {
-      consumer.settle();
-      consumer.start();
-    }
+    this.#startConsumer().settle();
   }
 
   allAcknowledged(): boolean {
@@ -105,68 +102,53 @@ export class Workload {
 
   /** Returns true if every consumer has reached its leader's log end offset. */
   allRead(): boolean {
-    return this.#consumers.every((consumer) => consumer.position === this.#endOf(consumer.partition));
+    return this.#consumers.every((consumer) => consumer.isAtEnd());
   }
 
-  #endOf(partition: number): number {
-    for (const node of this.#cluster.nodes) {
-      const replica = node.node?.broker?.broker.replicas.get(topic, partition);
-      if (replica?.role === 'leader') return replica.logEndOffset;
-    }
-    return -1;
-  }
-
-  #addProducers(index: number): void {
-    const client = this.#client();
+  #startProducer(index: number): void {
     const codecs: readonly Codec[] = ['none', 'none', 'gzip', 'snappy', 'lz4', 'zstd'];
-    const codec = codecs[this.#random.below(codecs.length)] ?? 'none';
-    const intervalMs = 120 * 8 ** this.#random.next();
     const { expiry, loadClients } = this.#cluster.settings;
-    const maxInFlight = 1 + this.#random.below(5);
-    for (let partition = 0; partition < this.#cluster.settings.partitions; partition++) {
-      const producer = new SimProducer({
-        client,
-        topic,
-        partition,
-        intervalMs,
-        maxInFlight,
-        codec,
-        name: `p${index}-${partition}`,
-        history: this.#historyOf(partition),
-        // The last producer is non-idempotent with a probability of one half.
-        idempotent: !expiry && (index < loadClients - 1 || this.#random.next() < 0.5),
-      });
-      this.#producers.push(producer);
-    }
-  }
-
-  /** Adds a producer with large, frequent batches, so that faults hit writes, syncs and fetches in progress. */
-  #addBulkProducer(): void {
-    const producer = new SimProducer({
-      client: this.#client(),
-      topic,
-      partition: 0,
-      intervalMs: 25,
-      maxInFlight: 5,
-      codec: 'none',
-      name: 'bulk',
-      history: this.#historyOf(0),
-      idempotent: !this.#cluster.settings.expiry,
-      largeRecords: 1500,
+    const producer = new LoadProducer({
+      application: this.#application(`p${index}`),
+      compression: codecs[this.#random.below(codecs.length)],
+      intervalMs: 120 * 8 ** this.#random.next(),
+      maxInFlight: 1 + this.#random.below(5),
+      // The last producer is non-idempotent with a probability of one half.
+      idempotent: !expiry && (index < loadClients - 1 || this.#random.next() < 0.5),
     });
+    for (const history of this.histories.values()) producer.start(history);
     this.#producers.push(producer);
   }
 
-  #addConsumers(index: number): void {
-    const client = this.#client();
+  /** Starts a producer with large, frequent batches, so that faults hit writes, syncs and fetches in progress. */
+  #startBulkProducer(): void {
+    const producer = new LoadProducer({
+      application: this.#application('bulk'),
+      intervalMs: 25,
+      idempotent: !this.#cluster.settings.expiry,
+      largeRecords: 1500,
+    });
+    producer.start(this.#historyOf(0));
+    this.#producers.push(producer);
+  }
+
+  #startConsumer(): LoadConsumer {
     const { settings } = this.#cluster;
-    const rack = rackOf(index, settings);
-    const rereads = settings.machineFaults || settings.tiering;
-    for (let partition = 0; partition < this.#cluster.settings.partitions; partition++) {
-      const toleratesCorruption = (): boolean => this.#cluster.toleratesFetchError();
-      const history = this.#historyOf(partition);
-      this.#consumers.push(new SimConsumer({ client, topic, partition, history, rack, toleratesCorruption, rereads }));
-    }
+    const index = this.#consumers.length;
+    const consumer = new LoadConsumer({
+      cluster: this.#cluster,
+      application: this.#application(`consumer${index}`),
+      histories: [...this.histories.values()],
+      rack: rackOf(index, settings),
+      rereads: settings.machineFaults || settings.tiering,
+    });
+    consumer.start();
+    this.#consumers.push(consumer);
+    return consumer;
+  }
+
+  #application(name: string): Application {
+    return new Application({ cluster: this.#cluster, random: this.#random.fork(), name, number: ++this.#clients });
   }
 
   #historyOf(partition: number): PartitionHistory {

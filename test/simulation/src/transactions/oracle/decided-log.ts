@@ -8,7 +8,7 @@ import { readControlRecord, recordsOf } from '@tidelog/protocol';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { batchesIn } from '../../oracle/final-check.ts';
 import { Violation } from '../../violation.ts';
-import { nameOf } from '../../workload/sim-consumer.ts';
+import { nameOf } from '../../workload/record-name.ts';
 import { copiesTopic, ledgerPartitions, ledgerTopic } from '../transaction-settings.ts';
 import { sourceOf, transactionOf } from './transaction.ts';
 import type { TransactionHistory } from './transaction-history.ts';
