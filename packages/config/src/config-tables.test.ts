@@ -117,6 +117,8 @@ test.for(tables)("the definitions of %s keys match Kafka's", (table) => {
       // A new coordinator replays the whole active segment, so the internal topics have smaller ones.
       ...(/^(offsets|transaction)\..*\.segment\.bytes$/.test(name) && { default: '4194304' }),
       ...(name === 'share.coordinator.state.topic.segment.bytes' && { default: '16777216' }),
+      // Kafka has a thread that only accepts connections, so a backlog of 50 is enough there.
+      ...(name === 'socket.listen.backlog.size' && { default: '65535' }),
       // Kafka applies no backpressure by default.
       ...(name === 'queued.max.request.bytes' && { default: key.default }),
     });

@@ -44,7 +44,7 @@ const reasons: readonly Reason[] = [
   },
   {
     why: "the operating system's default is used",
-    keys: ['*.receive.buffer.bytes', '*.send.buffer.bytes', 'socket.listen.backlog.size'],
+    keys: ['*.receive.buffer.bytes', '*.send.buffer.bytes'],
   },
   { why: 'metrics are served at /metrics', keys: ['kafka.metrics.*', 'metric.reporters', 'metrics.*'] },
   {

@@ -10,10 +10,15 @@ import { createServer, type AddressInfo, type Server, type ServerOpts } from 'no
  * Returns the additional listening socket, or undefined if this machine has no IPv6.
  *
  * @param options The options of the accepted sockets.
+ * @param backlog The number of connections that may wait to be accepted on ::1.
  * @throws Error with the code EADDRINUSE, after closing `server`, if the port is in use on ::1. Some clients would
  *   otherwise reach the other program.
  */
-export async function addIpv6Loopback(server: Server, options: ServerOpts): Promise<Server | undefined> {
+export async function addIpv6Loopback(
+  server: Server,
+  options: ServerOpts,
+  backlog?: number,
+): Promise<Server | undefined> {
   const { port } = server.address() as AddressInfo;
   const ipv6 = createServer(options, (socket) => {
     if (server.listening) server.emit('connection', socket);
@@ -21,7 +26,7 @@ export async function addIpv6Loopback(server: Server, options: ServerOpts): Prom
   });
   server.once('close', () => ipv6.close());
   try {
-    await once(ipv6.listen({ host: '::1', port }), 'listening');
+    await once(ipv6.listen({ host: '::1', port, backlog }), 'listening');
   } catch (error) {
     // The error for a missing or disabled IPv6 stack differs between systems.
     if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') return undefined;

@@ -9,7 +9,8 @@ import { constants } from 'node:crypto';
 import type { Socket as Stream } from 'node:net';
 import type * as Tls from 'node:tls';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
-import { realTime } from './node-real-time.ts';
+import type { ConnectionTasks } from './node-connection-tasks.ts';
+import { realTime, type RealTimer } from './node-real-time.ts';
 
 /** Loads `node:tls` on first use, which lets plaintext clients and CLI commands start 20 ms faster. */
 export function nodeTls(): typeof Tls {
@@ -60,35 +61,65 @@ export interface Handshake {
   onSecure(stream: TLSSocket): void;
   /**
    * Called if the handshake fails. The connection is already closed or closing. `error` is undefined if the client
-   * disconnected without sending anything.
+   * disconnected without sending anything, as a port probe does.
    */
   onFailed(error: Error | undefined): void;
 }
 
+/** The default of Node.js. */
+const defaultHandshakeTimeoutMs = 120_000;
+
 export class TlsAcceptor {
   readonly #options: () => TlsOptions;
+  readonly #tasks: ConnectionTasks;
   readonly #handshakes = new WeakMap<Stream, Handshake>();
   #current: { readonly options: TlsOptions; readonly server: Server } | undefined;
 
-  constructor(options: () => TlsOptions) {
+  constructor(options: () => TlsOptions, tasks: ConnectionTasks) {
     this.#options = options;
+    this.#tasks = tasks;
   }
 
+  /**
+   * Queues the handshake once `delayMs` has passed and the ClientHello has arrived. The expensive key exchange and
+   * signature then run within the budget of the tasks, and a silent connection needs no TLS state.
+   */
   accept(stream: Stream, handshake: Handshake, delayMs = 0): void {
     this.#handshakes.set(stream, handshake);
     // A client that sends FIN during the handshake has aborted it, so close the connection.
     stream.allowHalfOpen = false;
-    if (delayMs === 0) return void this.#server().emit('connection', stream);
-    const onClose = (): void => {
-      timer.cancel();
-      const error = new Error('the connection was closed before the TLS handshake started');
-      handshake.onFailed(stream.bytesRead === 0 ? undefined : error);
-    };
-    const timer = realTime.after(delayMs, () => {
+    let timer: RealTimer | undefined;
+    const start = (clientHello: Buffer): void => {
+      if (!stream.readable) return;
       stream.off('close', onClose);
+      stream.unshift(clientHello);
       this.#server().emit('connection', stream);
-    });
+    };
+    const onReadable = (): void => {
+      timer?.cancel();
+      // Only an empty stream notices a FIN. A client that times out while it is queued then costs no handshake.
+      const clientHello = stream.read() as Buffer | null;
+      if (clientHello !== null) this.#tasks.add(() => start(clientHello));
+    };
+    const awaitClientHello = (): void => {
+      const { handshakeTimeout = defaultHandshakeTimeoutMs } = this.#options();
+      timer = realTime.after(handshakeTimeout, onTimeout);
+      stream.once('readable', onReadable);
+    };
+    const onTimeout = (): void => {
+      stream.off('close', onClose).destroy();
+      handshake.onFailed(handshakeError('ERR_TLS_HANDSHAKE_TIMEOUT', 'the client did not start the TLS handshake'));
+    };
+    const onClose = (): void => {
+      timer?.cancel();
+      if (stream.bytesRead === 0) return handshake.onFailed(undefined);
+      handshake.onFailed(handshakeError('ECONNRESET', 'the connection was closed before the TLS handshake started'));
+    };
+    // Either `onClose` or the TLS stream reports the error.
+    stream.on('error', () => undefined);
     stream.once('close', onClose);
+    if (delayMs === 0) awaitClientHello();
+    else timer = realTime.after(delayMs, awaitClientHello);
   }
 
   #server(): Server {
@@ -99,7 +130,7 @@ export class TlsAcceptor {
 
   #createServer(options: TlsOptions): Server {
     const server = nodeTls().createServer({ ...options, secureOptions: constants.SSL_OP_NO_RENEGOTIATION });
-    const fail = (stream: TLSSocket, error: Error | undefined): void => {
+    const fail = (stream: TLSSocket, error: Error): void => {
       this.#handshakeOf(stream)?.onFailed(error);
       stream.destroy();
     };
@@ -111,9 +142,7 @@ export class TlsAcceptor {
       else this.#handshakeOf(stream)?.onSecure(stream);
     });
     server.on('tlsClientError', (error, stream) => {
-      const { authorizationError, _parent } = stream as TLSSocket & { readonly _parent?: Stream };
-      // A client that connects and disconnects without sending anything, such as a port probe, has not failed.
-      if (_parent?.bytesRead === 0 && 'code' in error && error.code === 'ECONNRESET') return fail(stream, undefined);
+      const { authorizationError } = stream;
       fail(stream, authorizationError ? untrustedCertificateError(authorizationError) : error);
     });
     return server;
@@ -135,6 +164,11 @@ function closeOnRenegotiation(stream: TLSSocket): void {
   if (stream.getProtocol() === 'TLSv1.3') return;
   stream.disableRenegotiation();
   stream.on('error', () => stream.destroy());
+}
+
+/** Creates an error with the code that Node.js uses for the same failure later in the handshake. */
+function handshakeError(code: string, message: string): Error {
+  return Object.assign(new Error(message), { code });
 }
 
 /** Creates the error for an untrusted certificate from a Node.js verification code such as CERT_HAS_EXPIRED. */

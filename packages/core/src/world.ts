@@ -186,6 +186,8 @@ export interface Network {
 export interface ListenOptions {
   readonly host: string;
   readonly port: number;
+  /** The number of connections that may wait to be accepted. The operating system lowers it to its own limit. */
+  readonly backlog?: number;
   /** Called when accepting fails, for example because file descriptors ran out. The socket keeps listening. */
   readonly onError?: (error: Error) => void;
   /**
@@ -233,6 +235,8 @@ export interface SocketHandlers {
    * to the next event loop iteration so that the response is sent sooner.
    */
   hasPendingResponse?(): boolean;
+  /** Returns true until the peer has authenticated. Its data may then wait while established clients are served. */
+  isAuthenticating?(): boolean;
   /** Called when the peer has closed its sending side. The peer may still receive data. */
   onEnd?(): void;
   /** Called when all buffered data has been passed to the kernel, after any write that did not complete immediately. */

@@ -1,7 +1,7 @@
-import { connect } from 'node:net';
+import { connect, Server } from 'node:net';
 import { ApiVersions, ErrorCode, errorName, Heartbeat, Produce } from '@tidelog/protocol';
 import { Chunks } from '@tidelog/core';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { bind, handler, noResponse, type NoResponse } from './handler.ts';
 import type { KafkaListener } from './kafka-listener.ts';
 import { requestFrame, sleep, startListener, until, world, type RawClient } from './testing/wire.ts';
@@ -39,6 +39,12 @@ test("the response carries the request's correlation ID, however the request is 
   }
   await until(() => client.frames.length === 2);
   expect(heartbeatOf(client, 1)).toBe(4);
+});
+
+test('the listening socket has a backlog of socket.listen.backlog.size', async () => {
+  using listen = vi.spyOn(Server.prototype, 'listen');
+  await start({ limits: { socketListenBacklogSize: 7 } });
+  expect(listen).toHaveBeenCalledWith(expect.anything(), 7);
 });
 
 test('a non-pipelined request waits for earlier requests and blocks later ones', async () => {

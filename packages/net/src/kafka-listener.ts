@@ -122,7 +122,8 @@ export class KafkaListener {
       this.#shared.log.write('warn', 'accept', { listener: name, err: error }, 'failed to accept a connection');
     };
     const handshakeDelayMs = (): Millis => this.#delayMs;
-    const options = { host, port, onError, tls: tls?.options, handshakeDelayMs };
+    const backlog = this.#limits.socketListenBacklogSize;
+    const options = { host, port, backlog, onError, tls: tls?.options, handshakeDelayMs };
     this.#listening = await world.network.listen(options, (socket) => this.#onConnection(socket));
     logger.info({ listener: name, host, port: this.port }, 'listening');
   }

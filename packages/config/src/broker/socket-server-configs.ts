@@ -51,9 +51,9 @@ export const socketServerConfigs = {
     min: 1,
     doc: 'Number of in-flight requests at which the broker stops reading. Ignored.',
   }),
-  'socket.listen.backlog.size': int(50, {
+  'socket.listen.backlog.size': int(65_535, {
     min: 1,
-    doc: "Size of the TCP accept queue. Ignored: the operating system's default is used.",
+    doc: "Number of connections that may wait to be accepted, up to the operating system's limit.",
   }),
   'socket.receive.buffer.bytes': int(102_400, {
     doc: "Socket buffer size. Ignored: the operating system's default is used.",

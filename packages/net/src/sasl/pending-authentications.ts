@@ -16,6 +16,9 @@ export interface PendingAuthenticationLimits {
   readonly authenticationTimeoutMs: Millis;
 }
 
+/** An address that holds this part of the total limit cannot displace the connections of other addresses. */
+const fairShareRatio = 0.1;
+
 export class PendingAuthentications {
   readonly #limits: PendingAuthenticationLimits;
   readonly #deadlines: Deadlines;
@@ -31,8 +34,11 @@ export class PendingAuthentications {
   add(connection: PendingAuthentication): void {
     const { maxPendingAuthentications, maxPendingAuthenticationsPerIp, authenticationTimeoutMs } = this.#limits;
     const ofAddress = this.#byAddress.get(connection.remoteAddress) ?? new Set();
-    if (ofAddress.size >= maxPendingAuthenticationsPerIp) this.#drop(ofAddress.keys(), 'too many from one address');
-    else if (this.#all.size >= maxPendingAuthentications) this.#drop(this.#all.keys(), 'too many');
+    const isFull = this.#all.size >= maxPendingAuthentications;
+    const fairShare = isFull ? maxPendingAuthentications * fairShareRatio : Infinity;
+    const addressLimit = Math.min(maxPendingAuthenticationsPerIp, fairShare);
+    if (ofAddress.size >= addressLimit) this.#drop(ofAddress.keys(), 'too many from one address');
+    else if (isFull) this.#drop(this.#all.keys(), 'too many');
     this.#byAddress.set(connection.remoteAddress, ofAddress.add(connection));
     const deadline = this.#deadlines.after(authenticationTimeoutMs, () => connection.abortAuthentication('slow'));
     this.#all.set(connection, deadline);

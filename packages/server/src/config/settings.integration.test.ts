@@ -29,6 +29,15 @@ test('connections.max.idle.ms=-1 and queued.max.request.bytes=0 disable their li
   await kafka.admin.createTopics({ events: { partitions: 1, replicationFactor: 1 } });
 });
 
+test('socket.listen.backlog.size sets the backlog of the listeners', () => {
+  expect(limitsBy('socket.listen.backlog.size', 7).socketListenBacklogSize).toBe(7);
+});
+
+test('one unauthenticated address cannot take all connections or descriptors of a small node', () => {
+  expect(limitsBy('max.connections', 4096).maxPendingAuthenticationsPerIp).toBe(2048);
+  expect(networkLimits(nodeConfigOf(new Map()), 4096).maxPendingAuthenticationsPerIp).toBe(1024);
+});
+
 test('the memory limit for partial frames fits a request of socket.request.max.bytes', () => {
   expect(limitsBy('socket.request.max.bytes', 2 ** 30).partialFramesMaxBytes).toBeGreaterThan(2 ** 30 + 4);
   expect(limitsBy('socket.request.max.bytes', 1000).partialFramesMaxBytes).toBe(256 * 2 ** 20);

@@ -46,10 +46,10 @@ export function createBrokerLimiters(parts: NodeParts): (listenerName: string) =
 export function createRequestLimits(
   parts: NodeOptions & Pick<NodeParts, 'config'>,
 ): Pick<NodeParts, 'budgets' | 'requestUsage'> {
-  const { world, metrics, config } = parts;
-  const budgets = new NetworkBudgets(world, networkLimits(config));
+  const { world, metrics, config, openFileLimit } = parts;
+  const budgets = new NetworkBudgets(world, networkLimits(config, openFileLimit));
   budgets.registerMetrics(metrics);
-  config.settings.onChange(() => budgets.resize(networkLimits(config)));
+  config.settings.onChange(() => budgets.resize(networkLimits(config, openFileLimit)));
   const limitOf = (setting: `socket.request.max.${'bytes' | 'elements'}`) => ({
     setting,
     max: () => config.settings.current[setting],
