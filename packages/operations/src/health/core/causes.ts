@@ -90,7 +90,9 @@ export const causes = {
   'broker-demoted': {
     severity: 'error',
     summary: 'The controller has demoted a broker that makes no progress',
-    advice: 'Repair the cause. The controller lifts the demotion once the broker has stayed healthy.',
+    advice:
+      'Repair the cause, or raise self.healing.timeout.ms if such delays are normal, as for bursts on a slow link. ' +
+      'The controller lifts the demotion once the broker has stayed healthy.',
   },
   'certificate-expired': {
     severity: 'error',
@@ -195,7 +197,9 @@ export const causes = {
   'under-replicated': {
     severity: 'warning',
     summary: 'Partitions are under-replicated',
-    advice: 'The replicas catch up automatically once their broker works. Stop no other broker until then.',
+    advice:
+      'The replicas catch up automatically once their broker works. Stop no other broker until then. ' +
+      'If bursts of writes on a slow link cause this, raise self.healing.timeout.ms.',
     isSensitive: true,
   },
   'bucket-lost-objects': {
