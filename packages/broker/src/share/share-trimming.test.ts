@@ -54,7 +54,7 @@ test('a compressed batch that is smaller than its acquired records is sent whole
   expect(bytesIn(response).byteLength).toBeLessThan(1000);
 });
 
-test("a batch is indexed in the request's steps, and a member that disconnects meanwhile acquires nothing", async () => {
+test('a member that disconnects while its request indexes a batch acquires nothing', async () => {
   const queue = await broker.createQueue();
   await queue.add(records, { codec: 'gzip' });
   const member = queue.member('a');
