@@ -50,6 +50,7 @@ export class MapBuilder {
 
   async build(): Promise<KeyMap> {
     const { firstDirtyOffset, firstUncleanableOffset } = this.#plan;
+    if (firstDirtyOffset === firstUncleanableOffset) return this.#map;
     const dirty = this.#segments.slice(this.#firstDirty());
     for (const segment of dirty) {
       const from = segment.baseOffset < firstDirtyOffset ? await verifiedPositionBefore(segment, firstDirtyOffset) : 0;

@@ -4,6 +4,7 @@
  * decides about individual records.
  */
 import type { BatchHeader } from '@tidelog/protocol';
+import type { ExpiryClock } from '../expiry-clock.ts';
 import type { ProducerEntry } from '../producer-entry.ts';
 import { lastOffsetOf } from '../producer-entry.ts';
 import type { EpochRange } from '../segment-summary.ts';
@@ -46,6 +47,12 @@ export function decideBatchRetention(header: BatchHeader, facts: BatchContext, w
  */
 export function epochStartsOf(ranges: readonly EpochRange[]): Set<number> {
   return new Set(ranges.flatMap(({ epoch, firstOffset }, at) => (epoch === ranges[at - 1]?.epoch ? [] : firstOffset)));
+}
+
+/** Returns the time to compare a delete horizon with. Tombstones age from the time at which their horizon was set. */
+export function timeForHorizon(horizon: number, clock: ExpiryClock, deleteRetentionMs: number): number {
+  const setAt = Math.max(0, horizon - deleteRetentionMs);
+  return setAt + clock.ageOf(setAt);
 }
 
 /** Returns true if the batch's delete horizon has passed, so that its tombstones may be removed. */
