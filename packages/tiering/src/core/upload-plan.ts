@@ -16,6 +16,8 @@ export interface UploadableLog<S extends UploadableSegment> {
   /** True if the local log may replace the remote log, because it is compacted or the remote log is lost. */
   readonly isWhole: boolean;
   readonly isCleaning: boolean;
+  /** The offset where the last compaction ended, if there was one. */
+  readonly cleanPoint?: number | undefined;
   /** Yields the inactive segments from an offset up to the last stable offset. */
   sealedSegments(from: number): Iterable<S>;
   /** Returns the size of the segments that start below the offset. */
@@ -63,7 +65,7 @@ export function planUpload<S extends UploadableSegment>(
     // The remote log must not mix segments from different runs of the log cleaner. Otherwise it could contain a deleted
     // value but lack the tombstone that deleted it.
     const mustReplace = !isContinued || history.cannotAppend;
-    const shouldReplace = history.mayReplace && log.bytesBelow(pointer.endOffset) < pointer.sizeInBytes;
+    const shouldReplace = history.mayReplace && isCompactedSinceUpload(pointer, log);
     if (!log.isCleaning && (mustReplace || shouldReplace)) {
       const segments = [...log.sealedSegments(localStart)];
       const reachesEnd = (segments.at(-1)?.nextOffset ?? (isContinued ? localStart : -1)) >= pointer.endOffset;
@@ -74,6 +76,13 @@ export function planUpload<S extends UploadableSegment>(
   const segments = log.mayCopy ? firstStep(log.sealedSegments(Math.max(startOffset, pointer.endOffset))) : [];
   if (segments.length === 0) return planTrim(pointer, history);
   return { kind: isContinued ? 'append' : 'replace', segments, startOffset };
+}
+
+/** A cleaning can also grow the log, because a delete horizon lengthens the timestamp of each record in its batch. */
+function isCompactedSinceUpload(pointer: RemotePointer, log: UploadableLog<UploadableSegment>): boolean {
+  const localBytes = log.bytesBelow(pointer.endOffset);
+  const isClean = (log.cleanPoint ?? 0) >= pointer.endOffset;
+  return isClean ? localBytes !== pointer.sizeInBytes : localBytes < pointer.sizeInBytes;
 }
 
 function planTrim({ sizeInBytes, startOffset }: RemotePointer, history: UploadHistory): UploadPlan<never> | undefined {
