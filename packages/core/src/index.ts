@@ -14,6 +14,7 @@ export {
   type PutOptions,
 } from './bucket.ts';
 export { bytesText } from './bytes-text.ts';
+export { shellWord } from './shell-word.ts';
 export { Chunks } from './chunks.ts';
 export { getOrCreate, sameList, sumOf } from './collections.ts';
 export type { Core } from './core.ts';

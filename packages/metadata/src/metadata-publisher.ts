@@ -10,4 +10,9 @@ export interface MetadataPublisher {
    * must not throw. If it does, the loader logs and counts the error and continues with the next publisher.
    */
   onMetadata(image: MetadataImage, delta: MetadataDelta): void;
+  /**
+   * Called with the delta of each batch of the log, before any `onMetadata` for it. Unlike `onMetadata`, it is also
+   * called while the loader catches up, and never for a snapshot. It must not throw.
+   */
+  onReplayed?(delta: MetadataDelta): void;
 }

@@ -57,6 +57,7 @@ export {
   type QueueReport,
   type UnattendedShareGroup,
   type WriteTestReport,
+  type StrayReport,
 } from './health/core/node-report.ts';
 export { summarizePartitions } from './health/core/partition-summary.ts';
 export { probeResultOf, type Address, type ProbeResult } from './health/core/probe.ts';

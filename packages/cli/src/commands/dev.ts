@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { checkAdvertisedHost } from '@tidelog/config';
-import { counted, createNodeWorld, randomUuid } from '@tidelog/core';
+import { counted, createNodeWorld, randomUuid, shellWord } from '@tidelog/core';
 import { InvalidArgumentError, type Command } from 'commander';
 import { BrokerProcess } from '../dev/broker-process.ts';
 import { layoutOf, type Layout } from '../dev/core/layout.ts';
@@ -162,10 +162,6 @@ function layoutMismatch({ requested, found }: Layout & { kind: 'mismatch' }, dat
 async function reportExit({ nodeId, ended }: BrokerProcess, report: (line: string) => void): Promise<void> {
   const code = await ended;
   report(code === null ? `Broker ${nodeId} was killed` : `Broker ${nodeId} exited with code ${code}`);
-}
-
-function shellWord(text: string): string {
-  return /^[\w./:=,@+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 function displayPath(path: string): string {

@@ -31,8 +31,10 @@ export function addStrayCommands(storage: Command): void {
     .action(adopt);
 }
 
-function list(flags: { config?: string; json?: boolean }): void {
-  const strays = findStrays({ world: createNodeWorld(), config: readConfig(flags.config) });
+async function list(flags: { config?: string; json?: boolean }): Promise<void> {
+  const { disk } = createNodeWorld();
+  const { logDirs } = readConfig(flags.config);
+  const strays = (await Promise.all(logDirs.map((directory) => findStrays(disk, directory)))).flat();
   if (flags.json === true) return printJson(strays);
   if (strays.length === 0) return printNone('No stray directories.');
   printTable(strays, [

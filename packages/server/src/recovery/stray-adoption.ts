@@ -8,7 +8,7 @@
  */
 import { dirname } from 'node:path';
 import { Chunks, silentLogger, type Disk, type TopicPartition, type World } from '@tidelog/core';
-import { dumpSegment, listJournalFiles, parseStrayDirectory, type PartitionLog } from '@tidelog/log';
+import { dumpSegment, listJournalFiles, type PartitionLog } from '@tidelog/log';
 import { buildEndTxnMarker, patchBatch, patchProducerId, type BatchHeader } from '@tidelog/protocol';
 import { readImage } from '../read-image.ts';
 import { StorageError } from '../storage.ts';
@@ -17,12 +17,6 @@ import { metadataDirOf, withOfflineLogs, type OfflineNode } from './offline-stor
 const adoptedProducerIds = 2 ** 52;
 const bytesPerFlush = 16 * 1024 * 1024;
 
-export interface StrayLog extends TopicPartition {
-  readonly path: string;
-  /** The total size of the segments. */
-  readonly sizeInBytes: number;
-}
-
 export interface AdoptedLog {
   readonly startOffset: number;
   readonly endOffset: number;
@@ -30,22 +24,6 @@ export interface AdoptedLog {
   readonly corruptBatches: number;
   /** The number of transactions that were still open and are now aborted. */
   readonly abortedTransactions: number;
-}
-
-/** Returns the stray logs in the node's log directories. It only reads, so the node may be running. */
-export function findStrays({ world: { disk }, config }: OfflineNode): StrayLog[] {
-  return config.logDirs.flatMap((directory) =>
-    disk
-      .list(directory)
-      .toSorted()
-      .flatMap((name) => {
-        const origin = parseStrayDirectory(name);
-        if (origin === undefined) return [];
-        const path = `${directory}/${name}`;
-        const sizeInBytes = segmentsIn(disk, path).reduce((sum, file) => sum + (disk.stat(file)?.size ?? 0), 0);
-        return { ...origin, path, sizeInBytes };
-      }),
-  );
 }
 
 /**

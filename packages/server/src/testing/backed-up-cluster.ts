@@ -19,7 +19,7 @@ import { Links, TestNode } from '@tidelog/testing/internal';
 import { expect, vi } from 'vitest';
 import { nodeConfigOf } from '../config/node-config.ts';
 import { recoverQuorum } from '../recovery/quorum-recovery.ts';
-import { adoptStray, findStrays, type AdoptedLog } from '../recovery/stray-adoption.ts';
+import { adoptStray, type AdoptedLog } from '../recovery/stray-adoption.ts';
 import { restoreCluster, type RestoreOptions, type RestoreReport } from '../restore/restore-cluster.ts';
 import type { TidelogNode } from '../tidelog-node.ts';
 import { FastForwardTime } from './fast-forward-time.ts';
@@ -134,10 +134,10 @@ export class BackedUpCluster implements AsyncDisposable {
   /** Returns the number of records in the stray directories of a node. */
   strayRecords(id: number): number {
     const disk = this.disk(id);
-    const world = { ...createWorld(), disk };
-    const files = findStrays({ world, config: nodeConfigOf(toProperties(this.#settingsOf(id))) }).flatMap(({ path }) =>
-      disk.list(path).flatMap((name) => (name.endsWith('.log') ? `${path}/${name}` : [])),
-    );
+    const pathsIn = (directory: string, suffix: string): string[] =>
+      disk.list(directory).flatMap((name) => (name.endsWith(suffix) ? `${directory}/${name}` : []));
+    const { logDirs } = nodeConfigOf(toProperties(this.#settingsOf(id)));
+    const files = logDirs.flatMap((path) => pathsIn(path, '-stray')).flatMap((path) => pathsIn(path, '.log'));
     const batches = files.flatMap((file) => [...batchesOf(Chunks.of(disk.readFile(file)))]);
     return batches.reduce((sum, { header }) => sum + header.recordCount, 0);
   }

@@ -311,6 +311,12 @@ export const causes = {
     advice: 'Add disk space, or free some, before the broker rejects writes.',
     isSensitive: true,
   },
+  'stray-logs': {
+    severity: 'info',
+    summary: 'A broker keeps records in stray directories',
+    advice: 'List them with "tidelog storage strays", and remove those that you do not need.',
+    isSensitive: true,
+  },
   'group-without-members': {
     severity: 'info',
     summary: 'A group has lag but no members',

@@ -1,5 +1,5 @@
 /** Diagnoses the disks of each node from its pending appends, its write tests and the state of its metadata log. */
-import { bytesText } from '@tidelog/core';
+import { bytesText, shellWord } from '@tidelog/core';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding } from './causes.ts';
 import { hasQuorum, isClusterWide, newestReport, type Examination } from './examination.ts';
@@ -24,7 +24,8 @@ export function diskFindings(examination: Examination): Finding[] {
     const ofMetadata = metadataDiskFinding(node);
     const found = directories.map((one) => ({ path: one.path, found: directoryFinding(one, node) }));
     const isReported = found.some((one) => one.path === metadataDisk?.path && one.found?.severity === 'error');
-    const all = [...found.map((one) => one.found), isReported ? undefined : ofMetadata];
+    const ofStrays = directories.map((one) => strayFinding(one, node.nodeId));
+    const all = [...found.map((one) => one.found), isReported ? undefined : ofMetadata, ...ofStrays];
     // The lack of file descriptors affects all directories in the same way.
     return [...new Map(all.flatMap((one) => (one === undefined ? [] : [[one.problem, one]]))).values()];
   });
@@ -90,6 +91,20 @@ function spaceFinding(subject: string, directory: DirectoryReport, nodeId: numbe
         'segments, so a small partition is freed entirely or not at all (docs/operate/troubleshooting.md#disk-full).'
       : 'Most of the space is not used by topics, so check the other files first.';
   return finding(cause, `${problem} ${users}`, { nodeId, remedy: `${causes[cause].advice} ${option}` });
+}
+
+function strayFinding({ path, strays }: DirectoryReport, nodeId: number): Finding | undefined {
+  if (strays === undefined || strays.count === 0) return undefined;
+  const { count, bytes, largest } = strays;
+  const unlisted = count - largest.length;
+  const names = largest.map((one) => `${one.path} (${bytesText(one.bytes)})`);
+  if (unlisted > 0) names.push(`${unlisted} more, which "tidelog storage strays" lists`);
+  const targets = unlisted > 0 ? [`${shellWord(path)}/*-stray`] : largest.map((one) => shellWord(one.path));
+  const problem = `Node ${nodeId} keeps ${bytesText(bytes)} in stray directories: ${joined(names)}.`;
+  const remedy =
+    'They may have the only copy of some records (docs/operate/disaster-recovery.md#adopting-stray-directories). ' +
+    `To remove them, run this on node ${nodeId}: rm -r ${targets.join(' ')}`;
+  return finding('stray-logs', problem, { nodeId, remedy });
 }
 
 /** `error` contains a `DiskErrorCode`, in which EACCES also stands for EPERM and EROFS. */

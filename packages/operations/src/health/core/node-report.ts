@@ -191,12 +191,21 @@ export interface DirectoryReport {
   readonly totalBytes?: number | undefined;
   /** Absent if the directory has no replicas, and in the reports that nodes send to each other. */
   readonly usage?: DirectoryUsage | undefined;
+  /** Present only in the reports for `doctor` and the console. */
+  readonly strays?: StrayReport | undefined;
   /** The longest time that a write has been pending without progress. */
   readonly pendingWriteMs: number;
   /** The time for which the same read has been the oldest one in flight. */
   readonly pendingReadMs?: number | undefined;
   /** Absent if the directory is offline. */
   readonly writeTest?: WriteTestReport | undefined;
+}
+
+/** The stray logs in a log directory. */
+export interface StrayReport {
+  readonly count: number;
+  readonly bytes: number;
+  readonly largest: readonly { readonly path: string; readonly bytes: number }[];
 }
 
 /** The size of the replicas in a log directory. */
