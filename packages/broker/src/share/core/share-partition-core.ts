@@ -261,7 +261,7 @@ export class SharePartitionCore {
    */
   onLogStart(logStartOffset: number): void {
     this.#logStartOffset = logStartOffset;
-    this.#dropped.deleted += this.scan.archive(0, logStartOffset - 1);
+    this.#archiveDeleted();
     for (const range of this.ranges.acquired.take(0, logStartOffset - 1)) {
       this.changes.onDecided(range, DeliveryState.ARCHIVED);
     }
@@ -314,6 +314,12 @@ export class SharePartitionCore {
     const backoffMs = now === undefined ? 0 : this.#policy.backoffMs(range.deliveryCount);
     if (now === undefined || backoffMs === 0) this.ranges.available.add(range);
     else this.ranges.backingOff.add(changed(range, { deadline: this.#backoffTime(now) + backoffMs }));
+    // The records may have been deleted while their acknowledgement was being written.
+    if (range.firstOffset < this.#logStartOffset) this.#archiveDeleted();
+  }
+
+  #archiveDeleted(): void {
+    this.#dropped.deleted += this.scan.archive(0, this.#logStartOffset - 1);
   }
 
   /** Follows the wall clock forward but never backward, so that a clock step cannot prolong a backoff. */
