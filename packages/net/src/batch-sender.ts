@@ -105,9 +105,12 @@ export class BatchSender<Item extends object, Lane = void> {
     let weight = 0;
     for (const [key, item] of items) {
       if (weight >= maxItems) break;
+      if (isObsolete?.(item) === true) {
+        items.delete(key);
+        continue;
+      }
       if (distinctBy !== undefined && taken.has(distinctBy(item))) continue;
       items.delete(key);
-      if (isObsolete?.(item) === true) continue;
       if (distinctBy !== undefined) taken.add(distinctBy(item));
       batch.push(item);
       weight += weightOf?.(item) ?? 1;

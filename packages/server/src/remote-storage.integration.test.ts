@@ -60,6 +60,6 @@ test('the commit of an upload does not use the connection of the heartbeats, whi
   await cluster.start();
   await cluster.kafka.admin.createTopics({ orders: { partitions: 1, config: { 'segment.bytes': 1024 * 1024 } } });
   for (const letter of 'ab') await cluster.produce('orders', [letter.repeat(300_000)]);
-  while (connectionsOf('AlterRemotePointers').length === 0) await cluster.backedUp();
-  expect(connectionsOf('BrokerHeartbeat').includes(connectionsOf('AlterRemotePointers')[0])).toBe(false);
+  while (connectionsOf('AlterLogPointers').length === 0) await cluster.backedUp();
+  expect(connectionsOf('BrokerHeartbeat').includes(connectionsOf('AlterLogPointers')[0])).toBe(false);
 });

@@ -2,8 +2,9 @@
  * Bugs that are injected on purpose (mutations) into runs with retention. They show that the invariant checks still
  * detect real bugs even though they allow deleted records to be missing.
  */
+import type { Replica } from '@tidelog/broker';
 import { PartitionLog, Producers } from '@tidelog/log';
-import { faultsNamed, wrap, type Mutation } from './mutating.ts';
+import { faultsNamed, onceSeen, wrap, type Mutation } from './mutating.ts';
 
 const settings: Mutation['settings'] = (picked) => ({
   ...picked,
@@ -64,9 +65,36 @@ const epochsDiscarded: Mutation = {
     }),
 };
 
+const earlierDeletionIgnored: Mutation = {
+  name: 'a new leader ignores the deletions of earlier leaders',
+  breaks: ['deleted records returned'],
+  faults: faultsNamed('record deletion', 'cluster-wide power loss'),
+  faultMs: 20_000,
+  settings: (picked) => ({
+    ...picked,
+    brokers: 3,
+    flushBeforeAck: true,
+    operatorFaults: true,
+    // A checkpoint of the log start offset would hide the bug.
+    overrides: { ...picked.overrides, 'replica.high.watermark.checkpoint.interval.ms': '60000' },
+  }),
+  apply: (cluster) =>
+    onceSeen(
+      cluster,
+      (replica) => Object.getPrototypeOf(replica) as Replica,
+      (prototype) =>
+        wrap(prototype, 'applyDeletion', (original) => {
+          return function applyDeletion(this: Replica, deletion): void {
+            if (deletion.leaderEpoch === this.leaderEpoch) original.call(this, deletion);
+          };
+        }),
+    ),
+};
+
 export const retentionMutations: readonly Mutation[] = [
   retainsTooLittle,
   retriesNotRecognized,
   staleProducerState,
   epochsDiscarded,
+  earlierDeletionIgnored,
 ];

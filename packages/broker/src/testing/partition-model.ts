@@ -84,7 +84,7 @@ export class ModelReplica {
     const { minInsyncReplicas } = assignment;
     const isKnown = assignment.partitionEpoch === this.core.assignment?.partitionEpoch;
     if (isKnown) return this.step({ type: 'configured', minInsyncReplicas });
-    const log = { logStartOffset: 0, logEndOffset, highWatermark };
+    const log = { logEndOffset, highWatermark };
     this.step({ type: 'assigned', assignment, minInsyncReplicas, log });
   }
 

@@ -85,7 +85,7 @@ export class TestCluster {
   #controllerChannel(): ControllerChannel {
     return {
       send: async <A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> => {
-        await Promise.resolve();
+        await this.controller.available;
         if (this.controller.isDown) {
           this.failedControllerRequests++;
           throw new Error('the controller is down');

@@ -171,8 +171,8 @@ function deletionAdvice(errorCode: number, offset: number | undefined): string |
   if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
     return `Offset ${offset} is above the high watermark: use at most the partition's latest offset (tidelog offsets)`;
   }
-  if (errorCode === ErrorCode.REQUEST_TIMED_OUT) {
-    return 'The leader may have deleted the records, but a replica has not confirmed it: retry when all are online';
+  if (errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
+    return 'The deletion may still take effect: check the leader and the controller quorum (tidelog doctor), and retry';
   }
   if (errorCode !== ErrorCode.POLICY_VIOLATION) return undefined;
   return "The topic's cleanup.policy must include delete: for a compacted topic, set cleanup.policy=compact,delete";

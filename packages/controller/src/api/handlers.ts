@@ -5,7 +5,7 @@ import {
   AlterClientQuotas,
   AlterPartition,
   AlterPartitionReassignments,
-  AlterRemotePointers,
+  AlterLogPointers,
   AlterUserScramCredentials,
   AssignReplicasToDirs,
   CommitLoss,
@@ -24,7 +24,7 @@ import { decideAllocateProducerIds } from '../core/decisions/allocate-producer-i
 import { decideAlterClientQuotas } from '../core/decisions/alter-client-quotas.ts';
 import { decideAlterPartitionReassignments } from '../core/decisions/alter-partition-reassignments.ts';
 import { decideAlterPartition } from '../core/decisions/alter-partition.ts';
-import { decideAlterRemotePointers } from '../core/decisions/alter-remote-pointers.ts';
+import { decideAlterLogPointers } from '../core/decisions/alter-log-pointers.ts';
 import { decideAlterUserScramCredentials } from '../core/decisions/alter-user-scram-credentials.ts';
 import { decideAssignReplicasToDirs } from '../core/decisions/assign-replicas-to-dirs.ts';
 import { decideCommitLoss } from '../core/decisions/commit-loss.ts';
@@ -57,7 +57,7 @@ export function controllerHandlers(deps: ControllerDeps): readonly BoundHandler[
 
   return [
     write(AlterPartition, [2, 3], 'CLUSTER_ACTION', decideAlterPartition, errorWith({ topics: [] })),
-    write(AlterRemotePointers, [0, 0], 'CLUSTER_ACTION', decideAlterRemotePointers, errorWith({ partitions: [] })),
+    write(AlterLogPointers, [0, 0], 'CLUSTER_ACTION', decideAlterLogPointers, errorWith({ partitions: [] })),
     write(CommitLoss, [0, 0], 'CLUSTER_ACTION', decideCommitLoss, errorWith({})),
     write(AssignReplicasToDirs, [0, 0], 'CLUSTER_ACTION', decideAssignReplicasToDirs, errorWith({ directories: [] })),
     write(

@@ -11,7 +11,7 @@ test('API keys 0 to 94 are declared or listed as unsupported, except the four re
 });
 
 test("Tidelog's own APIs are found by key", () => {
-  expect([1000, 1001].map((key) => apiByKey(key)?.name)).toEqual(['AlterRemotePointers', 'DescribeNode']);
+  expect([1000, 1001].map((key) => apiByKey(key)?.name)).toEqual(['AlterLogPointers', 'DescribeNode']);
 });
 
 test('headers are flexible when the body is, except for the ApiVersions response header', () => {

@@ -4,7 +4,7 @@ import * as messages from '../messages.ts';
 import type { Api } from '../schema/api.ts';
 import type { Message } from '../schema/message.ts';
 import { AcceptLoss, CommitLoss } from './accept-loss.ts';
-import { AlterRemotePointers } from './alter-remote-pointers.ts';
+import { AlterLogPointers } from './alter-log-pointers.ts';
 import { BackupRound, PromoteCluster, ResolveTransactions, RestoreTopic } from './backup.ts';
 import { ConditionalAppend } from './conditional-append.ts';
 import { DescribeNode } from './describe-node.ts';
@@ -19,7 +19,7 @@ export const apis: readonly Api[] = Object.values<Api | Message>(messages)
 
 /** The APIs that Kafka does not have. */
 const privateApis: readonly Api[] = [
-  AlterRemotePointers,
+  AlterLogPointers,
   DescribeNode,
   DescribeRecordAges,
   ProbeBroker,

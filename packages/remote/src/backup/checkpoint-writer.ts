@@ -489,7 +489,7 @@ function hasSameContent(before: MetadataImage, after: MetadataImage): boolean {
   } = after;
   const names = Object.keys(parts) as (keyof typeof parts)[];
   if (names.some((name) => before[name] !== after[name]) || before.topics.size !== topics.size) return false;
-  const withoutPointer = (partition: PartitionImage): PartitionImage => ({
+  const withoutPointer = ({ deleted: _notRestored, ...partition }: PartitionImage): PartitionImage => ({
     ...partition,
     remote: initialRemotePointer,
   });

@@ -9,7 +9,6 @@ import {
   ConditionalAppend,
   ConsumerGroupHeartbeat,
   DeleteGroups,
-  DeleteRecords,
   DeleteShareGroupOffsets,
   DeleteShareGroupState,
   DescribeQueue,
@@ -37,15 +36,7 @@ import {
   WriteTxnMarkers,
 } from '@tidelog/protocol';
 import { record } from '@tidelog/registry/testing';
-import {
-  batchOf,
-  deleteRecordsRequest,
-  produceRequest,
-  timeoutMs,
-  write,
-  type DurableWrite,
-  type Prepare,
-} from './durable-write.ts';
+import { batchOf, produceRequest, timeoutMs, write, type DurableWrite, type Prepare } from './durable-write.ts';
 import type { WriteCluster } from './write-cluster.ts';
 
 const offsets = '__consumer_offsets';
@@ -76,7 +67,6 @@ const topicWrites = [
       ),
     ),
   ]),
-  write(DeleteRecords, 'topic', deleteRecordsRequest),
 ];
 
 const groupWrites = [

@@ -7,7 +7,7 @@ import {
   AlterConfigs,
   AlterPartition,
   AlterPartitionReassignments,
-  AlterRemotePointers,
+  AlterLogPointers,
   AlterUserScramCredentials,
   AssignReplicasToDirs,
   BrokerHeartbeat,
@@ -55,6 +55,7 @@ const newToken = { ownerPrincipalType: null, ownerPrincipalName: null, renewers:
 const topicWrites = [
   write(CreateTopics, log, createTopicsRequest),
   { ...write(CreateTopics, log, createTopicsRequest, { via: 'topic', variant: 'from a broker' }), api: Envelope.name },
+  write(DeleteRecords, log, deleteRecordsRequest, { via: 'topic' }),
   write(DeleteTopics, log, async (cluster, name) => ({
     topics: [{ topicId: await cluster.createTopic(name) }],
     timeoutMs,
@@ -95,7 +96,7 @@ const topicWrites = [
 
 const tieringWrites = [
   write(DeleteRecords, log, deleteRecordsRequest, { via: 'topic', variant: 'of a tiered topic' }),
-  write(AlterRemotePointers, log, async (cluster, name) => {
+  write(AlterLogPointers, log, async (cluster, name) => {
     const partition = await createPartition(cluster, name);
     await cluster.call('topic', Produce, produceRequest(partition.topicId));
     return { ...brokerOf(cluster, 1), partitions: [{ ...partition, startOffset: 1 }] };

@@ -13,7 +13,7 @@ export interface ReadCandidate {
 export interface ReadReplicaQuery {
   readonly clientRack: string;
   readonly fetchOffset: number;
-  readonly leader: ReadCandidate;
+  readonly leaderRack: string | undefined;
   /** The live ISR members other than the leader. */
   readonly others: readonly ReadCandidate[];
 }
@@ -22,10 +22,10 @@ export interface ReadReplicaQuery {
 export function preferredReadReplica({
   clientRack,
   fetchOffset,
-  leader,
+  leaderRack,
   others,
 }: ReadReplicaQuery): number | undefined {
-  if (clientRack === '' || leader.rack === clientRack) return undefined;
+  if (clientRack === '' || leaderRack === clientRack) return undefined;
   let best: ReadCandidate | undefined;
   for (const candidate of others) {
     if (candidate.rack !== clientRack) continue;

@@ -35,7 +35,7 @@ type IsChange = (request: never, context: RequestContext) => boolean;
 
 /** An API with one of these verbs in its name is audited, so that a new API is audited by default. */
 const changingApis = /Accept|AddRaft|Alter|Create|Delete|Elect|Expire|Promote|Remove|Renew|Unregister|Update/;
-const nodeApis = new Set(['AlterPartition', 'AlterRemotePointers', 'DeleteShareGroupState', 'UpdateRaftVoter']);
+const nodeApis = new Set(['AlterPartition', 'AlterLogPointers', 'DeleteShareGroupState', 'UpdateRaftVoter']);
 
 /** Applications, tools and brokers also send these requests in their ordinary work. */
 const mixedApis: Readonly<Record<string, IsChange>> = {

@@ -16,7 +16,7 @@ import { CoreHarness } from '../../testing/core-harness.ts';
 import { withRemoteStorageEnabled } from '../remote-storage-feature.ts';
 import { managedFeatures } from '../supported-features.ts';
 import { decideAlterConfigs } from './alter-configs.ts';
-import { decideAlterRemotePointers } from './alter-remote-pointers.ts';
+import { decideAlterLogPointers } from './alter-log-pointers.ts';
 import { decideRegisterController } from './register-controller.ts';
 import { decideUpdateFeatures } from './update-features.ts';
 
@@ -34,7 +34,7 @@ function tieredCluster(): CoreHarness {
 /** Commits a manifest as broker 1, by default with a current stamp. Returns the partition's error code. */
 function commit(
   harness: CoreHarness,
-  change: Partial<Parameters<typeof decideAlterRemotePointers>[1]['partitions'][0]>,
+  change: Partial<Parameters<typeof decideAlterLogPointers>[1]['partitions'][0]>,
 ): number {
   const { image } = harness.state;
   const topicId = must(image.topics.get('t')).id;
@@ -43,7 +43,7 @@ function commit(
     { topicId, partitionIndex: 0, leaderEpoch: 0, lastEpoch: 0, sizeInBytes: 1, ...upload, ...change },
   ];
   const request = { brokerId: 1, brokerEpoch: image.cluster.brokerEpoch(1), partitions };
-  return must(harness.decide((context) => decideAlterRemotePointers(context, request)).partitions[0]).errorCode;
+  return must(harness.decide((context) => decideAlterLogPointers(context, request)).partitions[0]).errorCode;
 }
 
 /** Replaces all configs of the topic, and returns the error message. */
@@ -58,7 +58,7 @@ const disabled = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disab
 const tieringOf = (harness: CoreHarness, topic: string): string | undefined =>
   harness.state.image.configs.topic(topic).get('remote.storage.enable');
 
-describe('AlterRemotePointers', () => {
+describe('AlterLogPointers', () => {
   test('a former leader, an outdated stamp and a lower remote end are rejected', () => {
     const harness = tieredCluster();
     const stampOffset = harness.state.image.offset;
@@ -99,6 +99,43 @@ describe('AlterRemotePointers', () => {
     replaceConfigs(harness, { 'remote.storage.enable': 'true' });
     expect(commit(harness, { stampOffset })).toBe(ErrorCode.INVALID_UPDATE_VERSION);
     expect(commit(harness, {})).toBe(ErrorCode.NONE);
+  });
+});
+
+describe.each([true, false])('a deletion with remote.storage.enable=%s', (isTiered) => {
+  function withDeletion(): CoreHarness {
+    const harness = new CoreHarness({ settings });
+    harness.bringUp([1, 2]);
+    harness.createTopic('t', { assignments: [[1, 2]], configs: { 'remote.storage.enable': String(isTiered) } });
+    expect(commit(harness, { manifest: '', startOffset: 4 })).toBe(ErrorCode.NONE);
+    return harness;
+  }
+
+  test('is recorded with its leader epoch, and moves only the pointer of a tiered topic', () => {
+    const { deleted, remote } = withDeletion().partition('t');
+    expect([deleted, remote?.startOffset]).toEqual([{ offset: 4, leaderEpoch: 0 }, isTiered ? 4 : undefined]);
+  });
+
+  test('writes nothing if it is repeated or overtaken', () => {
+    const harness = withDeletion();
+    const { offset } = harness.state.image;
+    for (const startOffset of [4, 2]) expect(commit(harness, { manifest: '', startOffset })).toBe(ErrorCode.NONE);
+    expect(harness.state.image.offset).toBe(offset);
+  });
+
+  test('is rejected after an election', () => {
+    const harness = withDeletion();
+    harness.expireSessions(1);
+    expect(commit(harness, { manifest: '', startOffset: 8 })).toBe(ErrorCode.FENCED_LEADER_EPOCH);
+    expect(harness.partition('t').deleted?.offset).toBe(4);
+  });
+
+  test('survives a snapshot, and the partition records of a quorum recovery', () => {
+    const harness = withDeletion();
+    const { image } = harness.state;
+    expect(deltaFromEmpty(image).apply(image).topics.get('t')?.partitions.get(0)?.deleted?.offset).toBe(4);
+    harness.apply([...imageToRecords(image)].filter(({ type }) => type === 'partition'));
+    expect(harness.partition('t').deleted?.offset).toBe(4);
   });
 });
 

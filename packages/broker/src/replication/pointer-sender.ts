@@ -1,9 +1,9 @@
-/** Sends AlterRemotePointers requests. Changes that arrive while a request is in flight share the next one. */
+/** Sends AlterLogPointers requests. Changes that arrive while a request is in flight share the next one. */
 import type { World } from '@tidelog/core';
 import { BatchSender, type ControllerChannel } from '@tidelog/net';
-import { AlterRemotePointers, ErrorCode, type RequestInputOf } from '@tidelog/protocol';
+import { AlterLogPointers, ErrorCode, type RequestInputOf } from '@tidelog/protocol';
 
-export type PointerChange = RequestInputOf<typeof AlterRemotePointers>['partitions'][number];
+export type PointerChange = RequestInputOf<typeof AlterLogPointers>['partitions'][number];
 
 export interface PointerSenderDeps {
   readonly world: World;
@@ -14,6 +14,7 @@ export interface PointerSenderDeps {
 
 interface Pending {
   readonly change: PointerChange;
+  readonly signal: AbortSignal | undefined;
   readonly resolve: (error: number) => void;
 }
 
@@ -30,23 +31,25 @@ export class PointerSender {
       world: deps.world,
       maxItems: maxChangesPerRequest,
       distinctBy: ({ change }) => `${change.topicId}:${change.partitionIndex}`,
+      isObsolete: ({ signal }) => signal?.aborted === true,
       send: (batch) => this.#send(batch),
     });
   }
 
   /**
    * Resolves with NONE once the change is committed, or with an error code. After NETWORK_EXCEPTION or NOT_CONTROLLER,
-   * the change may still take effect. Never rejects.
+   * the change may still take effect. Never rejects. If `signal` aborts before the change is sent, the change is
+   * dropped and the promise never settles.
    */
-  send(change: PointerChange): Promise<number> {
-    return new Promise((resolve) => this.#sender.add({ change, resolve }));
+  send(change: PointerChange, signal?: AbortSignal): Promise<number> {
+    return new Promise((resolve) => this.#sender.add({ change, signal, resolve }));
   }
 
   async #send(batch: readonly Pending[]): Promise<void> {
     const { controller, nodeId: brokerId, brokerEpoch } = this.#deps;
     const request = { brokerId, brokerEpoch: brokerEpoch(), partitions: batch.map(({ change }) => change) };
     const { errorCode, partitions } = await controller
-      .send(AlterRemotePointers, request)
+      .send(AlterLogPointers, request)
       .catch(() => ({ errorCode: ErrorCode.NETWORK_EXCEPTION, partitions: [] }));
     batch.forEach(({ resolve }, index) =>
       resolve(errorCode || (partitions[index]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)),

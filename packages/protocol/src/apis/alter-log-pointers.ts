@@ -2,10 +2,10 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
 /**
- * Sent by a leader to commit uploads and to advance the log start offset of tiered partitions. This API is specific to
- * Tidelog, so its key is far above Kafka's.
+ * Sent by a leader to advance the log start offset of its partitions, and to commit the uploads of tiered ones. This
+ * API is specific to Tidelog, so its key is far above Kafka's.
  */
-export const AlterRemotePointers = api('AlterRemotePointers', {
+export const AlterLogPointers = api('AlterLogPointers', {
   key: 1000,
   versions: [0, 0],
   flexibleSince: 0,
