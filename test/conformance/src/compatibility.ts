@@ -131,6 +131,8 @@ const differences = `## Deliberate differences
   replays less.
 - **A producer that initializes again after its transactional ID has expired** gets a new producer ID with its next
   epoch instead of 0, so it can retry InitProducerId.
+- **DeleteRecords needs the controller quorum** and waits for no follower, because it is
+  [committed to the metadata log](../design/storage.md#deletion).
 - **A retry of a stored batch is acknowledged as a duplicate**, even if it exceeds the current size or timestamp limits.
 - **Segments roll before \`segment.bytes\`** on a [small disk](../develop/topics.md#retention-and-compaction),
   so that retention can free it.
