@@ -85,7 +85,7 @@ for applications.
 
 | Key | API | Listener | Purpose | Permission (on the cluster, unless stated) |
 |--:|---|---|---|---|
-| 1000 | AlterLogPointers | Controllers | Commits deletions of records, and uploads to tiered storage. | \`ClusterAction\` |
+| 1000 | AlterLogPointers | Controllers | Commits DeleteRecords, and uploads to tiered storage. | \`ClusterAction\` |
 | 1001 | DescribeNode | Both | Returns the node's wall clock and disk state. | \`ClusterAction\` |
 | | | | Returns its health report or events too. | \`Describe\` and \`DescribeConfigs\` |
 | 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |

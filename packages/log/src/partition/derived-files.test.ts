@@ -294,5 +294,5 @@ test.each(['changed', 'older'])('a log start offset checkpoint that is %s is rep
   const changed = Buffer.from(disk.readFile(path).toString().replace('t 0 10', 't 0 90'));
   disk.replaceFile(path, fault === 'older' ? (earlier.get(path) ?? changed) : changed);
   expect((await start(scenario)).logStartOffset).toBe(0);
-  expect(fixture.warnings[0]).toMatch(/log-start-offset-checkpoint .* DeleteRecords/);
+  expect(fixture.warnings[0]).toMatch(/log-start-offset-checkpoint .* restored from the metadata/);
 });
