@@ -11,7 +11,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { Kafka } from '@tidelog/client';
 import { replicationSettings } from '@tidelog/config';
-import { must, silentLogger } from '@tidelog/core';
+import { must, shellWord, silentLogger } from '@tidelog/core';
 import { ProcessCluster, repositoryRoot, tidelogCommand } from '@tidelog/harness';
 import { expect, test } from 'vitest';
 
@@ -29,13 +29,16 @@ async function tidelog(...words: readonly string[]): Promise<string> {
 }
 
 function run({ bootstrap }: ProcessCluster, command: string): Promise<string> {
-  return tidelog(...command.trim().split(/\s+/), '--bootstrap-server', bootstrap);
+  return tidelog(...command.split(' '), '--bootstrap-server', bootstrap);
 }
 
 /** Runs the commands in a section of the guide. */
 async function follow(cluster: ProcessCluster, heading: string): Promise<void> {
   const block = must(new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(guide)?.[1]);
-  for (const command of block.replaceAll('\\\n', '').split('tidelog ').slice(1)) await run(cluster, command);
+  const { program, args } = tidelogCommand();
+  const command = [program, ...args].map(shellWord).join(' ');
+  const definition = `tidelog() { ${command} "$@" --bootstrap-server ${cluster.bootstrap}; }`;
+  await promisify(execFile)('sh', ['-ec', `${definition}\n${block}`]);
 }
 
 /** Returns the erased and kept texts that occur in any file below the directory. */
