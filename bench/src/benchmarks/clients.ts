@@ -1,5 +1,5 @@
 /** Compares @tidelog/client with other JavaScript clients, running them alternately against the same broker. */
-import { Kafka } from '@tidelog/client';
+import { Kafka, type ProducerOptions } from '@tidelog/client';
 import type { Benchmark } from '../support/benchmark.ts';
 import { tidelog } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
@@ -14,6 +14,9 @@ const partitions = 6;
 const produceMs = 1500;
 /** Even the fastest client needs half a second for this many records. Shorter runs are too noisy. */
 const consumedRecords = 300_000;
+/** The cost per record must be the same for these counts. Each batch has one record, as with keyed live traffic. */
+const partitionCounts = [20, 1000];
+const unbatchedRecords = 100_000;
 
 type Job = Omit<ProduceJob, 'client'> | Omit<ConsumeJob, 'client'>;
 
@@ -26,7 +29,7 @@ export const clients: Benchmark = {
     await using broker = await startBroker(tidelog, { 'group.initial.rebalance.delay.ms': 0 });
     const { port, connection } = broker;
     for (const topic of ['written', 'read']) await createTopic(connection, topic, partitions);
-    await fill(broker.process.bootstrap, 'read', scaled(consumedRecords));
+    await fill(broker.process.bootstrap, 'read', scaled(consumedRecords), { lingerMs: 5 });
     const measure = async (program: string, jobs: Readonly<Record<string, Job>>): Promise<Measurement[]> => {
       using stack = new DisposableStack();
       const systems = names.map((name) => ({ name, child: stack.use(new ChildProgram(program)) }));
@@ -46,14 +49,20 @@ export const clients: Benchmark = {
       '100 concurrent sends': { ...sends, inFlight: 100 },
       'Single awaited sends': { ...sends, inFlight: 1 },
     });
-    const reads = { port, topic: 'read', records: scaled(consumedRecords) };
-    return [...produced, ...(await measure('client-consume.ts', { Consume: reads }))];
+    const reads: Record<string, Job> = { Consume: { port, topic: 'read', records: scaled(consumedRecords) } };
+    for (const count of partitionCounts) {
+      const job = { port, topic: `unbatched-${count}`, records: scaled(unbatchedRecords) };
+      await createTopic(connection, job.topic, count);
+      await fill(broker.process.bootstrap, job.topic, job.records, { batchBytes: 1 });
+      reads[`Consume unbatched, ${count.toLocaleString('en-US')} partitions`] = job;
+    }
+    return [...produced, ...(await measure('client-consume.ts', reads))];
   },
 };
 
-async function fill(bootstrap: string, topic: string, records: number): Promise<void> {
+async function fill(bootstrap: string, topic: string, records: number, options: ProducerOptions): Promise<void> {
   await using kafka = new Kafka(bootstrap);
-  const producer = kafka.producer({ lingerMs: 5 });
+  const producer = kafka.producer(options);
   const value = 'x'.repeat(100);
   for (let i = 0; i < records; i++) {
     if (!producer.enqueue(topic, { key: `key-${i % 10_000}`, value })) await producer.ready();

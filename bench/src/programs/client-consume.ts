@@ -60,13 +60,12 @@ async function readEachMessage(consumer: Consumer, read: (value: string) => bool
   await consumer.disconnect();
 }
 
-/** Consumes the topic and measures from the first record to the last, which excludes joining the group. */
+/** Consumes the topic and measures from the subscription, because a client may decode ahead of its first record. */
 async function readOnce(job: ConsumeJob): Promise<Work> {
   let left = job.records;
-  let endWork: ((count: number) => Work) | undefined;
+  const endWork = startWork([process.pid]);
   let work: Work | undefined;
   await readers[job.client](job, `bench-${process.pid}-${performance.now()}`, () => {
-    endWork ??= startWork([process.pid]);
     if (--left > 0) return true;
     work ??= endWork(job.records);
     return false;
