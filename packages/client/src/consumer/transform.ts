@@ -198,7 +198,10 @@ function isStopping<M>({ runtime, signal }: Transform<M>): boolean {
 
 /** A batch that cannot begin a transaction may join one, and the reverse, so each phase checks the batches again. */
 function offerBuffered({ buffers }: ConsumerRuntime): void {
-  for (const buffer of buffers.all) if (buffer.bufferedBytes > 0) buffers.offer(buffer);
+  for (const buffer of buffers.all) {
+    // An empty buffer may still have to skip a transaction marker.
+    if (buffer.bufferedBytes > 0 || buffer.committable !== buffer.position) buffers.offer(buffer);
+  }
 }
 
 function isRepositioned({ commits, committable = Infinity }: PartitionBuffer): boolean {
