@@ -127,6 +127,18 @@ test('the replay of the journal uses the reserve of a full disk', async () => {
   expect(logged(cluster, /replaying the journal/).length).toBeGreaterThan(1);
 });
 
+test('a deletion survives a crash although the disk had no space for its checkpoint', async () => {
+  await using cluster = await startWithRecords(1);
+  await cluster.kafka.admin.createTopics({ local: { partitions: 1, config: { 'remote.storage.enable': false } } });
+  await cluster.produce('local', values);
+  diskOf(cluster, 1).fault = (operation, path) =>
+    operation === 'write' && path.includes('log-start-offset-checkpoint') ? 'ENOSPC' : undefined;
+  await cluster.kafka.admin.deleteRecords({ orders: { 0: 3 }, local: { 0: 3 } });
+  crash(cluster);
+  await cluster.start();
+  for (const topic of ['orders', 'local']) expect(await cluster.consume(topic), topic).toEqual(values.slice(3));
+});
+
 test('a node with corrupt metadata prints a remedy that works', async () => {
   await using cluster = await startWithRecords(3);
   const disk = diskOf(cluster, 1);
