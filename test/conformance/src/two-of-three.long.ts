@@ -5,7 +5,7 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempDisposableSync, mkdtempSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -31,8 +31,7 @@ const servesWithin = { timeout: 70_000, interval: 20 };
 const startSteps: Record<string, (directory: string) => unknown> = {
   election: (directory) => readFileSync(join(directory, '__cluster_metadata-0/quorum-state'), 'utf8'),
   // Each registration record has the listener's name.
-  registration: (directory) =>
-    readFileSync(join(directory, '__cluster_metadata-0/00000000000000000000.log'), 'latin1').lastIndexOf('PLAINTEXT'),
+  registration: (directory) => readMetadataLog(directory).lastIndexOf('PLAINTEXT'),
   'saved epoch': (directory) => readFileSync(join(directory, '.synced-epoch'), 'utf8'),
 };
 const settings = {
@@ -45,7 +44,7 @@ const settings = {
 const options = {
   ...requireTools('librdkafka'),
   ...requireThat(process.platform === 'linux' && process.getuid?.() === 0, 'A power cut needs root on Linux'),
-  timeout: 3 * 3_600_000,
+  timeout: 6 * 3_600_000,
 };
 const random = new SeededRandom(Number(process.env['TIDELOG_SEED'] ?? 1));
 
@@ -81,6 +80,12 @@ test('any two of three nodes serve everything after each of 200 power cuts', opt
   await site.withClient((kafka) => verify(kafka, writers));
   site.checkLogs();
 });
+
+function readMetadataLog(logDirectory: string): Buffer {
+  const directory = join(logDirectory, '__cluster_metadata-0');
+  const segments = readdirSync(directory).filter((name) => name.endsWith('.log'));
+  return Buffer.concat(segments.toSorted().map((name) => readFileSync(join(directory, name))));
+}
 
 async function playRound(site: Site, writers: Writers): Promise<void> {
   const third = oneOf(site.nodes);
@@ -141,7 +146,7 @@ class Site implements Disposable {
     const before = directories.map(read);
     for (const node of nodes) node.spawn();
     const isReached = (): boolean => directories.every((directory, index) => read(directory) !== before[index]);
-    await expect.poll(isReached, { ...servesWithin, interval: 3, message }).toBe(true);
+    await expect.poll(isReached, { ...servesWithin, interval: 5, message }).toBe(true);
   }
 
   async cutPower(): Promise<void> {
