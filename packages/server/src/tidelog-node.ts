@@ -7,7 +7,7 @@
  *
  * This file only wires the other packages together and contains no policy. Components stop in reverse start order.
  */
-import { PeriodicTask, randomUuid, type Logger, type Uuid } from '@tidelog/core';
+import { metadataTopic, PeriodicTask, randomUuid, type Logger, type Uuid } from '@tidelog/core';
 import { LogStore } from '@tidelog/log';
 import { MetadataLoader, snapshotValues, type MetadataImage } from '@tidelog/metadata';
 import { Connections } from '@tidelog/net';
@@ -232,10 +232,11 @@ async function assemble(
   const shared = { ...options, ...identity, ...remote, config, security, store, reserve, connectionsFor, onStop };
   const raft = await createQuorumMember(shared);
   onStop(() => raft.shutdown());
+  const commitsNow = commitCheckOf(raft, store);
   const loader: MetadataLoader = new MetadataLoader({
     logger,
     onChange: (change) =>
-      events.onMetadata(change, { isActiveController: loader.caughtUp && raft.state().role === 'leader' }),
+      events.onMetadata(change, { isActiveController: loader.caughtUp && commitsNow(change.image) }),
     highWatermark: () => (raft.highWatermark < 0 ? undefined : raft.highWatermark),
     onUpgradeRequired: options.onFatal,
     // The metadata loader writes snapshots only on a broker-only node. On a controller node, the controller writes
@@ -265,6 +266,18 @@ async function assemble(
   const incarnationId = randomUuid(world.random);
   const backup = startBackup({ ...shared, loader });
   return { ...shared, ...backup, ...limits, raft, loader, authorizer, quotas, onControllerChange, incarnationId };
+}
+
+/**
+ * Returns a test of whether this node has just committed an image as the quorum leader. A restarted leader also replays
+ * the records after its snapshot, whose events were logged before the restart.
+ */
+function commitCheckOf(raft: RaftNode, store: LogStore): (image: MetadataImage) => boolean {
+  const storedEnd = store.get(metadataTopic, 0)?.logEndOffset ?? 0;
+  return ({ offset, epoch }) => {
+    const { role, leaderEpoch } = raft.state();
+    return role === 'leader' && (epoch === leaderEpoch || offset >= storedEnd);
+  };
 }
 
 async function openLogStore(

@@ -89,6 +89,21 @@ test('a single syncing node reports its crash, but no loss', async () => {
   expect(logged(cluster, /may have lost|is down|clean shutdown/)).toEqual(['broker 1 is down']);
 });
 
+test('a controller that restarts from a snapshot does not log the later events again', async () => {
+  const threshold = 'metadata.log.max.record.bytes.between.snapshots';
+  await using cluster = await startWithRecords(1, { [threshold]: 100 });
+  const directory = `${cluster.node().config.metadataLogDir}/__cluster_metadata-0`;
+  await eventually(() => cluster.disk(1).list(directory).join()).toMatch(/[1-9]\d*-\d+\.checkpoint(,|$)/);
+  await cluster.stop(1);
+  cluster.settings = { ...cluster.settings, [threshold]: 1e9 };
+  await cluster.start();
+  await cluster.kafka.admin.createTopics({ later: { partitions: 1 } });
+  await eventually(() => logged(cluster, /later was created/)).not.toEqual([]);
+  crash(cluster);
+  await cluster.start();
+  expect(logged(cluster, /was created/)).toEqual([]);
+});
+
 test('a sole replica that has silently lost synced records downloads them from its backup', async () => {
   await using cluster = await startWithRecords(1);
   await cluster.backedUp();
