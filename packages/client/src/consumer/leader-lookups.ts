@@ -19,7 +19,7 @@ interface Request<Query> {
   readonly results: Promise<Map<string, Result>>;
 }
 
-export class LeaderLookups<Query extends TopicPartition> {
+class LeaderLookups<Query extends TopicPartition> {
   readonly #cluster: Cluster;
   readonly #action: string;
   readonly #send: Send<Query>;
