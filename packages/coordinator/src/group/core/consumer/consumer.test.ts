@@ -31,6 +31,19 @@ test('a second member receives half of the partitions after the first member rev
   expect(group.state).toBe('Stable');
 });
 
+test('a member is described with its partitions until it has confirmed their revocation', () => {
+  const group = members();
+  const described = () => group.harness.request((to) => ({ type: 'describeConsumer', groupId: 'g', to })).response;
+  const having = (length: number) => ({ topicPartitions: [{ partitions: expect.objectContaining({ length }) }] });
+  group.join('a');
+  group.harness.wait(1000);
+  group.join('b');
+  expect(group.heartbeat('a')).toBe('epoch 2, has 3');
+  expect(described()).toMatchObject({ members: [{ assignment: having(6), targetAssignment: having(3) }, {}] });
+  group.heartbeat('a');
+  expect(described()).toMatchObject({ members: [{ assignment: having(3) }, {}] });
+});
+
 test('the target assignment is computed once per assignment interval for all new members', () => {
   const group = members(6, { settings: { 'group.consumer.assignment.interval.ms': 1000 } });
   group.join('a');
