@@ -42,23 +42,31 @@ const otherNames: Readonly<Record<string, readonly string[]>> = {
   assignment: ['replicaassignment'],
 };
 
-/** Throws INVALID_ARGUMENT for an unknown option that has a value, and suggests the option that was probably meant. */
+/**
+ * Throws INVALID_ARGUMENT for an unknown option that has a value, and suggests the option that was probably meant.
+ * `hint` is added to the error's message.
+ */
 export function checkOptions<Options extends object>(
   what: string,
   options: Options,
   names: OptionNames<Options>,
+  hint?: string,
 ): void {
+  const suffix = hint === undefined ? '' : ` (${hint})`;
   // A value without entries, such as a number, would select every default.
   if (typeof options !== 'object' || options === null || Array.isArray(options) || options instanceof Date) {
     const actual = Object.prototype.toString.call(options).slice('[object '.length, -1).toLowerCase();
     const expected = `an object with any of ${Object.keys(names).join(', ')}`;
-    throw new KafkaError('INVALID_ARGUMENT', `Invalid ${what} options of type ${actual}: expected ${expected}`);
+    throw new KafkaError(
+      'INVALID_ARGUMENT',
+      `Invalid ${what} options of type ${actual}: expected ${expected}${suffix}`,
+    );
   }
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || Object.hasOwn(names, name)) continue;
     const meant = closestName(name, Object.keys(names));
     const advice = meant === undefined ? 'See the README for the supported options' : `Did you mean "${meant}"?`;
-    throw new KafkaError('INVALID_ARGUMENT', `Unknown ${what} option "${name}". ${advice}`);
+    throw new KafkaError('INVALID_ARGUMENT', `Unknown ${what} option "${name}". ${advice}${suffix}`);
   }
 }
 

@@ -297,10 +297,27 @@ test.concurrent('addBulk gives each job its own options, and adds nothing if one
   ]);
 });
 
+test.concurrent("BullMQ's forms of add and addBulk are rejected with a hint", async () => {
+  await using kafka = client();
+  const queue = kafka.queue('from-bullmq');
+  for (const data of [{ to: 'ada' }, 'ada', ['ada']]) {
+    await expect(queue.add('welcome', data as never)).rejects.toThrow('add(value, { name');
+    await expect(queue.addBulk([{ name: 'welcome', data } as never])).rejects.toThrow('addBulk([{ name, value');
+  }
+});
+
+test.concurrent('finished fails without waiting for a worker if the queue keeps no results', async () => {
+  await using kafka = client();
+  const queue = kafka.queue('no-results');
+  const { id } = await queue.add(0);
+  await expect(queue.finished(id)).rejects.toThrow("setRetention('completed'");
+});
+
 test.concurrent('finished does not download an unfinished job', async () => {
   await using kafka = client();
   let downloads = 0;
   const queue = kafka.queue('polled', { value: { serialize: () => Buffer.of(1), deserialize: () => ++downloads } });
+  await queue.setRetention('completed', {});
   const { id } = await queue.add(0);
   await expect(queue.finished(id, { timeoutMs: 100 })).rejects.toMatchObject({ code: 'TIMED_OUT' });
   expect(await queue.get(id)).toMatchObject({ value: 1 });
@@ -309,6 +326,7 @@ test.concurrent('finished does not download an unfinished job', async () => {
 test.concurrent('finished waits for a transaction and the last attempt, and rejects if the job is gone', async () => {
   await using kafka = client();
   const queue = kafka.queue<string>('results', { backoff: { baseMs: 0 } });
+  await queue.setRetention('completed', {});
   queue.work(
     ({ value, attempt, attempts }) => value === 'fails' && Promise.reject(new Error(`${attempt}/${attempts}`)),
   );
@@ -319,7 +337,8 @@ test.concurrent('finished waits for a transaction and the last attempt, and reje
   });
   expect(await result).toMatchObject({ state: 'dead', error: '2/2' });
   expect(await queue.finished((await queue.add('fails')).id)).toMatchObject({ error: '5/5' });
-  await expect(queue.finished((await queue.add('succeeds')).id)).rejects.toThrow('setRetention');
+  await queue.setRetention('dead', { count: 0 });
+  await expect(queue.finished((await queue.add('fails')).id)).rejects.toThrow('setRetention');
   const { id } = await queue.add('later', { delayMs: dayMs });
   await Promise.all([expect(queue.finished(id)).rejects.toMatchObject({ code: 'CLOSED' }), kafka.close()]);
 });

@@ -534,3 +534,13 @@ test('a table with keyBy cannot write, counts whole keys toward maxBytes and rej
   await expect(kafka.table(rows, { keyBy, onInvalid: () => undefined })).rejects.toThrow('onInvalid');
   await expect(kafka.table(rows, { keyBy: () => undefined as never })).rejects.toThrow('returned undefined');
 });
+
+test('a keyBy that throws is reported with the table and the key', async () => {
+  await using kafka = client();
+  const rows = await create('key-by-throws', { seven: 1 });
+  await expect(kafka.table(rows, { keyBy: (key) => BigInt(key) })).rejects.toMatchObject({
+    code: 'INVALID_ARGUMENT',
+    message: expect.stringContaining(`keyBy of table ${rows.name} failed for the key 'seven'`),
+    cause: expect.any(SyntaxError),
+  });
+});
