@@ -1,8 +1,9 @@
 /** The entry point of `tidelog <command> <subcommand>`, with about one command per tool in Kafka's bin/ directory. */
-import { errorMessage } from '@tidelog/core';
 import { saveCodeCache } from '@tidelog/core/script-loader';
 import { createProgram } from './program.ts';
 import { reorderCommonOptions } from './support/argument-order.ts';
+import { explainDeniedAccess } from './support/denied-access.ts';
+import { escapeConsoleOutput, printError } from './support/escaped-console.ts';
 
 async function main(typed: readonly string[]): Promise<void> {
   const isKafkaName = typed[0]?.startsWith('kafka-') === true;
@@ -12,15 +13,13 @@ async function main(typed: readonly string[]): Promise<void> {
   if (requested !== 'server') process.once('exit', saveCodeCache);
   const program = await createProgram(requested);
   // These commands print colored log lines or a status line, which escape their own values.
-  if (!['server', 'dev', 'demo'].includes(requested ?? ''))
-    (await import('./support/escaped-console.ts')).escapeConsoleOutput();
+  if (!['server', 'dev', 'demo'].includes(requested ?? '')) escapeConsoleOutput();
   await program.parseAsync(args, { from: 'user' });
 }
 
 main(process.argv.slice(2)).catch((error: unknown) => {
   const { code, path } = error as NodeJS.ErrnoException;
   const isMissing = code === 'ENOENT' && path !== undefined;
-  const text = isMissing ? `file not found: ${path}` : errorMessage(error);
-  console.error(`tidelog: ${text}`);
+  printError(isMissing ? `file not found: ${path}` : (explainDeniedAccess(error) ?? error), 'tidelog: ');
   process.exitCode ||= 1;
 });

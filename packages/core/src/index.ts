@@ -115,7 +115,7 @@ export {
   type LogOptions,
 } from './internal-topics.ts';
 export { isLegalTopicName, topicNameProblem } from './topic-name.ts';
-export { escapeForTerminals, escapeLinesForTerminals } from './terminal-escapes.ts';
+export { escapeForTerminals, escapeLine, MultilineError } from './terminal-escapes.ts';
 export { mapConcurrently } from './map-concurrently.ts';
 export { counted } from './counted.ts';
 export { PartitionMap } from './partition-map.ts';

@@ -10,7 +10,17 @@ export function escapeForTerminals(line: string): string {
   });
 }
 
-/** Like `escapeForTerminals`, but keeps newlines and tabs. */
-export function escapeLinesForTerminals(text: string): string {
-  return text.replaceAll(/[^\n\t]+/g, escapeForTerminals);
+/** Like `escapeForTerminals`, but keeps tabs. */
+export function escapeLine(line: string): string {
+  return line.replaceAll(/[^\t]+/g, escapeForTerminals);
+}
+
+/** An error that the CLI prints on several lines. In any other error, a newline counts as data and is escaped. */
+export class MultilineError extends Error {
+  readonly lines: readonly string[];
+
+  constructor(lines: readonly string[], options?: ErrorOptions) {
+    super(lines.join('\n'), options);
+    this.lines = lines;
+  }
 }

@@ -7,13 +7,7 @@
  * operational error such as a port in use.
  */
 import { styleText } from 'node:util';
-import {
-  AssertionError,
-  escapeForTerminals,
-  escapeLinesForTerminals,
-  type LogFields,
-  type LogLevel,
-} from '@tidelog/core';
+import { AssertionError, escapeForTerminals, escapeLine, type LogFields, type LogLevel } from '@tidelog/core';
 
 export interface LogLine {
   readonly level: LogLevel;
@@ -38,7 +32,7 @@ export function logText({ level, time, fields, message }: LogLine): string {
   const cause = err instanceof Error && !isRedundant ? [err.message] : [];
   const details = [...cause, ...shown].join(' ');
   const text = escapeForTerminals(`${message}${details === '' ? '' : ` (${details})`}`);
-  const stack = isDefect(err) ? `\n${escapeLinesForTerminals(err.stack ?? '')}` : '';
+  const stack = isDefect(err) ? `\n${(err.stack ?? '').split('\n').map(escapeLine).join('\n')}` : '';
   return `${at} ${node === undefined ? '' : `node ${valueText(node)} `}${titles[level]}${text}${stack}`;
 }
 

@@ -376,7 +376,9 @@ function openDirectories(options: NodeOptions, config: NodeConfig): OpenedStorag
   for (const { path, error } of failed) {
     options.logger.error({ err: error, path }, `log directory ${path} is offline: repair it and restart the node`);
     if (path === config.metadataLogDir) {
-      throw new StorageError(`cannot start: the metadata log directory ${path} is unreadable (${error.code})`);
+      throw new StorageError(`cannot start: the metadata log directory ${path} is unusable (${error.code})`, {
+        cause: error,
+      });
     }
   }
   return { identities, failed };

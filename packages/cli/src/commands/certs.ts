@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { collect, wholeNumber } from '../support/common-options.ts';
+import { printLines } from '../support/escaped-console.ts';
 
 interface DevFlags {
   readonly host: readonly string[];
@@ -63,12 +64,14 @@ async function createCertificates(to: string, { host, user, days }: DevFlags): P
   write(`${user}.pem`, client.key, client.cert);
   const connection = 'bootstrap.servers=localhost:9093\nsecurity.protocol=SSL\n';
   write(`${user}.properties`, connection, storeProperties(directory, `${user}.pem`));
-  console.log(`Wrote certificates and settings for a node and for client ${user} to ${to}. To try them, run:
-
-  tidelog server ${to}/server.properties
-  tidelog produce hello "hello, world" --command-config ${to}/${user}.properties
-
-For local development only: the CA key ${to}/ca.key can issue a certificate for any user.`);
+  printLines([
+    `Wrote certificates and settings for a node and for client ${user} to ${to}. To try them, run:`,
+    '',
+    `  tidelog server ${to}/server.properties`,
+    `  tidelog produce hello "hello, world" --command-config ${to}/${user}.properties`,
+    '',
+    `For local development only: the CA key ${to}/ca.key can issue a certificate for any user.`,
+  ]);
 }
 
 function serverProperties(directory: string): string {

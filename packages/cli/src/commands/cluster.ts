@@ -1,6 +1,6 @@
 /** `tidelog cluster`: prints the cluster ID and brokers, and unregisters nodes, like kafka-cluster. */
 import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client';
-import { addressText } from '@tidelog/core';
+import { addressText, MultilineError } from '@tidelog/core';
 import { readReport } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { cordonBrokers } from '../drain/cordon.ts';
@@ -74,7 +74,7 @@ async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Pr
     if (!(error instanceof KafkaError)) throw error;
     const lifted = `Broker ${brokerId} is no longer cordoned, even if it was drained. It may get new replicas.`;
     const todo = `Retry the command, or cordon the broker again with: tidelog brokers drain ${brokerId}`;
-    throw new Error(`${error.message}\n  ${lifted}\n  ${todo}`, { cause: error });
+    throw new MultilineError([error.message, `  ${lifted}`, `  ${todo}`], { cause: error });
   });
   printDone(`Broker ${brokerId} is no longer registered.`, flags);
 }

@@ -11,6 +11,7 @@ import {
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { warnAboutIneffective } from '../support/ineffective-configs.ts';
 import { printDone, printFailures, printJson, printTable } from '../support/output.ts';
 import { withoutUnit } from '../support/units.ts';
@@ -146,7 +147,7 @@ async function describeAll({ admin }: Kafka, entityType: string, flags: Describe
   });
   if (flags.json === true) return printJson(entities);
   for (const { name, configs } of entities) {
-    console.log(`\n${name}`);
+    printLines(['', name]);
     printEntries(configs);
   }
 }

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { checkAdvertisedHost } from '@tidelog/config';
-import { counted, createNodeWorld, randomUuid, shellWord } from '@tidelog/core';
+import { counted, createNodeWorld, MultilineError, randomUuid, shellWord } from '@tidelog/core';
 import { InvalidArgumentError, type Command } from 'commander';
 import { BrokerProcess } from '../dev/broker-process.ts';
 import { layoutOf, type Layout } from '../dev/core/layout.ts';
@@ -69,16 +69,16 @@ async function runDev(flags: DevFlags): Promise<void> {
 
 async function runCluster(flags: DevFlags, data: string): Promise<void> {
   const found = findCluster(data);
-  if (found?.runningPort !== undefined) throw new Error(alreadyRunning(found, found.runningPort, data));
+  if (found?.runningPort !== undefined) throw new MultilineError(alreadyRunning(found, found.runningPort, data));
   const layout = layoutOf({ requested: flags.brokers, found: found?.brokers });
-  if (layout.kind === 'mismatch') throw new Error(layoutMismatch(layout, data));
+  if (layout.kind === 'mismatch') throw new MultilineError(layoutMismatch(layout, data));
   const plan = await findPorts(layout.brokers, flags.port);
   for (const line of skippedPortMessages(plan)) console.log(line);
   createDirectories(data, layout.brokers);
   const status = new StatusLine();
   const clusterId = found?.clusterId ?? randomUuid(createNodeWorld().random);
   const brokers = plan.brokers.map((_, i) => {
-    const onLine = (line: string): void => status.printAbove(line);
+    const onLine = (line: string): void => status.printAbove(...line.split('\n'));
     return new BrokerProcess({
       nodeId: i + 1,
       ports: plan.brokers,
@@ -96,7 +96,7 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
       status.printAbove(`${line}; see its log file in ${displayPath(brokerDirectory(data, broker.nodeId))}`);
       if (!brokers.some(({ isRunning }) => isRunning)) return;
       const command = invocation('server', broker.serverArguments.map(shellWord).join(' '));
-      status.printAbove(`To restart it, run this in another terminal:\n  ${command}`);
+      status.printAbove('To restart it, run this in another terminal:', `  ${command}`);
     });
   }
   const all = Promise.all(brokers.map(({ ended }) => ended));
@@ -147,16 +147,20 @@ Other machines can also connect to these ports, without authentication.
 `;
 }
 
-function alreadyRunning({ bootstrap }: FoundCluster, port: number, data: string): string {
-  return `a cluster is already running in ${displayPath(data)}, started by ${holderText(portHolder(port))}.
-  To use it, connect to ${bootstrap}.
-  To run a second cluster: ${invocation('dev', '--ephemeral')}`;
+function alreadyRunning({ bootstrap }: FoundCluster, port: number, data: string): string[] {
+  return [
+    `a cluster is already running in ${displayPath(data)}, started by ${holderText(portHolder(port))}.`,
+    `  To use it, connect to ${bootstrap}.`,
+    `  To run a second cluster: ${invocation('dev', '--ephemeral')}`,
+  ];
 }
 
-function layoutMismatch({ requested, found }: Layout & { kind: 'mismatch' }, data: string): string {
-  return `${displayPath(data)} contains a cluster of ${counted(found, 'broker')}, but --brokers is ${requested}.
-  To start the existing cluster: ${invocation('dev', data === resolve('data') ? '' : `--data ${displayPath(data)}`)}
-  To create a new cluster: ${invocation('dev', `--brokers ${requested} --data ${displayPath(data)}-${requested}`)}`;
+function layoutMismatch({ requested, found }: Layout & { kind: 'mismatch' }, data: string): string[] {
+  return [
+    `${displayPath(data)} contains a cluster of ${counted(found, 'broker')}, but --brokers is ${requested}.`,
+    `  To start the existing cluster: ${invocation('dev', data === resolve('data') ? '' : `--data ${displayPath(data)}`)}`,
+    `  To create a new cluster: ${invocation('dev', `--brokers ${requested} --data ${displayPath(data)}-${requested}`)}`,
+  ];
 }
 
 async function reportExit({ nodeId, ended }: BrokerProcess, report: (line: string) => void): Promise<void> {

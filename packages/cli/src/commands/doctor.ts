@@ -16,6 +16,7 @@ import { examine } from '../doctor/examine.ts';
 import { printFindings } from '../doctor/findings.ts';
 import { printRemoteStorage } from '../doctor/remote-storage.ts';
 import { withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { printJson, printTable } from '../support/output.ts';
 
 const examples = `
@@ -62,7 +63,7 @@ function print(examination: Examination, findings: readonly Finding[]): void {
   if (findings.some(({ severity }) => severity !== 'info')) return;
   const partitions = newestReport(examination)?.metadata.partitions.all ?? 0;
   const size = `${counted(brokers.length, 'broker')}, ${counted(partitions, 'partition')}`;
-  console.log(`\nNo ${findings.length > 0 ? 'other ' : ''}problems found in cluster ${clusterId}: ${size}.`);
+  printLines(['', `No ${findings.length > 0 ? 'other ' : ''}problems found in cluster ${clusterId}: ${size}.`]);
 }
 
 const states: Readonly<Record<ProbeResult['kind'], string>> = {

@@ -82,7 +82,7 @@ async function change(
   const lines = levels.map(({ feature, level }) => {
     return `${feature} ${validateOnly ? 'can be set' : 'is set'} to ${levelName(feature, level)}.`;
   });
-  printDone(lines.join('\n'), flags);
+  printDone(lines, flags);
 }
 
 function levelName(feature: string, level: number): string {

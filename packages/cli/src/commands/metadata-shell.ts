@@ -1,9 +1,10 @@
 /** `tidelog metadata-shell`: the equivalent of kafka-metadata-shell. It reads one node's files and needs no broker. */
 import { createInterface } from 'node:readline/promises';
-import { createNodeWorld, errorMessage, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { readImage, type MetadataFiles } from '@tidelog/server';
 import type { Command } from 'commander';
 import { commands, MetadataShell } from '../metadata-shell/core/shell.ts';
+import { printError, printLines } from '../support/escaped-console.ts';
 
 const help = `
 Commands (as arguments or at the interactive prompt):${commands}
@@ -49,7 +50,7 @@ async function runInteractive(shell: MetadataShell): Promise<void> {
     try {
       print(shell.run(words));
     } catch (error) {
-      console.error(errorMessage(error));
+      printError(error);
     }
     prompt();
   }
@@ -57,5 +58,5 @@ async function runInteractive(shell: MetadataShell): Promise<void> {
 }
 
 function print(text: string): void {
-  if (text !== '') console.log(text);
+  if (text !== '') printLines(text.split('\n'));
 }

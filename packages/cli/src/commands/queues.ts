@@ -7,6 +7,7 @@ import { finishedJobStates, jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { parseDate } from '../support/dates.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
 import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
 import { jsonBytes } from '../support/record-format.ts';
@@ -159,7 +160,7 @@ const describe: Action = async (queue, flags) => {
   printQueues([summary]);
   const { limits, schedules = [] } = summary.status ?? {};
   const rate = limits?.rate && `${limits.rate.max} per ${limits.rate.perMs} ms`;
-  console.log(`\nConcurrency limit: ${limits?.concurrency ?? 'none'}\nRate limit: ${rate ?? 'none'}`);
+  printLines(['', `Concurrency limit: ${limits?.concurrency ?? 'none'}`, `Rate limit: ${rate ?? 'none'}`]);
   for (const state of finishedJobStates) {
     const { count = 'none', ageMs } = summary.status?.retention[state] ?? {};
     const age = ageMs === undefined ? 'none' : `${ageMs} ms`;
@@ -199,7 +200,7 @@ const get: Action = async (queue, flags, id) => {
     );
   if (flags.json === true) return printJson(jsonOf(job));
   printJobs([job]);
-  return console.log(`\n${String(job.bytes)}\n\n${job.stack ?? resultOf(job)}`.trimEnd());
+  return printLines(`\n${String(job.bytes)}\n\n${job.stack ?? resultOf(job)}`.trimEnd().split('\n'));
 };
 
 const cancel: Action = async (queue, _, id) => {

@@ -9,6 +9,7 @@ import { Option, type Command } from 'commander';
 import { cancelMoves, startMoves, unfinishedMoves, withLogDirs } from '../reassign/log-dirs.ts';
 import { noRetry } from '../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { byTopic, readPartitionsFile, readTopicsFile, type PartitionEntry } from '../support/partitions-file.ts';
 
@@ -90,8 +91,8 @@ async function generate(kafka: Kafka, flags: GenerateFlags): Promise<void> {
     throw new Error(`topic ${unknown} does not exist, or you are not authorized to describe it`);
   const proposed = balancedAssignment(current, chosen);
   if (flags.json === true) return printJson({ current, proposed });
-  console.log(`Current partition replica assignment\n${JSON.stringify({ version: 1, partitions: current })}\n`);
-  console.log(`Proposed partition reassignment configuration\n${JSON.stringify({ version: 1, partitions: proposed })}`);
+  printLines(['Current partition replica assignment', JSON.stringify({ version: 1, partitions: current }), '']);
+  printLines(['Proposed partition reassignment configuration', JSON.stringify({ version: 1, partitions: proposed })]);
 }
 
 async function execute(kafka: Kafka, flags: ExecuteFlags): Promise<void> {
@@ -106,7 +107,7 @@ async function execute(kafka: Kafka, flags: ExecuteFlags): Promise<void> {
   const before = entries.some((entry) => 'log_dirs' in entry) ? await withLogDirs(kafka.admin, current) : current;
   if (flags.json !== true) {
     console.log('Current assignment (save it to roll back):');
-    console.log(`${JSON.stringify({ version: 1, partitions: before })}\n`);
+    printLines([JSON.stringify({ version: 1, partitions: before }), '']);
   }
   const mayResize = flags.disallowReplicationFactorChange !== true;
   const rejected = await alterReplicas(kafka.admin, entries, { mayResize });

@@ -7,6 +7,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { ignore, notFound, registryOf, withRegistryOption, type RegistryFlags } from '../schemas/connection.ts';
 import { copy } from '../schemas/copy.ts';
 import { collect, wholeNumber, withCommonOptions } from '../support/common-options.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
 import { printDone, printJson, printNames, printTable } from '../support/output.ts';
 import { milliseconds } from '../support/units.ts';
@@ -140,7 +141,7 @@ async function get(subject: string | undefined, version: string | undefined, fla
     ? registry.getSchema(Number(id))
     : registry.getVersion(subject, version === undefined ? 'latest' : Number(version), { deleted }));
   if (json === true) printJson(found);
-  else console.log(found.schema.trimEnd());
+  else printLines(found.schema.trimEnd().split('\n'));
 }
 
 async function register(subject: string, file: string, flags: Flags): Promise<void> {
@@ -162,7 +163,8 @@ async function check(subject: string, file: string, flags: Flags): Promise<void>
     (await (isNewSubject ? verdict.catch(ignore(notFound.subject)) : verdict)) ?? {};
   process.exitCode = isCompatible ? 0 : 1;
   if (flags.json === true) printJson({ subject, isCompatible, isNewSubject, messages });
-  else if (!isCompatible) console.log([`${file} is incompatible with subject ${subject}:`, ...messages].join('\n  '));
+  else if (!isCompatible)
+    printLines([`${file} is incompatible with subject ${subject}:`, ...messages.map((text) => `  ${text}`)]);
   else if (isNewSubject) console.log(`Subject ${subject} is new, so ${file} has no version to be compatible with.`);
   else console.log(`${file} is compatible with subject ${subject}.`);
 }

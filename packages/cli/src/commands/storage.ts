@@ -8,6 +8,7 @@ import { addStrayCommands } from '../recovery/strays.ts';
 import { collect } from '../support/common-options.ts';
 import { wantedLevels, type FeatureLevel } from '../support/feature-levels.ts';
 import { readConfig } from '../support/node-config.ts';
+import { printJson } from '../support/output.ts';
 
 interface FormatFlags {
   readonly config: string;
@@ -86,7 +87,7 @@ async function format(flags: FormatFlags): Promise<void> {
       if (users.length > 0 && !directories.some(isFormatted)) removeBootstrapUsers(world.disk, metadataLogDir);
     },
   );
-  for (const { path, error } of failed) throw new Error(`cannot format ${path}: ${error.code}`);
+  for (const { path, error } of failed) throw new Error(`cannot format ${path}: ${error.code}`, { cause: error });
   for (const { path, directoryId } of identities) {
     console.log(`${path}: cluster ${flags.clusterId}, node ${nodeId}, directory ${directoryId}`);
   }
@@ -131,7 +132,7 @@ function info(flags: { config: string; json?: boolean }): void {
     path,
     ...(readIdentity(disk, path) ?? { clusterId: null, nodeId: null, directoryId: null }),
   }));
-  if (flags.json === true) return console.log(JSON.stringify(found, null, 2));
+  if (flags.json === true) return printJson(found);
   for (const { path, clusterId, nodeId, directoryId } of found) {
     console.log(
       clusterId === null

@@ -53,7 +53,7 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
     before = now;
     if (flags.json === true) output.line(JSON.stringify({ at: new Date(), ...frame }));
     else if (isScreen) output.text(`\u001b[H\u001b[J${screen(frame, process.stdout.rows)}`);
-    else output.line(`${new Date().toISOString()}\n${screen(frame, Infinity)}`);
+    else output.text(`${new Date().toISOString()}\n${screen(frame, Infinity)}\n`);
     await output.flush({ all: true });
   }
 }

@@ -4,6 +4,7 @@ import { hangingAmong, type PartitionProducer } from '@tidelog/operations';
 import { ErrorCode, WriteTxnMarkers } from '@tidelog/protocol';
 import type { Command } from 'commander';
 import { oneName, wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
 import { producersOf, transactionsOf } from '../transactions/open-transactions.ts';
 
@@ -166,10 +167,11 @@ async function findHanging(kafka: Kafka, topic: string | undefined, flags: Hangi
   const [first] = hanging;
   if (first === undefined || flags.json === true) return;
   const { topic: name, partition, openSinceOffset: start } = first;
-  console.log(
-    `\nTo abort the first one: tidelog transactions abort ${name} --partition ${partition} --start-offset ${start}` +
-      '\nIf it has committed in other partitions, use "commit" instead of "abort".',
-  );
+  printLines([
+    '',
+    `To abort the first one: tidelog transactions abort ${name} --partition ${partition} --start-offset ${start}`,
+    'If it has committed in other partitions, use "commit" instead of "abort".',
+  ]);
 }
 
 async function end(kafka: Kafka, outcome: 'abort' | 'commit', topic: string, flags: EndFlags): Promise<void> {

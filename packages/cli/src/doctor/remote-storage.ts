@@ -2,6 +2,7 @@
 import { bytesText } from '@tidelog/core';
 import type { Examination } from '@tidelog/operations';
 import type { RemoteStorageView } from '@tidelog/operations/views';
+import { printLines } from '../support/escaped-console.ts';
 import { printTable } from '../support/output.ts';
 
 const sizeText = (bytes: number | undefined): string => (bytes === undefined ? 'unknown' : bytesText(bytes));
@@ -23,5 +24,5 @@ export function printRemoteStorage({ brokers, ...total }: RemoteStorageView, exa
     { title: 'REMOTE SIZE', value: ({ remoteBytes }) => sizeText(remoteBytes), right: true },
   ]);
   const topics = topicsWithoutBackupOf(examination);
-  if (topics.length > 0) console.log(`\nTopics that are not backed up: ${topics.join(', ')}`);
+  if (topics.length > 0) printLines(['', `Topics that are not backed up: ${topics.join(', ')}`]);
 }

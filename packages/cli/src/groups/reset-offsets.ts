@@ -8,6 +8,7 @@ import type { TopicPartition } from '@tidelog/core';
 import { commitOffsetReset, planOffsetReset, type GroupKind, type ResetTarget } from '@tidelog/operations';
 import type { OffsetChange } from '@tidelog/operations/views';
 import { parseDate } from '../support/dates.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { printFailures, printJson, printTable } from '../support/output.ts';
 import type { GroupFlags, SelectedGroups } from './group-options.ts';
 import { partitionsOf } from './topic-specs.ts';
@@ -141,7 +142,7 @@ function print(rows: readonly ResetRow[], flags: ResetFlags): void {
     { title: 'NEW-OFFSET', value: (row) => row.newOffset, right: true },
     ...(flags.execute === true ? [{ title: 'RESULT', value: ({ error }: ResetRow) => error ?? 'done' }] : []),
   ]);
-  if (flags.execute !== true) console.log('\nDry run: no offsets were changed. Add --execute to commit them.');
+  if (flags.execute !== true) printLines(['', 'Dry run: no offsets were changed. Add --execute to commit them.']);
 }
 
 interface CsvOffset extends TopicPartition {

@@ -10,6 +10,7 @@ import {
 } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { wholeNumber, type CommonFlags } from '../support/common-options.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
@@ -67,7 +68,7 @@ export async function previewGoal(
     { title: 'PREFERRED LEADERS', value: ({ before, after }) => `${before.leaders} -> ${after.leaders}` },
   ]);
   const copied = `${counted(preview.newReplicas, 'replica')} (${bytesText(preview.bytes)})`;
-  console.log(`\nWould reassign ${counted(moves.length, 'partition')} and copy ${copied}.`);
+  printLines(['', `Would reassign ${counted(moves.length, 'partition')} and copy ${copied}.`]);
 }
 
 /** Reassigns partitions until the goal is reached, the reassignments stall or the user interrupts the command. */
@@ -91,7 +92,8 @@ export async function runGoal(kafka: Kafka, goal: ReassignmentGoal, flags: GoalF
       }
       // Ignore the elapsed seconds when comparing, so that unchanged reasons are printed only once.
       const text = reasons.join('\n').replaceAll(/\d+ s:/g, '');
-      if (text !== lastReasons && reasons.length > 0) status.printAbove(`No progress:\n  ${reasons.join('\n  ')}`);
+      if (text !== lastReasons && reasons.length > 0)
+        status.printAbove('No progress:', ...reasons.map((reason) => `  ${reason}`));
       lastReasons = text;
     },
   });
@@ -99,12 +101,17 @@ export async function runGoal(kafka: Kafka, goal: ReassignmentGoal, flags: GoalF
 }
 
 /** Prints `success` if the goal was reached. Otherwise prints how to resume, and sets the exit code to 1. */
-export function printOutcome(outcome: ReassignmentOutcome, success: string, flags: CommonFlags): void {
+export function printOutcome(
+  outcome: ReassignmentOutcome,
+  success: string | readonly string[],
+  flags: CommonFlags,
+): void {
   const { moved, left, reasons } = outcome;
   if (left > 0) process.exitCode = 1;
   if (flags.json === true) return printJson(outcome);
-  if (left === 0) return console.log(success);
-  if (reasons.length > 0) console.log(['Aborted because there was no progress:', ...reasons].join('\n  '));
+  if (left === 0) return printLines([success].flat());
+  if (reasons.length > 0)
+    printLines(['Aborted because there was no progress:', ...reasons.map((reason) => `  ${reason}`)]);
   console.log(`${counted(left, 'partition')} remaining, ${moved} reassigned.`);
   console.log('Reassignments in progress will continue. Run the same command again to resume.');
 }

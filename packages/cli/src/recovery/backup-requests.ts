@@ -1,6 +1,6 @@
 /** Runs `tidelog remote promote` and `tidelog topics restore`, which the active controller carries out. */
 import { routeTo, settle, throwIfError, type Kafka } from '@tidelog/client';
-import { counted, toError } from '@tidelog/core';
+import { counted, MultilineError, toError } from '@tidelog/core';
 import { ErrorCode, PromoteCluster, RestoreTopic, type RequestInputOf } from '@tidelog/protocol';
 import { timeText, type CheckpointFlags } from '../support/checkpoint-options.ts';
 import { keyValues, withClient, type CommonFlags } from '../support/common-options.ts';
@@ -51,7 +51,8 @@ export function restoreTopic(name: string, flags: RestoreTopicFlags): Promise<vo
       `${acceptsPartial ? ' --newest' : ''} --offsets-only --apply-offsets`;
     const groupOffsets = await restoreOffsets(kafka, { ...request, at: restored.time }, flags).catch(
       (error: unknown) => {
-        console.error(`Not all group offsets were restored: ${toError(error).message}\nTo retry, run: ${retry}`);
+        console.error(`Not all group offsets were restored: ${toError(error).message}`);
+        console.error(`To retry, run: ${retry}`);
         if (flags.applyOffsets === true || flags.offsetsOnly === true) process.exitCode = 1;
         return null;
       },
@@ -108,7 +109,7 @@ async function restoreOffsets({ admin, cluster }: Kafka, request: Request, { app
       .alterConsumerGroupOffsets(groupId, { [request.newName]: offsets })
       .catch((error: unknown) => failures.push(`group ${groupId}: ${toError(error).message}`));
   }
-  if (failures.length > 0) throw new Error(failures.join('\n'));
+  if (failures.length > 0) throw new MultilineError(failures);
   return all;
 }
 

@@ -47,11 +47,12 @@ export async function recover(flags: RecoverFlags): Promise<void> {
   if (lostBrokers.length > 0) console.log(`Lost brokers, whose replicas leave every ISR: ${lostBrokers.join(', ')}`);
   printPartitions('Partitions that may lack acknowledged records, because no surviving replica is in sync', outOfSync);
   printPartitions('Partitions without a surviving replica', lost);
+  console.log('');
   console.log(
     dryRun
-      ? '\nDry run: nothing was changed. Recover on the node with the highest epoch, or for equal epochs the highest ' +
+      ? 'Dry run: nothing was changed. Recover on the node with the highest epoch, or for equal epochs the highest ' +
           'end offset.'
-      : `\nRecovered. Do not run this command on another node. ${nextSteps(plan)} ` +
+      : `Recovered. Do not run this command on another node. ${nextSteps(plan)} ` +
           'See docs/operate/disaster-recovery.md.',
   );
 }

@@ -4,6 +4,7 @@ import { counted, createNodeWorld } from '@tidelog/core';
 import { restoreCluster, type NodeConfig, type RestoredCluster } from '@tidelog/server';
 import type { CheckpointFlags } from '../support/checkpoint-options.ts';
 import { wholeNumber } from '../support/common-options.ts';
+import { printLines } from '../support/escaped-console.ts';
 import { readConfig } from '../support/node-config.ts';
 import { printJson } from '../support/output.ts';
 import { PhaseProgress } from '../support/phase-progress.ts';
@@ -84,7 +85,7 @@ function printRestored(
     isReadOnly && 'Check the data. Unless this is a drill, run "tidelog remote promote" to resume the backup.',
     'Restart the clients.',
   ];
-  console.log('\nNext steps:');
+  printLines(['', 'Next steps:']);
   steps.filter((step) => step !== false).forEach((step, index) => console.log(`${index + 1}. ${step}`));
 }
 

@@ -1,7 +1,7 @@
 /** `tidelog schemas copy`: copies one registry into another, using only the REST API. */
 import { Readable } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
-import { counted, errorMessage } from '@tidelog/core';
+import { counted, errorMessage, MultilineError } from '@tidelog/core';
 import type { Schema, SchemaRegistry, SchemaRegistryError } from '@tidelog/schemas';
 import { readClientConfig } from '../support/common-options.ts';
 import { printFailures, printJson } from '../support/output.ts';
@@ -40,7 +40,10 @@ export async function copy(flags: CopyFlags): Promise<void> {
   if (flags.json === true) printJson({ dryRun, changes, conflicts, warnings });
   if (conflicts.length > 0) {
     const summary = `found ${counted(conflicts.length, 'conflict')} and wrote nothing`;
-    throw new Error([`${summary}. Resolve them, or skip their subjects with --exclude:`, ...conflicts].join('\n  '));
+    throw new MultilineError([
+      `${summary}. Resolve them, or skip their subjects with --exclude:`,
+      ...conflicts.map((conflict) => `  ${conflict}`),
+    ]);
   }
   if (flags.json === true) return;
   if (dryRun) for (const change of changes) console.log(change);

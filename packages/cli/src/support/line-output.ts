@@ -3,7 +3,7 @@
  * command exits silently.
  */
 import { once } from 'node:events';
-import { escapeLinesForTerminals } from '@tidelog/core';
+import { escapeLine } from '@tidelog/core';
 
 const pieceLength = 64 * 1024;
 
@@ -23,7 +23,7 @@ export class LineOutput {
 
   /** Appends a line, with its control characters escaped. */
   line(text: string): void {
-    this.#pending += `${escapeLinesForTerminals(text)}\n`;
+    this.#pending += `${escapeLine(text)}\n`;
   }
 
   /** Appends text or bytes without a newline. */

@@ -1,6 +1,7 @@
 /** Output helpers for commands: tables for people and JSON for scripts. */
 import { escapeForTerminals } from '@tidelog/core';
 import Table from 'cli-table3';
+import { printLines } from './escaped-console.ts';
 
 export interface Column<Row> {
   readonly title: string;
@@ -9,7 +10,7 @@ export interface Column<Row> {
 }
 
 export function printTable<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): void {
-  console.log(tableText(rows, columns, process.stdout.isTTY ? process.stdout.columns : undefined));
+  printLines(tableText(rows, columns, process.stdout.isTTY ? process.stdout.columns : undefined).split('\n'));
 }
 
 /** Renders a table. If it exceeds `width`, wraps the last column, unless that would make the column too narrow. */
@@ -41,7 +42,7 @@ function tableOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[], las
 }
 
 export function printJson(value: unknown): void {
-  console.log(JSON.stringify(value, null, 2));
+  printLines(JSON.stringify(value, null, 2).split('\n'));
 }
 
 /** Prints one name per line. If there are none, prints `none` on a terminal. */
@@ -62,9 +63,10 @@ export function printFailures(errors: readonly Error[]): void {
 }
 
 /** Prints the confirmation of a command that has no other result. */
-export function printDone(text: string, { json }: { readonly json?: boolean }): void {
-  if (json === true) printJson({ done: text });
-  else console.log(text);
+export function printDone(text: string | readonly string[], { json }: { readonly json?: boolean }): void {
+  const lines = [text].flat();
+  if (json === true) printJson({ done: lines.join('\n') });
+  else printLines(lines);
 }
 
 const borderless = {

@@ -1,4 +1,4 @@
-import { escapeForTerminals, escapeLinesForTerminals } from '@tidelog/core';
+import { escapeForTerminals, escapeLine } from '@tidelog/core';
 
 /** A transient status line at the bottom of a terminal. It prints nothing if the stream is not a terminal. */
 export class StatusLine {
@@ -20,11 +20,11 @@ export class StatusLine {
     this.#text = '';
   }
 
-  /** Prints a permanent line above the status line. */
-  printAbove(line: string): void {
+  /** Prints permanent lines above the status line. */
+  printAbove(...lines: readonly string[]): void {
     const text = this.#text;
     this.clear();
-    this.#stream.write(`${escapeLinesForTerminals(line)}\n`);
+    for (const line of lines) this.#stream.write(`${escapeLine(line)}\n`);
     if (text !== '') this.show(text);
   }
 }

@@ -136,8 +136,11 @@ export class LogDirectories {
     }
     if (best !== undefined) return best;
     const wanted = directoryId === undefined ? 'every log directory' : `log directory ${directoryId}`;
-    const failure = this.all.find((health) => health.directoryId === directoryId)?.offline?.message;
-    throw new LogOfflineError(failure ?? `${wanted} is offline or unknown`, { path: this.all[0]?.path ?? '' });
+    const cause = this.all.find((health) => health.directoryId === directoryId)?.offline;
+    throw new LogOfflineError(cause?.message ?? `${wanted} is offline or unknown`, {
+      path: this.all[0]?.path ?? '',
+      cause,
+    });
   }
 
   #statusOf(health: DirectoryHealth): DirectoryStatus {

@@ -2,7 +2,7 @@
  * Rebuilds a cluster from its bucket (docs/operate/backup.md). One controller chooses and verifies a checkpoint, and
  * writes the metadata log. The other nodes start empty, and each leader downloads its partition from that checkpoint.
  */
-import { randomUuid, transactionTopic, type Bucket, type Logger } from '@tidelog/core';
+import { MultilineError, randomUuid, transactionTopic, type Bucket, type Logger } from '@tidelog/core';
 import { RemoteOwnerState } from '@tidelog/metadata';
 import {
   findUnsafeSetting,
@@ -192,10 +192,10 @@ async function checkRestorable(bucket: Bucket, backup: StoredBackup, options: Re
   return verification;
 }
 
-function corruptBackup(damage: readonly Damage[]): StorageError {
-  const lines = damage.slice(0, 10).map(({ key, problem }) => `\n  ${key}: ${problem}`);
-  return new StorageError(
-    `the backup is corrupt:${lines.join('')}\nRepair the objects, choose an earlier time with --at, ` +
-      `or use --skip-corrupt to restore without them`,
-  );
+function corruptBackup(damage: readonly Damage[]): Error {
+  return new MultilineError([
+    'the backup is corrupt:',
+    ...damage.slice(0, 10).map(({ key, problem }) => `  ${key}: ${problem}`),
+    'Repair the objects, choose an earlier time with --at, or use --skip-corrupt to restore without them',
+  ]);
 }

@@ -55,7 +55,8 @@ export async function formatForRestore({ world, config }: OfflineNode, clusterId
   }
   const initialVoters = { kind: config.quorum.kind === 'static' ? 'none' : 'standalone' } as const;
   const { failed } = await formatNode({ world, config, clusterId, initialVoters });
-  for (const { path, error } of failed) throw new StorageError(`cannot format ${path}: ${error.code}`);
+  for (const { path, error } of failed)
+    throw new StorageError(`cannot format ${path}: ${error.code}`, { cause: error });
 }
 
 /**

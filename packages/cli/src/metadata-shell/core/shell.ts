@@ -1,4 +1,5 @@
 /** The commands of the metadata shell, modeled on kafka-metadata-shell. */
+import { escapeLine, MultilineError } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { find, childrenOf, nodeAt, plain, rootOf, type TreeNode } from './image-tree.ts';
 
@@ -30,20 +31,20 @@ export class MetadataShell {
       case '':
         return '';
       case 'ls':
-        return [...(childrenOf(node().value)?.keys() ?? [names[0]])].join('\n');
+        return [...(childrenOf(node().value)?.keys() ?? names.slice(0, 1))].map(escapeLine).join('\n');
       case 'cd':
         this.#current = this.#directory(names[0] === undefined ? this.#root : node());
         return '';
       case 'cat':
         return JSON.stringify(plain(node().value), undefined, 2);
       case 'find':
-        return [...find(this.#current, names[0] ?? '')].join('\n');
+        return [...find(this.#current, names[0] ?? '')].map(escapeLine).join('\n');
       case 'pwd':
-        return this.path;
+        return escapeLine(this.path);
       case 'help':
         return commands;
       default:
-        throw new Error(`unknown command ${command}. Available commands:${commands}`);
+        throw new MultilineError(`unknown command ${command}. Available commands:${commands}`.split('\n'));
     }
   }
 
