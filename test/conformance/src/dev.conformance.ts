@@ -1,12 +1,14 @@
 /** Tests `tidelog dev` (`npm start`) in common situations: ports in use, existing data, and abrupt termination. */
 import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { connect, createServer } from 'node:net';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Kafka } from '@tidelog/client';
 import { tidelogCommand } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { pollOptions } from './support/timeouts.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-dev-'));
@@ -29,7 +31,11 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 function dev(...args: readonly string[]): Dev {
   // Disable the HTTP listeners, whose default ports may be in use on this machine.
   const silent = ['--override', 'http.listeners=', '--override', 'admin.listeners='];
-  const command = tidelogCommand('dev', '--data', data, ...silent, ...args);
+  return spawnDev('--data', data, ...silent, ...args);
+}
+
+function spawnDev(...args: readonly string[]): Dev {
+  const command = tidelogCommand('dev', ...args);
   const child = spawn(command.program, command.args, { stdio: ['ignore', 'pipe', 'pipe'] });
   let text = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += chunk.toString()));
@@ -98,4 +104,44 @@ test('tidelog dev reports a broker that exits during startup while the others ke
     running.child.kill('SIGTERM');
     await running.ended;
   }
+});
+
+/** Runs one broker with all its listeners until the test ends, and returns its welcome message. */
+async function welcomeOf(...args: readonly string[]): Promise<string> {
+  const running = spawnDev('--ephemeral', '--brokers', '1', '--port', String(port), ...args);
+  onTestFinished(async () => {
+    running.child.kill('SIGTERM');
+    await running.ended;
+  });
+  await expect.poll(running.output, pollOptions).toContain('Press Ctrl-C');
+  return running.output();
+}
+
+const interfaces = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+const loopbackHosts = interfaces.some(({ address }) => address === '::1') ? ['127.0.0.1', '[::1]'] : ['127.0.0.1'];
+const externalHost = interfaces.find(({ internal, family }) => !internal && family === 'IPv4')?.address ?? '127.0.0.2';
+
+test('every printed address works over IPv4 and IPv6, and only on the loopback interface', async () => {
+  const urls = (await welcomeOf()).match(/http:\S+/g) ?? [];
+  expect(urls).toHaveLength(3);
+  for (const host of loopbackHosts) {
+    await using kafka = new Kafka(`${host}:${port}`);
+    await kafka.admin.describeCluster();
+    for (const url of urls) {
+      await expect.poll(async () => (await fetch(url.replace('localhost', host))).status, pollOptions).toBe(200);
+    }
+  }
+  for (const printed of [port, ...urls.map((url) => Number(new URL(url).port))]) {
+    await expect(once(connect(printed, externalHost), 'connect')).rejects.toThrow('ECONNREFUSED');
+  }
+});
+
+test('--advertised-host adds addresses for containers, and keeps those for the host', async () => {
+  const welcome = await welcomeOf('--advertised-host', externalHost);
+  const [bootstrap = '', registry = ''] = welcome.match(/(?<=for containers: )\S+/g) ?? [];
+  await using inContainer = new Kafka(bootstrap);
+  expect(await inContainer.admin.describeCluster()).toMatchObject({ brokers: [{ host: externalHost }] });
+  await using onHost = new Kafka(`localhost:${port}`);
+  expect(await onHost.admin.describeCluster()).toMatchObject({ brokers: [{ host: 'localhost', port }] });
+  expect((await fetch(`${registry}/subjects`)).status).toBe(200);
 });

@@ -41,6 +41,7 @@ interface Tool {
 
 const java: SystemProgram = { probe: ['java', '-version'], debian: 'default-jre-headless', homebrew: 'openjdk' };
 const javac: SystemProgram = { probe: ['javac', '-version'], debian: 'default-jdk-headless', homebrew: 'openjdk' };
+const maven: SystemProgram = { probe: ['mvn', '-version'], debian: 'maven', homebrew: 'maven' };
 const python: SystemProgram = { probe: ['python3', '--version'], debian: 'python3', homebrew: 'python' };
 
 // The `bun` and `deno` packages need an install script to select one of these, which contain the executables.
@@ -49,7 +50,9 @@ const denoPackage = `@deno/${process.platform}-${process.arch}${process.platform
 
 const tools = {
   chromium: { programs: [{ probe: ['chromium', '--version'], debian: 'chromium', homebrew: 'chromium' }] },
+  /** Go 1.21 or newer, which downloads the toolchain that a module requires. */
   go: { programs: [{ probe: ['go', 'version'], homebrew: 'go' }] },
+  maven: { programs: [maven, javac] },
   kcat: { programs: [{ probe: ['kcat', '-V'], debian: 'kcat', homebrew: 'kcat' }] },
   /** Runs a program with a temporary PostgreSQL server. */
   postgres: { programs: [{ probe: ['pg_virtualenv', '-t', 'true'], debian: 'postgresql' }] },
@@ -66,6 +69,8 @@ const tools = {
   'kafka-streams': { programs: [javac], download: fromMaven('kafka-streams', ['kafka-streams']) },
   /** The PYTHONPATH of `confluent_kafka`, which bundles librdkafka. */
   librdkafka: { programs: [python], download: fromPypi('confluent-kafka', '2.16.1') },
+  /** The PYTHONPATH of pytest, which has the command in `bin`. */
+  pytest: { programs: [python], download: fromPypi('pytest', '8.4.2') },
   /** The PYTHONPATH of `confluent_kafka` with its schema registry client and serializers. */
   'confluent-python-serializers': {
     programs: [python],
@@ -80,6 +85,10 @@ const tools = {
   'kubernetes-schemas': { programs: [python], download: fromPypi('kubernetes-validate', '1.37.0') },
   /** A directory in which the Prometheus Operator's models resolve. */
   'monitoring-schemas': { download: fromNpm('@kubernetes-models/prometheus-operator', '6.0.0') },
+  /** A directory in which `@testcontainers/kafka` resolves. */
+  'testcontainers-node': { download: fromNpm('@testcontainers/kafka', '12.2.0') },
+  /** The PYTHONPATH of `testcontainers`. */
+  'testcontainers-python': { programs: [python], download: fromPypi('testcontainers', '4.15.0') },
   bun: { download: { ...fromNpm(bunPackage, '1.5.0'), path: join('node_modules', bunPackage, 'bin/bun') } },
   deno: { download: { ...fromNpm(denoPackage, '2.9.6'), path: join('node_modules', denoPackage, 'deno') } },
   helm: { download: fromCondaForge('helm', 'kubernetes-helm', '4.2.0') },
@@ -200,7 +209,7 @@ function fromPypi(name: string, version: string): Download {
 function fromMaven(name: string, artifacts: readonly string[], version = kafkaVersion): Download {
   return {
     directory: `${name}-${version}`,
-    installer: { probe: ['mvn', '-version'], debian: 'maven', homebrew: 'maven' },
+    installer: maven,
     args(target, work) {
       const pom = join(work, 'pom.xml');
       writeFileSync(pom, mavenProject(artifacts, version));
