@@ -2,20 +2,15 @@
  * Runs the documentation's Docker and Compose commands as printed, against the current Docker engine. They publish
  * fixed ports, so stop any local cluster first.
  */
-import { spawnSync } from 'node:child_process';
-import { copyFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
-import { repositoryRoot } from '@tidelog/harness';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { requireDocker, trustProxyInBuilds } from './support/docker.ts';
 import { codeBlocks, runSection, runShell, type ShellOptions } from './support/documented-commands.ts';
-import { requireThat } from './support/requirements.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
 import { waitTimeoutMs } from './support/timeouts.ts';
 
-const hasDocker = spawnSync('sh', ['-c', 'docker info && docker compose version'], { stdio: 'ignore' }).status === 0;
-const timeout = 1_800_000;
-const needsDocker = { ...requireThat(hasDocker, 'no Docker engine with Compose v2 is running. Start one'), timeout };
+const needsDocker = requireDocker();
+const { timeout } = needsDocker;
 
 // The test's own names protect the developer's containers and volumes.
 const project = 'tidelog-guides';
@@ -25,7 +20,6 @@ const options: ShellOptions = {
   timeoutMs: timeout,
 };
 const bootstrap = 'localhost:9092,localhost:9094,localhost:9096';
-const proxyCertificate = join(repositoryRoot, `deploy/ca-${project}.crt`);
 
 const shell = (commands: string): Promise<string> => runShell(commands, options);
 const inBroker = (command: string): Promise<string> => shell(`docker compose exec broker-2 ${command}`);
@@ -38,11 +32,7 @@ async function countSeries(query: string): Promise<number> {
   return ((await response.json()) as { data: { result: unknown[] } }).data.result.length;
 }
 
-beforeAll(() => {
-  const certificate = process.env['NODE_EXTRA_CA_CERTS'];
-  if (certificate) copyFileSync(certificate, proxyCertificate);
-});
-afterAll(() => rmSync(proxyCertificate, { force: true }));
+trustProxyInBuilds(project);
 
 test('a single container serves clients on the host and in the container', needsDocker, async () => {
   onTestFinished(async () => void (await shell(`docker rm --force --volumes ${project}`)));
