@@ -156,10 +156,12 @@ function alreadyRunning({ bootstrap }: FoundCluster, port: number, data: string)
 }
 
 function layoutMismatch({ requested, found }: Layout & { kind: 'mismatch' }, data: string): string[] {
+  const existingOptions = data === resolve('data') ? '' : `--data ${displayPath(data)}`;
+  const newOptions = `--brokers ${requested} --data ${displayPath(data)}-${requested}`;
   return [
     `${displayPath(data)} contains a cluster of ${counted(found, 'broker')}, but --brokers is ${requested}.`,
-    `  To start the existing cluster: ${invocation('dev', data === resolve('data') ? '' : `--data ${displayPath(data)}`)}`,
-    `  To create a new cluster: ${invocation('dev', `--brokers ${requested} --data ${displayPath(data)}-${requested}`)}`,
+    `  To start the existing cluster: ${invocation('dev', existingOptions)}`,
+    `  To create a new cluster: ${invocation('dev', newOptions)}`,
   ];
 }
 
