@@ -122,9 +122,13 @@ export class MemberProgram {
 
   async #process(delivery: Delivery): Promise<void> {
     if (this.#happens(0.2)) {
-      await this.#application.sleep(200 * this.#application.random.next() ** 3);
+      // A few handlers outlast a heartbeat interval, so that a rebalance finds them running.
+      await this.#application.sleep(this.#happens(0.03) ? 1200 : 200 * this.#application.random.next() ** 3);
       this.#member.checkProgress();
-      if (this.#happens(0.15)) this.#interfere();
+      if (this.#happens(0.15)) {
+        this.#interfere();
+        if (this.#happens(0.5)) await this.#application.sleep(50);
+      }
     }
     if (this.#happens(0.03)) throw new HandlerFailure(delivery);
   }

@@ -56,8 +56,9 @@ export class ProducerSession {
   async sendBurst(): Promise<void> {
     const { random } = this.#application;
     const topic = oneOf(random, [narrowTopic, wideTopic]);
-    const mayBeLarge = topic === wideTopic && this.#settings.compression === 'none';
-    const maxBytes = oneOf(random, [60, 60, 900, 900, mayBeLarge ? 25_000 : 1.2 * narrowTopicBytes]);
+    // Without batchBytes, the producer adapts the size of its batches to the link, but only above 64 KiB.
+    const isLarge = topic === wideTopic && this.#settings.batchBytes === undefined;
+    const maxBytes = isLarge ? 30_000 : oneOf(random, [60, 60, 900, 900, 1.2 * narrowTopicBytes]);
     const enqueues = random.next() < 0.15;
     const count = 1 + random.below(24);
     for (let i = 0; i < count; i++) {
@@ -67,7 +68,7 @@ export class ProducerSession {
       else void this.#send(record);
       if (random.next() < 0.15) await this.#application.sleep(3 * random.next());
     }
-    if (enqueues || random.next() < 0.15) await this.#checkFlush(() => this.#producer.flush());
+    if (enqueues || random.next() < 0.25) await this.#checkFlush(() => this.#producer.flush());
   }
 
   /** Resolves once every partition has acknowledged a new record. Timeouts alone could hide a stuck partition. */
@@ -179,7 +180,7 @@ function pickSettings(random: SeededRandom) {
   const largestBatch = compression === 'none' ? undefined : maxCompressedBatchBytes;
   return {
     compression,
-    batchBytes: oneOf(random, [150, 150, 1000, narrowTopicBytes + 500, narrowTopicBytes + 500, largestBatch]),
+    batchBytes: oneOf(random, [150, 150, 1000, narrowTopicBytes + 500, largestBatch, largestBatch]),
     maxInFlight: oneOf(random, [1, 2, 5, 5, 5, 5]),
     lingerMs: oneOf(random, [0, 0, 20]),
     maxBufferedBytes: oneOf(random, [5000, undefined, undefined]),

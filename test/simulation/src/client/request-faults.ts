@@ -34,6 +34,23 @@ export function injectProducerFaults(application: Application, rate: () => numbe
     return response;
   });
   loseResponses(application, Produce, () => 0.1 * rate());
+  spaceResponses(application, rate);
+}
+
+/** Delays responses, in order. A whole window would otherwise complete before the producer can act on any of it. */
+function spaceResponses(application: Application, rate: () => number): void {
+  const { random } = application;
+  const latestByNode = new Map<number, Promise<unknown>>();
+  application.intercept(Produce, async ({ nodeId, send }) => {
+    const response = send();
+    // The long delay outlasts the first retry backoff.
+    const delayMs = random.next() < 0.1 * rate() ? 250 : random.below(2);
+    const arrived = Promise.allSettled([latestByNode.get(nodeId), response]);
+    const due = arrived.then(() => (delayMs > 0 ? application.sleep(delayMs) : undefined));
+    latestByNode.set(nodeId, due);
+    await due;
+    return await response;
+  });
 }
 
 /** Fails the fetches, offset lookups and commits of a consumer. */
