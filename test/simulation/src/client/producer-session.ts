@@ -24,6 +24,8 @@ export interface ProducerSessionOptions {
 
 /** The client compresses a batch above 16 KiB on the thread pool, which does not follow virtual time. */
 const maxCompressedBatchBytes = 16_000;
+/** Most batches of this size fit into the narrow topic, and some do not. */
+const borderlineBatchBytes = narrowTopicBytes + 250;
 
 export class ProducerSession {
   readonly #options: ProducerSessionOptions;
@@ -55,10 +57,7 @@ export class ProducerSession {
   /** Sends enough records to fill the window, usually without waiting for their outcome. */
   async sendBurst(): Promise<void> {
     const { random } = this.#application;
-    const topic = oneOf(random, [narrowTopic, wideTopic]);
-    // Without batchBytes, the producer adapts the size of its batches to the link, but only above 64 KiB.
-    const isLarge = topic === wideTopic && this.#settings.batchBytes === undefined;
-    const maxBytes = isLarge ? 30_000 : oneOf(random, [60, 60, 900, 900, 1.2 * narrowTopicBytes]);
+    const { topic, maxBytes } = this.#pickBurst();
     const enqueues = random.next() < 0.15;
     const count = 1 + random.below(24);
     for (let i = 0; i < count; i++) {
@@ -82,6 +81,17 @@ export class ProducerSession {
 
   async close(): Promise<void> {
     await this.#checkFlush(() => this.#producer.close());
+  }
+
+  /** Prefers the records that make the producer change its batch size while batches are in flight. */
+  #pickBurst(): { readonly topic: string; readonly maxBytes: number } {
+    const { random } = this.#application;
+    const { batchBytes } = this.#settings;
+    if (batchBytes === borderlineBatchBytes) return { topic: narrowTopic, maxBytes: 0.6 * narrowTopicBytes };
+    // By default, the batch size adapts to the link, but only above 64 KiB.
+    if (batchBytes === undefined && random.next() < 0.7) return { topic: wideTopic, maxBytes: 30_000 };
+    const maxBytes = oneOf(random, [60, 60, 900, 900, 1.2 * narrowTopicBytes]);
+    return { topic: oneOf(random, [narrowTopic, wideTopic]), maxBytes };
   }
 
   #createRecord(topic: string, paddingBytes: number, chosenPartition?: number): ClientRecord {
@@ -180,7 +190,7 @@ function pickSettings(random: SeededRandom) {
   const largestBatch = compression === 'none' ? undefined : maxCompressedBatchBytes;
   return {
     compression,
-    batchBytes: oneOf(random, [150, 150, 1000, narrowTopicBytes + 500, largestBatch, largestBatch]),
+    batchBytes: oneOf(random, [150, 150, 1000, borderlineBatchBytes, borderlineBatchBytes, largestBatch, largestBatch]),
     maxInFlight: oneOf(random, [1, 2, 5, 5, 5, 5]),
     lingerMs: oneOf(random, [0, 0, 20]),
     maxBufferedBytes: oneOf(random, [5000, undefined, undefined]),
