@@ -192,6 +192,46 @@ test.each([
   },
 );
 
+/** Starts with a log in each directory, as after the repair of a disk. */
+async function openWithDuplicate(topicIds: { readonly a: string; readonly b: string }): Promise<ReplicaLogs> {
+  const create = async (id: string, directory: string): Promise<void> => {
+    await open();
+    await store?.create({ topic: 'events', topicId: id, partition: 0, config: defaultLogConfig, directory }).flush();
+    await store?.close({ brokerEpoch: 1 });
+  };
+  await create(topicIds.a, first);
+  renameSync(`${root}/a/events-0`, `${root}/out-of-reach`);
+  await create(topicIds.b, second);
+  renameSync(`${root}/out-of-reach`, `${root}/a/events-0`);
+  return open();
+}
+
+function logNamesIn(directory: string): string[] {
+  const names = readdirSync(`${root}/${directory}`).filter((name) => name.startsWith('events'));
+  return names.map((name) => name.replace(/\..*-/, '-'));
+}
+
+test.each([
+  ['a', 'b'],
+  ['b', 'a'],
+])('the log of a deleted topic in %s is deleted, and that of its successor in %s is kept', async (deleted, kept) => {
+  const deletedId = 'DDDDDDDDDDDDDDDDDDDDDQ';
+  const logs = await openWithDuplicate({ a: topicId, b: topicId, [deleted]: deletedId });
+  const controller = new TestController();
+  controller.createTopic({ name: 'events', topicId: deletedId, replicas: [[1, 2]] });
+  logs.deleteTopic(must(controller.image.topics.get('events')));
+  expect(openLog(logs)?.path).toBe(`${root}/${kept}/events-0`);
+  await store?.close({ brokerEpoch: 1 });
+  expect([deleted, kept].flatMap(logNamesIn)).toEqual(['events-0-delete', 'events-0']);
+});
+
+test('both copies of an unassigned log become strays', async () => {
+  const logs = await openWithDuplicate({ a: topicId, b: topicId });
+  logs.setStraysAside(emptyMetadataImage);
+  await store?.close({ brokerEpoch: 1 });
+  expect(['a', 'b'].flatMap(logNamesIn)).toEqual(['events-0-stray', 'events-0-stray']);
+});
+
 test('a replica keeps its records if another directory has a -stray log with the same name', async () => {
   const log = openLog(await open(), { directories: [first, DirectoryId.UNASSIGNED] });
   log?.append(batchOf(['one', 'two']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
@@ -200,7 +240,10 @@ test('a replica keeps its records if another directory has a -stray log with the
   const logs = await open();
   // Either directory may load first. The log from the directory that loaded first becomes the stray.
   const other = store?.get('events', 0)?.directoryId === first ? second : first;
-  logs.setStraysAside(emptyMetadataImage);
+  // The open copy becomes a stray because of its topic ID, although the partition is assigned.
+  const controller = new TestController();
+  controller.createTopic({ name: 'events', topicId: gone, replicas: [[1, 2]] });
+  logs.setStraysAside(controller.image);
   expect(openLog(logs, { directories: [other, DirectoryId.UNASSIGNED] })?.logEndOffset).toBe(2);
 });
 
