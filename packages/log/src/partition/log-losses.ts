@@ -21,11 +21,18 @@ interface LossesHost extends LogFiles {
   readonly name: string;
   readonly offsets: LogOffsets;
   readonly segments: LogSegments<Segment>;
+  readonly epochs: { epochAt(offset: number): number };
   readonly config: LogConfig;
   readonly options: LogOptions;
   readonly status: LogStatus;
   readonly compactionEnd: CompactionEnd;
   readonly tier: Pick<TierState, 'remote' | 'marker'>;
+}
+
+/** Covers the records below `offset` whose leader epoch is at most `leaderEpoch`. */
+interface CommittedDeletion {
+  readonly offset: number;
+  readonly leaderEpoch: number;
 }
 
 export class LogLosses {
@@ -122,13 +129,14 @@ export class LogLosses {
 
   /**
    * Decides what missing oldest segments mean. A `delete` topic continues without them, as in Kafka, and they are a
-   * hole in any other log. Call it once the log has its config, and a tiered log its remote log.
+   * hole in any other log. Call it once the log has its config, and a tiered log its remote log. `deleted` is the
+   * latest deletion that the controller has committed.
    */
-  resolveStart(): void {
+  resolveStart(deleted?: CommittedDeletion): void {
     const { config, context, name, segments, tier } = this.#log;
     const first = segments.first.baseOffset;
     // Retention on a full disk can leave no start marker, and its deletion then looks like a loss after a crash.
-    const isExpired = first <= (tier.remote?.startOffset ?? 0);
+    const isExpired = first <= (tier.remote?.startOffset ?? 0) || this.#isDeletedBelow(first, deleted);
     if (!(this.#mayLoseStart || isExpired) || this.list().every(({ from }) => from >= first)) return;
     if (!config.remoteStorageEnable) this.allowStartAt(first);
     this.forgetBelow(first);
@@ -136,6 +144,12 @@ export class LogLosses {
       { log: name },
       `the oldest segments of ${name} are missing; it now starts at offset ${first} on disk`,
     );
+  }
+
+  #isDeletedBelow(offset: number, deleted: CommittedDeletion | undefined): boolean {
+    if (deleted === undefined || deleted.offset < offset) return false;
+    // After an unclean election, the records of a later epoch can reuse the deleted offsets.
+    return offset === deleted.offset || this.#log.epochs.epochAt(offset) <= deleted.leaderEpoch;
   }
 
   /**
