@@ -1,5 +1,5 @@
 import { Chunks, type World } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createLoopWorld, VirtualTime } from '@tidelog/core/testing';
 import { defaultLogConfig, type PartitionLog } from '@tidelog/log';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import {
@@ -14,6 +14,7 @@ import {
   Produce,
 } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
+import { IsolationMonitor } from './lifecycle/isolation-monitor.ts';
 import { pause, until } from './testing/client.ts';
 import { batchOf } from './testing/records.ts';
 import { StandaloneBroker } from './testing/standalone-broker.ts';
@@ -254,6 +255,33 @@ test.each([
   if (isSuperseded) await until(() => replicas.withdrawal !== 'none', 'the withdrawal');
   const { brokers } = await standalone.request(Metadata, { topics: [] });
   expect(new Set(brokers.map(({ nodeId }) => nodeId))).toEqual(new Set(ids));
+});
+
+test('a fenced leader learns of its fencing from a follower that has withdrawn', async () => {
+  standalone = await StandaloneBroker.start();
+  const { replicas } = standalone.broker;
+  const endPoints = [{ name: 'PLAINTEXT', host: 'host', port: 9092, securityProtocol: 0 }];
+  standalone.onHeartbeat = () => ({ isSuperseded: true });
+  standalone.register(2, [], { endPoints });
+  standalone.register(3, [], { endPoints, fenced: true });
+  await until(() => replicas.image.cluster.broker(3) !== undefined && replicas.withdrawal !== 'none', 'the withdrawal');
+
+  const time = new VirtualTime();
+  const results: boolean[] = [];
+  const monitor: IsolationMonitor = new IsolationMonitor({
+    clock: time.clock,
+    peers: { to: () => ({ send: (api, request) => standalone.request(api, request), close: () => undefined }) },
+    nodeId: 3,
+    sessionTimeoutMs: 9000,
+    followers: () => [1],
+    isBusy: () => false,
+    onChecked: () => results.push(monitor.isIsolated),
+  });
+  monitor.onHeartbeat({ hasSucceeded: true });
+  await time.advance(5000);
+  monitor.onHeartbeat({ hasSucceeded: false });
+  await until(() => results.length === 2, 'the poll');
+  expect(results).toEqual([false, true]);
 });
 
 test('a superseded broker keeps leading a partition that has no other ISR member', async () => {

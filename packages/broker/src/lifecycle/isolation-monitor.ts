@@ -4,7 +4,7 @@
  */
 import type { Clock, Millis } from '@tidelog/core';
 import type { PeerConnections } from '@tidelog/net';
-import { Metadata } from '@tidelog/protocol';
+import { DescribeCluster } from '@tidelog/protocol';
 import { isIsolated, type FollowerView } from './core/isolation.ts';
 
 export interface IsolationMonitorDeps {
@@ -85,8 +85,10 @@ export class IsolationMonitor {
     const timeoutMs = sessionTimeoutMs / 3;
     const connection = peers.to(brokerId, 'isolation');
     try {
-      const { brokers } = await connection.send(Metadata, { topics: [] }, { timeoutMs });
-      return brokers.some((broker) => broker.nodeId === nodeId) ? 'listed' : 'omitted';
+      // A Metadata response can also list fenced brokers.
+      const request = { includeClusterAuthorizedOperations: false };
+      const { brokers } = await connection.send(DescribeCluster, request, { timeoutMs });
+      return brokers.some((broker) => broker.brokerId === nodeId) ? 'listed' : 'omitted';
     } catch (error) {
       if (clock.monotonic() - (this.#fetchedAt.get(brokerId) ?? -Infinity) < timeoutMs) return 'fetching';
       return isClosedPort(error) ? 'closedPort' : 'silent';

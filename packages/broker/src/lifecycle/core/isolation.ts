@@ -4,7 +4,7 @@
  */
 
 /**
- * The result of a Metadata request to one follower.
+ * The result of a DescribeCluster request to one follower.
  *
  * - `listed`, `omitted`: the response does or does not contain this broker. Responses omit fenced brokers.
  * - `fetching`: the request failed, but the follower still fetches from this broker, as it does during a DNS outage.
