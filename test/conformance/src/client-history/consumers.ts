@@ -7,7 +7,7 @@ import type { GroupEvent } from './history.ts';
 import { inTransaction, onlyKafkaJSErrors, transactionalDropIn } from './producers.ts';
 import { dataTopic, nameOf, openClient, openDropIn, transactionTimeoutMs, type Participant } from './scenario.ts';
 
-export interface Member extends Participant {
+interface Member extends Participant {
   readonly group: string;
   /** The events of all the group's members. */
   readonly events: GroupEvent[];
