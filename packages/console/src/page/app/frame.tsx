@@ -1,8 +1,9 @@
 /** The layout around every view: navigation, search, theme switch and keyboard shortcuts. */
-import { LogOut, Moon, Search, Sun } from 'lucide-preact';
+import { LogOut, Search } from 'lucide-preact';
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Modal } from '../components/modal.tsx';
+import { ThemeButton } from '../components/theme-button.tsx';
 import { signOut } from '../data/session.ts';
 import { WithFindings } from '../health/findings.tsx';
 import { goTo, linkTo, type Route } from './route.ts';
@@ -102,44 +103,6 @@ function ShortcutsDialog({ isOpen, onClose }: { isOpen: boolean; onClose: () => 
         ))}
       </dl>
     </Modal>
-  );
-}
-
-const themeKey = 'tidelog-theme';
-const system = matchMedia('(prefers-color-scheme: dark)');
-
-/**
- * Switches between the light and dark theme. If the new theme matches the operating system's, the stored preference is
- * removed, so that the page follows the system again.
- */
-function ThemeButton(): JSX.Element {
-  const [chosen, setChosen] = useState(localStorage.getItem(themeKey));
-  const [isSystemDark, setSystemDark] = useState(system.matches);
-  useEffect(() => {
-    const onChange = (): void => setSystemDark(system.matches);
-    system.addEventListener('change', onChange);
-    return () => system.removeEventListener('change', onChange);
-  }, []);
-  useEffect(() => {
-    document.documentElement.style.colorScheme = chosen ?? '';
-  }, [chosen]);
-  const usual = isSystemDark ? 'dark' : 'light';
-  const other = (chosen ?? usual) === 'dark' ? 'light' : 'dark';
-  const change = (): void => {
-    if (other === usual) localStorage.removeItem(themeKey);
-    else localStorage.setItem(themeKey, other);
-    setChosen(other === usual ? null : other);
-  };
-  return (
-    <button
-      type="button"
-      class="icon"
-      onClick={change}
-      aria-label={`Switch to ${other} theme`}
-      title={`Switch to ${other} theme`}
-    >
-      {other === 'light' ? <Sun size={16} /> : <Moon size={16} />}
-    </button>
   );
 }
 
