@@ -38,3 +38,4 @@ export type {
   PeerSendOptions,
 } from './channels.ts';
 export { authenticated, challenge, failed, type ServerStep } from './sasl/core/server-exchange.ts';
+export { FrameReader } from './frame.ts';

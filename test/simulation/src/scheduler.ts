@@ -60,6 +60,11 @@ export class Scheduler {
     return this.#current;
   }
 
+  /** The time of the next event, or `Infinity` if there is none. */
+  get nextTime(): Millis {
+    return this.#queue.nextDeadline();
+  }
+
   get traceHash(): string {
     return [this.#hash, this.#hash2].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('');
   }
@@ -112,7 +117,7 @@ export class Scheduler {
             if (deadline !== Infinity && !until()) this.now = Math.max(this.now, deadline);
             return finish(resolve);
           }
-          this.#next();
+          this.runNext();
         } catch (error) {
           finish(() => reject(error instanceof Error ? error : new Error(String(error))));
         }
@@ -126,7 +131,8 @@ export class Scheduler {
     });
   }
 
-  #next(): void {
+  /** Runs the next event. The caller must let all microtasks run before it calls this method again. */
+  runNext(): void {
     const time = this.#queue.nextDeadline();
     if (time === Infinity) throw new Error('the event queue is empty');
     const event = this.#queue.popDue(time);
