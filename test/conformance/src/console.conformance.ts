@@ -2,29 +2,19 @@
  * Tests the web console in a real browser by creating a topic, a record and a consumer group, as a new user would. Also
  * checks every page for accessibility with axe-core, and checks that record content is never interpreted as HTML.
  */
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Kafka, UnrecoverableError } from '@tidelog/client';
-import { toolPath } from '@tidelog/harness';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
-import { chromium, type Browser, type Page, type Route } from 'playwright-core';
+import type { Browser, Page, Route } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildConsole } from '../../../scripts/console.ts';
+import { launchChromium, violationsOf } from './support/browser.ts';
 import { requireTools } from './support/requirements.ts';
 import { scaled } from './support/scale.ts';
 
-/** Stops Chromium from contacting Google's servers at startup. */
-const offlineFlags = [
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-  '--no-first-run',
-];
 const builtPage = resolve(import.meta.dirname, '../../../packages/console/dist/page');
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 const saslSettings = {
   'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
@@ -34,15 +24,6 @@ const saslSettings = {
     'PlainLoginModule required username="node" password="node-pw" user_node="node-pw" user_alice="pässword";',
   'admin.token': 'operator-token',
 };
-
-/** Playwright needs an absolute path. */
-const chromiumPath = (): string => execFileSync('which', [toolPath('chromium')], { encoding: 'utf8' }).trim();
-
-async function violationsOf(page: Page): Promise<string[]> {
-  await page.evaluate(axe);
-  const { violations } = await page.evaluate<{ violations: readonly Violation[] }>('axe.run()');
-  return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
-}
 
 describe('web console', requireTools('chromium'), () => {
   let cluster: TestCluster;
@@ -56,7 +37,7 @@ describe('web console', requireTools('chromium'), () => {
     const [port = 0] = await freePorts(1);
     address = `http://localhost:${port}/`;
     cluster = await createCluster({ schemaRegistry: true, settings: { 'admin.listeners': address.slice(0, -1) } });
-    browser = await chromium.launch({ executablePath: chromiumPath(), args: offlineFlags });
+    browser = await launchChromium();
     page = await browser.newPage({ viewport: { width: 360, height: 740 } });
     // This timeout only catches hangs, so it allows for a heavily loaded machine.
     page.setDefaultTimeout(300_000);
@@ -303,8 +284,7 @@ describe('web console', requireTools('chromium'), () => {
     await page.getByLabel('Password').fill('wrong');
     await page.keyboard.press('Enter');
     await page.getByText('The credentials are invalid').waitFor();
-    await page.evaluate(axe);
-    expect(await page.evaluate('axe.run().then(({ violations }) => violations)')).toEqual([]);
+    expect(await violationsOf(page)).toEqual([]);
     await page.getByLabel('Password').fill('pässword');
     await page.keyboard.press('Enter');
     await page.getByText('No topics yet').waitFor();
@@ -316,8 +296,3 @@ describe('web console', requireTools('chromium'), () => {
     expect(pageErrors).toEqual([]);
   });
 });
-
-interface Violation {
-  readonly id: string;
-  readonly nodes: readonly { readonly html: string }[];
-}
