@@ -15,6 +15,7 @@ import { configurationReference } from './references/configuration.ts';
 import { errorReference } from './references/errors.ts';
 import { httpReferences } from './references/http.ts';
 import { typescriptReference } from './references/typescript.ts';
+import { buildPlayground } from '../playground/build.ts';
 import { run } from '../portable.ts';
 
 const help = `npm run site               build the site into site/dist
@@ -34,6 +35,7 @@ console.log('Generating the pages...');
 await writePages();
 runInSite('node_modules/.bin/vitepress', 'build');
 failOn(brokenAnchors('site/dist'));
+await buildPlayground('site/dist/playground', { siteUrl: '../' });
 console.log('The site is in site/dist.');
 if (flags.serve) runInSite('node_modules/.bin/vitepress', 'preview');
 

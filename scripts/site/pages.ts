@@ -36,6 +36,10 @@ export function contentOf(source: string): string {
   const rewrite = (_: string, label: string, href: string, anchor = ''): string => {
     const target = join(dirname(source), href).replace(/\/$/, '');
     if (!existsSync(target)) throw new Error(`${source} links to ${href}, which does not exist`);
+    if (target === 'playground/README.md') {
+      // Link to the playground itself. The target attribute keeps VitePress's router from handling the click.
+      return `<a href="./${relative(dirname(page), 'playground')}/${anchor}" target="_self">${label}</a>`;
+    }
     const linked = pageOf(target);
     if (linked !== undefined) return `[${label}](./${relative(dirname(page), linked)}${anchor})`;
     const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository } = process.env;

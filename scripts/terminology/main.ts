@@ -6,7 +6,18 @@ import { readFileSync, statSync } from 'node:fs';
 import { findTerms } from './find-terms.ts';
 import { glob, withSlashes } from '../portable.ts';
 
-const everything = ['*.{md,yml,ts}', '.ci', 'bench', 'deploy', 'docs', 'examples', 'packages', 'scripts', 'test'];
+const everything = [
+  '*.{md,yml,ts}',
+  '.ci',
+  'bench',
+  'deploy',
+  'docs',
+  'examples',
+  'packages',
+  'playground',
+  'scripts',
+  'test',
+];
 /** Build output, binary files, text from other projects, and the glossary with its tests. */
 const skipped =
   /(^|\/)(node_modules|dist|\.cache)(\/|$)|\.(png|svg|bin)$|compose-services\.json$|^scripts\/terminology\//;

@@ -17,8 +17,11 @@ function importsNodes(path: string): boolean {
 }
 
 test('no unit test starts a node or a process', () => {
-  const unitTests = glob(['{packages,test}/*/src/**/*.test.ts', 'bench/src/**/*.test.ts', 'scripts/**/*.test.ts'], {
-    exclude: ['**/*.integration.test.ts', 'test/simulation/**'],
-  });
+  const unitTests = glob(
+    ['{packages,test}/*/src/**/*.test.ts', '{bench,playground}/src/**/*.test.ts', 'scripts/**/*.test.ts'],
+    {
+      exclude: ['**/*.integration.test.ts', 'test/simulation/**'],
+    },
+  );
   expect(unitTests.filter(importsNodes)).toEqual([]);
 });

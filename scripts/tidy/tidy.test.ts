@@ -11,7 +11,11 @@ import { folderLayers } from './rules.ts';
 import { glob } from '../portable.ts';
 
 const ratchetPath = 'scripts/tidy/ratchet.json';
-const production = glob(['{packages,test}/*/src/**/*.{ts,tsx}', 'bench/src/**/*.ts', 'scripts/**/*.ts']).toSorted();
+const production = glob([
+  '{packages,test}/*/src/**/*.{ts,tsx}',
+  '{bench,playground}/src/**/*.{ts,tsx}',
+  'scripts/**/*.ts',
+]).toSorted();
 // Test data may be the output of another project's generator.
 const measures = production
   .filter((path) => !path.includes('/testdata/'))

@@ -44,6 +44,7 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
+      { text: 'Playground', link: '/playground/', target: '_self' },
       { text: 'Tutorial', link: '/start/tutorial' },
       { text: 'Test kit', link: '/testing' },
       { text: 'Operations', link: '/operate/deployment' },

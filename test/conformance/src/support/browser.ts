@@ -28,6 +28,7 @@ export function launchChromium(): Promise<Browser> {
 /** Returns the accessibility violations of the page in its current state. */
 export async function violationsOf(page: Page): Promise<string[]> {
   if (await page.evaluate('window.axe === undefined')) await page.evaluate(axe);
-  const { violations } = await page.evaluate<{ violations: readonly Violation[] }>('axe.run()');
+  // A page's content security policy can block the preload, which only the rules for audio and orientation use.
+  const { violations } = await page.evaluate<{ violations: readonly Violation[] }>('axe.run({ preload: false })');
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
 }
