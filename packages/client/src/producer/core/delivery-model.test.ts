@@ -73,7 +73,7 @@ function run(seed: number, { losesRecords = false, failsSingleBatches = false })
   const settings = { codec: 'none', batchBytes: 300, lingerMs: 3, maxRequestBytes: 1000, maxInFlight: 5 } as const;
   const accumulator = new Accumulator({
     ...settings,
-    baseBatchBytes: 1,
+    baseBatchBytes: settings.batchBytes,
     maxBufferedBytes: 1e6,
     deliveryTimeoutMs: 1e12,
   });
@@ -85,6 +85,8 @@ function run(seed: number, { losesRecords = false, failsSingleBatches = false })
   let inFlight: PlannedRequest[] = [];
   let now = 0;
   let next = 0;
+  let splits = 0;
+  let pendingFlushes = 0;
 
   const fail = (parts: readonly Sendable[]): void => {
     for (const { queue, batch } of parts) queue.failed(batch, 'same', now + random.below(20));
@@ -101,8 +103,10 @@ function run(seed: number, { losesRecords = false, failsSingleBatches = false })
     if (outcome === 'delivered') {
       accumulator.settled(part, { delivered: true });
       batch.deliver(result.offset, { logAppendTimeMs: -1, logStartOffset: 0 });
-    } else if (outcome === 'split') accumulator.split(part, splitBatch(batch));
-    else if (outcome === 'rejected') throw new Error(`rejected with ${result.errorCode}`);
+    } else if (outcome === 'split') {
+      splits++;
+      accumulator.split(part, splitBatch(batch));
+    } else if (outcome === 'rejected') throw new Error(`rejected with ${result.errorCode}`);
     else queue.failed(batch, outcome === 'newEpoch' ? 'newEpoch' : 'same', now);
   };
   const arrive = (): void => {
@@ -133,10 +137,19 @@ function run(seed: number, { losesRecords = false, failsSingleBatches = false })
     const onDelivered = (offset: number): void => void delivered.set(value, offset);
     accumulator.append(queues[partition] as PartitionQueue, record, () => now, { onDelivered, onFailed });
   };
+  const flush = (): void => {
+    const pending = accepted.flat().filter((value) => !delivered.has(value));
+    pendingFlushes++;
+    accumulator.whenSettled(() => {
+      pendingFlushes--;
+      expect(pending.filter((value) => !delivered.has(value))).toEqual([]);
+    });
+  };
 
   for (let step = 0; step < 3000 || !accumulator.isEmpty; step++) {
     now++;
     if (step < 3000) for (let i = random.below(4); i > 0; i--) accept();
+    if (step % 200 === 0) flush();
     if (random.below(200) === 0) leaders[random.below(2)] = 1 + random.below(3);
     const partition = random.below(2);
     if (random.below(100) === 0 && queues[partition]?.batches.every(({ attempts }) => attempts === 0) === true) {
@@ -154,6 +167,8 @@ function run(seed: number, { losesRecords = false, failsSingleBatches = false })
     if (random.below(3) > 0) arrive();
     if (step > 100_000) throw new Error(`seed ${seed} did not terminate`);
   }
+  expect(splits, 'batches that the log rejected as too large').toBeGreaterThan(0);
+  expect(pendingFlushes).toBe(0);
   for (const [partition, { values, lost }] of logs.entries()) {
     const there = new Set(values);
     expect(values).toEqual(accepted[partition]?.filter((value) => there.has(value) || !lost.has(value)));
