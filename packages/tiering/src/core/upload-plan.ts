@@ -18,6 +18,8 @@ export interface UploadableLog<S extends UploadableSegment> {
   readonly isCleaning: boolean;
   /** The offset where the last compaction ended, if there was one. */
   readonly cleanPoint?: number | undefined;
+  /** True if this process has compacted a new tombstone since it last replaced the remote log. */
+  readonly hasNewHorizons?: boolean;
   /** Yields the inactive segments from an offset up to the last stable offset. */
   sealedSegments(from: number): Iterable<S>;
   /** Returns the size of the segments that start below the offset. */
@@ -78,8 +80,12 @@ export function planUpload<S extends UploadableSegment>(
   return { kind: isContinued ? 'append' : 'replace', segments, startOffset };
 }
 
-/** A cleaning can also grow the log, because a delete horizon lengthens the timestamp of each record in its batch. */
+/**
+ * A cleaning can also grow the log or keep its size, because a delete horizon lengthens the timestamp of each record in
+ * its batch. After a restart, only the size is known.
+ */
 function isCompactedSinceUpload(pointer: RemotePointer, log: UploadableLog<UploadableSegment>): boolean {
+  if (log.hasNewHorizons === true) return true;
   const localBytes = log.bytesBelow(pointer.endOffset);
   const isClean = (log.cleanPoint ?? 0) >= pointer.endOffset;
   return isClean ? localBytes !== pointer.sizeInBytes : localBytes < pointer.sizeInBytes;
