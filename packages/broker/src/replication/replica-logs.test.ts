@@ -225,6 +225,28 @@ test.each([
   expect([deleted, kept].flatMap(logNamesIn)).toEqual(['events-0-delete', 'events-0']);
 });
 
+test.each([
+  { kind: 'moved', hasId: true, deletedId: topicId, isKept: false },
+  { kind: 'moved', hasId: true, deletedId: gone, isKept: true },
+  { kind: 'moved', hasId: false, deletedId: topicId, isKept: true },
+  { kind: 'future', hasId: true, deletedId: topicId, isKept: false },
+  { kind: 'future', hasId: true, deletedId: gone, isKept: true },
+  { kind: 'future', hasId: false, deletedId: topicId, isKept: false },
+])('a deletion covers only its own moves while a disk is offline: %o', async ({ kind, hasId, deletedId, isKept }) => {
+  await openLog(await open(), { directories: [first, gone] })?.flush();
+  await store?.close({ brokerEpoch: 1 });
+  const path = `${root}/a/events-0.${'a'.repeat(32)}-${kind}`;
+  renameSync(`${root}/a/events-0`, path);
+  if (!hasId) rmSync(`${path}/partition.metadata`);
+  const logs = await open({ unreadable: true });
+  const controller = new TestController();
+  controller.createTopic({ name: 'events', topicId: deletedId, replicas: [[1, 2]] });
+  logs.deleteTopic(must(controller.image.topics.get('events')));
+  expect(store?.moves.hasMovedAway({ topic: 'events', partition: 0 })).toBe(isKept && kind === 'moved');
+  await store?.close({ brokerEpoch: 1 });
+  expect(existsSync(path)).toBe(isKept);
+});
+
 test('both copies of an unassigned log become strays', async () => {
   const logs = await openWithDuplicate({ a: topicId, b: topicId });
   logs.setStraysAside(emptyMetadataImage);

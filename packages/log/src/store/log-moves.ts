@@ -47,6 +47,8 @@ export interface FutureLog extends TopicPartition, MoveProgress {
 /** A directory of a move that was found at startup. */
 export interface FoundMoveDirectory extends MoveDirectory {
   readonly health: DirectoryHealth;
+  /** Undefined in a copy whose first pass did not finish. */
+  readonly topicId: Uuid | undefined;
   /** Opens the log in `health` and adds it to the store. Rejects with DiskError. */
   load(): Promise<void>;
 }
@@ -63,6 +65,8 @@ export class LogMoves {
   readonly #moves = new Map<string, LogMove>();
   /** The paths of the original directories of moved logs, by log name. */
   readonly #originals = new Map<string, string[]>();
+  /** The directories of interrupted moves whose log may be in an offline log directory. */
+  readonly #unresolved = new Set<FoundMoveDirectory>();
   /** The directories that were requested for logs that do not exist yet. */
   readonly #preferred = new Map<string, DirectoryHealth>();
   readonly #discards = new Set<Promise<void>>();
@@ -173,6 +177,21 @@ export class LogMoves {
     this.#removeOriginals(state.name);
   }
 
+  /** Removes the directories that the interrupted moves of a deleted topic have left without an open log. */
+  onTopicDeleted(topic: string, topicId: Uuid): void {
+    for (const found of this.#unresolved) {
+      // An incomplete copy never has the only records, so its name is enough.
+      const isIncomplete = found.kind === 'future' && found.topicId === undefined;
+      if (isIncomplete ? found.topic !== topic : found.topicId !== topicId) continue;
+      this.#unresolved.delete(found);
+      this.#options.remover.remove(pathOf(found));
+      const name = partitionDirectoryName(found);
+      const others = this.#originals.get(name)?.filter((path) => path !== pathOf(found)) ?? [];
+      if (others.length > 0) this.#originals.set(name, others);
+      else this.#originals.delete(name);
+    }
+  }
+
   /** Undoes the half-finished switches that were found at startup, and queues the unfinished moves again. */
   async recover(found: readonly FoundMoveDirectory[]): Promise<void> {
     if (found.length === 0) return;
@@ -190,6 +209,7 @@ export class LogMoves {
       if (open !== undefined && open.state.directory !== future.health && !this.#moves.has(name)) {
         this.#moves.set(name, new LogMove(open, future.health, future.moveId, remover));
       } else if (open !== undefined || !directories.hasOffline) remover.remove(pathOf(future));
+      else this.#unresolved.add(future);
     }
   }
 
@@ -212,6 +232,7 @@ export class LogMoves {
       await original.load();
     } else if (!hasFuture && (logs.has(name) || directories.hasOffline)) {
       this.#keepOriginal(name, pathOf(original));
+      if (!logs.has(name)) this.#unresolved.add(original);
     } else {
       // Either the destination has been replaced or removed, or the log has been recreated.
       const path = `${health.path}/${strayDirectoryName(original, original.moveId)}`;

@@ -2,7 +2,7 @@
  * Finds and opens the logs in a directory, yielding to the event loop regularly. After a clean shutdown each log is
  * cheap to open, so they are opened sequentially. Logs that need recovery are opened concurrently.
  */
-import { Scheduler, zeroUuid, type TopicPartition } from '@tidelog/core';
+import { Scheduler, zeroUuid, type TopicPartition, type Uuid } from '@tidelog/core';
 import { decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import {
@@ -77,6 +77,12 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
     throw error;
   });
   return { loaded, moves: names.flatMap((name) => parseMoveDirectory(name) ?? []) };
+}
+
+/** Returns the topic ID in a log's directory, unless its file is missing or corrupt. Throws DiskError. */
+export function readTopicId({ world }: LogContext, directory: string): Uuid | undefined {
+  const path = `${directory}/${partitionMetadataFileName}`;
+  return decodePartitionMetadata(path, readIfExists(world.disk, path) ?? '');
 }
 
 /** Records a log as lost if the checkpoints show that it had records. `end` is its end offset, if that is known. */
