@@ -2,7 +2,7 @@
  * Owns a log's losses, and the marker files that tell a lost segment from a deleted one after a restart.
  * `local-start.<offset>` states where the first segment must begin, and `lost-segment.<from>-<to>` records a hole.
  */
-import type { LogOptions } from '@tidelog/core';
+import { DiskError, type LogOptions } from '@tidelog/core';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { LogSegments } from '../core/log-segments.ts';
@@ -13,7 +13,7 @@ import type { Segment } from '../segment/segment.ts';
 import { CorruptLogError } from '../shared/log-offline-error.ts';
 import type { CompactionEnd } from './compaction-end.ts';
 import type { LogStatus } from './log-status.ts';
-import { createMarker, removeMarker, renameIfExists, type LogFiles } from './segment-files.ts';
+import { createMarker, removeAsync, removeMarker, renameIfExists, type LogFiles } from './segment-files.ts';
 import type { TierState } from './tier-state.ts';
 
 /** The parts of the log's state that LogLosses needs. */
@@ -21,18 +21,11 @@ interface LossesHost extends LogFiles {
   readonly name: string;
   readonly offsets: LogOffsets;
   readonly segments: LogSegments<Segment>;
-  readonly epochs: { epochAt(offset: number): number };
   readonly config: LogConfig;
   readonly options: LogOptions;
   readonly status: LogStatus;
   readonly compactionEnd: CompactionEnd;
   readonly tier: Pick<TierState, 'remote' | 'marker'>;
-}
-
-/** Covers the records below `offset` whose leader epoch is at most `leaderEpoch`. */
-interface CommittedDeletion {
-  readonly offset: number;
-  readonly leaderEpoch: number;
 }
 
 export class LogLosses {
@@ -129,14 +122,13 @@ export class LogLosses {
 
   /**
    * Decides what missing oldest segments mean. A `delete` topic continues without them, as in Kafka, and they are a
-   * hole in any other log. Call it once the log has its config, and a tiered log its remote log. `deleted` is the
-   * latest deletion that the controller has committed.
+   * hole in any other log. Call it once the log has its config, and a tiered log its remote log.
    */
-  resolveStart(deleted?: CommittedDeletion): void {
+  resolveStart(): void {
     const { config, context, name, segments, tier } = this.#log;
     const first = segments.first.baseOffset;
     // Retention on a full disk can leave no start marker, and its deletion then looks like a loss after a crash.
-    const isExpired = first <= (tier.remote?.startOffset ?? 0) || this.#isDeletedBelow(first, deleted);
+    const isExpired = first <= (tier.remote?.startOffset ?? 0);
     if (!(this.#mayLoseStart || isExpired) || this.list().every(({ from }) => from >= first)) return;
     if (!config.remoteStorageEnable) this.allowStartAt(first);
     this.forgetBelow(first);
@@ -144,12 +136,6 @@ export class LogLosses {
       { log: name },
       `the oldest segments of ${name} are missing; it now starts at offset ${first} on disk`,
     );
-  }
-
-  #isDeletedBelow(offset: number, deleted: CommittedDeletion | undefined): boolean {
-    if (deleted === undefined || deleted.offset < offset) return false;
-    // After an unclean election, the records of a later epoch can reuse the deleted offsets.
-    return offset === deleted.offset || this.#log.epochs.epochAt(offset) <= deleted.leaderEpoch;
   }
 
   /**
@@ -181,19 +167,48 @@ export class LogLosses {
     this.#mustMarkStart = true;
   }
 
+  /**
+   * Like `allowStartAt`, but the log's FileQueue waits for the marker, so that no crash leaves a deletion without it.
+   * On a full disk, it frees space by removing the indexes of the expired segments, which startup can rebuild.
+   */
+  commitStartAt(offset: number, expired: readonly Segment[]): void {
+    const indexes = expired.flatMap((segment) => segment.paths().filter((path) => path !== segment.path));
+    const moveMarker = this.#markerMove(this.#markedStart, offset);
+    this.#markedStart = offset;
+    this.#log.files.commit(async () => {
+      try {
+        await moveMarker();
+      } catch (error) {
+        if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+        for (const path of indexes.splice(0)) await removeAsync(this.#log, path);
+        await moveMarker();
+      }
+    });
+  }
+
+  /** Returns the step that renames or creates the start marker. */
+  #markerMove(from: number | undefined, to: number): () => Promise<void> {
+    const { files, path } = this.#log;
+    const pathOf = (start: number): string => `${path}/${markerName('local-start', start)}`;
+    return async () => {
+      // A rename usually succeeds on a disk that is too full for a new file.
+      const isRenamed =
+        from !== undefined && from !== to && (await renameIfExists(this.#log, pathOf(from), pathOf(to)));
+      if (!isRenamed) await files.creationOf(pathOf(to))();
+    };
+  }
+
   #replaceStartMarker(offset: number | undefined): void {
-    const { files, options, path } = this.#log;
+    const { files, options } = this.#log;
     // Raft compares the start of its log with its snapshots.
     if (options.isRaftLog) return;
     const former = offset === this.#markedStart ? undefined : this.#markedStart;
-    const pathOf = (start: number): string => `${path}/${markerName('local-start', start)}`;
     this.#markedStart = offset;
     if (offset !== undefined) {
+      const moveMarker = this.#markerMove(former, offset);
       files.attempt(async () => {
         try {
-          // A rename usually succeeds on a disk that is too full for a new file.
-          const isRenamed = former !== undefined && (await renameIfExists(this.#log, pathOf(former), pathOf(offset)));
-          if (!isRenamed) await files.creationOf(pathOf(offset))();
+          await moveMarker();
         } catch (error) {
           this.#mustMarkStart = true;
           throw error;

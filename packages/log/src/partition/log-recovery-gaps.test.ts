@@ -177,20 +177,6 @@ test.for([
   expect([killed.logStartOffset, killed.logEndOffset, killed.losses.list()]).toEqual([start, 14, losses]);
 });
 
-test.for([
-  { offset: 3, epochsAgo: 0, isHole: true },
-  { offset: 4, epochsAgo: 1, isHole: false },
-  { offset: 5, epochsAgo: 0, isHole: false },
-  { offset: 5, epochsAgo: 1, isHole: true },
-])('a deletion excuses only the missing records that it covers: %o', async ({ offset, epochsAgo, isHole }) => {
-  const fixture = await fill(false);
-  await restartAfter(fixture, () => lose(fixture, 0, ''));
-  const log = fixture.log();
-  log.reconfigure({ ...log.config, cleanupPolicy: ['compact', 'delete'] });
-  log.losses.resolveStart({ offset, leaderEpoch: log.epochAt(4) - epochsAgo });
-  expect(log.losses.list()).toEqual(isHole ? [{ kind: 'hole', from: 0, to: 4 }] : []);
-});
-
 test('a power failure at any step of a salvage keeps the corrupt segment and the intact batches', async () => {
   for (let step = 0, hasFailed = true; hasFailed; step++) {
     const fixture = await fill(false);

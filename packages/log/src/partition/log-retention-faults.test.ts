@@ -1,4 +1,5 @@
 /** Tests retention on a disk that is temporarily full. */
+import { DiskError } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
@@ -110,4 +111,33 @@ test('a full truncation during retention of all segments leaves an active segmen
   await world.run(Promise.all([deleted, log.truncateFullyAndStartAt(50)]));
   expect(await retain()).toBe(0);
   expect(await fixture.put(log, ['d'])).toMatchObject({ kind: 'accepted', firstOffset: 50 });
+});
+
+test.each([
+  { disk: 'gains space from any removal', staysFull: false, start: 2 },
+  { disk: 'stays full', staysFull: true, start: 0 },
+])('a crash after retention leaves no hole in a compacted log if the disk $disk', async ({ staysFull, start }) => {
+  const fixture = await LogFixture.open({ config });
+  const { world } = fixture;
+  const { disk } = world;
+  const log = fixture.log();
+  for (const value of ['a', 'b', 'c']) await fixture.put(log, [value]);
+  log.updateHighWatermark(3);
+  await world.run(log.flush());
+  await world.run(fixture.store.checkpoint());
+  log.reconfigure({ ...log.config, cleanupPolicy: ['compact', 'delete'], retentionBytes: 1 });
+  const usedBytes = disk.usedBytes();
+  const isFull = (): boolean => staysFull || disk.usedBytes() >= usedBytes;
+  const rename = disk.rename.bind(disk);
+  disk.fault = (operation) => (operation === 'open' && isFull() ? 'ENOSPC' : undefined);
+  disk.rename = (from, to) => {
+    if (isFull()) throw new DiskError('ENOSPC', to);
+    rename(from, to);
+  };
+  await world.run(log.runRetention());
+  disk.fault = undefined;
+  disk.rename = rename;
+  disk.capacityBytes = disk.usedBytes();
+  const reopened = await fixture.kill();
+  expect([reopened.logStartOffset, reopened.logEndOffset, reopened.losses.list()]).toEqual([start, 3, []]);
 });

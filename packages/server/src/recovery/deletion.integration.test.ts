@@ -55,7 +55,10 @@ test.each([
   await eventually(() => names().filter((one) => one.startsWith('orders'))).toEqual([]);
 });
 
-test('deleted segments are no hole after a crash, although full disks could not record the new start', async () => {
+test.each([
+  { cause: 'DeleteRecords', start: 9 },
+  { cause: 'retention', start: 8 },
+])('$cause leaves no hole after a crash, although full disks could not record the start', async ({ cause, start }) => {
   const config = { 'cleanup.policy': 'compact,delete', 'min.compaction.lag.ms': 1e9 };
   await using cluster = await startWithRecords(3, { config });
   let isFull = true;
@@ -70,18 +73,16 @@ test('deleted segments are no hole after a crash, although full disks could not 
       rename(from, to);
     };
   }
-  await cluster.kafka.admin.deleteRecords({ orders: { 0: 9 } });
-  await awaitFirstSegment(cluster, 8);
-  expect(
-    cluster
-      .disk(1)
-      .list(must(logsOf(cluster)[0]).path)
-      .join(),
-  ).not.toContain('local-start');
+  const { admin } = cluster.kafka;
+  if (cause === 'retention') await admin.alterConfig({ topic: 'orders' }, { 'retention.bytes': 200 });
+  else await admin.deleteRecords({ orders: { 0: start } });
+  for (const log of logsOf(cluster)) await eventually(() => log.segments()[0]?.baseOffset).toBe(8);
+  await Promise.allSettled(logsOf(cluster).map((log) => log.filesSettled()));
   cluster.kill();
   isFull = false;
   await cluster.start();
-  expect(await cluster.consume('orders')).toEqual(values.slice(9));
+  await awaitFirstSegment(cluster, 8);
+  expect(await cluster.consume('orders')).toEqual(values.slice(start));
   await eventually(() => cluster.partition('orders')?.isr).toHaveLength(3);
   expect(logsOf(cluster).flatMap(({ losses }) => losses.list())).toEqual([]);
   expect(cluster.lines.filter(({ message }) => message.includes('has lost committed records'))).toEqual([]);
