@@ -58,6 +58,7 @@ export class Inspector {
     return {
       ...defaultTopicConfig,
       ...Object.fromEntries(configs.topic(topic)),
+      partitionCount: topics.get(topic)?.partitions.size ?? 0,
       replicationFactor: replicas.length - removingReplicas.length,
     };
   }

@@ -6,13 +6,17 @@ import type { Note } from './core/narration.ts';
 import { defaultProducer, keys, topic, type ProducerSettings } from './core/settings.ts';
 import type { ProducerView } from './core/view.ts';
 import type { Simulation } from './simulation.ts';
+import { travelMs } from './wiretap.ts';
 
 export const producerHost = 'producer';
 const continuousIntervalMs = 1500;
 /** A batch must fit into one of the topic's tiny segments. */
 const batchBytes = 250;
+/** With `acks=0`, a send succeeds when the record departs. The leader should have it within this time. */
+const arrivalMs = 2 * travelMs;
 
 export class OrderProducer {
+  readonly #simulation: Simulation;
   readonly #kafka: Kafka;
   readonly #ledger: Ledger;
   readonly #report: (note: Note) => void;
@@ -24,6 +28,7 @@ export class OrderProducer {
   #nextKey = 0;
 
   constructor(simulation: Simulation, ledger: Ledger, report: (note: Note) => void) {
+    this.#simulation = simulation;
     this.#kafka = simulation.connect(producerHost);
     this.#ledger = ledger;
     this.#report = report;
@@ -50,6 +55,11 @@ export class OrderProducer {
     if (this.#isContinuous) this.#sendWithNextKey();
   }
 
+  dropNextAcknowledgment(): void {
+    this.#simulation.wiretap.dropNextAcknowledgment();
+    this.#report({ tone: 'quiet', text: 'You set the network to drop the next acknowledgment' });
+  }
+
   #sendWithNextKey(): void {
     this.send(must(keys[this.#nextKey++ % keys.length]));
   }
@@ -67,7 +77,8 @@ export class OrderProducer {
     this.#pending.add(value);
     try {
       const { partition } = await this.#producer.send(topic, { key, value });
-      if (acks !== 0) this.#ledger.onAcknowledged(value, partition);
+      if (acks === 0) void this.#simulation.sleep(arrivalMs).then(() => this.#ledger.expectInLog(value, partition));
+      else this.#ledger.onAcknowledged(value, partition);
     } catch (error) {
       this.#report({ tone: 'bad', text: `The producer could not deliver ${value}`, reason: errorMessage(error) });
     } finally {

@@ -5,7 +5,7 @@ import { Brokers } from './brokers.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { Ledger } from './core/ledger.ts';
 import { changesBetween, healthOf, type Note } from './core/narration.ts';
-import type { GroupName, Setup } from './core/settings.ts';
+import { keys, type GroupName, type Setup } from './core/settings.ts';
 import { leaderLog, type View } from './core/view.ts';
 import { Inspector } from './inspector.ts';
 import { OrderProducer } from './order-producer.ts';
@@ -99,17 +99,20 @@ export class Playground {
 
     onStage('Creating the topic');
     const topicId = await this.topic.create(partitions);
-    this.simulation.wiretap.watch(topicId, (flight) => this.#onFlight(flight));
     this.simulation.every(refreshIntervalMs, () => this.refresh());
 
     onStage('Connecting the clients');
     if (producer !== undefined) this.producer.configure(producer);
+    // The wiretap delays nothing yet, so a stream's first record is acknowledged while the consumers join.
+    if (isContinuous) this.producer.send(keys[0]);
     for (let i = 0; i < consumers; i++) this.groups.kitchen.addConsumer();
     await this.until(
       (view) => healthOf(view).tone === 'good',
+      (view) => view.producer.pending.length === 0,
       (view) => view.groups.every((group) => group.consumers.every((consumer) => consumer.partitions.length > 0)),
     );
 
+    this.simulation.wiretap.watch(topicId, (flight) => this.#onFlight(flight));
     this.#readyAt = this.simulation.now;
     this.#timeline = [];
     const reason = `Broker ${this.view.controller} is the active controller.`;

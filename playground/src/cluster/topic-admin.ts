@@ -39,7 +39,7 @@ export class TopicAdmin {
     const index = this.#inspector.partitions().length;
     const assignment = [this.#replicasOf(index, this.settings.replicationFactor)];
     const request = this.#admin.createPartitions({ [topic]: { count: index + 1, assignment } });
-    void this.#track(`You added partition ${index}`, {}, request);
+    void this.#track(`You added partition ${index}`, { partitionCount: index + 1 }, request);
   }
 
   setReplicationFactor(replicationFactor: number): void {

@@ -37,8 +37,8 @@ export const failover: Lesson = {
         await playground.until((view) => leaderLog(firstPartition(view)) === undefined);
       },
       outcome:
-        'The leader is gone, and the controller has not noticed yet. The producer cannot deliver C1, so it keeps ' +
-        'the record and will retry.',
+        'The leader is gone. The **active controller**, the node that chooses leaders, has not noticed yet. The ' +
+        'producer cannot deliver C1, so it keeps the record and will retry.',
     },
     {
       action: 'Wait for the controller',

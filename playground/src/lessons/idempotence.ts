@@ -12,7 +12,7 @@ export const idempotence: Lesson = {
     {
       action: 'Send, and drop the acknowledgment',
       async run(playground) {
-        playground.simulation.wiretap.dropNextAcknowledgment();
+        playground.producer.dropNextAcknowledgment();
         playground.producer.send('ada');
         await playground.until(logIs('A1'), () =>
           playground.simulation.wiretap.flights.some(({ isBlocked }) => isBlocked()),
@@ -36,7 +36,7 @@ export const idempotence: Lesson = {
       action: 'Repeat with idempotence',
       async run(playground) {
         playground.producer.configure({ idempotent: true });
-        playground.simulation.wiretap.dropNextAcknowledgment();
+        playground.producer.dropNextAcknowledgment();
         await produce(playground, 'bob');
         await playground.until(logIs('A1 A1 B1'), hasNoLag);
       },

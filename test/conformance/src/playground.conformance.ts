@@ -156,7 +156,8 @@ describe('playground', requireTools('chromium'), () => {
   test('a record travels to the leader, then to the followers, and then to a consumer', async () => {
     await openSandbox();
     await button('Stop stream').click();
-    for (const inFlight of [['A1'], ['A1', 'A1'], ['A1', 'ack']]) {
+    expect(await counters()).toMatchObject({ sent: 2, acknowledged: 1 });
+    for (const inFlight of [['A2'], ['A2', 'A2'], ['A2', 'ack']]) {
       await advance(stepSeconds);
       expect((await page.locator('.flight').allInnerTexts()).sort()).toEqual(inFlight);
       await advance(stepSeconds);
@@ -191,7 +192,31 @@ describe('playground', requireTools('chromium'), () => {
     await advance(2.5);
     await button('Cut all power').click();
     await repair();
-    expect(await counters()).toEqual({ sent: 1, acknowledged: 1, lost, duplicated: 0 });
+    expect(await counters()).toEqual({ sent: 2, acknowledged: 2, lost, duplicated: 0 });
+  });
+
+  test('with acks=0, only a record that the new leader lacks counts as lost', async () => {
+    await openSandbox();
+    await button('Stop stream').click();
+    await page.locator('[name=acks]').selectOption('0');
+    await button('Send').click();
+    await advance(3);
+    expect(await page.getByLabel('Timeline').innerText()).not.toContain('lost');
+    await page.locator('.broker:has(.leader .record)').getByText('Cut links').click();
+    await button('Send').click();
+    await advance(20);
+    expect(await counters()).toEqual({ sent: 4, acknowledged: 2, lost: 1, duplicated: 0 });
+  });
+
+  test('actions take visible effect while paused, and a removed replica is not reported as a fault', async () => {
+    await openSandbox();
+    await button('Drop next ack').click();
+    await page.getByLabel('Replication factor').selectOption('2');
+    await button('Add partition').click();
+    expect(await button('Add partition').isEnabled()).toBe(false);
+    await advance(1);
+    expect(await button('Add partition').isEnabled()).toBe(true);
+    expect(await page.getByLabel('Timeline').innerText()).toMatch(/It is no longer a replica.*drop the next ack/s);
   });
 
   test('ten virtual minutes of random clicks lose no protected record', { timeout: 1_800_000 }, async () => {

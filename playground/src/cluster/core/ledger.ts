@@ -8,7 +8,8 @@ import type { Counters, LogView } from './view.ts';
 interface Entry {
   readonly key: string | undefined;
   partition: number | undefined;
-  isAcknowledged: boolean;
+  /** True once the record should be in the leader's log. */
+  isExpected: boolean;
   isLost: boolean;
   /** The offsets of the record's copies, including those that retention or compaction has deleted. */
   readonly offsets: Set<number>;
@@ -36,7 +37,7 @@ export class Ledger {
 
   onSent(key: string | undefined, value: string): void {
     this.#sent++;
-    this.#entries.set(value, { key, partition: undefined, isAcknowledged: false, isLost: false, offsets: new Set() });
+    this.#entries.set(value, { key, partition: undefined, isExpected: false, isLost: false, offsets: new Set() });
     for (const [oldest, entry] of this.#entries) {
       if (this.#entries.size <= maxEntries) break;
       if (entry.isLost) this.#retired.lost++;
@@ -47,9 +48,14 @@ export class Ledger {
 
   onAcknowledged(value: string, partition: number): void {
     this.#acknowledged++;
+    this.expectInLog(value, partition);
+  }
+
+  /** From now on, the record counts as lost while it is missing from the leader's log. */
+  expectInLog(value: string, partition: number): void {
     const entry = this.#entries.get(value);
     if (entry === undefined) return;
-    entry.isAcknowledged = true;
+    entry.isExpected = true;
     entry.partition = partition;
   }
 
@@ -72,7 +78,7 @@ export class Ledger {
         const isCompacted = !valueAt.has(offset) && offset < (successor ?? 0);
         if (!isCompacted) entry.offsets.delete(offset);
       }
-      entry.isLost = entry.isAcknowledged && entry.offsets.size === 0;
+      entry.isLost = entry.isExpected && entry.offsets.size === 0;
     }
   }
 }

@@ -11,6 +11,13 @@ export interface Note {
 
 const listFormat = new Intl.ListFormat('en');
 
+/** Why a record can be lost, by the producer's `acks`. */
+const lossReasons = {
+  0: 'With acks=0, the producer waits for no acknowledgment, so it does not retry.',
+  1: 'With acks=1, an acknowledgment does not wait for the followers.',
+  all: 'Only acks=all with flush.before.ack waits for the disks of all in-sync replicas.',
+};
+
 /** Returns "partition 0" or "partitions 0 and 2". */
 export function partitionsText(indexes: readonly number[]): string {
   return `${indexes.length === 1 ? 'partition' : 'partitions'} ${listFormat.format(indexes.map(String))}`;
@@ -82,8 +89,9 @@ function* isrChanges(before: View, now: View): Generator<Note> {
         .map(({ index }) => index);
     const left = inSyncOnlyIn(before, now);
     if (left.length > 0) {
-      const cause = isFenced ? 'It is fenced' : 'It stopped replicating';
-      const reason = `${cause}, so writes no longer wait for it.`;
+      const isReplica = now.partitions.some((partition) => left.includes(partition.index) && replicaOn(partition, id));
+      const fault = isFenced ? 'It is fenced' : 'It stopped replicating';
+      const reason = `${isReplica ? fault : 'It is no longer a replica'}, so writes no longer wait for it.`;
       yield { tone: 'warn', text: `Broker ${id} left the ISR of ${partitionsText(left)}`, reason };
     }
     const joined = inSyncOnlyIn(now, before);
@@ -161,12 +169,8 @@ function* assignmentChanges(before: View, now: View): Generator<Note> {
 
 function* counterChanges({ counters: before }: View, { counters: now, producer }: View): Generator<Note> {
   if (now.lost > before.lost) {
-    const text = `The cluster lost ${counted(now.lost - before.lost, 'acknowledged record')}`;
-    const reason =
-      producer.acks === 1
-        ? 'With acks=1, an acknowledgment does not wait for the followers.'
-        : 'Only acks=all with flush.before.ack waits for the disks of all in-sync replicas.';
-    yield { tone: 'bad', text, reason };
+    const text = `The cluster lost ${counted(now.lost - before.lost, 'record')}`;
+    yield { tone: 'bad', text, reason: lossReasons[producer.acks] };
   }
   if (now.duplicated > before.duplicated) {
     const text = `The leader stored ${counted(now.duplicated - before.duplicated, 'record')} again`;

@@ -32,6 +32,7 @@ export const defaultTopicConfig = {
 export type TopicConfig = typeof defaultTopicConfig;
 
 export interface TopicSettings extends TopicConfig {
+  readonly partitionCount: number;
   readonly replicationFactor: number;
 }
 

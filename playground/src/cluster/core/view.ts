@@ -88,7 +88,7 @@ export interface ConsumerView {
 export interface Counters {
   readonly sent: number;
   readonly acknowledged: number;
-  /** The acknowledged records that are missing from the leader's log. */
+  /** The records that were acknowledged, or sent with `acks=0`, and are missing from the leader's log. */
   readonly lost: number;
   /** The additional copies of records in the leader's log. */
   readonly duplicated: number;

@@ -78,7 +78,7 @@ function SendControls({ isContinuous }: { isContinuous: boolean }): JSX.Element 
         label="Drop next ack"
         icon={Unlink}
         look="danger"
-        run={({ simulation }) => simulation.wiretap.dropNextAcknowledgment()}
+        run={({ producer }) => producer.dropNextAcknowledgment()}
       />
     </div>
   );

@@ -13,6 +13,7 @@ export function QuorumBar({ view }: { view: View }): JSX.Element {
   const connected = running.filter(({ isIsolated }) => !isIsolated).length || Math.min(1, running.length);
   const hasMajority = connected > total / 2;
   const degradedTone = hasMajority ? 'warn' : 'bad';
+  const isAddingPartition = view.topic.partitionCount > view.partitions.length;
   return (
     <div class="row">
       <small>
@@ -24,7 +25,7 @@ export function QuorumBar({ view }: { view: View }): JSX.Element {
         <Action
           label="Add partition"
           icon={Plus}
-          isDisabled={view.partitions.length >= maxPartitions}
+          isDisabled={isAddingPartition || view.partitions.length >= maxPartitions}
           run={({ topic }) => topic.addPartition()}
         />
         {running.length === 0 ? (
