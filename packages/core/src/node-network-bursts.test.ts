@@ -136,3 +136,23 @@ test.for([
   for (const client of await connectBurst({ [handler]: events.record })) client[close]();
   expect(await events.mostPerIteration()).toBeLessThanOrEqual(eventsPerBudget);
 });
+
+test.for(['destroy', 'resetAndDestroy'] as const)('accepts do not overtake earlier closes by %s()', async (close) => {
+  // A stopped clock lets all tasks run in one iteration.
+  countEvents(0);
+  let open = 0;
+  const openAtAccept: number[] = [];
+  const listening = await new NodeNetwork().listen({ host: '127.0.0.1', port: 0 }, (socket) => {
+    openAtAccept.push(++open);
+    socket.handle({ onData: () => undefined, onEnd: () => socket.end(), onClose: () => open-- });
+  });
+  onTestFinished(() => listening.close());
+  for (const round of [1, 2]) {
+    const clients = Array.from({ length: burstSize }, () => connect(listening.port, '127.0.0.1'));
+    await expect.poll(() => openAtAccept).toHaveLength(round * burstSize);
+    for (const client of clients) client[close]();
+  }
+  await expect.poll(() => open).toBe(0);
+  // libuv's own accept, and the one that it queues, can precede the closes of the same iteration.
+  expect(Math.max(...openAtAccept)).toBeLessThanOrEqual(burstSize + 2);
+});
