@@ -13,7 +13,7 @@ import {
   Metadata,
   Produce,
 } from '@tidelog/protocol';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { IsolationMonitor } from './lifecycle/isolation-monitor.ts';
 import { pause, until } from './testing/client.ts';
 import { batchOf } from './testing/records.ts';
@@ -242,7 +242,12 @@ test.each([
     isSuperseded: false,
     ids: [2, 1],
   },
-  { situation: 'a broker that has withdrawn lists all other brokers', fenced: false, isSuperseded: true, ids: [2, 3] },
+  {
+    situation: 'a broker that has withdrawn lists all brokers, and closes the connection',
+    fenced: false,
+    isSuperseded: true,
+    ids: [1, 2, 3],
+  },
 ])('$situation', async ({ fenced, isSuperseded, ids }) => {
   standalone = await StandaloneBroker.start();
   const { replicas } = standalone.broker;
@@ -253,8 +258,10 @@ test.each([
   standalone.register(3, [], { endPoints, fenced: true });
   await until(() => replicas.image.cluster.broker(3) !== undefined, 'the registrations');
   if (isSuperseded) await until(() => replicas.withdrawal !== 'none', 'the withdrawal');
-  const { brokers } = await standalone.request(Metadata, { topics: [] });
+  const closeAfterResponse = vi.fn<() => void>();
+  const { brokers } = await standalone.request(Metadata, { topics: [] }, { closeAfterResponse });
   expect(new Set(brokers.map(({ nodeId }) => nodeId))).toEqual(new Set(ids));
+  expect(closeAfterResponse).toHaveBeenCalledTimes(isSuperseded ? 1 : 0);
 });
 
 test('a fenced leader learns of its fencing from a follower that has withdrawn', async () => {

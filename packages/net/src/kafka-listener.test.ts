@@ -343,3 +343,14 @@ test.each([3, 150])('%i acks=0 requests are processed after their client disconn
   await until(() => served.length === count);
   expect(served).toEqual(names);
 });
+
+test('a handler can close the connection after its response', async () => {
+  const { bench, connect } = await start();
+  const client = connect();
+  client.heartbeat('wait', 1);
+  await until(() => bench.contexts.length === 1);
+  bench.contexts[0]?.closeAfterResponse();
+  bench.finish('wait');
+  await until(() => client.closed);
+  expect(client.correlationIds).toEqual([1]);
+});

@@ -65,4 +65,6 @@ export interface RequestContext {
    * compete with those of clients for memory.
    */
   exemptFromQuotas(): void;
+  /** Closes the connection after the responses to this request and the others in flight. No further request is read. */
+  closeAfterResponse(): void;
 }
