@@ -4,7 +4,7 @@
  *
  *    data/broker-1/server.properties, server.log, meta.properties, ...
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { collectProperties, parseEndpoints, parseVoters } from '@tidelog/config';
 import { createNodeWorld } from '@tidelog/core';
@@ -53,8 +53,9 @@ function clusterOf(data: string, directory: string): FoundCluster | undefined {
  * Creates the broker directories. A new data directory gets a .gitignore, because it may be inside a user's project.
  */
 export function createDirectories(data: string, brokers: number): void {
+  const { disk } = createNodeWorld();
   const isNew = !existsSync(data);
-  for (let nodeId = 1; nodeId <= brokers; nodeId++) mkdirSync(brokerDirectory(data, nodeId), { recursive: true });
+  for (let nodeId = 1; nodeId <= brokers; nodeId++) disk.makeDirectory(brokerDirectory(data, nodeId));
   if (isNew) writeFileSync(join(data, '.gitignore'), '*\n');
 }
 
