@@ -306,6 +306,14 @@ test.concurrent("BullMQ's forms of add and addBulk are rejected with a hint", as
   }
 });
 
+test.concurrent("BullMQ's add gets the hint even if the data has no unknown option", async () => {
+  await using kafka = client();
+  const queue = kafka.queue('from-bullmq');
+  // @ts-expect-error JavaScript callers can pass a third argument.
+  await expect(queue.add('cleanup', {}, { delay: 60_000 })).rejects.toThrow('add(value, { name');
+  await expect(queue.add('welcome', { id: 42 } as never)).rejects.toThrow('add(value, { name');
+});
+
 test.concurrent('finished fails without waiting for a worker if the queue keeps no results', async () => {
   await using kafka = client();
   const queue = kafka.queue('no-results');
