@@ -127,6 +127,8 @@ const differences = `## Deliberate differences
   than \`broker.session.timeout.ms\`.
 - **\`queued.max.request.bytes\`** is enabled by default, and
   [counts only writes](../design/networking.md#backpressure).
+- **\`socket.listen.backlog.size\`** has a larger default, because a
+  [burst of connections](../design/networking.md#bursts-of-connections) waits in the backlog.
 - **The coordinators' topics have smaller segments**, such as \`offsets.topic.segment.bytes\`, so that a failover
   replays less.
 - **A producer that initializes again after its transactional ID has expired** gets a new producer ID with its next
