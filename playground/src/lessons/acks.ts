@@ -77,12 +77,13 @@ export const acks: Lesson = {
   commands: [
     'npx tidelog topics create risky --replica-assignment 2:3 --config min.insync.replicas=1',
     '# Run these together, before the frozen follower leaves the ISR.',
-    'pkill -STOP -f broker-3/server.properties; sleep 0.5',
+    'pkill -STOP -f "$PWD/data/broker-3/server.properties"; sleep 0.5',
     'npx tidelog produce risky A1 --request-required-acks 1',
-    'pkill -KILL -f broker-2/server.properties',
-    'pkill -CONT -f broker-3/server.properties',
+    'pkill -KILL -f "$PWD/data/broker-2/server.properties"',
+    'pkill -CONT -f "$PWD/data/broker-3/server.properties"',
     '# This prints nothing, because A1 is lost.',
     'npx tidelog consume risky --exit',
+    '# Before the next lesson, restart the broker with the command that npm start has printed.',
   ],
 };
 

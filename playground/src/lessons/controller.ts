@@ -49,7 +49,8 @@ export const controller: Lesson = {
   commands: [
     'npx tidelog quorum describe',
     "leader=$(npx tidelog quorum describe | awk '/^Leader/ { print $2 }')",
-    'pkill -KILL -f broker-$leader/server.properties',
+    'pkill -KILL -f "$PWD/data/broker-$leader/server.properties"',
     'npx tidelog quorum describe --bootstrap-server localhost:9092,localhost:9094',
+    '# Before the next lesson, restart the broker with the command that npm start has printed.',
   ],
 };

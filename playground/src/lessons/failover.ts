@@ -72,10 +72,10 @@ export const failover: Lesson = {
   commands: [
     'npx tidelog topics create failover --replica-assignment 2:3:1',
     'npx tidelog produce failover A1 B1',
-    '# npm start prints how to restart the broker.',
-    'pkill -KILL -f broker-2/server.properties',
+    'pkill -KILL -f "$PWD/data/broker-2/server.properties"',
     'npx tidelog produce failover C1',
     'npx tidelog topics describe failover',
     'npx tidelog consume failover --exit',
+    '# Before the next lesson, restart the broker with the command that npm start has printed.',
   ],
 };

@@ -83,9 +83,9 @@ export const replication: Lesson = {
   commands: [
     'npx tidelog topics create replicated --replica-assignment 1:2:3',
     '# Freeze a follower.',
-    'pkill -STOP -f broker-3/server.properties',
+    'pkill -STOP -f "$PWD/data/broker-3/server.properties"',
     'npx tidelog produce replicated A1',
     'npx tidelog topics describe replicated',
-    'pkill -CONT -f broker-3/server.properties',
+    'pkill -CONT -f "$PWD/data/broker-3/server.properties"',
   ],
 };

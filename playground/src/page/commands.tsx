@@ -11,7 +11,7 @@ export function Commands({ lines }: { lines: readonly string[] }): JSX.Element {
     <div class="commands">
       <div class="row">
         <h2>
-          On your machine, after <code>npm start</code>
+          In your clone, after <code>npm start</code>
         </h2>
         <button type="button" class="small" onClick={() => copy(commands.join('\n'))}>
           {isCopied ? <Check size={13} /> : <Copy size={13} />}
