@@ -9,9 +9,14 @@ import { requireTools } from './support/requirements.ts';
 
 const page = 'docs/start/other-languages.md';
 const timeout = 900_000;
+/** A user's PATH lacks the workspace's programs, which npm adds for its scripts. */
+const userPath = (process.env['PATH'] ?? '')
+  .split(delimiter)
+  .filter((directory) => !directory.includes('node_modules'))
+  .join(delimiter);
 
 /** Saves the page's files, runs a section's application on the shared cluster, and returns the output of its tests. */
-async function followSection(heading: string, environment: Readonly<Record<string, string>>): Promise<string> {
+async function followSection(heading: string, variables: Readonly<Record<string, string>>): Promise<string> {
   using project = mkdtempDisposableSync(join(tmpdir(), 'tidelog-sample-'));
   const files = readFileSync(join(repositoryRoot, page), 'utf8').matchAll(/ as `(\S+)`:\n\n```\w+\n(.*?)^```/gms);
   for (const [, name = '', code = ''] of files) {
@@ -25,6 +30,7 @@ async function followSection(heading: string, environment: Readonly<Record<strin
     placeholders: { '/path/to/tidelog': `'${repositoryRoot}'` },
     timeoutMs: timeout,
   };
+  const environment = { PATH: userPath, ...variables };
   const servers = { KAFKA_BOOTSTRAP_SERVERS: inject('bootstrap'), SPRING_KAFKA_BOOTSTRAP_SERVERS: inject('bootstrap') };
   const output = await runShell(runApplication, { ...options, environment: { ...environment, ...servers } });
   expect(output).toContain('received pizza');
@@ -34,7 +40,7 @@ async function followSection(heading: string, environment: Readonly<Record<strin
 test('the Python sample and its test run', { ...requireTools('librdkafka', 'pytest'), timeout }, async () => {
   const environment = {
     PYTHONPATH: [toolPath('librdkafka'), toolPath('pytest')].join(delimiter),
-    PATH: [join(toolPath('pytest'), 'bin'), process.env['PATH']].join(delimiter),
+    PATH: [join(toolPath('pytest'), 'bin'), userPath].join(delimiter),
   };
   expect(await followSection('Python', environment)).toContain('1 passed');
 });
