@@ -19,10 +19,12 @@ test('an existing cluster is detected even if its first broker has no data', () 
   expect(findCluster(data)).toMatchObject({ clusterId: 'ours', brokers: 2 });
 });
 
+const unprivilegedUserId = 65_534;
+
 /** Returns the error that `action` throws. Root can write to any directory, so it switches to another user first. */
 function errorWithoutRoot(action: () => void): unknown {
   const isRoot = process.geteuid?.() === 0;
-  if (isRoot) process.seteuid?.('nobody');
+  if (isRoot) process.seteuid?.(unprivilegedUserId);
   try {
     return action();
   } catch (error) {
