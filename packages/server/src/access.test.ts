@@ -42,11 +42,7 @@ let standalone: StandaloneBroker;
 beforeAll(async () => {
   const world = createLoopWorld();
   const options = { world, logger: silentLogger, superUsers: [admin.principal], allowEveryoneIfNoAclFound: false };
-  standalone = await StandaloneBroker.start(
-    world,
-    new StandardAuthorizer(options),
-    (parts) => new NodeBroker({ ...parts, tieringController: parts.controller }),
-  );
+  standalone = await StandaloneBroker.start(world, new StandardAuthorizer(options), (parts) => new NodeBroker(parts));
   const internal = ['__consumer_offsets', '__transaction_state', '__share_group_state'].map((name) => ({
     name,
     topicId: randomUuid(random),
