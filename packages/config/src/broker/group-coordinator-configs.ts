@@ -69,7 +69,7 @@ export const groupCoordinatorConfigs = {
     doc: 'Replication factor of __consumer_offsets.',
   }),
   'offsets.topic.segment.bytes': int(4_194_304, {
-    min: 1,
+    min: 1_048_576,
     doc: 'Segment size of __consumer_offsets.',
   }),
 };

@@ -118,7 +118,7 @@ export const shareConfigs = {
     doc: 'Replication factor of the share state topic.',
   }),
   'share.coordinator.state.topic.segment.bytes': int(16_777_216, {
-    min: 1,
+    min: 1_048_576,
     doc: 'Segment size of the share state topic.',
   }),
   'share.coordinator.threads': int(1, {

@@ -36,7 +36,7 @@ export const transactionConfigs = {
     doc: 'Replication factor of __transaction_state.',
   }),
   'transaction.state.log.segment.bytes': int(4_194_304, {
-    min: 1,
+    min: 1_048_576,
     doc: 'Segment size of __transaction_state.',
   }),
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': int(10_000, {
