@@ -264,6 +264,26 @@ test.each([
   expect(closeAfterResponse).toHaveBeenCalledTimes(isSuperseded ? 1 : 0);
 });
 
+test('a leader that has withdrawn refers its clients to the next in-sync replica', async () => {
+  standalone = await StandaloneBroker.start();
+  const { replicas } = standalone.broker;
+  const endPoints = [{ name: 'PLAINTEXT', host: 'host', port: 9092, securityProtocol: 0 }];
+  for (const id of [1, 2, 3]) standalone.register(id, [], { endPoints });
+  const withIsr = (partitionId: number, isr: number[]) => ({
+    ...newPartition({ topicId, partitionId, replicas: [1, 2, 3] }),
+    isr,
+  });
+  standalone.commit({ type: 'topic', name: 't', topicId }, withIsr(0, [1, 2, 3]), withIsr(1, [1, 3]), withIsr(2, [1]));
+  standalone.onHeartbeat = () => ({ isSuperseded: true });
+  await until(() => replicas.image.topics.get('t') !== undefined && replicas.withdrawal !== 'none', 'the withdrawal');
+  const { topics } = await standalone.request(Metadata, { topics: null });
+  expect(topics[0]?.partitions).toMatchObject([
+    { leaderId: 2, errorCode: ErrorCode.NONE },
+    { leaderId: 3, errorCode: ErrorCode.NONE },
+    { leaderId: -1, errorCode: ErrorCode.LEADER_NOT_AVAILABLE },
+  ]);
+});
+
 test('a fenced leader learns of its fencing from a follower that has withdrawn', async () => {
   standalone = await StandaloneBroker.start();
   const { replicas } = standalone.broker;

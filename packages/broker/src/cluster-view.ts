@@ -58,7 +58,7 @@ export function offlineReplicas(image: MetadataImage, partition: PartitionImage,
 /** Returns the partition's leader for a client on the listener, or -1 and the reason if it is unavailable. */
 export function leaderFor(
   image: MetadataImage,
-  partition: PartitionImage,
+  partition: Pick<PartitionImage, 'leader'>,
   listenerName: string,
 ): { readonly leaderId: number; readonly missing: 'none' | 'leader' | 'listener' } {
   const broker = image.cluster.broker(partition.leader);
