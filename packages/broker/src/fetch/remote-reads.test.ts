@@ -54,7 +54,7 @@ async function upload(cluster: TestCluster, bucket: MemoryBucket, partitionId: n
   }
   const { key: manifest } = await new Manifests(bucket).write({ partition, append, epochs, nextStamp });
   const range = { startOffset: 0, endOffset: 6, lastEpoch: 1, sizeInBytes: 6 * batchBytes };
-  const pointer = { manifest, manifestOffset: 1, incarnation: 0, ...range };
+  const pointer = { manifest, manifestOffset: 1, incarnation: 0, cleanPoint: 0, deleteHorizon: 0, ...range };
   cluster.controller.commit({ type: 'remotePointer', topicId, partitionId, ...pointer });
   return append;
 }

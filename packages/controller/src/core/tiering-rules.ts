@@ -11,6 +11,7 @@ import {
 } from '@tidelog/config';
 import {
   emptyRemoteTopic,
+  initialRemotePointer,
   hasRemoteData,
   isRemoteStorageEnabled,
   LeaderRecoveryState,
@@ -83,11 +84,9 @@ export function planTieringDisabled(context: DecisionContext, change: TopicConfi
     type: 'remotePointer',
     topicId: topic.id,
     partitionId,
-    manifest: '',
+    ...initialRemotePointer,
     startOffset: remote?.startOffset ?? 0,
     endOffset: remote?.startOffset ?? 0,
-    lastEpoch: -1,
-    sizeInBytes: 0,
     manifestOffset: context.nextOffset,
     incarnation: (remote?.incarnation ?? 0) + 1,
   }));

@@ -29,7 +29,6 @@ export class LogMaintenance {
   #uncleanable: string | undefined;
   #tombstoneBound: (() => number) | undefined;
   #reservedBytes = 0;
-  #horizonsSet = 0;
 
   /** See `PartitionLog.reservedBytes`. */
   get reservedBytes(): number {
@@ -38,15 +37,6 @@ export class LogMaintenance {
 
   reserve(bytes: number): void {
     this.#reservedBytes = bytes;
-  }
-
-  /** See `LogTier.horizonsSet`. */
-  get horizonsSet(): number {
-    return this.#horizonsSet;
-  }
-
-  onHorizonSet(): void {
-    this.#horizonsSet++;
   }
 
   get isCleaning(): boolean {

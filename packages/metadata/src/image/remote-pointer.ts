@@ -13,6 +13,8 @@ export const initialRemotePointer: RemotePointer = {
   sizeInBytes: 0,
   manifestOffset: -1,
   incarnation: 0,
+  cleanPoint: 0,
+  deleteHorizon: 0,
 };
 
 /** The state of a topic that has no backup and was not restored. */
@@ -47,11 +49,9 @@ export function movedRemotePointer(
   change: Omit<RemotePointer, 'manifestOffset' | 'incarnation'>,
   recordOffset: number,
 ): RemotePointer {
-  const { manifest, endOffset, lastEpoch, sizeInBytes } = change;
-  const next =
-    manifest === ''
-      ? current
-      : { ...current, manifest, endOffset, lastEpoch, sizeInBytes, manifestOffset: recordOffset };
+  const { manifest, endOffset, lastEpoch, sizeInBytes, cleanPoint, deleteHorizon } = change;
+  const uploaded = { manifest, endOffset, lastEpoch, sizeInBytes, cleanPoint, deleteHorizon };
+  const next = manifest === '' ? current : { ...current, ...uploaded, manifestOffset: recordOffset };
   const startOffset = Math.max(current.startOffset, change.startOffset);
   return { ...next, startOffset, endOffset: Math.max(next.endOffset, startOffset) };
 }

@@ -25,6 +25,9 @@ export const AlterLogPointers = api('AlterLogPointers', {
       endOffset: int64({ default: -1 }),
       lastEpoch: int32({ default: -1 }),
       sizeInBytes: int64({ default: 0 }),
+      // How far the manifest's segments are compacted. See RemotePointerRecord.
+      cleanPoint: int64({ default: 0, tag: 0 }),
+      deleteHorizon: int64({ default: 0, tag: 1 }),
     }),
   },
   response: {

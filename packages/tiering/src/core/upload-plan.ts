@@ -8,6 +8,11 @@ export interface UploadableSegment {
   readonly sizeInBytes: number;
 }
 
+/** How far a local or remote log is compacted. */
+type CompactionProgress = Pick<RemotePointer, 'cleanPoint' | 'deleteHorizon'>;
+
+const notCompacted: CompactionProgress = { cleanPoint: 0, deleteHorizon: 0 };
+
 /** The leader's log. */
 export interface UploadableLog<S extends UploadableSegment> {
   readonly logStartOffset: number;
@@ -16,10 +21,7 @@ export interface UploadableLog<S extends UploadableSegment> {
   /** True if the local log may replace the remote log, because it is compacted or the remote log is lost. */
   readonly isWhole: boolean;
   readonly isCleaning: boolean;
-  /** The offset where the last compaction ended, if there was one. */
-  readonly cleanPoint?: number | undefined;
-  /** True if this process has compacted a new tombstone since it last replaced the remote log. */
-  readonly hasNewHorizons?: boolean;
+  readonly compaction: CompactionProgress;
   /** Yields the inactive segments from an offset up to the last stable offset. */
   sealedSegments(from: number): Iterable<S>;
   /** Returns the size of the segments that start below the offset. */
@@ -44,6 +46,8 @@ export interface UploadPlan<S extends UploadableSegment> {
   readonly kind: 'append' | 'replace' | 'trim';
   readonly segments: readonly S[];
   readonly startOffset: number;
+  /** The state of the remote log after the step. */
+  readonly compaction: CompactionProgress;
 }
 
 /**
@@ -67,32 +71,44 @@ export function planUpload<S extends UploadableSegment>(
     // The remote log must not mix segments from different runs of the log cleaner. Otherwise it could contain a deleted
     // value but lack the tombstone that deleted it.
     const mustReplace = !isContinued || history.cannotAppend;
-    const shouldReplace = history.mayReplace && isCompactedSinceUpload(pointer, log);
+    const shouldReplace = history.mayReplace && isRemoteOutdated(pointer, log);
     if (!log.isCleaning && (mustReplace || shouldReplace)) {
       const segments = [...log.sealedSegments(localStart)];
-      const reachesEnd = (segments.at(-1)?.nextOffset ?? (isContinued ? localStart : -1)) >= pointer.endOffset;
-      if (reachesEnd) return { kind: 'replace', segments, startOffset: localStart };
+      const endOffset = segments.at(-1)?.nextOffset ?? (isContinued ? localStart : -1);
+      if (endOffset >= pointer.endOffset)
+        return { kind: 'replace', segments, startOffset: localStart, compaction: compactionBelow(log, endOffset) };
     }
     if (mustReplace) return planTrim(pointer, history);
   }
   const segments = log.mayCopy ? firstStep(log.sealedSegments(Math.max(startOffset, pointer.endOffset))) : [];
   if (segments.length === 0) return planTrim(pointer, history);
-  return { kind: isContinued ? 'append' : 'replace', segments, startOffset };
+  if (isContinued) return { kind: 'append', segments, startOffset, compaction: pointer };
+  return { kind: 'replace', segments, startOffset, compaction: notCompacted };
 }
 
 /**
- * A cleaning can also grow the log or keep its size, because a delete horizon lengthens the timestamp of each record in
- * its batch. After a restart, only the size is known.
+ * Returns true if the remote log may have records that the leader has removed. The size shows deleted segments, but not
+ * every cleaning, because the cleaner also recompresses batches and adds delete horizons.
  */
-function isCompactedSinceUpload(pointer: RemotePointer, log: UploadableLog<UploadableSegment>): boolean {
-  if (log.hasNewHorizons === true) return true;
-  const localBytes = log.bytesBelow(pointer.endOffset);
-  const isClean = (log.cleanPoint ?? 0) >= pointer.endOffset;
-  return isClean ? localBytes !== pointer.sizeInBytes : localBytes < pointer.sizeInBytes;
+function isRemoteOutdated(pointer: RemotePointer, log: UploadableLog<UploadableSegment>): boolean {
+  if (log.bytesBelow(pointer.endOffset) < pointer.sizeInBytes) return true;
+  return isFurtherCompacted(compactionBelow(log, pointer.endOffset), pointer);
 }
 
-function planTrim({ sizeInBytes, startOffset }: RemotePointer, history: UploadHistory): UploadPlan<never> | undefined {
-  return sizeInBytes > 0 && startOffset > history.trimmedTo ? { kind: 'trim', segments: [], startOffset } : undefined;
+/** Each cleaning advances the clean point, or removes the tombstones with the earliest delete horizon. */
+function isFurtherCompacted(local: CompactionProgress, remote: CompactionProgress): boolean {
+  if (local.cleanPoint !== remote.cleanPoint) return local.cleanPoint > remote.cleanPoint;
+  return (local.deleteHorizon || Infinity) > (remote.deleteHorizon || Infinity);
+}
+
+function compactionBelow({ compaction }: UploadableLog<UploadableSegment>, endOffset: number): CompactionProgress {
+  return { ...compaction, cleanPoint: Math.min(compaction.cleanPoint, endOffset) };
+}
+
+function planTrim(pointer: RemotePointer, history: UploadHistory): UploadPlan<never> | undefined {
+  const { sizeInBytes, startOffset } = pointer;
+  if (sizeInBytes === 0 || startOffset <= history.trimmedTo) return undefined;
+  return { kind: 'trim', segments: [], startOffset, compaction: pointer };
 }
 
 function firstStep<S extends UploadableSegment>(sealed: Iterable<S>): S[] {

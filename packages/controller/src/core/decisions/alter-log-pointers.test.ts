@@ -39,9 +39,8 @@ function commit(
   const { image } = harness.state;
   const topicId = must(image.topics.get('t')).id;
   const upload = { startOffset: 0, manifest: `m${image.offset}`, stampOffset: image.offset, endOffset: 10 };
-  const partitions = [
-    { topicId, partitionIndex: 0, leaderEpoch: 0, lastEpoch: 0, sizeInBytes: 1, ...upload, ...change },
-  ];
+  const content = { lastEpoch: 0, sizeInBytes: 1, cleanPoint: 0, deleteHorizon: 0 };
+  const partitions = [{ topicId, partitionIndex: 0, leaderEpoch: 0, ...content, ...upload, ...change }];
   const request = { brokerId: 1, brokerEpoch: image.cluster.brokerEpoch(1), partitions };
   return must(harness.decide((context) => decideAlterLogPointers(context, request)).partitions[0]).errorCode;
 }
