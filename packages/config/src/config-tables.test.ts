@@ -20,6 +20,7 @@ const tidelogKeys = new Set([
   'flush.before.ack',
   'log.flush.before.ack',
   'job.queue.enable',
+  'message.offset.gaps.enable',
   'retention.waits.for.groups',
   'retention.waits.max.bytes',
   'share.retry.backoff.ms',

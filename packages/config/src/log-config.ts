@@ -27,6 +27,7 @@ export function logConfigOf(effective: EffectiveConfigs) {
     cleanupPolicy: values['cleanup.policy'],
     maxMessageBytes: values['max.message.bytes'],
     ...decompressionLimits(effective, values),
+    allowsOffsetGaps: values['message.offset.gaps.enable'],
     messageTimestampType: values['message.timestamp.type'],
     messageTimestampBeforeMaxMs: unlimited(values['message.timestamp.before.max.ms']),
     messageTimestampAfterMaxMs: unlimited(values['message.timestamp.after.max.ms']),

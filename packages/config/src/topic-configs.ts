@@ -112,6 +112,9 @@ export const topicSpecs = {
     synonyms: [synonym('message.max.bytes')],
     doc: 'Maximum size of a record batch, after compression.',
   }),
+  'message.offset.gaps.enable': boolean(false, {
+    doc: 'Whether producers may skip offsets, which tidelog mirror does to preserve the offsets of its source.',
+  }),
   'message.timestamp.after.max.ms': long(3_600_000, {
     min: 0,
     synonyms: [synonym('log.message.timestamp.after.max.ms')],

@@ -42,6 +42,7 @@ describe('Controller', () => {
       'metadata.version': 33,
       'group.version': 1,
       'share.version': 2,
+      'offset.gaps.version': 1,
       'transaction.version': 2,
       'eligible.leader.replicas.version': 1,
     });

@@ -1,15 +1,17 @@
 /** The feature levels that this build knows (KIP-584). They determine its formats; see docs/operate/stability.md. */
+import { offsetGapsFeature } from '@tidelog/protocol';
 import { remoteStorageFeature, type FeaturesImage } from './image/metadata-image.ts';
 import type { SupportedFeature } from './metadata-record.ts';
 import { MetadataRecordError, supportedMetadataLevel } from './record-codec.ts';
 
-/** The features of every node, with the levels of Kafka 4.4. A new cluster starts at the highest level of each. */
+/** The features of every node: Kafka 4.4's and Tidelog's own. A new cluster starts at the highest level of each. */
 export const baseFeatures: readonly SupportedFeature[] = [
   { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: supportedMetadataLevel },
   { name: 'group.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
   { name: 'transaction.version', minSupportedVersion: 0, maxSupportedVersion: 2 },
   { name: 'eligible.leader.replicas.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
   { name: 'share.version', minSupportedVersion: 0, maxSupportedVersion: 2 },
+  { name: offsetGapsFeature, minSupportedVersion: 0, maxSupportedVersion: 1 },
 ];
 
 export const knownFeatures: readonly SupportedFeature[] = [

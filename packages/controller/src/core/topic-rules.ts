@@ -1,6 +1,7 @@
 /** The one place where the optional features restrict the config of a topic. */
 import type { DecisionContext } from './decision.ts';
 import { checkQueueConfig, checkQueuePartitions } from './job-queue-rules.ts';
+import { checkOffsetGapsConfig } from './offset-gap-rules.ts';
 import type { MaybeRejection } from './rejection.ts';
 import { checkRegistryTopic } from './schema-registry-rules.ts';
 import { checkTiering, type TopicConfigChange } from './tiering-rules.ts';
@@ -14,6 +15,7 @@ export function checkTopicRules(
   return (
     checkRegistryTopic(change.topic, change.next, partitions) ??
     checkQueueConfig(change) ??
+    checkOffsetGapsConfig(context.image, change) ??
     (partitions === undefined ? undefined : checkQueuePartitions(change.next, partitions)) ??
     checkTiering(context, change)
   );

@@ -5,11 +5,11 @@
  */
 import { Chunks } from '@tidelog/core';
 import {
-  batchesOf,
   batchHeaderLength,
   codecId,
   compress,
   ErrorCode,
+  isGapBatch,
   isTooLarge,
   patchBatch,
   patchTimestamps,
@@ -86,10 +86,11 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
   const unframed = validateClientFrame(header, { available: records.byteLength, maxMessageBytes });
   if (unframed !== undefined) return reject(unframed.error, unframed.detail);
   if (!verifyCrc(records, 0, header)) return reject(ErrorCode.CORRUPT_MESSAGE, 'the batch has an invalid CRC');
-  const wrong = validateClientHeader(header);
+  const wrong = validateClientHeader(header, config);
   if (wrong !== undefined) return reject(wrong.error, wrong.detail);
   const errors = options.validated ?? validateRecords(records, header, validationOf(config, options));
   if (errors.error !== ErrorCode.NONE) return reject(errors.error, errors.detail, errors.recordErrors);
+  if (isGapBatch(header)) return { kind: 'checked', records, header, logAppendTimeMs: -1 };
   const stamped = stampTime(records, header, config, options, errors.maxTimestamp);
   return recompressed(stamped, config);
 }
@@ -130,6 +131,7 @@ function validationOf(
 ): ValidationOptions {
   const byCreateTime = config.messageTimestampType === 'CreateTime';
   return {
+    allowsOffsetGaps: config.allowsOffsetGaps,
     requireKeys: config.cleanupPolicy.includes('compact'),
     timestampWindow: byCreateTime
       ? { earliest: wallNow - config.messageTimestampBeforeMaxMs, latest: wallNow + config.messageTimestampAfterMaxMs }
@@ -324,26 +326,6 @@ export function readMarker(records: Chunks, at: number, header: BatchHeader): Tr
     return { type: name === 'COMMIT' ? 'commit' : 'abort', coordinatorEpoch };
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-  }
-  return undefined;
-}
-
-/** Returns true for an empty batch, and for a marker that a download has written in place of a lost record. */
-function isFiller({ recordCount, isControl, maxTimestamp }: BatchHeader): boolean {
-  return recordCount === 0 || (isControl && maxTimestamp === -1);
-}
-
-/** Returns true if compaction or a loss has removed records from the batch, or between `expectedOffset` and it. */
-export function hasOffsetGap(header: BatchHeader, expectedOffset: number): boolean {
-  return header.baseOffset > expectedOffset || header.recordCount <= header.lastOffsetDelta || isFiller(header);
-}
-
-/** Returns the offset from which compaction has first removed records from batches that continue a log at `from`. */
-export function findOffsetGap(batches: Chunks, from: number): number | undefined {
-  let offset = from;
-  for (const { header } of batchesOf(batches)) {
-    if (hasOffsetGap(header, offset)) return offset;
-    offset = header.nextOffset;
   }
   return undefined;
 }

@@ -25,6 +25,8 @@ export interface LogConfig {
   readonly maxDecompressedMessageBytes: number;
   /** The maximum size of a produced batch after decompression. It depends only on the broker's configuration. */
   readonly maxDecompressedBatchBytes: number;
+  /** If true, a produced batch may have fewer records than offsets. */
+  readonly allowsOffsetGaps: boolean;
   readonly messageTimestampType: MessageTimestampType;
   readonly messageTimestampBeforeMaxMs: number;
   readonly messageTimestampAfterMaxMs: number;
@@ -68,6 +70,7 @@ export const defaultLogConfig: LogConfig = {
   maxMessageBytes: 1_048_588,
   maxDecompressedMessageBytes: 33_554_432,
   maxDecompressedBatchBytes: 33_554_432,
+  allowsOffsetGaps: false,
   messageTimestampType: 'CreateTime',
   messageTimestampBeforeMaxMs: Infinity,
   messageTimestampAfterMaxMs: 3_600_000,

@@ -2,7 +2,7 @@
  * The state that a partition keeps for one producer: its epoch, its last five batches and its open transaction. Entries
  * are immutable, so a failed write is undone by restoring the previous entry.
  */
-import type { BatchHeader } from '@tidelog/protocol';
+import { isGapBatch, type BatchHeader } from '@tidelog/protocol';
 
 /** The number of batches kept for duplicate detection. Producers have at most five requests in flight. */
 const cachedBatches = 5;
@@ -109,7 +109,7 @@ export function withBatch(entry: ProducerEntry | undefined, header: BatchHeader,
     producerId: header.producerId,
     producerEpoch: header.producerEpoch,
     coordinatorEpoch: entry?.coordinatorEpoch ?? -1,
-    lastTimestamp: header.maxTimestamp,
+    lastTimestamp: isGapBatch(header) ? header.baseTimestamp : header.maxTimestamp,
     currentTxnFirstOffset: open < 0 && header.isTransactional ? firstOffset : open,
     batches: appendBatch(known, batch),
   };

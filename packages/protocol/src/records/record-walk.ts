@@ -8,6 +8,8 @@
  * Only a record that spans a chunk boundary is copied.
  */
 import type { Chunks } from '@tidelog/core';
+import type { BatchHeader } from './batch-header.ts';
+import { unusedOffsetsOf } from './offset-gaps.ts';
 import { PieceCursor } from './piece-cursor.ts';
 import { malformedVarint, readVarint, readVarlong, type VarintCursor } from './varint.ts';
 
@@ -32,9 +34,13 @@ const nullLength = 1;
 const malformedHeaders = 'malformed headers in a record';
 
 export interface RecordWalk extends VarintCursor {
-  /** The number of records scanned so far, which is also the expected offset delta of the next record. */
+  /** The number of records scanned so far. */
   index: number;
   readonly recordCount: number;
+  /** The number of the batch's offsets that have no record. */
+  readonly unusedOffsets: number;
+  /** The number of unused offsets before the last scanned record. */
+  unusedOffsetsSeen: number;
   minTimestampDelta: number;
   maxTimestampDelta: number;
   /** True if any record has a null key. */
@@ -62,10 +68,12 @@ interface DeferredHeaders {
   readonly recordIndex: number;
 }
 
-export function newRecordWalk(recordCount: number): RecordWalk {
+export function newRecordWalk(header: BatchHeader): RecordWalk {
   return {
     index: 0,
-    recordCount,
+    recordCount: header.recordCount,
+    unusedOffsets: unusedOffsetsOf(header),
+    unusedOffsetsSeen: 0,
     minTimestampDelta: Infinity,
     maxTimestampDelta: -Infinity,
     sawNullKey: false,
@@ -151,12 +159,14 @@ function walkAcross(cursor: PieceCursor, walk: RecordWalk): number {
 /** Scans the records that lie entirely within [start, end) and returns the position after the last one. */
 function walkRun(bytes: Buffer, start: number, end: number, walk: RecordWalk): number {
   const { recordCount } = walk;
+  // The fast path expects each offset delta to equal the record's index, so a sparse batch never takes it.
+  const quickEnd = walk.unusedOffsets === 0 ? end : 0;
   let at = start;
   let index = walk.index;
   let min = walk.minTimestampDelta;
   let max = walk.maxTimestampDelta;
   while (index < recordCount) {
-    quick: if (at + maxQuickHead <= end) {
+    quick: if (at + maxQuickHead <= quickEnd) {
       let p = at;
       let length = bytes[p++] as number;
       if (length >= 0x80) length = (length & 0x7f) | ((bytes[p++] as number) << 7);
@@ -228,8 +238,9 @@ function walkRecord(bytes: Buffer, start: number, end: number, walk: RecordWalk)
   const timestampDelta = readVarlong(bytes, walk, recordEnd);
   if (timestampDelta === malformedVarint) return fail(walk, 'malformed timestamp delta in a record', start);
   const offsetDelta = readVarint(bytes, walk, recordEnd);
-  if (offsetDelta !== walk.index)
-    return fail(walk, `record offset delta is ${offsetDelta}, expected ${walk.index}`, start);
+  const misplaced = wrongOffsetDelta(offsetDelta, walk);
+  if (misplaced !== undefined) return fail(walk, misplaced, start);
+  walk.unusedOffsetsSeen = offsetDelta - walk.index;
   if (!skipField(bytes, walk, recordEnd, true)) return fail(walk, 'invalid key length in a record', start);
   const keyIsNull = walk.skipped === -1;
   if (!skipField(bytes, walk, recordEnd, true)) return fail(walk, 'invalid value length in a record', start);
@@ -244,6 +255,14 @@ function walkRecord(bytes: Buffer, start: number, end: number, walk: RecordWalk)
   if (timestampDelta < walk.minTimestampDelta) walk.minTimestampDelta = timestampDelta;
   if (timestampDelta > walk.maxTimestampDelta) walk.maxTimestampDelta = timestampDelta;
   return recordEnd;
+}
+
+/** Offset deltas must increase, and the last record must have the batch's last offset. */
+function wrongOffsetDelta(offsetDelta: number, walk: RecordWalk): string | undefined {
+  const max = walk.index + walk.unusedOffsets;
+  const min = walk.index === walk.recordCount - 1 ? max : walk.index + walk.unusedOffsetsSeen;
+  if (offsetDelta >= min && offsetDelta <= max) return undefined;
+  return `record offset delta is ${offsetDelta}, expected ${min === max ? min : `${min} to ${max}`}`;
 }
 
 function trailingBytes(count: number): string {

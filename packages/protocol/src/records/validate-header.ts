@@ -7,10 +7,16 @@
  */
 import { ErrorCode } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
+import { isGapBatch, maxOffsetsPerBatch, unusedOffsetsOf } from './offset-gaps.ts';
 
 export interface BatchError {
   readonly error: ErrorCode;
   readonly detail: string;
+}
+
+export interface OffsetRules {
+  /** True if a batch may have fewer records than offsets (message.offset.gaps.enable). */
+  readonly allowsOffsetGaps?: boolean;
 }
 
 export interface HeaderLimits {
@@ -41,18 +47,29 @@ export function validateClientFrame(header: BatchHeader, limits: HeaderLimits): 
 }
 
 /** Checks the header fields that the CRC covers. Returns undefined if they are valid for a produced batch. */
-export function validateClientHeader(header: BatchHeader): BatchError | undefined {
-  return validateCounts(header) ?? validateProducer(header) ?? validateAttributes(header);
+export function validateClientHeader(header: BatchHeader, rules: OffsetRules = {}): BatchError | undefined {
+  return validateCounts(header, rules) ?? validateProducer(header) ?? validateAttributes(header);
 }
 
-/** Checks that the record count matches the last offset delta, as it must in a batch that was not compacted. */
-export function validateCounts(header: BatchHeader): BatchError | undefined {
+/** Checks that the record count matches the last offset delta, unless the batch may skip offsets. */
+export function validateCounts(header: BatchHeader, { allowsOffsetGaps }: OffsetRules): BatchError | undefined {
   const { recordCount, lastOffsetDelta } = header;
+  if (allowsOffsetGaps === true && recordCount >= 0 && unusedOffsetsOf(header) > 0) return validateGaps(header);
   if (recordCount <= 0) return invalid(`invalid record count ${recordCount}: a batch must have at least one record`);
   if (lastOffsetDelta !== recordCount - 1) {
     return invalid(`last offset delta ${lastOffsetDelta} does not match the record count ${recordCount}`);
   }
   return undefined;
+}
+
+function validateGaps(header: BatchHeader): BatchError | undefined {
+  const offsetCount = header.lastOffsetDelta + 1;
+  if (offsetCount > maxOffsetsPerBatch)
+    return invalid(`the batch spans ${offsetCount} offsets, but the maximum is ${maxOffsetsPerBatch}`);
+  if (header.isTransactional) return invalid('a transactional batch cannot skip offsets');
+  if (header.recordCount > 0) return undefined;
+  if (isGapBatch(header) && header.maxTimestamp === -1 && header.codec === 'none') return undefined;
+  return invalid('an empty batch must have a base timestamp, a maximum timestamp of -1 and no compression');
 }
 
 function validateProducer({

@@ -14,7 +14,7 @@ import { decompressInSteps } from './compression.ts';
 import { PieceCursor } from './piece-cursor.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { newRecordWalk, walkRecords, walkRecordsInSteps, type RecordWalk } from './record-walk.ts';
-import { minTimestamp, validateCounts, validateTimestamps } from './validate-header.ts';
+import { minTimestamp, validateCounts, validateTimestamps, type OffsetRules } from './validate-header.ts';
 import { readVarint } from './varint.ts';
 
 interface RecordError {
@@ -40,7 +40,7 @@ export interface Decompressed {
   readonly maxBytes: number;
 }
 
-export interface ValidationOptions {
+export interface ValidationOptions extends OffsetRules {
   /** True if every record must have a key, as in a compacted topic. */
   readonly requireKeys: boolean;
   /** The allowed range of record timestamps, inclusive, in Unix milliseconds. */
@@ -90,7 +90,7 @@ export function validateRecordsUpTo(
   options: ValidationOptions,
   limit: StepLimit,
 ): RecordErrors | undefined {
-  const wrong = checkHeaders(batch, header);
+  const wrong = checkHeaders(batch, header, options);
   if (wrong !== undefined) return wrong;
   const { codec } = header;
   if (codec === 'none') return validatePayload(batch, batchHeaderLength, header, options);
@@ -125,7 +125,8 @@ export function* validateRecordsInSteps(
   options: ValidationOptions,
 ): Generator<undefined, RecordErrors, undefined> {
   const { codec } = header;
-  if (codec === 'unknown' || checkHeaders(batch, header) !== undefined) return validateRecords(batch, header, options);
+  if (codec === 'unknown' || checkHeaders(batch, header, options) !== undefined)
+    return validateRecords(batch, header, options);
   if (codec === 'none') return yield* validatePayloadInSteps(batch.slice(batchHeaderLength), header, options);
   const allowed = allowedBytes(options);
   if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
@@ -178,12 +179,12 @@ function checkRecordSizes(result: RecordErrors, payload: Buffer, options: Valida
   return findOversizedRecord(payload, maxRecordBytes) ?? result;
 }
 
-function checkHeaders(batch: Chunks, header: BatchHeader): RecordErrors | undefined {
+function checkHeaders(batch: Chunks, header: BatchHeader, rules: OffsetRules): RecordErrors | undefined {
   if (header.sizeInBytes !== batch.byteLength || batch.byteLength < batchHeaderLength) {
     const detail = `invalid batch size ${header.sizeInBytes}: ${batch.byteLength} bytes were received`;
     return rejected(ErrorCode.CORRUPT_MESSAGE, detail);
   }
-  const wrong = validateCounts(header) ?? validateTimestamps(header);
+  const wrong = validateCounts(header, rules) ?? validateTimestamps(header);
   if (wrong !== undefined) return rejected(wrong.error, wrong.detail);
   if (header.codec !== 'zstd') return undefined;
   const framingError = findZstdFramingError(batch.contiguous(batchHeaderLength, batch.byteLength - batchHeaderLength));
@@ -209,7 +210,7 @@ function findOversizedRecord(payload: Buffer, maxRecordBytes: number): RecordErr
 const budgetExhausted = 'earlier batches in this request exhausted the per-request decompression limit';
 
 function validatePayload(bytes: Chunks, start: number, header: BatchHeader, options: ValidationOptions): RecordErrors {
-  const walk = newRecordWalk(header.recordCount);
+  const walk = newRecordWalk(header);
   walkRecords(bytes, start, walk);
   return resultOf(walk, header, options) ?? runSteps(findRecordErrors(bytes.slice(start), header, options));
 }
@@ -219,7 +220,7 @@ function* validatePayloadInSteps(
   header: BatchHeader,
   options: ValidationOptions,
 ): Generator<undefined, RecordErrors, undefined> {
-  const walk = newRecordWalk(header.recordCount);
+  const walk = newRecordWalk(header);
   yield* walkRecordsInSteps(new PieceCursor(payload, 0), walk, bytesPerStep);
   return resultOf(walk, header, options) ?? (yield* findRecordErrors(payload, header, options));
 }

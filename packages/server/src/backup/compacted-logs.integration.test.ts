@@ -4,7 +4,9 @@ import type { NodeSettings } from '@tidelog/config';
 import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
 import { pause } from '@tidelog/core/testing';
 import { batchesOf, buildBatch, ErrorCode, Fetch } from '@tidelog/protocol';
+import { sparseBatch } from '@tidelog/protocol/testing';
 import { MemoryBucket } from '@tidelog/remote';
+import { produceBatches } from '@tidelog/testing/internal';
 import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, clock, eventually, numbers } from '../testing/backed-up-cluster.ts';
 
@@ -733,4 +735,26 @@ test('a restore commits all parts of a committing transaction that spans two ser
   for (const key of cluster.keys('tail')) if (bucket.objects.get(key)?.includes('l=lost')) bucket.objects.delete(key);
   await using restored = await BackedUpCluster.restore(bucket, 1, { skipsCorrupt: true });
   expect(await restored.consume('table')).toEqual(['a=0', 'b=0', 'c=0', 'd=0']);
+});
+
+test('a follower notices records that were removed only inside a batch, and uploads the log as leader', async () => {
+  await using cluster = await start([2, 3]);
+  await put(cluster, 'a=0');
+  await compact(cluster, 2);
+  await eventually(() => logOn(cluster, 2).tier.remote?.endOffset).toBe(1);
+  await cluster.stop(3);
+  await setCopyDisable(cluster, 2, true);
+  await produceBatches(cluster.kafka, 'table', [sparseBatch(['b=0', 'c=0']), sparseBatch(['b=1'])]);
+  await compact(cluster, 2);
+  await cluster.start(3);
+  await eventually(() => cluster.partition('table')?.isr).toHaveLength(2);
+  expect(logOn(cluster, 3).compactionEnd).toBe(4);
+
+  await cluster.stop(2);
+  await setCopyDisable(cluster, 3, false);
+  await eventually(() => (logOn(cluster, 3).roll(), logOn(cluster, 3).tier.remote?.endOffset)).toBe(4);
+  await cluster.backedUp();
+  cluster.kill();
+  await using restored = await BackedUpCluster.restore(cluster.bucket);
+  expect(await restored.consume('table')).toEqual(['a=0', 'c=0', 'b=1']);
 });

@@ -5,6 +5,9 @@
  */
 import { double, string, topic, type Kafka } from '@tidelog/client';
 import { must } from '@tidelog/core';
+import { offsetGapsFeature } from '@tidelog/protocol';
+import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
+import { produceBatches } from '@tidelog/testing/internal';
 import { expect } from 'vitest';
 import { eventually, numbers, smallSegments } from './backed-up-cluster.ts';
 import { dayMs, type FixtureNode } from './fixture-node.ts';
@@ -70,6 +73,23 @@ const tiering: Feature = {
     expect(await consume(kafka, name)).toEqual(numbers(1, 7));
   },
 };
+
+const gaps: Feature = {
+  async write({ kafka }, name) {
+    if (!(await supportsGaps(kafka))) return;
+    await kafka.admin.createTopics({ [name]: { config: { 'message.offset.gaps.enable': true, 'retention.ms': -1 } } });
+    await produceBatches(kafka, name, [...gapBatches(100), sparseBatch({ 3: 'a', 50: 'b' }), ...gapBatches(9)]);
+  },
+  async check({ kafka }, name) {
+    if (!(await supportsGaps(kafka))) return;
+    await using consumer = kafka.consumer({ topics: [name], stopAtEnd: true });
+    expect(await Array.fromAsync(consumer, ({ offset }) => offset)).toEqual([103, 150]);
+  },
+};
+
+async function supportsGaps({ admin }: Kafka): Promise<boolean> {
+  return (await admin.describeFeatures())[offsetGapsFeature]?.level === 1;
+}
 
 async function abort(kafka: Kafka, name: string): Promise<void> {
   await using producer = kafka.producer({ transactionalId: name });
@@ -270,6 +290,7 @@ const features = {
   compression,
   compaction,
   tiering,
+  gaps,
   groups,
   transform,
   queue,

@@ -65,7 +65,7 @@ export class LogScan {
     let end = offset;
     const stoppedAt = this.isReadAheadStopped ? offset : Infinity;
     for (const batch of batches) {
-      // Compaction has removed the batches in between.
+      // The offsets in between were compacted or skipped.
       if (batch.firstOffset > end) this.archive(end, batch.firstOffset - 1);
       if (!batch.isVisible) this.archive(batch.firstOffset, batch.lastOffset);
       end = batch.lastOffset + 1;

@@ -86,10 +86,40 @@ describe('UpdateFeatures', () => {
     expect(harness.nextOffset).toBe(before);
   });
 
+  describe('offset.gaps.version', () => {
+    const feature = 'offset.gaps.version';
+    const configs = { 'message.offset.gaps.enable': 'true' };
+
+    it('keeps a topic from allowing gaps until every broker supports them', () => {
+      const harness = new CoreHarness({ bootstrapFeatures: new Map([[feature, 0]]) });
+      harness.bringUp([1]);
+      harness.register(2, { features: managedFeatures(harness.settings).filter(({ name }) => name !== feature) });
+      expect(update(harness, feature, 1)).toBe(ErrorCode.INVALID_UPDATE_VERSION);
+      expect(harness.createTopic('t', { configs }).errorCode).toBe(ErrorCode.INVALID_CONFIG);
+      harness.decide((context) => decideUnregisterBroker(context, { brokerId: 2 }));
+      expect(update(harness, feature, 1)).toBe(0);
+      expect(harness.createTopic('t', { configs }).errorCode).toBe(0);
+    });
+
+    it('allows no gaps in an internal topic or a job queue', () => {
+      const queue = { ...configs, 'job.queue.enable': 'true', 'cleanup.policy': 'compact' };
+      expect(cluster().createTopic('__consumer_offsets', { configs }).errorCode).toBe(ErrorCode.INVALID_CONFIG);
+      expect(cluster().createTopic('jobs', { configs: queue }).errorCode).toBe(ErrorCode.INVALID_CONFIG);
+    });
+
+    it('has only an unsafe downgrade, and none while a topic allows gaps', () => {
+      expect(update(cluster(), feature, 0, 2)).toBe(ErrorCode.INVALID_UPDATE_VERSION);
+      expect(update(cluster(), feature, 0, 3)).toBe(0);
+      const harness = cluster();
+      harness.createTopic('t', { configs });
+      expect(update(harness, feature, 0, 3)).toBe(ErrorCode.INVALID_UPDATE_VERSION);
+    });
+  });
+
   it('rejects a level that a broker does not support', () => {
     const harness = new CoreHarness({ bootstrapFeatures: new Map([['metadata.version', 25]]) });
     const old = { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 26 };
-    const others = [elr, 'group.version', 'transaction.version', 'share.version'].map((name) => {
+    const others = [elr, 'group.version', 'transaction.version', 'share.version', 'offset.gaps.version'].map((name) => {
       return { name, minSupportedVersion: 0, maxSupportedVersion: 2 };
     });
     harness.register(1, { features: [old, ...others] });
