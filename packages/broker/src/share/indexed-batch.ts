@@ -1,6 +1,8 @@
 /** Trims a record batch to the part that a share consumer has acquired. See docs/design/share-groups.md. */
 import { Chunks, must, type Stepped } from '@tidelog/core';
 import { attributeBits, batchHeaderLength, RecordCursor, writeBatchHeader, type BatchHeader } from '@tidelog/protocol';
+import type { LogBatch } from './core/log-scan.ts';
+import type { OffsetRange } from './core/range-list.ts';
 
 /** The index has the position of every 64th record. */
 const indexInterval = 64;
@@ -47,6 +49,28 @@ export class IndexedBatch {
     const first = this.#find((record) => record.offset >= firstOffset);
     const excess = this.#find((record, end) => record.offset > first.offset && end > first.position + maxBytes);
     return excess.offset - 1;
+  }
+
+  /**
+   * Returns the runs of consecutive records in a range, for at most `maxRecords` records. If the range ends with a gap
+   * after those records, the gap follows as an invisible run.
+   */
+  runsIn({ firstOffset, lastOffset }: OffsetRange, maxRecords: number): LogBatch[] {
+    const start = this.#find((record) => record.offset >= firstOffset);
+    const record = this.#cursorAt(start.position);
+    const runs: { firstOffset: number; lastOffset: number; isVisible: boolean }[] = [];
+    for (let index = start.index; index < this.#header.recordCount; index++) {
+      if (index - start.index === maxRecords) return runs;
+      record.next();
+      const { offset } = record;
+      if (offset > lastOffset) break;
+      const run = runs.at(-1);
+      if (run?.lastOffset === offset - 1) run.lastOffset = offset;
+      else runs.push({ firstOffset: offset, lastOffset: offset, isVisible: true });
+    }
+    const gapStart = (runs.at(-1)?.lastOffset ?? firstOffset - 1) + 1;
+    if (gapStart <= lastOffset) runs.push({ firstOffset: gapStart, lastOffset, isVisible: false });
+    return runs;
   }
 
   /**

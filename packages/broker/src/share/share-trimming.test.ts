@@ -72,3 +72,36 @@ test('a member that disconnects while its request indexes a batch acquires nothi
   resume();
   expect([await interrupted, await waiting]).toEqual(['', '0-1#1']);
 });
+
+describe('batches that are mostly gaps', () => {
+  const topic = { 'message.offset.gaps.enable': true };
+  const at = (...offsets: number[]) => offsets.map((offset) => ({ offset }));
+
+  test.for([0, 1])('are acquired by their records in acquire mode %d', async (shareAcquireMode) => {
+    const queue = await broker.createQueue({ topic });
+    await queue.add(1);
+    await queue.add(at(4999, 5000, 89_999, 999_999), { codec: 'gzip' });
+    await queue.add(at(999_999));
+    const options = { maxRecords: 4, shareAcquireMode };
+    expect(await queue.member('a').fetch(options)).toBe('0-0#1 5000-5001#1 90000-90000#1');
+    expect(await queue.member('b').fetch(options)).toBe('1000000-1000000#1 2000000-2000000#1');
+  });
+
+  test('redeliver only released records, and need no acknowledgement of their gaps', async () => {
+    const queue = await broker.createQueue({ topic });
+    await queue.add(at(100, 200, 300));
+    const member = queue.member('a');
+    expect(await member.fetch()).toBe('100-100#1 200-200#1 300-300#1');
+    await member.acknowledge(acknowledgement('ACCEPT', 100), acknowledgement('RELEASE', 200));
+    expect(await member.fetch()).toBe('200-200#2');
+    await member.acknowledge(acknowledgement('ACCEPT', 200), acknowledgement('ACCEPT', 300));
+    expect(await queue.persisted()).toMatchObject({ startOffset: 301, stateBatches: [] });
+  });
+
+  test('lose no record when MaxBytes ends a fetch inside them', async () => {
+    const queue = await broker.createQueue({ topic });
+    await queue.add(at(100, 200, 300).map((record) => ({ ...record, value: Buffer.alloc(30_000) })));
+    expect(await queue.member('a').fetch({ maxBytes: 65_536 })).toBe('100-100#1 200-200#1');
+    expect(await queue.member('b').fetch({ maxBytes: 65_536 })).toBe('300-300#1');
+  });
+});
