@@ -127,7 +127,7 @@ export class PartitionReader {
     let size = 0;
     for (const { header, bytes, isVisible } of batches) {
       if (!isVisible || header.recordCount === 0) continue;
-      const { codec, baseOffset, nextOffset, sizeInBytes } = header;
+      const { codec, baseOffset, sizeInBytes } = header;
       if (codec === 'unknown') {
         throw new KafkaError('UNSUPPORTED_COMPRESSION_TYPE', `The batch at offset ${baseOffset} has an unknown codec`);
       }
@@ -135,10 +135,8 @@ export class PartitionReader {
       // Blocking the console's own thread leaves the process's thread pool to the broker's disk I/O.
       const payload = decompress(codec, stored, defaultMaxRecordsBytes);
       size += payload.length;
-      let [from, to] = [Math.max(range.from, baseOffset), Math.min(range.to, nextOffset)];
-      while (from < to) {
-        const count = Math.min(maxDecodedRecords, to - from);
-        const part = isForward ? { from, to: (from += count) } : { to, from: (to -= count) };
+      const parts = await this.#split(new RecordCursor(payload, header), header.recordCount, range);
+      for (const part of isForward ? parts : parts.reverse()) {
         const records = await this.#decode(new RecordCursor(payload, header), part);
         for (const record of isForward ? records : records.reverse()) group.push(record);
         if (group.length < groupRecords && size < groupBytes) continue;
@@ -147,6 +145,21 @@ export class PartitionReader {
       }
     }
     yield group;
+  }
+
+  /** Splits the range by the batch's records, because a sparse batch can have millions of offsets per record. */
+  async #split(cursor: RecordCursor, recordCount: number, { from, to }: OffsetRange): Promise<OffsetRange[]> {
+    if (recordCount <= maxDecodedRecords) return [{ from, to }];
+    const parts: OffsetRange[] = [];
+    let start = from;
+    for (let count = 0; cursor.next() && cursor.offset < to; count++) {
+      if (count % maxDecodedRecords === 0 && cursor.offset > start) {
+        parts.push({ from: start, to: cursor.offset });
+        start = cursor.offset;
+      }
+      if (count % 1024 === 0 && this.#scheduler.mustYield) await this.#scheduler.yield();
+    }
+    return [...parts, { from: start, to }];
   }
 
   async #decode(cursor: RecordCursor, { from, to }: OffsetRange): Promise<BatchRecord[]> {

@@ -1,6 +1,8 @@
 import { Kafka } from '@tidelog/client';
 import { createNodeWorld, Scheduler, SeededRandom } from '@tidelog/core';
+import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
 import { createCluster, type TestCluster } from '@tidelog/testing';
+import { produceBatches } from '@tidelog/testing/internal';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RecordPage, RecordView } from '../api/records.ts';
 import { DecoderThread } from '../decoders/decoder-thread.ts';
@@ -231,4 +233,12 @@ test('records that are only in tiered storage are found in both directions', asy
   await expect.poll(() => client.admin.listOffsets({ tiered: 'earliest-local' })).toEqual({ tiered: { 0: 3 } });
   expect(textsOf([await read({ topic: 'tiered' }, Infinity, client)])).toEqual(values.toReversed());
   expect(textsOf([await read({ topic: 'tiered', from: 'oldest' }, Infinity, client)])).toEqual(values);
+});
+
+test('pages cross skipped offsets in both directions', async () => {
+  await kafka.admin.createTopics({ copy: { config: { 'message.offset.gaps.enable': true, 'retention.ms': -1 } } });
+  const batches = [sparseBatch({ 7: 'a', 200_000_000: 'b' }), ...gapBatches(5e9), sparseBatch({ 5: 'c' })];
+  await produceBatches(kafka, 'copy', [...gapBatches(5e9), ...batches, ...gapBatches(1e9)]);
+  expect(textsOf(await readAll({ topic: 'copy', from: 'oldest', limit: 1 }))).toEqual(['a', 'b', 'c']);
+  expect(textsOf(await readAll({ topic: 'copy', limit: 1 }))).toEqual(['c', 'b', 'a']);
 });
