@@ -258,10 +258,10 @@ test.each([
   standalone.register(3, [], { endPoints, fenced: true });
   await until(() => replicas.image.cluster.broker(3) !== undefined, 'the registrations');
   if (isSuperseded) await until(() => replicas.withdrawal !== 'none', 'the withdrawal');
-  const closeAfterResponse = vi.fn<() => void>();
-  const { brokers } = await standalone.request(Metadata, { topics: [] }, { closeAfterResponse });
+  const closeAfter = vi.fn<(delayMs: number) => void>();
+  const { brokers } = await standalone.request(Metadata, { topics: [] }, { closeAfter });
   expect(new Set(brokers.map(({ nodeId }) => nodeId))).toEqual(new Set(ids));
-  expect(closeAfterResponse).toHaveBeenCalledTimes(isSuperseded ? 1 : 0);
+  expect(closeAfter.mock.calls).toEqual(isSuperseded ? [[1000]] : []);
 });
 
 test('a leader that has withdrawn refers its clients to the next in-sync replica', async () => {
@@ -278,8 +278,8 @@ test('a leader that has withdrawn refers its clients to the next in-sync replica
   await until(() => replicas.image.topics.get('t') !== undefined && replicas.withdrawal !== 'none', 'the withdrawal');
   const { topics } = await standalone.request(Metadata, { topics: null });
   expect(topics[0]?.partitions).toMatchObject([
-    { leaderId: 2, errorCode: ErrorCode.NONE },
-    { leaderId: 3, errorCode: ErrorCode.NONE },
+    { leaderId: 2, isrNodes: [2, 3], errorCode: ErrorCode.NONE },
+    { leaderId: 3, isrNodes: [3], errorCode: ErrorCode.NONE },
     { leaderId: -1, errorCode: ErrorCode.LEADER_NOT_AVAILABLE },
   ]);
 });

@@ -65,6 +65,6 @@ export interface RequestContext {
    * compete with those of clients for memory.
    */
   exemptFromQuotas(): void;
-  /** Closes the connection after the responses to this request and the others in flight. No further request is read. */
-  closeAfterResponse(): void;
+  /** Stops reading after `delayMs`, and closes the connection once it has responded. Later calls have no effect. */
+  closeAfter(delayMs: Millis): void;
 }

@@ -79,7 +79,7 @@ export class ShellHarness {
       inSteps: (steps) => Scheduler.of(this.world).run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
-      closeAfterResponse: () => undefined,
+      closeAfter: () => undefined,
       ...context,
     };
     return (await handler.handle(request as never, whole)) as ResponseInputOf<A>;
