@@ -195,7 +195,7 @@ export class SimCluster {
 
   #onFatal(node: SimNode, error: Error): void {
     this.note(`node ${node.id} exits with a fatal error: ${error.message}`);
-    if (node.activeDiskFaults > 0 || (node.state === 'starting' && node.hasFullVolume)) {
+    if (node.activeDiskFaults > 0 || (node.isStarting && node.hasFullVolume)) {
       return this.exempt('failure during a disk fault');
     }
     if (!node.isVoter && error.message.includes('follows a quorum recovery')) {

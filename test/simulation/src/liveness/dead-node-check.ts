@@ -9,9 +9,12 @@
 import { must as defined, type SeededRandom } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
+import { derivedFileFaults } from '../faults/derived-file-faults.ts';
 import { pick } from '../faults/fault.ts';
 import { endProcess, pickStep, type Ending } from '../faults/interruptions.ts';
 import { inSyncEverywhere } from '../faults/loss-budget.ts';
+import type { Nemesis } from '../faults/nemesis.ts';
+import { minInsyncChange } from '../faults/operator-faults.ts';
 import { must } from '../run-steps.ts';
 import { churnTopic } from '../workload/churn.ts';
 import { Majority, type Partition } from './majority.ts';
@@ -32,10 +35,12 @@ const settleMs = 3000;
 export class DeadNodeCheck {
   readonly #cluster: SimCluster;
   readonly #random: SeededRandom;
+  readonly #nemeses: readonly Nemesis[];
 
-  constructor(cluster: SimCluster, random: SeededRandom) {
+  constructor(cluster: SimCluster, random: SeededRandom, nemeses: readonly Nemesis[]) {
     this.#cluster = cluster;
     this.#random = random;
+    this.#nemeses = nemeses;
   }
 
   /** The caller must start the dead node afterward. */
@@ -50,7 +55,9 @@ export class DeadNodeCheck {
     const covered = diesNow ? await this.#dieNow(dead, majority) : await this.#dieLater(dead, majority, operate);
     using _ = majority.watch();
     await this.#interruptRestarts(majority);
-    const served = await majority.serve(({ key }) => covered.some((partition) => partition.key === key));
+    const served = await majority.serve(
+      (partition) => covered.some(({ key }) => key === partition.key) || hasEligibleSurvivor(partition, dead),
+    );
     if (served.length === majority.partitions().length)
       await must(cluster, 'the clients make progress without the dead node', progress(), withinMs);
     cluster.note(`node ${dead.id} returns; the others have served ${served.length} partitions`);
@@ -61,7 +68,7 @@ export class DeadNodeCheck {
   async #dieNow(dead: SimNode, majority: Majority): Promise<Partition[]> {
     this.#kill(dead);
     const isCovered = (partition: Partition): boolean =>
-      this.#survivesAnyCrash(partition) || [...partition.isr, ...partition.elr].some((id) => id !== dead.id);
+      this.#survivesAnyCrash(partition) || hasEligibleSurvivor(partition, dead);
     await majority.serve(isCovered);
     await this.#cluster.runUntil(() => false, settleMs);
     return await majority.serve(isCovered);
@@ -124,8 +131,14 @@ export class DeadNodeCheck {
    */
   #survivesAnyCrash({ topic, minInsyncReplicas }: Partition): boolean {
     const { settings, budget } = this.#cluster;
-    const mayBeIneligible =
-      budget.wasUsed || settings.derivedFileFaults || settings.operatorFaults || topic === churnTopic;
+    const hasEndedEligibility = [...derivedFileFaults, minInsyncChange].some(({ name }) =>
+      this.#nemeses.some(({ injected }) => injected.has(name)),
+    );
+    const mayBeIneligible = budget.wasUsed || hasEndedEligibility || topic === churnTopic;
     return settings.flushBeforeAck && minInsyncReplicas >= 2 && !mayBeIneligible;
   }
+}
+
+function hasEligibleSurvivor({ isr, elr }: Partition, dead: SimNode): boolean {
+  return [...isr, ...elr].some((id) => id !== dead.id);
 }
