@@ -12,6 +12,7 @@ As root on Debian or Ubuntu, it installs system packages with apt-get. Otherwise
 Other downloads are kept in ~/.cache/tidelog.`;
 
 const forLongTestsOnly: readonly ToolName[] = [
+  'aiokafka',
   'arm64-node',
   'bun',
   'confluent-node-serializers',

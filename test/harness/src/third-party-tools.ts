@@ -69,6 +69,8 @@ const tools = {
   'kafka-streams': { programs: [javac], download: fromMaven('kafka-streams', ['kafka-streams']) },
   /** The PYTHONPATH of `confluent_kafka`, which bundles librdkafka. */
   librdkafka: { programs: [python], download: fromPypi('confluent-kafka', '2.16.1') },
+  /** The PYTHONPATH of `aiokafka`. */
+  aiokafka: { programs: [python], download: fromPypi('aiokafka', '0.15.0') },
   /** The PYTHONPATH of pytest, which has the command in `bin`. */
   pytest: { programs: [python], download: fromPypi('pytest', '8.4.2') },
   /** The PYTHONPATH of `confluent_kafka` with its schema registry client and serializers. */
