@@ -84,3 +84,12 @@ test('the message rate counts records, not offsets', async () => {
   await append([...gapBatches(10), sparseBatch({ 5: 'a', 9: 'b' })]);
   expect(cluster.broker(1).replicas.topicMetrics.of('copy').messagesIn).toBe(2);
 });
+
+test('a read that ends inside the batch after a gap does not skip that batch', async () => {
+  const waiting = read(0, { position: { partitionMaxBytes: 150 }, maxWaitMs: 60_000 });
+  await pause(10);
+  // The tail cache returns a partial batch only from an append of several batches, as replication makes them.
+  const batches = [10, 11].map((baseOffset) => sparseBatch(['a'.repeat(50)], { baseOffset, partitionLeaderEpoch: 0 }));
+  logOn(1).append(Chunks.of(...gapBatches(10), ...batches), { origin: 'replication', leaderEpoch: 0, wallNow: 0 });
+  expect(await waiting).toEqual(['10']);
+});

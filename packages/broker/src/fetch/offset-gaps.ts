@@ -21,8 +21,15 @@ export function isMostlyGaps(header: BatchHeader): boolean {
   return header.recordCount > 0 && unusedOffsetsOf(header) > Math.max(header.recordCount, negligibleOffsets);
 }
 
-export function hasOnlyEmptyBatches(records: Chunks): boolean {
-  return readBatchHeader(records)?.recordCount === 0 && !hasRecordsFrom(records, 0);
+/** Returns the offset after the complete batches if all of them are empty, and otherwise undefined. */
+export function endOfEmptyBatches(records: Chunks): number | undefined {
+  if (readBatchHeader(records)?.recordCount !== 0) return undefined;
+  let end: number | undefined;
+  for (const { header } of batchesOf(records)) {
+    if (header.recordCount > 0) return undefined;
+    end = header.nextOffset;
+  }
+  return end;
 }
 
 /**

@@ -10,7 +10,7 @@ export function sparseBatch(
   { timestamp = fixedTime, ...input }: Partial<BatchInput> & { readonly timestamp?: number } = {},
 ): Buffer {
   const records = Object.entries(values).map(([delta, value]) => ({
-    offset: Number(delta),
+    offset: (input.baseOffset ?? 0) + Number(delta),
     key: Buffer.from(value.replace(/=.*/s, '')),
     value: Buffer.from(value),
     timestamp,
