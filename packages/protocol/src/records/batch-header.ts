@@ -128,7 +128,7 @@ function int16(bytes: Buffer, at: number): number {
   return ((byte(bytes, at) << 24) | (byte(bytes, at + 1) << 16)) >> 16;
 }
 
-function int32(bytes: Buffer, at: number): number {
+export function int32(bytes: Buffer, at: number): number {
   return (byte(bytes, at) << 24) | (byte(bytes, at + 1) << 16) | (byte(bytes, at + 2) << 8) | byte(bytes, at + 3);
 }
 

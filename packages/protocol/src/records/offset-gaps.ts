@@ -6,7 +6,7 @@
  *   gap batch      has no records
  */
 import type { Chunks } from '@tidelog/core';
-import { batchHeaderLength, batchLengthOverhead, type BatchHeader } from './batch-header.ts';
+import { batchHeaderLength, batchLengthOverhead, int32, type BatchHeader } from './batch-header.ts';
 import { writeBatchHeader } from './write-header.ts';
 
 /** At level 1 of this feature, a topic can set message.offset.gaps.enable. */
@@ -70,8 +70,8 @@ export function hasEmptyBatch(batches: Chunks): boolean {
       const isSplit = position + batchHeaderLength > pieceEnd;
       const bytes = isSplit ? batches.contiguous(position, batchHeaderLength) : piece;
       const at = isSplit ? 0 : position - pieceStart;
-      if (bytes.readInt32BE(at + recordCountAt) === 0) return true;
-      position += batchLengthOverhead + bytes.readUInt32BE(at + batchLengthAt);
+      if (int32(bytes, at + recordCountAt) === 0) return true;
+      position += batchLengthOverhead + (int32(bytes, at + batchLengthAt) >>> 0);
     }
     pieceStart = pieceEnd;
   }
