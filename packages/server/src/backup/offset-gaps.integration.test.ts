@@ -63,6 +63,19 @@ test('a follower keeps its log at a gap, also after the setting is removed', asy
   expect(cluster.lines.filter(({ message }) => message.includes('has compacted'))).toEqual([]);
 });
 
+test('a follower can start inside a gap batch', async () => {
+  await using cluster = await startCopy({ 'remote.storage.enable': false }, 3);
+  await cluster.stop(2);
+  await append(cluster, 'a', 'b');
+  await append(cluster, 'c', 'd');
+  await cluster.kafka.admin.deleteRecords({ copy: { 0: start + 700 } });
+  await cluster.start(2);
+  await eventually(() => cluster.partition('copy')?.isr).toHaveLength(3);
+  await cluster.stop(1);
+  expect(await offsetsOf(cluster)).toEqual([1100, 1499, 2000]);
+  expect(logOn(cluster, 2).logStartOffset).toBe(start + 700);
+});
+
 test('a tiered log is read, searched, trimmed and restored with its offsets', async () => {
   await using cluster = await startCopy({ ...smallSegments, 'local.retention.bytes': 0 });
   const { admin } = cluster.kafka;
