@@ -47,9 +47,9 @@ test('a loop that pauses often downloads each record once', async () => {
   expect(sum(kafka.fetches)).toBe(40 * batchBytes);
 });
 
-test('partitions that keep pausing stay within the memory bound, and another partition keeps its share', async () => {
+test('partitions that keep pausing stay within the memory bound, and each other one keeps its share', async () => {
   await fill('stuck', { partitions: 4, count: 400 });
-  await fill('live', { partitions: 1, count: 45 });
+  await fill('live', { partitions: 6, count: 120 });
   await using kafka = observedClient();
   const maxBufferedBytes = 100_000;
   const consumer = kafka.consumer({ topics: ['stuck', 'live'], maxBufferedBytes, maxFetchWaitMs: 10 });
@@ -72,9 +72,9 @@ test('partitions that keep pausing stay within the memory bound, and another par
   expect(retainedBytes).toBeGreaterThanOrEqual(maxBufferedBytes);
   expect(retainedBytes).toBeLessThan(2 * maxBufferedBytes + 5 * batchBytes);
   consumer.resume('live');
-  await eventually(() => expect(live).toBe(45));
-  // Half of a share holds nine batches.
-  expect(kafka.fetches).toHaveLength(5);
+  await eventually(() => expect(live).toBe(120));
+  // Half of a share holds four batches, and one fetch serves all six partitions.
+  expect(Math.max(...kafka.fetches)).toBe(6 * 4 * batchBytes);
 });
 
 test('the requests of a start and the work for a record do not grow with the partitions', async () => {

@@ -48,6 +48,12 @@ export class FetchSession<P extends ReadPartition> {
   readonly #wanted = new Set<P>();
   /** The partitions that were passed to `set` or `delete` since the last request. */
   readonly #touched = new Set<P>();
+  #partitionMaxBytes: number | undefined;
+
+  /** The number of partitions that the next request would fetch. */
+  get size(): number {
+    return this.#wanted.size;
+  }
 
   /** True if the next request would have no partition to fetch. */
   get isEmpty(): boolean {
@@ -67,6 +73,12 @@ export class FetchSession<P extends ReadPartition> {
 
   delete(partition: P): void {
     if (this.#wanted.delete(partition)) this.#touched.add(partition);
+  }
+
+  /** The broker stores this limit with each partition, so a change makes the next request a full fetch. */
+  setPartitionMaxBytes(bytes: number): void {
+    if (bytes !== this.#partitionMaxBytes) this.#epoch = SessionEpoch.BEGIN;
+    this.#partitionMaxBytes = bytes;
   }
 
   /** Builds the request that brings the broker's session up to date. */
