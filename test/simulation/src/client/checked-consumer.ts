@@ -1,7 +1,7 @@
 /** A group member with random options. Its deliveries and commits are checked against an `AssignmentModel`. */
 import { cooperativeSticky, KafkaError, range, type Assignment, type Consumer, type Message } from '@tidelog/client';
 import { must, type Millis } from '@tidelog/core';
-import { ErrorCode, Fetch, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
+import { ErrorCode, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
 import { heartbeatMs, rebalanceTimeoutMs, sessionTimeoutMs } from '../groups/group-settings.ts';
 import { oneOf } from '../random-choice.ts';
 import type { Application } from '../workload/application.ts';
@@ -22,7 +22,6 @@ export class CheckedConsumer {
   readonly #assigned = new Set<AssignmentModel>();
   readonly #paused = new Set<ClientPartition>();
   #isClosing = false;
-  #hasMetDeposedLeader = false;
 
   constructor(application: Application, topics: ClientTopics, protocol: RebalanceProtocol) {
     const { random } = application;
@@ -48,7 +47,6 @@ export class CheckedConsumer {
       onLost: (assignment) => this.#onLost(assignment),
     });
     this.#watchOffsets();
-    this.#watchFetches();
   }
 
   get assigned(): AssignmentModel[] {
@@ -57,11 +55,6 @@ export class CheckedConsumer {
 
   get isClosing(): boolean {
     return this.#isClosing;
-  }
-
-  /** True if a former leader has returned OFFSET_OUT_OF_RANGE. A seek has no leader epoch that could prevent that. */
-  get hasMetDeposedLeader(): boolean {
-    return this.#hasMetDeposedLeader;
   }
 
   /** Checks the messages of one handler call. */
@@ -132,7 +125,7 @@ export class CheckedConsumer {
     const { assigned } = this;
     const startedAt = this.application.now;
     await this.consumer.close();
-    if (this.application.now - startedAt > promptCloseMs || this.#hasMetDeposedLeader) return;
+    if (this.application.now - startedAt > promptCloseMs) return;
     for (const model of assigned) if (this.#models.get(model.partition) === model) model.checkFinalCommit();
   }
 
@@ -192,19 +185,6 @@ export class CheckedConsumer {
       for (const [partition, { errorCode }] of this.#entriesOf(response.topics)) {
         const { committedOffset } = must(offsets.get(partition));
         if (errorCode === ErrorCode.NONE) this.#models.get(partition)?.onCommitted(committedOffset);
-      }
-      return response;
-    });
-  }
-
-  #watchFetches(): void {
-    this.application.intercept(Fetch, async ({ nodeId, send }) => {
-      const response = await send();
-      for (const topic of response.responses) {
-        for (const [{ history }, { errorCode }] of this.#entriesOf([topic])) {
-          if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE) continue;
-          this.#hasMetDeposedLeader ||= history.isDeposed(nodeId, topic.topicId);
-        }
       }
       return response;
     });

@@ -2,7 +2,7 @@
  * The program of a group member. It alternates between the ways to read a consumer, with handlers that are slow or
  * fail. It also pauses, seeks, commits and closes, both in its handlers and at random times.
  */
-import { hasCode, type ConsumerBatch, type FailureOptions, type Message } from '@tidelog/client';
+import type { ConsumerBatch, FailureOptions, Message } from '@tidelog/client';
 import { errorMessage } from '@tidelog/core';
 import { oneOf } from '../random-choice.ts';
 import type { Application } from '../workload/application.ts';
@@ -58,7 +58,6 @@ export class MemberProgram {
 
   #onReadFailed(error: unknown): void {
     if (error instanceof HandlerFailure) return;
-    if (hasCode(error, 'OFFSET_OUT_OF_RANGE') && this.#member.hasMetDeposedLeader) throw error;
     this.#application.fail('unexpected client error', `the consumer failed: ${errorMessage(error)}`);
   }
 

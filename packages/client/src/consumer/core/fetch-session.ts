@@ -85,7 +85,7 @@ export class FetchSession<P extends ReadPartition> {
   next(): SessionRequest<P> {
     const touched = [...this.#touched];
     this.#touched.clear();
-    const changed = touched.filter((partition) => this.#wanted.has(partition) && !this.#isSent(partition));
+    const changed = touched.filter((partition) => this.#wanted.has(partition) && !this.isSent(partition));
     const forgotten = touched.filter((partition) => !this.#wanted.has(partition) && this.#sent.has(partition));
     const isFull = this.#epoch === SessionEpoch.BEGIN || this.#isReplaced(changed, forgotten);
     if (isFull) {
@@ -135,7 +135,8 @@ export class FetchSession<P extends ReadPartition> {
     return sessionId === 0 ? undefined : { sessionId, sessionEpoch: SessionEpoch.NONE };
   }
 
-  #isSent(partition: P): boolean {
+  /** Returns true if the last request had the partition's current position, leader epoch and topic ID. */
+  isSent(partition: P): boolean {
     const { topicId, position, leaderEpoch } = partition;
     const sent = this.#sent.get(partition);
     return sent?.position === position && sent?.leaderEpoch === leaderEpoch && sent.topicId === topicId;

@@ -1,0 +1,46 @@
+import type { Kafka } from '@tidelog/client';
+import { expect, test } from 'vitest';
+import { LinkedCluster } from '../efficiency/linked-cluster.ts';
+
+/** Starts three brokers, of which the first leads a partition with one record. It keeps leading when it is isolated. */
+async function start() {
+  const cluster = new LinkedCluster(3, { 'self.healing.enable': 'false' });
+  const reader = cluster.client('reader', { brokers: ['n1:9092'] });
+  await cluster.run(async () => {
+    await cluster.sleep(5000);
+    await reader.admin.createTopics({ orders: { assignment: [[1, 2, 3]] } });
+    await reader.producer().send('orders', { value: 'first' });
+  });
+  const linksOf = (host: string) =>
+    ['n2', 'n3'].flatMap((other) => [cluster.sim.network.link(host, other), cluster.sim.network.link(other, host)]);
+  return { cluster, reader, linksOf };
+}
+
+function readFrom(kafka: Kafka, offset: number) {
+  const consumer = kafka.consumer({ topics: ['orders'], onAssigned: (): void => consumer.seek('orders', 0, offset) });
+  return { consumer, first: consumer[Symbol.asyncIterator]().next() };
+}
+
+test('a consumer keeps a position that is out of range only on a deposed leader', async () => {
+  const { cluster, reader, linksOf } = await start();
+  await cluster.run(async () => {
+    for (const link of [...linksOf('n1'), ...linksOf('reader')]) link.cut();
+    await cluster.sleep(20_000);
+    const producer = cluster.client('writer', { brokers: ['n2:9092'] }).producer();
+    await producer.send('orders', [{ value: 'second' }, { value: 'third' }]);
+
+    const { consumer, first } = readFrom(reader, 2);
+    await cluster.sleep(45_000);
+    expect(consumer.lag()).toMatchObject([{ processed: 2 }]);
+    expect(consumer.health().isHealthy).toBe(false);
+    for (const link of linksOf('reader')) link.heal();
+    expect((await first).value).toMatchObject({ offset: 2 });
+  });
+});
+
+test('a consumer resets a position that is out of range although a follower is down', async () => {
+  const { cluster, reader } = await start();
+  cluster.sim.nodes[2]?.kill();
+  const { value } = await cluster.run(() => readFrom(reader, 2).first, 20_000);
+  expect(value).toMatchObject({ offset: 0 });
+});
