@@ -71,3 +71,20 @@ test('leased records count toward the budget until they are processed', () => {
   lease.release();
   expect([buffers.freeBytes, buffers.hasSpace(buffer)]).toEqual([1000, true]);
 });
+
+test('a commit considers a partition while its handler runs, and again after a lower offset was committed', () => {
+  const buffers = assigned(3);
+  for (const { commits } of buffers.all) commits.onCommitted(0);
+  const buffer = fill(buffers, 1, 5);
+  expect([...buffers.uncommitted]).toEqual([]);
+  const lease = must(buffers.take(2));
+  expect([...buffers.uncommitted]).toEqual([buffer]);
+  lease.markProcessed();
+  lease.release();
+  buffer.commits.onCommitted(2);
+  expect([...buffers.uncommitted]).toEqual([]);
+  buffer.commits.onCommitted(1);
+  expect([...buffers.uncommitted]).toEqual([buffer]);
+  buffers.remove([buffer]);
+  expect([...buffers.uncommitted]).toEqual([]);
+});

@@ -538,6 +538,21 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     });
   }
 
+  /** @internal Returns the offsets that are processed but not committed, without visiting idle partitions. */
+  uncommittedOffsets(): OffsetToCommit[] {
+    const offsets = [...this.#runtime.buffers.uncommitted].flatMap(({ topic, partition, nextCommit, commits }) => {
+      if (nextCommit === undefined || nextCommit === commits.offset) return [];
+      return { topic: topic.name, partition, offset: nextCommit };
+    });
+    return offsets.sort((one, other) => one.partition - other.partition);
+  }
+
+  /** @internal Returns true if the lag is 0 in all partitions that `isRead` selects, without visiting idle ones. */
+  isCaughtUp(isRead: (topic: string, partition: number) => boolean): boolean {
+    for (const { topic, partition } of this.#runtime.buffers.lagging) if (isRead(topic.name, partition)) return false;
+    return true;
+  }
+
   /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
     const { health, buffers } = this.#runtime;

@@ -12,6 +12,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';
 import { createIfMissing, topicConfig, type AnyTypedTopic } from '../table/compacted-topic.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
+import { LazySubset } from './core/lazy-subset.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 import { parseCommit, stateLost, StateStore } from './state-store.ts';
 
@@ -30,6 +31,10 @@ export class StateStores {
   readonly #changelog: AnyTypedTopic;
   readonly #maxBytes: number;
   readonly #stores = new Map<PartitionBuffer, StateStore>();
+  /** The partitions whose store may have to be discarded or created. */
+  readonly #changed: Set<PartitionBuffer>;
+  /** The partitions whose store is not restored yet. */
+  readonly #restoring = new LazySubset<PartitionBuffer>((buffer) => this.#stores.get(buffer)?.isRestored === false);
   /** The IDs of the input and the changelog. Empty until `open` has succeeded. */
   readonly #topicIds = new Map<string, Uuid>();
   /** The partition count that the state was built with. */
@@ -49,6 +54,7 @@ export class StateStores {
     this.#input = input;
     this.#changelog = changelog;
     this.#maxBytes = maxBytes;
+    this.#changed = runtime.buffers.trackChanges();
   }
 
   get problems(): string[] {
@@ -103,15 +109,18 @@ export class StateStores {
     if (this.#failure !== undefined) throw this.#failure.error;
     this.checkTopics();
     const { buffers } = this.#runtime;
-    let restores = 0;
-    for (const [buffer, store] of this.#stores) {
-      if (store.source !== buffer.source || buffer.isRevoked) {
+    for (const buffer of this.#changed) {
+      const store = this.#stores.get(buffer);
+      const isAssigned = buffers.has(buffer) && !buffer.isRevoked;
+      if (store !== undefined && (store.source !== buffer.source || !isAssigned)) {
         store.discard();
         this.#stores.delete(buffer);
-      } else if (!store.isRestored) restores++;
+      }
+      const needsRestore = isAssigned && buffer.position !== undefined && !this.#stores.has(buffer);
+      if (!needsRestore) this.#changed.delete(buffer);
     }
-    for (const buffer of buffers.all) {
-      if (this.#stores.has(buffer) || buffer.position === undefined || buffer.isRevoked) continue;
+    let restores = [...this.#restoring].length;
+    for (const buffer of this.#changed) {
       if (++restores > maxConcurrentRestores) return;
       const { name, committable = 0, commits } = buffer;
       if (committable < commits.offset) {
@@ -136,6 +145,7 @@ export class StateStores {
   }
 
   close(): void {
+    this.#runtime.buffers.untrackChanges(this.#changed);
     for (const store of this.#stores.values()) store.discard();
   }
 
@@ -146,6 +156,7 @@ export class StateStores {
     const store = new StateStore(buffer, { ...options, partitions: this.#partitions, maxBytes: this.#maxBytes });
     const commit = `${buffer.commits.offset} ${buffer.commits.metadata}`;
     this.#stores.set(buffer, store);
+    this.#restoring.onChanged(buffer);
     try {
       await store.restore();
     } catch (error) {

@@ -181,7 +181,7 @@ async function handle<M extends Message<unknown, unknown>>(
 function canShare<M>(transform: Transform<M>, first: Part): boolean {
   const { runtime, stores, failed } = transform;
   if (failed.has(first.lease.buffer)) return false;
-  return runtime.buffers.all.every((buffer) => {
+  return [...runtime.buffers.unprocessed].every((buffer) => {
     const isReady = buffer.bufferedBytes > 0 && buffer.isReadable && stores?.isReady(buffer) !== false;
     return !isReady || canJoin(transform, buffer);
   });
@@ -198,10 +198,7 @@ function isStopping<M>({ runtime, signal }: Transform<M>): boolean {
 
 /** A batch that cannot begin a transaction may join one, and the reverse, so each phase checks the batches again. */
 function offerBuffered({ buffers }: ConsumerRuntime): void {
-  for (const buffer of buffers.all) {
-    // An empty buffer may still have to skip a transaction marker.
-    if (buffer.bufferedBytes > 0 || buffer.committable !== buffer.position) buffers.offer(buffer);
-  }
+  for (const buffer of buffers.unprocessed) buffers.offer(buffer);
 }
 
 function isRepositioned({ commits, committable = Infinity }: PartitionBuffer): boolean {
@@ -236,8 +233,9 @@ export function reloadPositions<M>({ runtime, stores }: Transform<M>): void {
 
 /** Returns the partitions whose position must be committed without waiting for a batch. */
 export function uncommittedPositions<M>({ cluster, runtime }: Transform<M>): PartitionBuffer[] {
-  return runtime.buffers.all.filter(({ topic, commits, position, positionEpoch, fetch, isHeld, isRevoked }) => {
-    if (!commits.isCommitRequired || position === undefined || isHeld || isRevoked) return false;
+  const required = [...runtime.buffers.commitRequired];
+  return required.filter(({ topic, commits, position, positionEpoch, fetch, isHeld, isRevoked }) => {
+    if (position === undefined || isHeld || isRevoked) return false;
     // A seek to an offset has no leader epoch and can be out of range, so its commit waits for a fetch.
     if (commits.hasUncommittedSeek && positionEpoch < 0 && position > (fetch.endOffset ?? -1)) return false;
     return !isDeleted(cluster, topic.name);

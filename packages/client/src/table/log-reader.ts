@@ -110,12 +110,12 @@ export class LogReader {
   async load(): Promise<void> {
     const { clock } = this.#cluster.world;
     const [monotonic, wall] = [clock.monotonic(), clock.wall()];
-    let ends: readonly End[];
+    let ends: End[];
     do {
       ends = await this.#findEnds(this.#stopped.signal, this.#options.partition);
       this.#runtime.start();
-      await this.#readUntil(() => this.#hasReached(ends) || this.#hasNewLeader(ends));
-    } while (!this.#hasReached(ends));
+      await this.#readUntil(() => !this.#mustWait(ends));
+    } while (ends.length > 0);
     const { all } = this.#runtime.buffers;
     this.#gapsWhenLoaded = new Map(all.map((buffer) => [buffer, buffer.gaps]));
     // The monotonic clock may pause while the machine is suspended.
@@ -145,10 +145,12 @@ export class LogReader {
     // A write's offset alone proves nothing, because the log may have been truncated or recreated since the last fetch.
     const found = await this.#findEnds(signal, write?.partition);
     const ends = found.map((end) => ({ ...end, offset: Math.min(end.offset, (write?.offset ?? Infinity) + 1) }));
-    for (this.#check(); !this.#hasReached(ends); this.#check()) {
+    this.#check();
+    while (this.#mustWait(ends)) {
       await this.#progress.wait(signal);
-      if (this.#hasNewLeader(ends)) return await this.catchUp(signal, write);
+      this.#check();
     }
+    if (ends.length > 0) await this.catchUp(signal, write);
   }
 
   /** Makes the pending and later calls reject with `reason`. Resolves when the connections are closed. */
@@ -213,22 +215,24 @@ export class LogReader {
     this.#progress.notifyAll();
   }
 
-  /** After a leader change, an offset counts only once the position has been checked for truncation. */
-  #hasReached(ends: readonly End[]): boolean {
-    return ends.every(({ partition, offset, leaderEpoch }) => {
-      const buffer = this.#runtime.buffers.get(this.#options.topic.name, partition);
-      if (buffer === undefined || (this.#applied.get(partition)?.offset ?? -1) < offset) return false;
-      return buffer.positionEpoch < 0 || buffer.fetch.validatedEpoch >= leaderEpoch;
-    });
+  /**
+   * Removes reached ends from the back of the list, so that each call visits few partitions. Returns false if none is
+   * left, or if the next one has a new leader. The ends must then be looked up again, because a leader from an unclean
+   * election may never reach them.
+   */
+  #mustWait(ends: End[]): boolean {
+    ends.splice(ends.findLastIndex((end) => !this.#hasReached(end)) + 1);
+    const next = ends.at(-1);
+    if (next === undefined) return false;
+    const leader = this.#cluster.metadata.image.leaderOf(this.#options.topic.name, next.partition);
+    return (leader?.leaderEpoch ?? -1) <= next.leaderEpoch;
   }
 
-  /** The ends must then be looked up again, because a leader from an unclean election may never reach them. */
-  #hasNewLeader(ends: readonly End[]): boolean {
-    const { name } = this.#options.topic;
-    const { image } = this.#cluster.metadata;
-    return ends.some(
-      ({ partition, leaderEpoch }) => (image.leaderOf(name, partition)?.leaderEpoch ?? -1) > leaderEpoch,
-    );
+  /** After a leader change, an offset counts only once the position has been checked for truncation. */
+  #hasReached({ partition, offset, leaderEpoch }: End): boolean {
+    const buffer = this.#runtime.buffers.get(this.#options.topic.name, partition);
+    if (buffer === undefined || (this.#applied.get(partition)?.offset ?? -1) < offset) return false;
+    return buffer.positionEpoch < 0 || buffer.fetch.validatedEpoch >= leaderEpoch;
   }
 
   /** Throws if the reader has stopped or cannot continue. */

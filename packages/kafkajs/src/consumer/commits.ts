@@ -43,10 +43,9 @@ export class Commits {
   /** Returns the offsets that are processed but not yet committed. */
   uncommitted(): Offsets {
     const topics = new Map<string, TopicOffsets>();
-    for (const { topic, partition, nextCommit, committed } of this.#consumer.lag()) {
-      if (nextCommit === undefined || nextCommit === committed) continue;
+    for (const { topic, partition, offset } of this.#consumer.uncommittedOffsets()) {
       const one = topics.get(topic) ?? { topic, partitions: [] };
-      one.partitions.push({ partition, offset: String(nextCommit) });
+      one.partitions.push({ partition, offset: String(offset) });
       topics.set(topic, one);
     }
     return { topics: [...topics.values()] };

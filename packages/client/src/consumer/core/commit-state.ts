@@ -11,6 +11,12 @@ export class CommitState {
   #requested = -1;
   #hasUncommittedSeek = false;
   #isCommitRequired = false;
+  readonly #onChanged: () => void;
+
+  /** `onChanged` is called when a commit may have become necessary although the position has not moved. */
+  constructor(onChanged: () => void) {
+    this.#onChanged = onChanged;
+  }
 
   /** The group's committed offset, or -1 if there is none. */
   get offset(): number {
@@ -49,6 +55,7 @@ export class CommitState {
   onRequested(offset: number): void {
     assert(offset >= 0, 'an offset to commit must not be negative');
     this.#requested = offset;
+    this.#onChanged();
   }
 
   /** Records an offset that the coordinator has accepted or reported. It may be lower than the previous one. */
@@ -56,6 +63,7 @@ export class CommitState {
     assert(offset >= 0, 'a committed offset must not be negative');
     this.#offset = offset;
     this.#metadata = metadata;
+    this.#onChanged();
   }
 
   /** Records an offset that a transaction has committed, unless a higher one is already known. */
@@ -78,6 +86,7 @@ export class CommitState {
   /** Makes `transform` commit the position without waiting for a batch. */
   requireCommit(): void {
     this.#isCommitRequired = true;
+    this.#onChanged();
   }
 
   onPositionCommitted(offset: number, metadata?: string): void {
