@@ -30,10 +30,8 @@ export class MapBuilder {
     this.#run = run;
     this.#plan = plan;
     this.#segments = segments;
-    // Skip transactions that end before the dirty section. This pass does not read their markers, so they would appear
-    // to be still open.
-    const ending = aborted.filter(({ lastOffset }) => lastOffset >= plan.firstDirtyOffset);
-    this.#transactions = new CleanedTransactions(ending);
+    this.#transactions = new CleanedTransactions(aborted);
+    this.#transactions.restartAt(plan.firstDirtyOffset);
     this.#map = new KeyMap({
       baseOffset: plan.firstDirtyOffset,
       expectedKeys: plan.firstUncleanableOffset - plan.firstDirtyOffset,
@@ -53,12 +51,20 @@ export class MapBuilder {
     if (firstDirtyOffset === firstUncleanableOffset) return this.#map;
     const dirty = this.#segments.slice(this.#firstDirty());
     for (const segment of dirty) {
-      const from = segment.baseOffset < firstDirtyOffset ? await verifiedPositionBefore(segment, firstDirtyOffset) : 0;
-      const onBatch = (batch: SourceBatch): boolean | Promise<boolean> => this.#onBatch(batch);
-      if (!(await readBatches(segment, { ...this.#run.reader(this.#segments), from, onBatch }))) return this.#map;
+      const isComplete = await this.#run.unlessDeleted([segment], () => this.#read(segment));
+      if (isComplete === 'deleted') this.#transactions.restartAt(this.#run.state.segments.first.baseOffset);
+      else if (!isComplete) return this.#map;
     }
     this.#map.latestOffset = firstUncleanableOffset - 1;
     return this.#map;
+  }
+
+  /** Adds the dirty keys of a segment to the map. Returns false if the map is full. */
+  async #read(segment: Segment): Promise<boolean> {
+    const { firstDirtyOffset } = this.#plan;
+    const from = segment.baseOffset < firstDirtyOffset ? await verifiedPositionBefore(segment, firstDirtyOffset) : 0;
+    const onBatch = (batch: SourceBatch): boolean | Promise<boolean> => this.#onBatch(batch);
+    return readBatches(segment, { ...this.#run.reader([segment]), from, onBatch });
   }
 
   /** Returns the index of the segment that contains the first dirty offset. */
@@ -93,7 +99,7 @@ export class MapBuilder {
       const collected = collector.run(recordsPerStep);
       if (collected === 'full') return false;
       if (collected === 'done') return this.#onSeen(header.lastOffset);
-      if (this.#run.scheduler.mustYield) await this.#run.pause(this.#segments);
+      if (this.#run.scheduler.mustYield) await this.#run.pause(this.#segments.slice(-1));
     }
   }
 

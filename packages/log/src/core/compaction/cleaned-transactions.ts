@@ -24,11 +24,23 @@ export class CleanedTransactions {
   /** The aborted transactions, sorted by first offset. */
   readonly #aborted: readonly AbortedEntry[];
   #next = 0;
+  #startOffset = 0;
   readonly #ongoingAborted = new Map<number, Aborted>();
   readonly #ongoingCommitted = new Set<number>();
 
   constructor(aborted: readonly AbortedEntry[]) {
     this.#aborted = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset);
+  }
+
+  /**
+   * Starts over at an offset. It skips the aborted transactions that end before it. Their markers are not processed, so
+   * they would appear to include their producers' later records.
+   */
+  restartAt(offset: number): void {
+    this.#startOffset = offset;
+    this.#next = 0;
+    this.#ongoingAborted.clear();
+    this.#ongoingCommitted.clear();
   }
 
   /** Processes a data batch and returns true if it belongs to an aborted transaction. */
@@ -58,7 +70,7 @@ export class CleanedTransactions {
     for (let entry = this.#aborted[this.#next]; entry !== undefined; entry = this.#aborted[this.#next]) {
       if (entry.firstOffset > offset) return;
       this.#next++;
-      this.#ongoingAborted.set(entry.producerId, { entry, seen: false });
+      if (entry.lastOffset >= this.#startOffset) this.#ongoingAborted.set(entry.producerId, { entry, seen: false });
     }
   }
 }

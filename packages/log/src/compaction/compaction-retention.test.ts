@@ -1,0 +1,60 @@
+/** Tests a cleaning while segments are deleted from the start of the log. */
+import { must, SeededRandom } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { CompactionModel, latestOf, readBack } from '../testing/compaction-model.ts';
+import { LogFixture } from '../testing/log-fixture.ts';
+import { atEachStep } from '../testing/test-world.ts';
+
+async function filled(seed: number, steps: number) {
+  const fixture = await LogFixture.open({
+    config: { cleanupPolicy: ['compact', 'delete'], segmentBytes: 1500, fileDeleteDelayMs: 0 },
+    store: { transactionVerification: false },
+  });
+  const log = fixture.log();
+  const model = new CompactionModel(fixture, new SeededRandom(seed), 80, ['none']);
+  for (let i = 0; i < steps; i++) await model.step(log);
+  while (await model.endOne(log));
+  log.roll();
+  await fixture.world.run(log.flush());
+  // The cleaner merges all segments into one.
+  log.reconfigure({ ...log.config, segmentBytes: 1e6 });
+  const deleteBelow = (offset: number): Promise<number> => {
+    log.incrementLogStartOffset(offset, 'DeleteRecords');
+    return log.runRetention();
+  };
+  const expectCompacted = async (): Promise<void> => {
+    const retained = model.written.filter(({ offset }) => offset >= log.logStartOffset);
+    const { entries } = await readBack(fixture, log);
+    expect(log.cleanPoint).toBe(log.logEndOffset);
+    expect(latestOf(entries)).toEqual(latestOf(retained));
+    expect(new Set(entries.map(({ key }) => key)).size).toBe(entries.length);
+    expect(fixture.warnings).toEqual([]);
+  };
+  return { fixture, log, deleteBelow, expectCompacted };
+}
+
+test.for([1, 2, 3])('a cleaning finishes after a deletion at any step (seed %i)', (seed) =>
+  atEachStep(async (step) => {
+    const { fixture, log, deleteBelow, expectCompacted } = await filled(seed, 50);
+    const { baseOffset } = must(log.segments()[3]);
+    const clean = (): Promise<boolean> => fixture.store.cleaner.cleanFilthiest();
+    const hasDeleted = await fixture.world.interleave(step, clean, () => deleteBelow(baseOffset));
+    await expectCompacted();
+    // The remaining steps follow the swap.
+    return hasDeleted && must(log.segments()[0]).baseOffset > 0;
+  }),
+);
+
+test('a throttled cleaning overtakes retention that keeps deleting the first segment of its group', async () => {
+  const { fixture, log, deleteBelow, expectCompacted } = await filled(1, 300);
+  const { world, store } = fixture;
+  const bases = log.segments().map(({ baseOffset }) => baseOffset);
+  store.cleaner.reconfigure({ ioMaxBytesPerSecond: 10_000 });
+  const cleaned = store.cleaner.cleanFilthiest();
+  for (const offset of bases.slice(0, -10)) {
+    for (let i = 0; i < 20; i++) await world.advance(100);
+    await world.run(deleteBelow(offset));
+  }
+  expect(await world.run(cleaned)).toBe(true);
+  await expectCompacted();
+});
