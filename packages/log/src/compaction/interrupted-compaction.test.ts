@@ -1,5 +1,5 @@
 /** Tests a crash while startup removes the files of an interrupted compaction. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 test('the index of a discarded cleaned segment never replaces the index of the original segment', async () => {
@@ -21,4 +21,22 @@ test('the index of a discarded cleaned segment never replaces the index of the o
   disk.remove = remove;
   expect(disk.stat(`${base}.timeindex.swap`)).toBeUndefined();
   expect(disk.readFile(`${base}.timeindex`)).toEqual(before);
+});
+
+test('startup completes the swap of a large segment without reading it at once', async () => {
+  const fixture = await LogFixture.open();
+  const { disk } = fixture.world;
+  const log = fixture.log();
+  for (const size of [100_000, 30_000, 30_000, 30_000]) {
+    await fixture.put(log, ['v'.repeat(size)]);
+    log.roll();
+  }
+  const paths = log.segments().map(({ path }) => path);
+  await fixture.world.run(fixture.store.close({ brokerEpoch: 1 }));
+  const swap = `${paths[0]}.swap`;
+  disk.replaceFile(swap, Buffer.concat(paths.map((path) => disk.readFile(path))));
+  const readFile = vi.spyOn(disk, 'readFile');
+  await fixture.openStore();
+  expect(readFile).not.toHaveBeenCalledWith(swap);
+  expect(fixture.log().segments()).toMatchObject([{ baseOffset: 0 }, { baseOffset: 4 }]);
 });

@@ -2,6 +2,7 @@
  * The leader epoch cache, which maps each epoch to its start offset (KIP-101). Epochs and offsets both increase, and a
  * new entry removes any that conflict with it. EpochFile persists it in `leader-epoch-checkpoint`.
  */
+import { countWhile } from './index-entries.ts';
 import type { EpochEndOffset } from './outcomes.ts';
 import type { EpochRange } from './segment-summary.ts';
 
@@ -12,7 +13,8 @@ export interface EpochStart {
 
 /** Returns the leader epoch of an offset, or -1 if it is unknown. */
 export function epochAt(epochs: readonly EpochStart[], offset: number): number {
-  return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1;
+  const started = countWhile(epochs.length, (index) => (epochs[index] as EpochStart).startOffset <= offset);
+  return epochs[started - 1]?.epoch ?? -1;
 }
 
 /** Returns the epochs of the offsets [from, to). The first one starts at `from`, with epoch -1 if that is unknown. */
@@ -44,10 +46,20 @@ export class LeaderEpochs {
   /** Records the start offset of an epoch. Returns true if the entries changed. */
   assign(epoch: number, startOffset: number): boolean {
     const last = this.#entries.at(-1);
-    if (last !== undefined && last.epoch === epoch && startOffset >= last.startOffset) return false;
-    const kept = this.#entries.filter((entry) => entry.epoch < epoch && entry.startOffset < startOffset);
-    this.#entries = [...kept, { epoch, startOffset }];
-    return true;
+    this.assignAll([{ epoch, startOffset }]);
+    return this.#entries.at(-1) !== last;
+  }
+
+  /** Like `assign` for each entry, but copies the entries only once. */
+  assignAll(added: readonly EpochStart[]): void {
+    const entries = [...this.#entries];
+    for (const { epoch, startOffset } of added) {
+      const last = entries.at(-1);
+      if (last?.epoch === epoch && startOffset >= last.startOffset) continue;
+      entries.length = entries.findLastIndex((entry) => entry.epoch < epoch && entry.startOffset < startOffset) + 1;
+      entries.push({ epoch, startOffset });
+    }
+    if (entries.at(-1) !== this.#entries.at(-1)) this.#entries = entries;
   }
 
   /** Removes the epochs that start at or after the offset. Returns true if the entries changed. */

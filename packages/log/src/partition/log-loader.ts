@@ -2,7 +2,7 @@
  * Opens a log from its directory. After a clean shutdown no batch is read, unless a derived file must be rebuilt; see
  * derived-files.ts. An unclean shutdown requires recovery; see log-recovery.ts.
  */
-import { DiskError, must } from '@tidelog/core';
+import { DiskError, must, type Disk } from '@tidelog/core';
 import type { LostRange } from '../core/loss.ts';
 import { offsetName, parseFileName, suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';
@@ -33,6 +33,9 @@ interface Recovered {
 
 /** The paths and base offsets of the index files whose .log file is missing between two segments. */
 type Orphans = ReadonlyMap<string, number>;
+
+/** The read size for scanning the batch headers of a .swap file. */
+const scanBytes = 64 * 1024;
 
 const indexSuffixes: ReadonlySet<string> = new Set([
   suffixes.index,
@@ -226,9 +229,9 @@ function finishInterruptedOperations(state: LogState, names: readonly string[]):
   for (const name of cleaned) removeIfExists(state, `${state.path}/${name}`);
   if (swaps.length === 0) return kept;
   const replaced = completeSwaps(state, swaps, kept);
-  return [...kept.filter((name) => !replaced.has(name)), ...swaps.map((name) => name.slice(0, -suffixes.swap.length))]
-    .filter((name, index, all) => all.indexOf(name) === index)
-    .filter((name) => disk.stat(`${state.path}/${name}`) !== undefined);
+  const renamed = swaps.map((name) => name.slice(0, -suffixes.swap.length));
+  const remaining = new Set([...kept.filter((name) => !replaced.has(name)), ...renamed]);
+  return [...remaining].filter((name) => disk.stat(`${state.path}/${name}`) !== undefined);
 }
 
 /** Deletes the segments in each .swap file's offset range, then renames it. Returns the deleted file names. */
@@ -237,7 +240,7 @@ function completeSwaps(state: LogState, swaps: readonly string[], names: readonl
   const replaced = new Set<string>();
   for (const swap of swaps.filter(isLog)) {
     const base = parseFileName(swap)?.offset ?? 0;
-    const end = lastOffsetIn(disk.readFile(`${state.path}/${swap}`), base);
+    const end = lastOffsetIn(disk, `${state.path}/${swap}`) ?? base;
     for (const name of names) {
       const parsed = parseFileName(name);
       if (parsed === undefined || parsed.offset < base || parsed.offset > end) continue;
@@ -257,11 +260,23 @@ function isLog(swap: string): boolean {
   return swap.endsWith(`${suffixes.log}${suffixes.swap}`);
 }
 
-function lastOffsetIn(bytes: Buffer, base: number): number {
-  const scan = new BatchScan(bytes);
-  let last = base;
-  for (; scan.readHeader() && scan.isComplete; scan.skip()) last = scan.lastOffset;
-  return last;
+/** Returns the last offset of a file's complete batches, if it has any. */
+function lastOffsetIn(disk: Disk, path: string): number | undefined {
+  const file = disk.open(path, 'read');
+  try {
+    const size = file.size();
+    let last: number | undefined;
+    let position = 0;
+    while (position < size) {
+      const scan = new BatchScan(file.read(position, Math.min(scanBytes, size - position)));
+      for (; scan.readHeader() && position + scan.at + scan.sizeInBytes <= size; scan.skip()) last = scan.lastOffset;
+      if (scan.at === 0) break;
+      position += scan.at;
+    }
+    return last;
+  } finally {
+    file.close();
+  }
 }
 
 /**
