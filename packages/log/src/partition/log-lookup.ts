@@ -8,8 +8,11 @@ import { maxStoredPayloadBytes } from '../core/log-config.ts';
 import type { TimestampedOffset } from '../core/outcomes.ts';
 import { scanSegment, type ScannedBatch, type ScanOptions } from '../segment/segment-scan.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
-import { verifiedPositionBefore } from '../segment/verified-position.ts';
+import { verifiedPositionBefore, verifiedPositionBeforeTime } from '../segment/verified-position.ts';
 import type { LogState } from './log-state.ts';
+
+/** The indexes usually lead to within a few batches of the match. */
+const firstReadBytes = 32 * 1024;
 
 export interface LookupOptions {
   /** If this returns true when the search is due to start, it is skipped and finds nothing. */
@@ -53,8 +56,7 @@ async function findInSegment(
   segment: Segment,
   timestamp: number,
 ): Promise<TimestampedOffset | undefined> {
-  const before = await segment.indexes.times.floor(timestamp - 1);
-  const from = before === undefined ? 0 : await verifiedPositionBefore(segment, segment.baseOffset + before.value);
+  const from = await verifiedPositionBeforeTime(segment, timestamp);
   let found: TimestampedOffset | undefined;
   const visit = ({ header, bytes }: ScannedBatch): boolean => {
     if (header.maxTimestamp < timestamp || header.lastOffset < state.offsets.localStart) return false;
@@ -111,7 +113,7 @@ function isLater({ timestamp, offset }: Pick<Record, 'timestamp' | 'offset'>, be
 
 /** Scans until `options.until` matches or the segment ends. Throws DiskError if the segment is corrupt. */
 async function scanWhole(segment: Segment, options: ScanOptions): Promise<void> {
-  const { end, problem } = await scanSegment(segment, options);
+  const { end, problem } = await scanSegment(segment, { ...options, firstReadBytes });
   if (problem !== undefined) throw new DiskError('EIO', segment.path, new Error(`${problem}, at byte ${end}`));
 }
 

@@ -163,7 +163,7 @@ test('a summary does not count for a segment that is truncated while it is being
   await world.run(log.beginSegmentCheckpoint());
   const [segment] = summarize.mock.contexts;
   assert(segment instanceof Segment, 'no segment was summarized');
-  const truncate = await world.run(segment.prepareTruncation(position, 1));
+  const truncate = await world.run(segment.prepareTruncation(position, 1, await segment.indexes.read()));
   await world.interleave(0, () => segment.saveIndexes(), truncate);
   expect(segment.unsummarizedBytes).toBe(position);
 });

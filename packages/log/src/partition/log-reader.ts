@@ -160,11 +160,6 @@ class SegmentRead {
   #ahead: AheadRead | undefined;
   /** The pooled buffer of the latest file read. */
   #pooled: Buffer | undefined;
-  /**
-   * True if the start position came from the index. Such a position must be verified, so that a corrupt index cannot
-   * make the read skip records.
-   */
-  #mustPrecede = false;
 
   /** True if the read verifies the offsets of the batches, which the CRC does not cover. */
   readonly #checksOffsets: boolean;
@@ -187,20 +182,22 @@ class SegmentRead {
     return file === undefined || start === undefined ? undefined : this.#fromCached(file, start);
   }
 
-  #fromCached(file: DiskFile, { position, isIndexed }: ReadPosition): ReadData | undefined {
+  #fromCached(file: DiskFile, { position, indexedOffset }: ReadPosition): ReadData | undefined {
     const { offset, maxBytes } = this.#options;
     const { cachedReads, readBuffers, stats } = this.#state.context;
     const segment = this.#segment;
-    const length = Math.min(
+    const isIndexed = indexedOffset !== undefined;
+    const wanted = Math.min(
       maxBytes + (isIndexed ? slackBytes : this.#lookaheadBytes),
       segment.writtenBytes - position,
     );
-    if (length <= 0 || length >= largeReadBytes || !cachedReads.take(Math.max(length, minReadCostBytes)))
+    const length = this.#skipsLargeBatch(indexedOffset) ? batchHeaderLength : wanted;
+    if (wanted <= 0 || wanted >= largeReadBytes || !cachedReads.take(Math.max(length, minReadCostBytes)))
       return undefined;
     const pooled = readBuffers.acquire(length);
     const scan = new BatchScan(pooled.subarray(0, length));
     const isRead = file.readCached?.(position, scan.bytes) === true;
-    if (isRead && (!isIndexed || scan.mayPrecede(offset, segment.baseOffset))) {
+    if (isRead && (!isIndexed || scan.endsWith(indexedOffset))) {
       while (scan.readHeader() && scan.lastOffset < offset) this.#skip(scan, position);
       if (scan.readHeader() && this.#isWhole(scan, position)) {
         stats.fileReads++;
@@ -212,7 +209,13 @@ class SegmentRead {
     readBuffers.release(pooled);
     // The index usually points at the previous batch. If that batch is large, a second read starts after it.
     if (scan.at === 0) return undefined;
-    return this.#fromCached(file, { position: position + scan.at, isIndexed: false });
+    return this.#fromCached(file, { position: position + scan.at });
+  }
+
+  /** Returns true if the indexed batch precedes the offset and is probably too large to read along with the result. */
+  #skipsLargeBatch(indexedOffset = Infinity): boolean {
+    const { writtenBytes, indexes } = this.#segment;
+    return indexedOffset < this.#options.offset && writtenBytes > slackBytes * (indexes.offsets.count + 1);
   }
 
   /** Returns undefined if no batch in this segment reaches the offset. */
@@ -221,34 +224,36 @@ class SegmentRead {
     const view = this.#state.view();
     this.#view = view;
     this.#ahead = this.#state.context.ahead.take({ segment: this.#segment, offset });
-    const { position: start, isIndexed } =
+    const { position: start, indexedOffset }: ReadPosition =
       this.#ahead === undefined
         ? (this.#segment.cachedPositionBefore(offset) ?? (await this.#segment.positionBefore(offset)))
-        : { position: this.#ahead.position, isIndexed: false };
-    this.#mustPrecede = isIndexed;
-    const found = await this.#from(start);
+        : { position: this.#ahead.position };
+    const found = await this.#from(start, indexedOffset);
     if (found !== 'lost') return found;
     const { path } = this.#segment;
     // Treat the index as corrupt only if the log was not truncated during the read.
     if (start > 0 && !view.isTruncated) {
       this.#segment.discardIndex(start);
-      this.#mustPrecede = false;
       const again = await this.#from(0);
       if (again !== 'lost') return again;
     }
     throw corruptionAt(path, start, `no complete batch found for offset ${offset}`);
   }
 
-  /** Reads from a position where a batch should start. Returns 'lost' if no valid batch is found. */
-  async #from(start: number): Promise<ReadData | undefined | 'lost'> {
+  /**
+   * Reads from a position where a batch should start. Returns 'lost' if no valid batch is found, or if the first one is
+   * not the indexed batch, so that a corrupt index cannot make the read skip records.
+   */
+  async #from(start: number, indexedOffset?: number): Promise<ReadData | undefined | 'lost'> {
     const { offset, maxBytes } = this.#options;
     let position = start;
     this.#lowestOffset = this.#segment.baseOffset;
     let length = maxBytes + slackBytes;
-    let isProbe = this.#mustPrecede && maxBytes >= probeThresholdBytes;
+    const isIndexed = indexedOffset !== undefined;
+    let isProbe = isIndexed && (maxBytes >= probeThresholdBytes || this.#skipsLargeBatch(indexedOffset));
     for (; position < this.#segment.writtenBytes; isProbe = false) {
       const scan = new BatchScan(await this.#read(position, isProbe ? slackBytes : length));
-      if (this.#mustPrecede && position === start && !scan.mayPrecede(offset, this.#segment.baseOffset)) return 'lost';
+      if (isIndexed && position === start && !scan.endsWith(indexedOffset)) return 'lost';
       while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) this.#skip(scan, position);
       if (!scan.readHeader()) {
         if (scan.at === 0) return 'lost';

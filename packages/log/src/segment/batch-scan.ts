@@ -56,9 +56,9 @@ export class BatchScan {
     return crc32c(bytes.subarray(at + crcEnd, at + sizeInBytes)) === bytes.readUInt32BE(at + crcEnd - 4);
   }
 
-  /** Returns true if a batch of this segment starts here and its base offset is not after `offset`. */
-  mayPrecede(offset: number, segmentBaseOffset: number): boolean {
-    return this.readHeader() && this.baseOffset >= segmentBaseOffset && this.baseOffset <= offset;
+  /** Returns true if a batch starts here and ends with the offset. */
+  endsWith(lastOffset: number): boolean {
+    return this.readHeader() && this.lastOffset === lastOffset;
   }
 
   skip(): void {

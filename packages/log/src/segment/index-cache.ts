@@ -1,9 +1,19 @@
 import { unpooledCopy } from '@tidelog/core';
+import { LruList, type LruNode } from '../core/lru-list.ts';
 
-/** An LRU cache of index file contents, with one memory budget for all logs. */
+/** The estimated heap size of a page's objects, so that the pages of tiny indexes count too. */
+const overheadBytes = 512;
+
+interface Page extends LruNode<Page> {
+  readonly index: object;
+  readonly number: number;
+  readonly bytes: Buffer;
+}
+
+/** An LRU cache of the pages of index files, with one memory budget for all logs. */
 export class IndexCache {
-  /** Least recently used first. */
-  readonly #contents = new Map<object, Buffer>();
+  readonly #pages = new Map<object, Map<number, Page>>();
+  readonly #order = new LruList<Page>();
   readonly #budgetBytes: number;
   #bytes = 0;
 
@@ -11,31 +21,37 @@ export class IndexCache {
     this.#budgetBytes = budgetBytes;
   }
 
-  get(index: object): Buffer | undefined {
-    const content = this.#contents.get(index);
-    if (content !== undefined) {
-      this.#contents.delete(index);
-      this.#contents.set(index, content);
-    }
-    return content;
+  get(index: object, number: number): Buffer | undefined {
+    const page = this.#pages.get(index)?.get(number);
+    if (page !== undefined) this.#order.touch(page);
+    return page?.bytes;
   }
 
-  put(index: object, content: Buffer): void {
-    this.forget(index);
-    // The budget counts only the content, so the entry must not keep a larger buffer in memory.
-    this.#contents.set(index, content.length < content.buffer.byteLength ? unpooledCopy(content) : content);
-    this.#bytes += content.length;
-    for (const [other, bytes] of this.#contents) {
-      if (this.#bytes <= this.#budgetBytes || other === index) return;
-      this.#contents.delete(other);
-      this.#bytes -= bytes.length;
+  put(index: object, number: number, content: Buffer): void {
+    const pages = this.#pages.get(index) ?? new Map<number, Page>();
+    const previous = pages.get(number);
+    if (previous !== undefined) this.#remove(previous);
+    // The budget counts only the content, so the page must not keep a larger buffer in memory.
+    const bytes = content.length < content.buffer.byteLength ? unpooledCopy(content) : content;
+    const page: Page = { index, number, bytes, older: undefined, newer: undefined };
+    this.#pages.set(index, pages.set(number, page));
+    this.#order.touch(page);
+    this.#bytes += bytes.length + overheadBytes;
+    for (const oldest of this.#order) {
+      if (this.#bytes <= this.#budgetBytes) return;
+      this.#remove(oldest);
     }
   }
 
   forget(index: object): void {
-    const content = this.#contents.get(index);
-    if (content === undefined) return;
-    this.#contents.delete(index);
-    this.#bytes -= content.length;
+    for (const page of this.#pages.get(index)?.values() ?? []) this.#remove(page);
+  }
+
+  #remove(page: Page): void {
+    const pages = this.#pages.get(page.index);
+    pages?.delete(page.number);
+    if (pages?.size === 0) this.#pages.delete(page.index);
+    this.#order.remove(page);
+    this.#bytes -= page.bytes.length + overheadBytes;
   }
 }

@@ -1,11 +1,14 @@
 /**
  * An offset index or time index: sorted entries of fixed size. New entries are buffered in memory and written in
- * batches. The file is read on demand and verified against its checksum each time.
+ * batches. A lookup reads only the pages of the file that its binary search visits.
  *
  *   .index      relativeOffset i32 | position i32              (key: relativeOffset)
  *   .timeindex  timestamp i64 | relativeOffset i32             (key: timestamp)
  *
  *   entries     [ 0 ........ inFile ) on disk, cached when read    [ inFile .. count ) in memory only
+ *
+ * The checksum covers the whole file, so the caller of a lookup must compare the entry with the batch that it names.
+ * `read` verifies the checksum, and so does a lookup that finds a page out of order.
  *
  * Both indexes are sparse, so any subset of their entries is valid. A corrupt index therefore becomes empty, which
  * makes lookups slower until it is rebuilt but does not change their results.
@@ -18,6 +21,9 @@ import type { IndexCache } from './index-cache.ts';
 
 /** The number of entries to buffer before appending them to the file. */
 export const spillEntries = 512;
+
+/** The number of entries that are read and cached together. */
+const pageEntries = 256;
 
 const noBytes = Buffer.alloc(0);
 
@@ -77,11 +83,6 @@ export class IndexFile {
     return this.#tailCount >= spillEntries;
   }
 
-  /** The verified entries of the file, or undefined if they are not in memory. */
-  get cachedContent(): Buffer | undefined {
-    return this.#inFile === 0 ? noBytes : this.#host.cache.get(this);
-  }
-
   clear(): void {
     this.#truncations++;
     this.#keepInFile(noBytes);
@@ -117,17 +118,25 @@ export class IndexFile {
     this.#inFile += count;
     this.#tail = this.#tailCount === count ? noBytes : this.#tail.subarray(added.length);
     this.#tailCount -= count;
-    this.release();
   }
 
   /** Returns the last entry whose key is less than or equal to `key`. Rejects with DiskError. */
   async floor(key: number): Promise<IndexEntry | undefined> {
-    return this.findLast((entry) => entry.key <= key, this.canFind(key) ? this.cachedContent : await this.read());
+    const truncations = this.#truncations;
+    const search = this.#search(key);
+    let step = search.next();
+    while (step.done !== true) {
+      const page = await this.#readPage(step.value);
+      if (truncations !== this.#truncations) return undefined;
+      step = search.next(page);
+    }
+    return step.value;
   }
 
-  /** Returns true if the floor of `key` can be found without reading the file. */
-  canFind(key: number): boolean {
-    return (this.#tailCount > 0 && this.#keyAt(this.#tail, 0) <= key) || this.cachedContent !== undefined;
+  /** Like `floor`, but does not read the file. */
+  cachedFloor(key: number): IndexEntry | undefined | 'uncached' {
+    const step = this.#search(key).next();
+    return step.done === true ? step.value : 'uncached';
   }
 
   /**
@@ -157,7 +166,7 @@ export class IndexFile {
   /** Returns the verified entries of the file, or none if entries are removed meanwhile. Rejects with DiskError. */
   async read(): Promise<Buffer> {
     const path = this.#host.path();
-    return this.cachedContent ?? this.#host.files.run(async () => this.cachedContent ?? this.#load(path));
+    return this.#inFile === 0 ? noBytes : this.#host.files.run(() => this.#load(path));
   }
 
   /** Evicts the file's content from the cache. */
@@ -165,24 +174,82 @@ export class IndexFile {
     this.#host.cache.forget(this);
   }
 
+  /** Searches for the floor of `key`. It yields the number of each page that is not cached, and receives that page. */
+  *#search(key: number): Generator<number, IndexEntry | undefined, Buffer> {
+    if (this.#tailCount > 0 && this.#keyAt(this.#tail, 0) <= key) return this.findLast((entry) => entry.key <= key);
+    let found: IndexEntry | undefined;
+    let low = 0;
+    let high = Math.ceil(this.#inFile / pageEntries);
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      const page = this.#cachedPage(middle) ?? (yield middle);
+      const count = countWhile(page.length / this.entryBytes, (at) => this.#keyAt(page, at) <= key);
+      if (count === 0) {
+        high = middle;
+        continue;
+      }
+      found = this.#entryAt(page, count - 1);
+      if (count < pageEntries) break;
+      low = middle + 1;
+    }
+    return found;
+  }
+
+  #pageSize(number: number): number {
+    return Math.min(pageEntries, this.#inFile - number * pageEntries) * this.entryBytes;
+  }
+
+  #cachedPage(number: number): Buffer | undefined {
+    const page = this.#host.cache.get(this, number);
+    // The last page may have grown since it was read.
+    return page?.length === this.#pageSize(number) ? page : undefined;
+  }
+
+  #readPage(number: number): Promise<Buffer> {
+    const path = this.#host.path();
+    return this.#host.files.run(async () => this.#cachedPage(number) ?? this.#loadPage(path, number));
+  }
+
+  async #loadPage(path: string, number: number): Promise<Buffer> {
+    const truncations = this.#truncations;
+    const position = number * pageEntries * this.entryBytes;
+    const size = this.#pageSize(number);
+    if (size <= 0) return noBytes;
+    const isWholeFile = this.#inFile <= pageEntries;
+    let page = isWholeFile ? undefined : await this.#readFile(path, position, size);
+    if (page?.length !== size || !this.#isSorted(page))
+      page = (await this.#load(path)).subarray(position, position + size);
+    if (truncations === this.#truncations) this.#host.cache.put(this, number, page);
+    return page;
+  }
+
+  /** In both kinds of index, the keys and the values increase. */
+  #isSorted(page: Buffer): boolean {
+    let previous: IndexEntry = { key: -1, value: -1 };
+    for (let at = 0; at < page.length / this.entryBytes; at++) {
+      const entry = this.#entryAt(page, at);
+      if (entry.key <= previous.key || entry.value <= previous.value) return false;
+      previous = entry;
+    }
+    return true;
+  }
+
   async #load(path: string): Promise<Buffer> {
     const truncations = this.#truncations;
     const size = this.#inFile * this.entryBytes;
-    const content = await this.#readFile(path, size);
+    if (size === 0) return noBytes;
+    const content = await this.#readFile(path, 0, size);
     if (truncations !== this.#truncations) return noBytes;
-    if (content?.length === size && crc32c(content) === this.#crc) {
-      this.#host.cache.put(this, content);
-      return content;
-    }
+    if (content?.length === size && crc32c(content) === this.#crc) return content;
     this.clear();
     this.#host.onCorrupt(`${path} ${content === undefined ? 'is missing' : 'does not match its checksum'}`);
     return noBytes;
   }
 
-  async #readFile(path: string, size: number): Promise<Buffer | undefined> {
+  async #readFile(path: string, position: number, size: number): Promise<Buffer | undefined> {
     const { files } = this.#host;
     try {
-      return await files.reads.track(files.withFile(path, 'read', (file) => file.readAsync(0, size)));
+      return await files.reads.track(files.withFile(path, 'read', (file) => file.readAsync(position, size)));
     } catch (error) {
       if (error instanceof DiskError && error.code === 'ENOENT') return undefined;
       throw error;

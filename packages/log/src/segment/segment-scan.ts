@@ -1,5 +1,5 @@
 /**
- * Scans a segment sequentially in asynchronous 1 MiB reads and passes each batch to a callback. It stops at the first
+ * Scans a segment sequentially in asynchronous reads and passes each batch to a callback. It stops at the first
  * incomplete or invalid batch and returns the position and the reason.
  */
 import { Chunks } from '@tidelog/core';
@@ -20,6 +20,8 @@ export interface ScanOptions {
   readonly checkCrc?: boolean;
   /** The size of the file. Defaults to the segment's written size. */
   readonly size?: number;
+  /** The size of the first read, for a scan that usually ends early. Defaults to 1 MiB, like all later reads. */
+  readonly firstReadBytes?: number;
   /** The whole file, if the caller has already read it. */
   readonly content?: Buffer | undefined;
   /** The lowest base offset that the first batch may have. */
@@ -49,7 +51,7 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
   let expected = options.firstOffset ?? segment.baseOffset;
   const { endOffset = Infinity } = options;
   let lowestEpoch = options.lowestEpoch ?? -Infinity;
-  let length = sliceBytes;
+  let length = options.firstReadBytes ?? sliceBytes;
   while (position < size) {
     const start = position;
     const wanted = Math.min(length, size - start);

@@ -18,7 +18,7 @@ import type { FileHandles } from './file-handles.ts';
 import type { FileQueue, FileStep } from './file-queue.ts';
 import type { IndexCache } from './index-cache.ts';
 import type { IndexEntry } from './index-file.ts';
-import { SegmentIndexes, type WrittenBatch } from './segment-indexes.ts';
+import { SegmentIndexes, type IndexContents, type WrittenBatch } from './segment-indexes.ts';
 import { TransactionIndexFile } from './transaction-index-file.ts';
 
 /** The read size for scanning batch headers. */
@@ -47,8 +47,11 @@ export interface SegmentStart {
 
 export interface ReadPosition {
   readonly position: number;
-  /** True if the position came from the index. Otherwise it is 0 or the end of the previous read. */
-  readonly isIndexed: boolean;
+  /**
+   * The last offset of the batch at the position, according to the index. Undefined if the position is 0 or the end of
+   * the previous read.
+   */
+  readonly indexedOffset?: number;
 }
 
 export class Segment {
@@ -249,11 +252,15 @@ export class Segment {
   /** Like `positionBefore`, but returns undefined if the index file would have to be read. */
   cachedPositionBefore(offset: number): ReadPosition | undefined {
     const cursor = this.#cursor;
-    if (cursor !== undefined && cursor.offset === offset) return { position: cursor.position, isIndexed: false };
-    const { offsets } = this.#indexes;
-    const key = offset - this.baseOffset;
-    if (!offsets.canFind(key)) return undefined;
-    return this.#positionOf(offsets.findLast((entry) => entry.key <= key, offsets.cachedContent));
+    if (cursor !== undefined && cursor.offset === offset) return { position: cursor.position };
+    const entry = this.#indexes.offsets.cachedFloor(offset - this.baseOffset);
+    return entry === 'uncached' ? undefined : this.#positionOf(entry);
+  }
+
+  /** Like `positionBefore`, from indexes that were read whole and match their checksums. */
+  positionIn(contents: IndexContents, offset: number): number {
+    const entry = this.#indexes.offsets.findLast(({ key }) => this.baseOffset + key <= offset, contents.offsets);
+    return this.#positionOf(entry).position;
   }
 
   rememberPosition(offset: number, position: number): void {
@@ -274,10 +281,9 @@ export class Segment {
    * Reads what a truncation needs, and returns a function that truncates the file and the indexes without reading.
    * `position` must be the start of a batch other than the first. Rejects with DiskError.
    */
-  async prepareTruncation(position: number, offset: number): Promise<() => void> {
-    const contents = await this.#indexes.read();
+  async prepareTruncation(position: number, offset: number, contents: IndexContents): Promise<() => void> {
     const indexed = this.#indexes.times.findLast(({ value }) => this.baseOffset + value < offset, contents.times);
-    const from = indexed === undefined ? 0 : (await this.positionBefore(this.baseOffset + indexed.value)).position;
+    const from = indexed === undefined ? 0 : this.positionIn(contents, this.baseOffset + indexed.value);
     const newest = await this.#findNewest(from, position);
     return () => {
       this.truncateFile(position);
@@ -370,8 +376,8 @@ export class Segment {
   }
 
   #positionOf(entry: IndexEntry | undefined): ReadPosition {
-    if (entry === undefined || entry.value >= this.writtenBytes) return { position: 0, isIndexed: false };
-    return { position: entry.value, isIndexed: entry.value > 0 };
+    if (entry === undefined || entry.value === 0 || entry.value >= this.writtenBytes) return { position: 0 };
+    return { position: entry.value, indexedOffset: this.baseOffset + entry.key };
   }
 
   /** Returns the step that writes the buffered entries of the current indexes to their current paths. */
