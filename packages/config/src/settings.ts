@@ -8,7 +8,13 @@ import type { ConfigTexts, DynamicConfigs } from './config-resource.ts';
 import { brokerDefinition, valuesOf, type BrokerKey, type BrokerSettings } from './config-tables.ts';
 import { ConfigError, defaultValue, parseConfigValue } from './config-value.ts';
 import type { ConfigContext } from './effective-config.ts';
-import { stateLimitOf, type StateKind, type StateLimitSetting } from './state-limits.ts';
+import {
+  defaultCountOf,
+  stateLimitOf,
+  type CountedKind,
+  type StateKind,
+  type StateLimitSetting,
+} from './state-limits.ts';
 
 export class Settings {
   /** The unparsed settings from server.properties, the environment and the command line. */
@@ -71,6 +77,11 @@ export class Settings {
   /** Returns the limit on one kind of state that clients can create. It follows the dynamic configuration. */
   stateLimit(kind: StateKind): StateLimitSetting {
     return stateLimitOf(kind, this, this.#heapLimitBytes);
+  }
+
+  /** The limit to apply before the dynamic configuration is known, which may raise a low static value. */
+  startupLimit(kind: CountedKind): number {
+    return Math.max(this.stateLimit(kind).max(), defaultCountOf(kind, this.#heapLimitBytes));
   }
 
   /** Returns the inputs for resolving the configuration of a topic or group on this node. */

@@ -33,7 +33,7 @@ const countedKinds = {
 } as const;
 
 type SizedKind = keyof typeof heapDivisors;
-type CountedKind = keyof typeof countedKinds;
+export type CountedKind = keyof typeof countedKinds;
 export type StateKind = SizedKind | CountedKind;
 
 const sizedKinds = Object.keys(heapDivisors);
@@ -49,10 +49,14 @@ interface LimitSource {
   readonly staticValues: LimitValues;
 }
 
+export function defaultCountOf(kind: CountedKind, heapLimitBytes: number): number {
+  return Math.floor(heapLimitBytes / countedKinds[kind].heapBytes);
+}
+
 export function stateLimitOf(kind: StateKind, source: LimitSource, heapLimitBytes: number): StateLimitSetting {
   if (isCounted(kind)) {
-    const { setting, heapBytes } = countedKinds[kind];
-    const max = (): number => source.current[setting] ?? Math.floor(heapLimitBytes / heapBytes);
+    const { setting } = countedKinds[kind];
+    const max = (): number => source.current[setting] ?? defaultCountOf(kind, heapLimitBytes);
     return { kind, unit: 'entries', setting, max };
   }
   const budgetIn = (values: LimitValues): number | undefined =>

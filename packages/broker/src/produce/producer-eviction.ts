@@ -1,10 +1,11 @@
 /**
  * Bounds the producer state of a broker's replicas. Above half of `max.producer.ids`, producers that have been idle for
  * `producer.id.eviction.idle.ms` are evicted. At the limit, new producers are rejected. Eviction is early expiration:
- * each replica decides on its own, and the log contents do not change.
+ * each replica decides on its own, and the log contents do not change. The store's ProducerBudget bounds the producers
+ * that arrive without admission, and this class reports its evictions too.
  */
 import type { Settings } from '@tidelog/config';
-import { monitoredLimit, Scheduler, sumOf, type Counter, type Logger, type Metrics, type World } from '@tidelog/core';
+import { monitoredLimit, Scheduler, sumOf, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProducerLimit, type LogStore, type PartitionLog } from '@tidelog/log';
 
 export interface ProducerEvictionDeps {
@@ -12,13 +13,14 @@ export interface ProducerEvictionDeps {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly settings: Settings;
-  readonly store: Pick<LogStore, 'producerRules'>;
+  readonly store: Pick<LogStore, 'producerRules' | 'producerBudget'>;
   readonly replicas: { all(): Iterable<{ readonly log: PartitionLog | undefined }> };
 }
 
 export class ProducerEviction {
   readonly #deps: ProducerEvictionDeps;
-  readonly #evicted: Counter;
+  #evictedIdle = 0;
+  #logged = 0;
 
   /** Installs the limit in the log store. */
   constructor(deps: ProducerEvictionDeps) {
@@ -26,31 +28,45 @@ export class ProducerEviction {
     deps.store.producerRules.limit = new ProducerLimit(
       monitoredLimit(deps, { ...deps.settings.stateLimit('producer_ids'), measure: () => this.#count() }),
     );
-    this.#evicted = deps.metrics.counter({
-      name: 'tidelog_state_producer_ids_evicted_total',
-      help: 'Idle producer IDs that were evicted before producer.id.expiration.ms.',
-    });
+    deps.metrics.counterOf(
+      {
+        name: 'tidelog_state_producer_ids_evicted_total',
+        help: 'Idle producer IDs that were evicted before producer.id.expiration.ms.',
+      },
+      () => this.#evicted,
+    );
+  }
+
+  /** Call it once the broker has caught up with the metadata, which can change max.producer.ids. */
+  onSettingsKnown(): void {
+    const { store, settings } = this.#deps;
+    store.producerBudget.setLimit(settings.stateLimit('producer_ids').max);
   }
 
   /** Evicts the producers that have not written since the previous run. Runs every `producer.id.eviction.idle.ms`. */
   async run(): Promise<void> {
-    const { world, logger, settings, replicas } = this.#deps;
+    const { world, logger, settings, replicas, store } = this.#deps;
     const max = settings.stateLimit('producer_ids').max();
     const idleMs = settings.current['producer.id.eviction.idle.ms'];
-    const shouldEvict = this.#count() > max / 2;
+    const shouldEvict = store.producerBudget.isOverThreshold;
     const scheduler = Scheduler.of(world);
-    let evicted = 0;
     for (const replica of Array.from(replicas.all())) {
-      evicted += replica.log?.evictIdleProducers({ shouldEvict, idleSince: world.clock.wall() - idleMs }) ?? 0;
+      this.#evictedIdle +=
+        replica.log?.evictIdleProducers({ shouldEvict, idleSince: world.clock.wall() - idleMs }) ?? 0;
       if (scheduler.mustYield) await scheduler.yield();
     }
+    const evicted = this.#evicted - this.#logged;
     if (evicted === 0) return;
-    this.#evicted.add(evicted);
+    this.#logged += evicted;
     logger.warn(
       { evicted },
-      `evicted producer IDs that were idle for ${idleMs} ms because more than half of max.producer.ids ` +
-        `(${max}) is in use. Stop the client that creates producers, or raise the limit`,
+      `evicted producer IDs that were idle because more than half of max.producer.ids (${max}) was in use. ` +
+        'If this repeats, stop the client that creates producers, or raise the limit',
     );
+  }
+
+  get #evicted(): number {
+    return this.#evictedIdle + this.#deps.store.producerBudget.evicted;
   }
 
   #count(): number {

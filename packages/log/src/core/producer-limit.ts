@@ -1,6 +1,6 @@
 /**
  * Limits the producer state of all logs on a broker. A leader rejects the batches of a producer that is unknown to the
- * partition while the limit is reached. Known producers and replicated batches are never rejected.
+ * partition while the limit is reached. Known producers and replicated batches are never rejected; see ProducerBudget.
  *
  * The last tenth of the limit is reserved for partitions with few producers, so that an application that floods its own
  * topics with producer IDs does not lock out the others.
@@ -23,8 +23,8 @@ const rememberedPerLog = 16;
 /** The capacity for `onRejected`. Any client can use it up, so it must leave capacity for the limit's rejections. */
 const reportedMax = rememberedMax / 2;
 /** A partition with at least this many producers may use only `crowdedShare` of the limit. */
-const crowdedProducers = 100;
-const crowdedShare = 0.9;
+export const crowdedProducers = 100;
+export const crowdedShare = 0.9;
 
 interface LimitedLog {
   readonly name: string;

@@ -10,7 +10,7 @@
  * file decodes as undefined, and the state is rebuilt from the log.
  */
 import { crc32c } from '@tidelog/core';
-import { writeInt64 } from './index-entries.ts';
+import { readInt64, writeInt64 } from './index-entries.ts';
 import {
   appendBatch,
   batchAt,
@@ -83,20 +83,29 @@ export function isValidSnapshot(bytes: Buffer): boolean {
 }
 
 export function decodeSnapshot(bytes: Buffer): ProducerEntry[] | undefined {
-  if (!isValidSnapshot(bytes)) return undefined;
-  const producers = new Map<number, ProducerEntry>();
-  for (let at = headerBytes; at < bytes.length; at += entryBytes) {
-    const entry = decodeEntry(bytes, at, producers);
-    producers.set(entry.producerId, entry);
-  }
-  return [...producers.values()];
+  return snapshotEntries(bytes)?.toArray();
 }
 
-/** The result includes the batches of the producer's entry in `earlier`. */
-function decodeEntry(bytes: Buffer, at: number, earlier: ReadonlyMap<number, ProducerEntry>): ProducerEntry {
-  const int64 = (position: number): number => Number(bytes.readBigInt64BE(at + position));
+/** Decodes one producer at a time, because a broker with a higher limit may have written more than fit in the heap. */
+export function snapshotEntries(bytes: Buffer): Generator<ProducerEntry> | undefined {
+  return isValidSnapshot(bytes) ? decodeEntries(bytes) : undefined;
+}
+
+function* decodeEntries(bytes: Buffer): Generator<ProducerEntry> {
+  let previous: ProducerEntry | undefined;
+  for (let at = headerBytes; at < bytes.length; at += entryBytes) {
+    const entry = decodeEntry(bytes, at, previous);
+    if (previous !== undefined && previous.producerId !== entry.producerId) yield previous;
+    previous = entry;
+  }
+  if (previous !== undefined) yield previous;
+}
+
+/** The result includes the batches of the previous entry if that has the same producer. */
+function decodeEntry(bytes: Buffer, at: number, previous: ProducerEntry | undefined): ProducerEntry {
+  const int64 = (position: number): number => readInt64(bytes, at + position);
   const producerId = int64(0);
-  const before = earlier.get(producerId)?.batches ?? noBatches;
+  const before = previous?.producerId === producerId ? previous.batches : noBatches;
   const lastOffset = int64(14);
   const timestamp = int64(26);
   const batch = {

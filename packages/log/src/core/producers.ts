@@ -35,6 +35,8 @@ const verificationsMax = 10_000;
  * its request is in flight, because the producer would get the fatal error INVALID_TXN_STATE.
  */
 const verificationMinAgeMs = 86_400_000;
+/** An eviction finds the newest producers from about this many of them, because sorting all would take too long. */
+const keptSamples = 256;
 
 export interface OpenTransaction {
   readonly producerId: number;
@@ -184,7 +186,7 @@ export class Producers {
       aborted: marker.type === 'abort',
       lastStableOffset: this.#open[0]?.firstOffset ?? offset + 1,
     };
-    // Search from the end, because recovery accumulates all transactions that it replays.
+    // Search from the end, because a stalled high watermark leaves many transactions here.
     this.#ended.splice(this.#ended.findLastIndex((other) => other.firstOffset < firstOffset) + 1, 0, ended);
     return ended;
   }
@@ -278,6 +280,35 @@ export class Producers {
       if (isIdle && entry.currentTxnFirstOffset < 0) this.#entries.delete(entry.producerId);
     }
     return size - this.#entries.size;
+  }
+
+  /**
+   * Removes the producers that match the predicate, except for those with an open transaction and about `kept` with the
+   * highest last offsets. Returns the number of removed producers.
+   */
+  evictOldest(kept: number, mayEvict: (entry: ProducerEntry) => boolean): number {
+    const { size } = this.#entries;
+    if (size <= kept) return 0;
+    const highestEvicted = this.#offsetBelowNewest(kept);
+    let candidates = size - kept;
+    for (const entry of this.#entries.values()) {
+      if (lastOffsetOf(entry) > highestEvicted) continue;
+      if (entry.currentTxnFirstOffset < 0 && mayEvict(entry)) this.#entries.delete(entry.producerId);
+      if (--candidates === 0) break;
+    }
+    return size - this.#entries.size;
+  }
+
+  /** Estimates the last offset of the producer that precedes the newest `count`. */
+  #offsetBelowNewest(count: number): number {
+    const stride = Math.max(1, Math.floor(count / keptSamples));
+    const offsets = new Float64Array(Math.ceil(this.size / stride));
+    let index = 0;
+    for (const entry of this.#entries.values()) {
+      if (index % stride === 0) offsets[index / stride] = lastOffsetOf(entry);
+      index++;
+    }
+    return must(offsets.sort()[Math.floor((this.size - count - 1) / stride)]);
   }
 
   /**

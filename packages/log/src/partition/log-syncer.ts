@@ -261,6 +261,7 @@ export class LogSyncer {
 
   async #saveAfter(others: Promise<void>, offset: number, producers: readonly ProducerEntry[]): Promise<void> {
     const view = this.#state.view();
+    using _unsaved = this.#state.context.producerBudget.trackSnapshot(producers);
     await others;
     if (view.isStale) return;
     try {

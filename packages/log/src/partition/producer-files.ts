@@ -1,12 +1,11 @@
 /** Saves producer state snapshots, and rebuilds the state from the latest valid snapshot and the batches after it. */
-import { Scheduler, type Chunks } from '@tidelog/core';
-import type { BatchHeader } from '@tidelog/protocol';
+import { Scheduler } from '@tidelog/core';
 import { readMarker } from '../core/admission.ts';
 import type { ProducerEntry } from '../core/producer-entry.ts';
-import { decodeSnapshot, SnapshotEncoder } from '../core/producer-snapshot.ts';
+import { SnapshotEncoder, snapshotEntries } from '../core/producer-snapshot.ts';
 import { Producers, type EndedTransaction } from '../core/producers.ts';
 import { offsetName, suffixes } from '../core/segment-names.ts';
-import { scanSegment } from '../segment/segment-scan.ts';
+import { scanSegment, type ScannedBatch } from '../segment/segment-scan.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
@@ -59,7 +58,7 @@ function loadSnapshot(state: LogState, offset: number, fallback: ProducersAt): P
     for (const snapshot of await listSnapshots(state, directory)) {
       if (snapshot.offset > offset || snapshot.offset < fallback.offset) continue;
       const bytes = await context.world.disk.readFileAsync(snapshot.path);
-      const entries = decodeSnapshot(bytes);
+      const entries = snapshotEntries(bytes);
       if (entries === undefined) {
         const fields = { log: state.name, path: snapshot.path };
         // A crash or a full disk can leave a file that was created but never written. That is not corruption.
@@ -68,22 +67,37 @@ function loadSnapshot(state: LogState, offset: number, fallback: ProducersAt): P
         await removeAsync(state, snapshot.path);
         continue;
       }
-      const producers = new Producers();
-      producers.load(entries, snapshot.offset);
-      return { producers, offset: snapshot.offset };
+      return { producers: producersOf(state, entries, snapshot.offset), offset: snapshot.offset };
     }
     return fallback;
   });
 }
 
-/** Updates the producer state for a batch that is already in the log. */
-export function replayProducer(producers: Producers, header: BatchHeader, batch: Chunks): EndedTransaction | undefined {
+/** Returns the state of a snapshot at the offset, with as many of its producers as max.producer.ids allows. */
+export function producersOf(state: LogState, entries: Iterable<ProducerEntry>, offset: number): Producers {
+  const { producerBudget } = state.context;
+  const producers = new Producers();
+  using _rebuild = producerBudget.trackRebuild(state, producers);
+  producers.load(producerBudget.counted(entries), offset);
+  return producers;
+}
+
+/** Updates a producer state for a batch that is already in the log. ProducerBudget must be tracking that state. */
+export function replayProducer(
+  { context, offsets }: LogState,
+  producers: Producers,
+  { header, bytes }: Pick<ScannedBatch, 'header' | 'bytes'>,
+): EndedTransaction | undefined {
   if (!header.hasProducerId) return undefined;
-  const marker = readMarker(batch, 0, header);
-  if (marker !== undefined) return producers.onMarker(header, marker, header.baseOffset);
+  const known = producers.size;
+  const marker = readMarker(bytes, 0, header);
+  const ended = marker && producers.onMarker(header, marker, header.baseOffset);
   if (!header.isControl) producers.onBatch(header, header.baseOffset);
-  producers.onWritten(header.nextOffset);
-  return undefined;
+  // Otherwise the undo log and the ended transactions would grow with the length of the replay.
+  if (header.nextOffset <= offsets.highWatermark) producers.onHighWatermark(header.nextOffset);
+  else producers.onWritten(header.nextOffset);
+  context.producerBudget.onAdded(producers.size - known);
+  return ended;
 }
 
 /**
@@ -98,6 +112,7 @@ export async function readProducers(state: LogState, end: number, known?: Produc
   const segments = state.segments.all;
   const { producers, offset: from } = await loadSnapshot(state, end, known ?? empty);
   if (from === end) return producers;
+  using _rebuild = state.context.producerBudget.trackRebuild(state, producers);
   for (const [index, segment] of segments.entries()) {
     if (segment.writtenBytes === 0 || segment.baseOffset >= end) continue;
     const next = segments[index + 1];
@@ -105,7 +120,7 @@ export async function readProducers(state: LogState, end: number, known?: Produc
     const { end: position, problem } = await scanSegment(segment, {
       from: from > segment.baseOffset ? await verifiedPositionBefore(segment, from) : 0,
       onBatch: ({ header, bytes }) => {
-        if (header.lastOffset >= from && header.baseOffset < end) replayProducer(producers, header, bytes);
+        if (header.lastOffset >= from && header.baseOffset < end) replayProducer(state, producers, { header, bytes });
       },
     });
     if (problem !== undefined) throw corruptLogError(segment.path, position, problem);

@@ -1,5 +1,6 @@
 /** The resources and settings that all logs of a store share. */
 import type { Logger, StateLimit, World } from '@tidelog/core';
+import type { ProducerBudget } from '../core/producer-budget.ts';
 import type { ProducerLimit } from '../core/producer-limit.ts';
 import type { ReadAhead } from '../memory/read-ahead.ts';
 import type { ReadBufferPool } from '../memory/read-buffer-pool.ts';
@@ -41,6 +42,7 @@ export interface LogContext {
   readonly syncedEpoch: { readonly mayExist: boolean; update(): void };
   readonly limits: LogLimits;
   readonly producerRules: ProducerRules;
+  readonly producerBudget: ProducerBudget;
   /** Enforces max.log.segments. */
   readonly segmentLimit: StateLimit;
   /** The bytes that all logs have accepted but not yet written. */

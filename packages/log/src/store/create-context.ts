@@ -1,5 +1,6 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
 import { monitoredLimit, noMetrics, type StateLimit } from '@tidelog/core';
+import { ProducerBudget } from '../core/producer-budget.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
 import { TailCacheBudget } from '../memory/tail-cache.ts';
@@ -47,6 +48,11 @@ export function createContext(
     syncedEpoch,
     pendingBytes: 0,
     segmentLimit: segmentLimitOf(options, logs),
+    producerBudget: new ProducerBudget({
+      max: config.maxProducerIds ?? Infinity,
+      idleMs: config.producerIdEvictionIdleMs ?? Infinity,
+      clock: () => aging.read(),
+    }),
     producerRules: {
       producerIdExpirationMs: config.producerIdExpirationMs ?? 86_400_000,
       transactionVerification: config.transactionVerification ?? true,

@@ -134,6 +134,7 @@ export async function reload(closed: LogState, logStartOffset: number, removed: 
   // File handles are cached by path, so a recreated log would share them.
   const closeFiles = (): void => {
     state.files.close();
+    context.producerBudget.remove(state);
     for (const segment of state.segments.all) segment.close();
   };
   if (removed.aborted) closeFiles();

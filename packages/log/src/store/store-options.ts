@@ -22,6 +22,10 @@ export interface LogStoreConfig {
   readonly maxOpenFiles?: number;
   /** max.log.segments: the number of segments of all logs above which rolls are postponed. Unlimited by default. */
   readonly maxSegments?: () => number;
+  /** The number of producers of all logs, until the owner calls `producerBudget.setLimit`. Unlimited by default. */
+  readonly maxProducerIds?: number;
+  /** producer.id.eviction.idle.ms. Unlimited by default. */
+  readonly producerIdEvictionIdleMs?: number;
   /** producer.id.expiration.ms. Default one day. */
   readonly producerIdExpirationMs?: number;
   /** num.recovery.threads.per.data.dir: the number of logs recovered concurrently per directory. Default 2. */
