@@ -12,6 +12,7 @@ import { restartMutations } from './liveness/restart-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
 import { powerMutations } from './power-mutations.ts';
+import { producerLimitMutations } from './producer-limit-mutations.ts';
 import { retentionMutations } from './retention-mutations.ts';
 import { shareMutations } from './share/share-mutations.ts';
 import { storageMutations } from './storage-mutations.ts';
@@ -176,6 +177,7 @@ export const mutations: readonly Mutation[] = [
   ...powerMutations,
   ...restartMutations,
   ...retentionMutations,
+  ...producerLimitMutations,
   ...storageMutations,
   ...shareMutations,
   ...clientMutations,

@@ -10,6 +10,7 @@ import { Churn, churnTopic } from './churn.ts';
 import { AvailabilityProbe } from './availability-probe.ts';
 import { LoadConsumer } from './load-consumer.ts';
 import { LoadProducer } from './load-producer.ts';
+import { floodTopic, ProducerFlood } from './producer-flood.ts';
 import { SimClient } from './sim-client.ts';
 import { probeTimestamps } from './timestamp-prober.ts';
 import { VoterOperator } from './voter-operator.ts';
@@ -23,6 +24,7 @@ export class Workload {
   readonly #consumers: LoadConsumer[] = [];
   readonly #voterOperator: VoterOperator | undefined;
   readonly #churn: Churn | undefined;
+  readonly #flood: ProducerFlood | undefined;
   #clients = 0;
 
   constructor(cluster: SimCluster, random: SeededRandom) {
@@ -38,6 +40,7 @@ export class Workload {
     const { quorum } = cluster.settings;
     const needsOperator = quorum === 'dynamic' || quorum === 'upgraded';
     if (needsOperator) this.#voterOperator = new VoterOperator(this.#client(), cluster);
+    if (cluster.settings.maxProducerIds > 0) this.#flood = new ProducerFlood(cluster, this.#client([floodTopic]));
     if (!cluster.settings.churn) return;
     const client = this.#client([churnTopic]);
     const admin = new Admin(client, { settings: Churn.settingsOf(cluster.settings), topics: [churnTopic] });
@@ -54,7 +57,8 @@ export class Workload {
   createTopics(): () => boolean {
     let done = false;
     this.admin.createTopics(() => (done = true));
-    return () => done;
+    const hasFloodTopic = this.#flood?.createTopic() ?? (() => true);
+    return () => done && hasFloodTopic();
   }
 
   start(): void {
@@ -64,6 +68,7 @@ export class Workload {
     for (let i = 0; i < loadClients; i++) this.#startConsumer();
     this.#voterOperator?.start();
     this.#churn?.start();
+    this.#flood?.start();
     if (!this.#cluster.settings.derivedFileFaults && !this.#cluster.settings.tiering) return;
     const client = this.#client();
     client.spawn(() => probeTimestamps(this.#cluster, client));
@@ -85,6 +90,7 @@ export class Workload {
     for (const producer of this.#producers) producer.stop();
     for (const consumer of this.#consumers) consumer.settle();
     this.#churn?.stop();
+    this.#flood?.stop();
   }
 
   /** Adds a consumer that starts at offset 0. `allRead` includes it. */
