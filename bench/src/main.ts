@@ -4,6 +4,7 @@ import { readFlags, repositoryRoot } from '@tidelog/harness';
 import { clients } from './benchmarks/clients.ts';
 import { clusterScale } from './benchmarks/cluster-scale.ts';
 import { failover } from './benchmarks/failover.ts';
+import { growth } from './benchmarks/growth.ts';
 import { keyed, light, memory, warmUpNewClusters } from './benchmarks/latency.ts';
 import { network } from './benchmarks/network.ts';
 import { queues } from './benchmarks/queues.ts';
@@ -23,7 +24,19 @@ import { LiveCluster } from './support/live-cluster.ts';
 
 /** These share two clusters. `keyed` runs late, because Kafka's latency under load depends most on its warm-up. */
 const comparisons = [light, produce, keyed, consume];
-const standalone = [startup, memory, network, testKit, clients, queues, failover, clusterScale, tieredStorage, soak];
+const standalone = [
+  startup,
+  memory,
+  network,
+  testKit,
+  clients,
+  queues,
+  failover,
+  clusterScale,
+  tieredStorage,
+  growth,
+  soak,
+];
 const benchmarks = [...comparisons, ...standalone];
 
 const help = `Usage: npm run bench -- [options]

@@ -1,5 +1,6 @@
 /** Infrastructure shared by tests and benchmarks. Product code must not import this package. */
 export { readFlags } from './flags.ts';
+export { formerProducers, hourlyBatches, repeatedKeys, writeBatches } from './history.ts';
 export { clusterId, NodeProcess } from './node-process.ts';
 export { ObjectStore, type ObjectStoreName } from './object-store.ts';
 export { ProcessCluster, type ProcessClusterOptions } from './process-cluster.ts';
