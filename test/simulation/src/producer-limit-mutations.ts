@@ -10,7 +10,15 @@ const nothingEvicted: Mutation = {
   faults: [],
   faultMs: 10_000,
   settings,
-  apply: () => wrap(Producers.prototype, 'evictOldest', () => () => 0),
+  apply: () =>
+    wrap(
+      Producers.prototype,
+      'evictOldest',
+      () =>
+        function* evictOldest() {
+          yield 0;
+        },
+    ),
 };
 
 const sharesIgnored: Mutation = {
@@ -21,7 +29,7 @@ const sharesIgnored: Mutation = {
   settings,
   apply: () =>
     wrap(Producers.prototype, 'evictOldest', (original) => {
-      return function evictOldest(this: Producers, kept, mayEvict): number {
+      return function evictOldest(this: Producers, kept, mayEvict): Generator<number, void> {
         return original.call(this, this.size <= kept ? 0 : kept, mayEvict);
       };
     }),

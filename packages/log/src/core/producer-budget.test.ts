@@ -137,3 +137,13 @@ test('a log rolls later while large snapshots wait for the disk', async () => {
   await flood(log, 1, now);
   expect(log.segmentCount).toBe(3);
 });
+
+test('an append does not wait for an eviction if producers arrive slowly', async () => {
+  const { fixture, log, flood } = await limited();
+  await flood(log, 500);
+  const written = flood(log, 30);
+  expect(log.producers.size).toBe(530);
+  await written;
+  await fixture.world.advance(10);
+  expect(log.producers.size).toBe(500);
+});

@@ -19,8 +19,11 @@ import type { Producers } from './producers.ts';
 
 /** No producer is evicted while at most this part of the limit is in use. */
 const evictionThreshold = 0.5;
-/** The part of the limit that can be added between two evictions. */
-const growthPerEviction = 0.05;
+/**
+ * The part of the limit that is added before an eviction starts in the background. If as much is added again before it
+ * ends, the caller has to wait for an eviction.
+ */
+const growthPerEviction = 0.025;
 
 interface BudgetedLog {
   readonly producers: Producers;
@@ -33,6 +36,8 @@ export interface ProducerBudgetOptions {
   /** producer.id.eviction.idle.ms */
   readonly idleMs: Millis;
   readonly clock: () => ExpiryClock;
+  /** Runs the steps later, without blocking the event loop. */
+  readonly runInBackground: (steps: Generator<undefined, void>) => void;
 }
 
 export class ProducerBudget {
@@ -40,6 +45,7 @@ export class ProducerBudget {
   /** Each log, with the states that are being rebuilt for it. */
   readonly #logs = new Map<BudgetedLog, readonly Producers[]>();
   #max: () => number;
+  #eviction: Generator<undefined, void> | undefined;
   #added = 0;
   #evicted = 0;
   #unsaved = 0;
@@ -66,7 +72,7 @@ export class ProducerBudget {
   /** Replaces the startup limit, and applies the new one to the loaded logs. */
   setLimit(max: () => number): void {
     this.#max = max;
-    this.#evict();
+    this.#evictNow();
   }
 
   add(log: BudgetedLog): void {
@@ -97,7 +103,12 @@ export class ProducerBudget {
   onAdded(count: number): void {
     if (count <= 0) return;
     this.#added += count;
-    if (this.#added >= growthPerEviction * this.#max()) this.#evict();
+    const growth = growthPerEviction * this.#max();
+    if (this.#added >= 2 * growth) this.#evictNow();
+    else if (this.#added >= growth && this.#eviction === undefined) {
+      this.#eviction = this.#evict();
+      this.#options.runInBackground(this.#eviction);
+    }
   }
 
   /** Reports each entry once the caller has added it. */
@@ -108,21 +119,36 @@ export class ProducerBudget {
     }
   }
 
-  #evict(): void {
-    this.#added = 0;
-    if (!this.isOverThreshold) return;
+  #evictNow(): void {
+    this.#eviction?.return();
+    Array.from(this.#evict());
+  }
+
+  *#evict(): Generator<undefined, void> {
+    const added = this.#added;
+    if (this.isOverThreshold) yield* this.#applyShares();
+    this.#added -= added;
+    this.#eviction = undefined;
+  }
+
+  *#applyShares(): Generator<undefined, void> {
     const max = this.#max();
     const clock = this.#options.clock();
     const isOld = ({ lastTimestamp }: ProducerEntry): boolean => clock.ageOf(lastTimestamp) >= this.#options.idleMs;
-    this.#evictBeyond(fairShare(this.#sizes(), evictionThreshold * max), isOld);
+    yield* this.#evictBeyond(fairShare(this.#sizes(), evictionThreshold * max), isOld);
     const sizes = this.#sizes();
     const uncrowded = Math.min(crowdedProducers, fairShare(sizes, max));
-    this.#evictBeyond(Math.max(uncrowded, fairShare(sizes, crowdedShare * max)), () => true);
+    yield* this.#evictBeyond(Math.max(uncrowded, fairShare(sizes, crowdedShare * max)), () => true);
   }
 
-  #evictBeyond(share: number, mayEvict: (entry: ProducerEntry) => boolean): void {
+  *#evictBeyond(share: number, mayEvict: (entry: ProducerEntry) => boolean): Generator<undefined, void> {
     for (const [log, rebuilds] of this.#logs) {
-      for (const producers of [log.producers, ...rebuilds]) this.#evicted += producers.evictOldest(share, mayEvict);
+      for (const producers of [log.producers, ...rebuilds]) {
+        for (const evicted of producers.evictOldest(share, mayEvict)) {
+          this.#evicted += evicted;
+          yield;
+        }
+      }
     }
   }
 

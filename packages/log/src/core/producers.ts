@@ -36,7 +36,8 @@ const verificationsMax = 10_000;
  */
 const verificationMinAgeMs = 86_400_000;
 /** An eviction finds the newest producers from about this many of them, because sorting all would take too long. */
-const keptSamples = 256;
+const keptSamples = 64;
+const producersPerStep = 1024;
 
 export interface OpenTransaction {
   readonly producerId: number;
@@ -88,6 +89,8 @@ export class Producers {
   #lost = false;
   /** The high watermark at the last `evictIdle` call. */
   #idleBelow = 0;
+  /** Counts the changes after which offsets are used again. */
+  #rewinds = 0;
 
   /** True if the state must be rebuilt from the log. Until then, appends are rejected and no offset is stable. */
   get isLost(): boolean {
@@ -208,6 +211,7 @@ export class Producers {
    * replicated. For other batches it may mark the state as lost.
    */
   revertTo(offset: number): void {
+    this.#rewinds++;
     this.#idleBelow = Math.min(this.#idleBelow, offset);
     if (this.#lastChange < offset) {
       // The offsets will be used again, and a failed write must be able to undo those batches.
@@ -237,6 +241,7 @@ export class Producers {
   }
 
   clear(): void {
+    this.#rewinds++;
     this.#entries.clear();
     this.#verifications.clear();
     this.#open = [];
@@ -284,31 +289,38 @@ export class Producers {
 
   /**
    * Removes the producers that match the predicate, except for those with an open transaction and about `kept` with the
-   * highest last offsets. Returns the number of removed producers.
+   * highest last offsets. Each step yields the number that it has removed. The state may change between steps.
    */
-  evictOldest(kept: number, mayEvict: (entry: ProducerEntry) => boolean): number {
-    const { size } = this.#entries;
-    if (size <= kept) return 0;
-    const highestEvicted = this.#offsetBelowNewest(kept);
-    let candidates = size - kept;
-    for (const entry of this.#entries.values()) {
-      if (lastOffsetOf(entry) > highestEvicted) continue;
-      if (entry.currentTxnFirstOffset < 0 && mayEvict(entry)) this.#entries.delete(entry.producerId);
-      if (--candidates === 0) break;
+  *evictOldest(kept: number, mayEvict: (entry: ProducerEntry) => boolean): Generator<number, void> {
+    let candidates = this.size - kept;
+    if (candidates <= 0) return;
+    const rewinds = this.#rewinds;
+    const highestEvicted = yield* this.#offsetBelowNewest(kept);
+    const entries = this.#entries.values();
+    while (candidates > 0 && this.size > kept && rewinds === this.#rewinds) {
+      const { size } = this;
+      for (let visited = 0; visited < producersPerStep && candidates > 0; visited++) {
+        const entry = entries.next().value;
+        if (entry === undefined) candidates = 0;
+        else if (lastOffsetOf(entry) <= highestEvicted) {
+          candidates--;
+          if (entry.currentTxnFirstOffset < 0 && mayEvict(entry)) this.#entries.delete(entry.producerId);
+        }
+      }
+      yield size - this.size;
     }
-    return size - this.#entries.size;
   }
 
   /** Estimates the last offset of the producer that precedes the newest `count`. */
-  #offsetBelowNewest(count: number): number {
+  *#offsetBelowNewest(count: number): Generator<0, number> {
     const stride = Math.max(1, Math.floor(count / keptSamples));
-    const offsets = new Float64Array(Math.ceil(this.size / stride));
+    const offsets: number[] = [];
     let index = 0;
     for (const entry of this.#entries.values()) {
-      if (index % stride === 0) offsets[index / stride] = lastOffsetOf(entry);
-      index++;
+      if (index % stride === 0) offsets.push(lastOffsetOf(entry));
+      if (++index % producersPerStep === 0) yield 0;
     }
-    return must(offsets.sort()[Math.floor((this.size - count - 1) / stride)]);
+    return Float64Array.from(offsets).sort()[Math.ceil((index - count - 1) / stride)] ?? -Infinity;
   }
 
   /**

@@ -1,5 +1,5 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
-import { monitoredLimit, noMetrics, type StateLimit } from '@tidelog/core';
+import { monitoredLimit, noMetrics, Scheduler, type StateLimit } from '@tidelog/core';
 import { ProducerBudget } from '../core/producer-budget.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
@@ -52,6 +52,7 @@ export function createContext(
       max: config.maxProducerIds ?? Infinity,
       idleMs: config.producerIdEvictionIdleMs ?? Infinity,
       clock: () => aging.read(),
+      runInBackground: (steps) => void runSteps(Scheduler.of(world), steps),
     }),
     producerRules: {
       producerIdExpirationMs: config.producerIdExpirationMs ?? 86_400_000,
@@ -62,6 +63,11 @@ export function createContext(
       pendingBytesPerDirectory: pendingBytesTotalMax / options.logDirs.length,
     },
   };
+}
+
+async function runSteps(scheduler: Scheduler, steps: Generator<undefined, void>): Promise<void> {
+  await scheduler.yield();
+  await scheduler.run(steps);
 }
 
 /** The limit on the segments of all logs, each of which takes about 2.5 KiB of heap. */
