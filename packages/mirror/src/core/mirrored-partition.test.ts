@@ -96,3 +96,26 @@ test('a truncated source stops the partition permanently', () => {
   expect(() => partition.onValidated(5, 109)).toThrow(reasons.truncated);
   expect(restarted(partition.checkpoint).isDue(Infinity)).toBe(false);
 });
+
+test.each([
+  { state: 'copying', sourceEnd: 109, targetEnd: 10, reason: reasons.truncated },
+  { state: 'copying', sourceEnd: 110, targetEnd: 11, reason: reasons.foreignWrite },
+  { state: 'cut-over', sourceEnd: 111, targetEnd: 10, reason: 'the source has' },
+  { state: 'cut-over', sourceEnd: 110, targetEnd: 9, reason: 'the target has lost the copied records from offset 9' },
+] as const)('an inspection reports the ends $sourceEnd and $targetEnd in the state $state', (ends) => {
+  const partition = restarted({ state: ends.state });
+  partition.onInspected(110, 10);
+  expect(partition.problem).toBeUndefined();
+  partition.onInspected(ends.sourceEnd, ends.targetEnd);
+  expect(partition.problem?.reason).toContain(ends.reason);
+});
+
+test('a partition has reached an offset only after both sides were checked', () => {
+  const validated = restarted();
+  validated.onValidated(3, 110);
+  const located = restarted();
+  located.onLocated(0, 0);
+  expect([validated.hasReached(100), located.hasReached(100)]).toEqual([false, false]);
+  located.onValidated(3, 110);
+  expect([located.hasReached(100), located.hasReached(101)]).toEqual([true, false]);
+});

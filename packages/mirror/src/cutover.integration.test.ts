@@ -1,0 +1,139 @@
+import { expect, test } from 'vitest';
+import { eventually, letters, lines, TestMirror } from './testing/test-mirror.ts';
+
+const stopped = /^test: the mirror has stopped/;
+const hasWriter = /^orders-0: the source still has a producer or an open transaction/;
+
+/** Runs a cutover, with a change between its first check and its takeover. Returns its problems. */
+async function cutOverDuring(mirror: TestMirror, change: () => unknown): Promise<string[]> {
+  const claim = mirror.to.intercept({ api: 'Produce', topic: '_tidelog_mirror_test', error: 'NOT_ENOUGH_REPLICAS' });
+  const result = mirror.cutOver();
+  await eventually(() => expect(claim.requests).not.toEqual([]));
+  await change();
+  claim.remove();
+  return (await result).problems;
+}
+
+/** Resolves when a member of the group `billing` has received a record. It runs until its client closes. */
+function joinGroup(kafka: TestMirror['source']): Promise<unknown> {
+  const consumer = kafka.consumer({ topics: ['orders'], group: 'billing', commit: 'manual' });
+  return new Promise((resolve) => void consumer.run(resolve));
+}
+
+test.concurrent('a cutover copies the remaining records and offsets, and is safe to repeat', async () => {
+  await using mirror = await TestMirror.copied({ config: { 'message.timestamp.type': 'LogAppendTime' } });
+  await mirror.from.produce('orders', letters('de'));
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 4 } });
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: [] });
+  expect(await mirror.to.records('orders')).toEqual(await mirror.from.records('orders'));
+  expect(await mirror.target.admin.committedOffsets('billing')).toEqual({ orders: { 0: 4 } });
+  const settings = await mirror.target.admin.describeConfig({ topic: 'orders' });
+  expect(settings['message.timestamp.type']?.value).toBe('LogAppendTime');
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: lines(/already cut over/) });
+});
+
+test.concurrent('a cutover does not take over while the source has an open transaction', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.source.producer({ transactionalId: 'shop' }).transaction(async (transaction) => {
+    await transaction.send('orders', letters('d'));
+    expect(await mirror.cutOver()).toMatchObject({ problems: lines(hasWriter) });
+  });
+});
+
+test.concurrent('a cutover does not take over from a mirror that reports a stopped partition', async () => {
+  await using mirror = await TestMirror.create();
+  mirror.to.intercept({ api: 'Produce', topic: 'orders', error: 'INVALID_RECORD' });
+  mirror.start();
+  const rejected = { problems: lines(/^orders-0: the record at source offset 0 was rejected/) };
+  await eventually(async () => expect(await mirror.status()).toMatchObject(rejected));
+  expect(await mirror.cutOver()).toMatchObject(rejected);
+});
+
+test.concurrent('a cutover fails for a record that arrives after its first check', async () => {
+  await using mirror = await TestMirror.copied();
+  const problems = await cutOverDuring(mirror, () => mirror.from.produce('orders', letters('d')));
+  expect(problems).toEqual(lines(hasWriter, stopped));
+  expect(await mirror.status()).toMatchObject({ state: 'stopped' });
+});
+
+test.concurrent('a cutover fails for a transaction that begins after its first check', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.source.producer({ transactionalId: 'shop' }).transaction(async (transaction) => {
+    const problems = await cutOverDuring(mirror, () => transaction.send('orders', letters('d')));
+    expect(problems).toEqual(lines(hasWriter, stopped));
+  });
+});
+
+test.concurrent('a cutover fails for a consumer that joins after its first check', async () => {
+  await using mirror = await TestMirror.copied();
+  const problems = await cutOverDuring(mirror, () => joinGroup(mirror.source));
+  expect(problems).toEqual(lines(/^group billing: .*members on the source/, stopped));
+});
+
+test.concurrent('a cutover fails for a write to the target after the last copied record', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1 } });
+  const commit = mirror.to.intercept({ api: 'OffsetCommit', error: 'COORDINATOR_LOAD_IN_PROGRESS' });
+  const result = mirror.cutOver();
+  await eventually(() => expect(commit.requests).not.toEqual([]));
+  await mirror.to.produce('orders', letters('x'));
+  commit.remove();
+  expect(await result).toMatchObject({ problems: lines(/^orders-0: .*did not write/, stopped) });
+});
+
+test.concurrent('a cutover fails if the target rejects the last records', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.from.produce('orders', letters('d'));
+  mirror.to.intercept({ api: 'Produce', topic: 'orders', error: 'INVALID_RECORD' });
+  expect(await mirror.cutOver()).toMatchObject({ problems: lines(/source offset 3 was rejected/, stopped) });
+});
+
+test.concurrent('a cutover fails if members on the target prevent the last offset commit', async () => {
+  await using mirror = await TestMirror.copied();
+  await joinGroup(mirror.target);
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
+  expect(await mirror.cutOver()).toMatchObject({ problems: lines(/^group billing: .*target are behind/, stopped) });
+});
+
+test.concurrent('a cutover fails for anything that it cannot read', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
+  for (const [cluster, failure] of [
+    [mirror.from, { api: 'OffsetFetch', error: 'GROUP_AUTHORIZATION_FAILED' }],
+    [mirror.to, { api: 'OffsetFetch', error: 'GROUP_AUTHORIZATION_FAILED' }],
+    [mirror.from, { api: 'ListGroups', error: 'UNKNOWN_SERVER_ERROR' }],
+    [mirror.from, { api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' }],
+    [mirror.from, { api: 'ListOffsets', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED', times: 1 }],
+    [mirror.to, { api: 'ListOffsets', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED', times: 1 }],
+  ] as const) {
+    using _ = cluster.intercept(failure);
+    const { problems } = await mirror.cutOver();
+    expect(problems.join(), failure.api).toContain(failure.error);
+    expect(problems.at(-1), failure.api).not.toMatch(stopped);
+  }
+});
+
+test.concurrent('a cutover names the topics and offsets that it leaves out', async () => {
+  await using mirror = await TestMirror.create();
+  await mirror.from.createTopics({ later: {}, deleted: {} });
+  await mirror.copy();
+  await mirror.source.admin.deleteTopics(['deleted']);
+  await mirror.source.queue('jobs').add('job');
+  await mirror.from.produce('orders', letters('de'));
+  await mirror.source.admin.deleteRecords({ orders: { 0: 5 } });
+  expect(await mirror.cutOver({ topics: () => false })).toMatchObject({ problems: lines(/no topic matches/) });
+  const { problems, warnings } = await mirror.cutOver({
+    topics: (name) => ['orders', 'deleted', 'jobs'].includes(name),
+  });
+  expect(problems).toEqual([]);
+  expect(warnings).toEqual(
+    expect.arrayContaining(
+      lines(
+        /^jobs: job queues/,
+        /deleted 2 offsets/,
+        /^deleted: .*no longer lists/,
+        /^later: not part of this cutover/,
+      ),
+    ),
+  );
+});

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { eventually, letters, TestMirror } from './testing/test-mirror.ts';
+
+async function groupState(mirror: TestMirror): Promise<string | undefined> {
+  return (await mirror.status()).groups[0]?.state;
+}
+
+test.concurrent('a group waits for its offsets and for each of its topics, and then moves', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1 } });
+  expect(await groupState(mirror)).toBe('waiting');
+  // The journal does not have this commit, as after a crash of the mirror.
+  await mirror.target.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1 } });
+  expect(await groupState(mirror)).toBe('waiting');
+  await mirror.copy();
+  expect(await groupState(mirror)).toBe('ready');
+  await mirror.target.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
+  expect(await groupState(mirror)).toBe('moved');
+  await mirror.from.createTopics({ refunds: {} });
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { refunds: { 0: 0 } });
+  expect(await groupState(mirror)).toBe('waiting');
+});
+
+test.concurrent('a group waits until the records that it has read are copied', async () => {
+  await using mirror = await TestMirror.create();
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 3 } });
+  await mirror.copy();
+  await mirror.from.produce('orders', letters('d'));
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 4 } });
+  expect(await groupState(mirror)).toBe('waiting');
+});
+
+test.concurrent('a mirror that has missed its heartbeat counts as stopped', async () => {
+  await using mirror = await TestMirror.create();
+  mirror.start();
+  await mirror.caughtUp();
+  using heartbeat = mirror.to.intercept({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' });
+  await eventually(() => expect(heartbeat.requests).not.toEqual([]));
+  mirror.skip(61_000);
+  expect(await mirror.status()).toMatchObject({ state: 'stopped', problems: ['test: the mirror is not running'] });
+});
