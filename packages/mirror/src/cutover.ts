@@ -1,51 +1,48 @@
-/** Finishes a migration after the source's clients have stopped. */
+/** `tidelog mirror cutover`: finishes a migration after the source's clients have stopped. */
 import { partitionName } from '@tidelog/client';
-import { sleep, sumOf, type Millis } from '@tidelog/core';
-import { describeProblems, ProblemFilter, problemOf, type Problem } from './core/problems.ts';
-import { planSettings } from './core/topic-plan.ts';
-import { Mirror, TakenOverError } from './mirror.ts';
+import { sleep, sumOf, type Millis, type World } from '@tidelog/core';
+import { syncAcls } from './acl-sync.ts';
+import { describeSettings, listOffsets, type OffsetOf } from './admin-requests.ts';
+import { findingsOf, ProblemFilter, problemOf, type Findings, type Problem } from './core/problems.ts';
+import { finalSettings } from './core/topic-settings.ts';
+import { inspectGroups, type GroupState } from './group-status.ts';
+import { inspect, type Inspection } from './inspection.ts';
+import { Mirror, TakenOverError, type Step } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
-import { inspect, inspectGroups, listOffsets, type Inspection } from './status.ts';
-import { describeSettings, isSelected } from './topics.ts';
+import { isSelected } from './topic-selection.ts';
+
+/** The group states that prevent a cutover, each with its reason. */
+type GroupObstacles = Partial<Record<GroupState, string>>;
 
 /** The source must have no writes for this long. */
 const quietMs: Millis = 2000;
 const pollMs: Millis = 250;
-const groupReasons: Readonly<Record<string, string>> = {
-  active: 'the group still has members on the source. Stop them',
+const beforeTakeover: GroupObstacles = { active: 'the group still has members on the source. Stop them' };
+const afterLastCopy: GroupObstacles = {
+  ...beforeTakeover,
   waiting: 'the offsets on the target are behind. Stop its consumers on both clusters',
 };
 
 /**
  * Takes over from the running mirror, copies the remaining records and offsets, and applies the final topic settings.
- * Returns the reasons why it did not finish. It takes over only if the source is quiet, and is safe to repeat.
+ * It takes over only if the source is quiet, and is safe to repeat. It has finished if it returns no problems.
+ *
+ * @throws {TakenOverError} If another process has claimed the mirror in the meantime.
  */
-export async function cutOver(options: MirrorOptions): Promise<{ problems: string[]; warnings: string[] }> {
-  const { source, onProgress } = options;
-  onProgress?.('Checking that the source has no producers or consumers');
+export async function cutOver(options: MirrorOptions): Promise<Findings> {
+  options.onProgress?.('Checking that the source has no producers or consumers');
   const before = await inspect(options);
-  const problems = [...before.problems, ...before.reported.filter(({ topic, isTransient }) => topic && !isTransient)];
-  await sleep(source.cluster.world, quietMs);
-  problems.push(...(await groupsIn(['active'], options, before)), ...(await writers(options, before)));
-  if (before.state === 'cut-over')
-    before.warnings.push(problemOf(options.name, 'already cut over, so nothing was copied'));
-  if (problems.length > 0 || before.state === 'cut-over') return resultOf(problems, before);
+  const problems = await checkQuiet(options, before);
+  if (before.state === 'cut-over') {
+    const repeated = problemOf(options.name, 'already cut over, so nothing was copied');
+    return findingsOf(problems, [...before.warnings, repeated]);
+  }
+  if (problems.length > 0) return findingsOf(problems, before.warnings);
+
   const mirror = new Mirror(options);
   try {
     await mirror.claim();
-    problems.push(...(await drain(options, mirror, before)));
-    const after = await inspect(options);
-    problems.push(
-      ...after.problems,
-      ...(await groupsIn(['active', 'waiting'], options, after)),
-      ...(await writers(options, { ...after, endOf: before.endOf })),
-    );
-    after.warnings.push(...(await mirror.syncAcls()));
-    for (const topic of mirror.journal.topics.filter((name) => !isSelected(options, name)))
-      after.warnings.push(problemOf(topic, 'not part of this cutover. Start the mirror again to continue its copy'));
-    if (problems.length === 0) await finish(options, mirror, after);
-    else problems.push({ subject: options.name, reason: 'the mirror has stopped. Start it, or repeat the cutover' });
-    return resultOf(problems, after);
+    return await new Takeover(options, mirror, before.endOf).run();
   } catch (error) {
     throw mirror.journal.fenced.aborted ? new TakenOverError(options.name) : error;
   } finally {
@@ -53,72 +50,146 @@ export async function cutOver(options: MirrorOptions): Promise<{ problems: strin
   }
 }
 
-function resultOf(problems: readonly Problem[], { warnings }: Inspection) {
-  return { problems: describeProblems(problems), warnings: describeProblems(warnings) };
+/** Returns the reasons to leave the mirror running. */
+async function checkQuiet(options: MirrorOptions, inspection: Inspection): Promise<Problem[]> {
+  await sleep(options.source.cluster.world, quietMs);
+  const stoppedTopics = inspection.reported.filter(({ topic, isTransient }) => topic !== undefined && !isTransient);
+  const groups = await checkGroups(options, inspection, beforeTakeover);
+  const writers = await checkWriters(options, inspection, inspection.endOf);
+  return [...inspection.problems, ...stoppedTopics, ...groups, ...writers];
 }
 
-async function groupsIn(states: readonly string[], options: MirrorOptions, inspection: Inspection): Promise<Problem[]> {
+async function checkGroups(options: MirrorOptions, inspection: Inspection, obstacles: GroupObstacles) {
   const { groups, problems } = await inspectGroups(options, inspection);
-  const found = groups.filter(({ state }) => states.includes(state));
-  return [...problems, ...found.map(({ group, state }) => problemOf(`group ${group}`, groupReasons[state]))];
+  for (const { group, state } of groups) {
+    const reason = obstacles[state];
+    if (reason !== undefined) problems.push(problemOf(`group ${group}`, reason));
+  }
+  return problems;
 }
 
-/** Returns the partitions that have an open transaction, or have grown since the inspection. */
-async function writers({ source }: MirrorOptions, { partitions, endOf }: Inspection): Promise<Problem[]> {
+/** Returns a problem for each partition that has an open transaction, or has grown beyond its expected end. */
+async function checkWriters({ source }: MirrorOptions, { partitions }: Inspection, endOf: OffsetOf) {
   const problems: Problem[] = [];
   const sources = partitions.map((partition) => partition.source);
   const stableOf = await listOffsets(source, sources, 'stable', problems);
   const latestOf = await listOffsets(source, sources, 'latest', problems);
   if (problems.length > 0) return problems;
-  const busy = sources.filter((one) => stableOf(one) !== endOf(one) || latestOf(one) !== endOf(one));
-  return busy.map((one) =>
-    problemOf(partitionName(one), 'the source still has a producer or an open transaction. Stop it'),
-  );
+
+  for (const partition of sources) {
+    const end = endOf(partition);
+    if (stableOf(partition) === end && latestOf(partition) === end) continue;
+    const reason = 'the source still has a producer or an open transaction. Stop it';
+    problems.push(problemOf(partitionName(partition), reason));
+  }
+  return problems;
 }
 
-/** Copies everything up to the inspected ends, and returns the problems of the step that failed. */
-async function drain(options: MirrorOptions, mirror: Mirror, { endOf }: Inspection): Promise<Problem[]> {
-  const { world } = options.source.cluster;
-  const behind = () =>
-    mirror.partitions.filter((one) => one.checkpoint.state !== 'cut-over' && !one.hasReached(endOf(one.source) ?? 0));
-  const records = async (): Promise<Problem[]> => {
-    for (let left = behind(); left.length > 0; left = behind()) {
-      options.onProgress?.(
-        `Copying the last records: lag ${sumOf(left, (one) => (endOf(one.source) ?? 0) - one.position)}`,
-      );
-      const problems = left.flatMap(({ problem }) => problem ?? []);
+/** The part of a cutover in which it owns the journal. */
+class Takeover {
+  readonly #options: MirrorOptions;
+  readonly #world: World;
+  readonly #mirror: Mirror;
+  /** The source's ends at the first check. */
+  readonly #endOf: OffsetOf;
+  readonly #filter = new ProblemFilter();
+
+  constructor(options: MirrorOptions, mirror: Mirror, endOf: OffsetOf) {
+    this.#options = options;
+    this.#world = options.source.cluster.world;
+    this.#mirror = mirror;
+    this.#endOf = endOf;
+  }
+
+  async run(): Promise<Findings> {
+    const options = this.#options;
+    const failures = await this.#copyRest();
+
+    const after = await inspect(options);
+    const groups = await checkGroups(options, after, afterLastCopy);
+    const lateWriters = await checkWriters(options, after, this.#endOf);
+    const problems = [...failures, ...after.problems, ...groups, ...lateWriters];
+
+    const revokedAcls = await syncAcls(options, this.#mirror.journal);
+    const warnings = [...after.warnings, ...revokedAcls, ...this.#unselectedTopics()];
+
+    if (problems.length === 0) await this.#finish(after);
+    else problems.push(problemOf(options.name, 'the mirror has stopped. Start it, or repeat the cutover'));
+    return findingsOf(problems, warnings);
+  }
+
+  /** Returns the problems of the first step that fails. */
+  async #copyRest(): Promise<Problem[]> {
+    const steps: Step[] = [
+      () => this.#mirror.syncTopics(),
+      () => this.#awaitRecords(),
+      () => this.#mirror.syncGroups(),
+      () => this.#publishJournal(),
+    ];
+    for (const step of steps) {
+      const problems = await this.#retry(step);
       if (problems.length > 0) return problems;
-      filter.update([], 0);
-      await sleep(world, pollMs);
     }
     return [];
-  };
-  const filter = new ProblemFilter();
-  // The coordinator begins a transaction only after the previous one has become visible to readers.
-  const publish = () => mirror.journal.save().then(() => mirror.journal.touch());
-  for (const step of [() => mirror.syncTopics(), records, () => mirror.syncGroups(), publish]) {
+  }
+
+  /** Repeats a step until it succeeds, or its problems are no longer transient. */
+  async #retry(step: Step): Promise<Problem[]> {
     for (;;) {
-      const problems = (await step().catch((error: unknown) => [problemOf(options.name, error)])) ?? [];
-      mirror.journal.fenced.throwIfAborted();
-      const lasting = filter.update(problems, world.clock.monotonic());
-      if (lasting.length > 0) return lasting;
-      if (problems.length === 0) break;
-      await sleep(world, pollMs);
+      let problems: readonly Problem[];
+      try {
+        problems = (await step()) ?? [];
+      } catch (error) {
+        problems = [problemOf(this.#options.name, error)];
+      }
+      this.#mirror.journal.fenced.throwIfAborted();
+      const lasting = this.#filter.update(problems, this.#world.clock.monotonic());
+      if (problems.length === 0 || lasting.length > 0) return lasting;
+      await sleep(this.#world, pollMs);
     }
   }
-  return [];
-}
 
-async function finish({ target }: MirrorOptions, mirror: Mirror, { settingsOf }: Inspection): Promise<void> {
-  const partitions = mirror.partitions.filter(({ checkpoint }) => checkpoint.state === 'copying');
-  const topics = [...new Set(partitions.map(({ source }) => source.topic))];
-  const currentOf = await describeSettings(target, topics);
-  await target.admin.incrementalAlterConfigs(
-    topics.map((topic) => ({
+  /** Waits until the copier has reached the source's ends, or has a problem. */
+  async #awaitRecords(): Promise<Problem[]> {
+    for (;;) {
+      const unfinished = this.#mirror.partitions.filter(
+        (partition) => !partition.isCutOver && !partition.hasReached(this.#endOf(partition.source) ?? 0),
+      );
+      if (unfinished.length === 0) return [];
+      const lag = sumOf(unfinished, (partition) => partition.lagBehind(this.#endOf(partition.source)));
+      this.#options.onProgress?.(`Copying the last records: lag ${lag}`);
+
+      const problems = unfinished.flatMap(({ problem }) => problem ?? []);
+      if (problems.length > 0) return problems;
+      this.#filter.clear();
+      await sleep(this.#world, pollMs);
+    }
+  }
+
+  /** Makes the journal's entries visible to the next inspection. */
+  async #publishJournal(): Promise<void> {
+    await this.#mirror.journal.save();
+    // The coordinator begins this transaction only after it has written the previous one's marker.
+    await this.#mirror.journal.touch();
+  }
+
+  #unselectedTopics(): Problem[] {
+    const topics = this.#mirror.journal.topics.filter((topic) => !isSelected(this.#options, topic));
+    const reason = 'not part of this cutover. Start the mirror again to continue its copy';
+    return topics.map((topic) => problemOf(topic, reason));
+  }
+
+  async #finish({ settingsOf }: Inspection): Promise<void> {
+    const { target } = this.#options;
+    const partitions = this.#mirror.partitions.filter(({ isCopying }) => isCopying);
+    const topics = [...new Set(partitions.map(({ source }) => source.topic))];
+    const targetSettingsOf = await describeSettings(target, topics);
+    const updates = topics.map((topic) => ({
       resource: { topic },
-      configs: planSettings(settingsOf(topic), currentOf(topic), 'final'),
-    })),
-  );
-  for (const partition of partitions) partition.becomeCutOver();
-  await mirror.journal.save();
+      configs: finalSettings(settingsOf(topic), Object.keys(targetSettingsOf(topic))),
+    }));
+    await target.admin.incrementalAlterConfigs(updates);
+    for (const partition of partitions) partition.becomeCutOver();
+    await this.#mirror.journal.save();
+  }
 }

@@ -1,139 +1,159 @@
-/** Lists what a mirror would and would not copy, and the permissions that it lacks. It changes nothing. */
-import { routeTo, settle, type Kafka } from '@tidelog/client';
-import { mapConcurrently, zeroUuid } from '@tidelog/core';
-import { AclOperationCode, EndTxn, ErrorCode, Heartbeat, Metadata, type AclOperation } from '@tidelog/protocol';
-import { describeProblems, problemOf, type Problem } from './core/problems.ts';
-import { copiedKeys, groupPrefix, planSettings } from './core/topic-plan.ts';
-import { isCopiedGroup } from './groups.ts';
+/** `tidelog mirror --dry-run`: lists what a mirror would and would not copy, and the permissions that it lacks. */
+import type { Topic } from '@tidelog/client';
+import { mapConcurrently } from '@tidelog/core';
+import { compareAcls } from './acl-sync.ts';
+import { concurrentRequests, describeSettings, partialResults } from './admin-requests.ts';
+import { describeProblems, problemOf, type Findings, type Problem } from './core/problems.ts';
+import { commonKeys, copiedKeys, settingsDuringCopy, type Settings } from './core/topic-settings.ts';
+import { isCopiedGroup, isShareGroup } from './group-sync.ts';
 import { Journal } from './journal.ts';
-import { compareAcls } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
-import { connectTarget, describeSettings, isSelected, selectTopics, TopicSync } from './topics.ts';
+import { missingPermissions } from './permissions.ts';
+import { TopicPlanner } from './topic-planner.ts';
+import { connectTarget, isSelected, selectTopics, type TopicSelection } from './topic-selection.ts';
 
-export interface MirrorPlan {
-  readonly topics: { readonly topic: string; readonly partitions: number; readonly action: 'create' | 'append' }[];
+export interface MirrorPlan extends Findings {
+  readonly topics: PlannedTopic[];
   readonly groups: string[];
   /** The count of ACLs that the mirror would create. */
   readonly acls: number;
   readonly notCopied: string[];
-  readonly problems: string[];
-  readonly warnings: string[];
 }
 
-const anyResponse = { retryOn: () => false };
+interface PlannedTopic {
+  readonly topic: string;
+  readonly partitions: number;
+  readonly action: 'create' | 'append';
+}
 
+/** Changes nothing on either cluster. */
 export async function planMirror(options: MirrorOptions): Promise<MirrorPlan> {
-  const { source, target, merge = false } = options;
-  const { names, topics: selected, problems, warnings: omitted } = await selectTopics(options);
-  const copied = names.filter((name) => !omitted.some(({ subject }) => subject === name));
-  const journal = new Journal(options);
-  const fail = (subject: string) => (error: unknown) => void problems.push(problemOf(subject, error));
-  await connectTarget(options, names);
-  await journal.load().catch(fail(journal.topic));
-  const sync = new TopicSync(options, journal);
-  const settingsOf = await describeSettings(source, names, []);
-  const [topics, warnings]: [MirrorPlan['topics'], Problem[]] = [[], []];
-  await mapConcurrently(selected, 16, async (topic) => {
-    const [name, partitions] = [topic.name, topic.partitions.length];
-    try {
-      const { existing } = await sync.check(topic);
-      const settings = settingsOf(name);
-      // The keys that the target supports are unknown until it has a topic. It may lack these.
-      const common = Object.entries(planSettings(settings, undefined, 'copy')).filter(
-        ([key]) => !/\.max\.ms$|\.waits\./.test(key),
-      );
-      const wanted = existing ? {} : { [name]: { partitions, config: Object.fromEntries(common) } };
-      const { replicationFactor = Infinity } =
-        (await target.admin.createTopics(wanted, { validateOnly: true }))[name] ?? {};
-      if (replicationFactor > 0 && replicationFactor < (topic.partitions[0]?.replicas.length ?? 0))
-        warnings.push({
-          subject: name,
-          reason: `the target's default.replication.factor is only ${replicationFactor}`,
-        });
-      for (const [key, entry] of merge ? [] : Object.entries(settings))
-        if (entry.source === 'DYNAMIC_TOPIC_CONFIG' && !copiedKeys.includes(key))
-          omitted.push(problemOf(name, `the setting ${key}`));
-      topics.push({ topic: name, partitions, action: existing ? 'append' : 'create' });
-    } catch (error) {
-      fail(name)(error);
-    }
-  });
-  for (const subject of await source.admin.listTopics({ internal: true }))
-    if (!isSelected(options, subject)) omitted.push({ subject, reason: 'internal, or not selected by --topic' });
-  const listed = merge ? [] : await source.admin.listGroups();
-  for (const { groupId, type } of listed) if (/share/i.test(type)) omitted.push(problemOf(groupId, 'share group'));
-  const { results, failures } = await settle(
-    source.admin.listConsumerGroupOffsets(listed.filter(isCopiedGroup).map(({ groupId }) => groupId)),
-  );
-  for (const [groupId, error] of Object.entries(failures)) fail(`group ${groupId}`)(error);
-  const groups = Object.keys(results)
-    .filter((id) => names.some((name) => Object.hasOwn(results[id] ?? {}, name)))
-    .sort();
-  const acls = options.acls === true ? await compareAcls(options, journal).catch(fail('ACLs')) : undefined;
-  problems.push(...(await missingPermissions(options, journal, copied, groups)));
-  const never = merge
-    ? 'everything except records'
-    : `${acls ? '' : 'ACLs (see --acls), '}users, quotas, schemas (see "tidelog schemas copy") and deletions`;
-  topics.sort((a, b) => a.topic.localeCompare(b.topic));
-  const notCopied = [...describeProblems(omitted, Infinity), never];
-  const findings = { problems: describeProblems(problems, Infinity), warnings: describeProblems(warnings) };
-  return { topics, groups, acls: acls?.missing.length ?? 0, notCopied, ...findings };
+  const selection = await selectTopics(options);
+  await connectTarget(options, selection.names);
+  return await new DryRun(options, selection).run();
 }
 
-/** Uses the authorized operations of KIP-430, and otherwise requests that the broker authorizes and then rejects. */
-async function missingPermissions(
-  options: MirrorOptions,
-  journal: Journal,
-  topics: string[],
-  groups: string[],
-): Promise<Problem[]> {
-  const { source, target, merge = false, acls = false } = options;
-  const problems: Problem[] = [];
-  const require = (kafka: Kafka, subject: string, needed: AclOperation[], granted = 0): void => {
-    const missing = needed.filter((operation) => granted >= 0 && (granted & (1 << AclOperationCode[operation])) === 0);
-    const reason = `missing permission on the ${kafka === source ? 'source' : 'target'}: ${missing.join(', ')}`;
-    if (missing.length > 0) problems.push({ subject, reason });
-  };
-  const onTopics = async (kafka: Kafka, names: string[], needed: AclOperation[]): Promise<void> => {
-    const flags = { allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true };
-    const request = { ...flags, topics: names.map((name) => ({ name, topicId: zeroUuid })) };
-    for (const one of (await kafka.cluster.request(routeTo.anyBroker, Metadata, request, anyResponse)).topics) {
-      const isDenied = one.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-      require(kafka, `topic ${one.name}`, needed, isDenied ? 0 : one.topicAuthorizedOperations);
+class DryRun {
+  readonly #options: MirrorOptions;
+  readonly #selection: TopicSelection;
+  readonly #journal: Journal;
+  readonly #planner: TopicPlanner;
+  readonly #problems: Problem[];
+  readonly #warnings: Problem[] = [];
+  /** The topics, settings and groups that the mirror would not copy. */
+  readonly #omitted: Problem[];
+
+  constructor(options: MirrorOptions, selection: TopicSelection) {
+    this.#options = options;
+    this.#selection = selection;
+    this.#journal = new Journal(options);
+    this.#planner = new TopicPlanner(options, this.#journal);
+    this.#problems = [...selection.problems];
+    this.#omitted = [...selection.warnings];
+  }
+
+  async run(): Promise<MirrorPlan> {
+    await this.#attempt(this.#journal.topic, () => this.#journal.load());
+    const topics = await this.#planTopics();
+    await this.#listUnselectedTopics();
+    const groups = await this.#planGroups();
+    const acls = await this.#countAcls();
+    await this.#checkPermissions(groups);
+    return {
+      topics,
+      groups,
+      acls: acls ?? 0,
+      notCopied: [...describeProblems(this.#omitted, Infinity), this.#neverCopied(acls)],
+      problems: describeProblems(this.#problems, Infinity),
+      warnings: describeProblems(this.#warnings),
+    };
+  }
+
+  /** Turns an error into a problem, so that one dry run lists them all. */
+  async #attempt<T>(subject: string, work: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return await work();
+    } catch (error) {
+      this.#problems.push(problemOf(subject, error));
+      return undefined;
     }
-  };
-  const onGroup = async (kafka: Kafka, groupId: string): Promise<void> => {
-    const request = { groupId, generationId: -1, memberId: journal.topic };
-    const { errorCode } = await kafka.cluster.request(routeTo.anyBroker, Heartbeat, request, anyResponse);
-    if (errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED) require(kafka, `group ${groupId}`, ['READ']);
-  };
-  const onCluster = async (kafka: Kafka, needed: AclOperation[]): Promise<void> => {
-    // Metadata has this field up to version 10. Unlike DescribeCluster, it also exists before Kafka 2.8.
-    const request = { topics: [], allowAutoTopicCreation: false, includeClusterAuthorizedOperations: true };
-    const response = await kafka.cluster.request(routeTo.anyBroker, Metadata, request, { maxVersion: 10 });
-    require(kafka, 'cluster', needed, response.clusterAuthorizedOperations);
-  };
-  const home = merge ? source : target;
-  await onTopics(source, topics, ['READ', 'DESCRIBE_CONFIGS']);
-  await onTopics(target, topics, merge ? ['READ', 'WRITE'] : ['READ', 'WRITE', 'ALTER', 'ALTER_CONFIGS']);
-  await onTopics(home, [journal.topic], merge ? ['READ', 'WRITE'] : ['READ', 'WRITE', 'DESCRIBE_CONFIGS']);
-  const missing = home.cluster.metadata.topic(journal.topic) ? {} : { [journal.topic]: { partitions: 1 } };
-  await home.admin
-    .createTopics(missing, { validateOnly: true })
-    .catch((error) => problems.push(problemOf(journal.topic, error)));
-  await onGroup(source, groupPrefix + options.name);
-  await mapConcurrently(groups, 16, (groupId) => onGroup(target, groupId));
-  // Without this permission, the source omits the groups that the mirror may not describe.
-  if (!merge) await onCluster(source, ['DESCRIBE']);
-  if (acls) await onCluster(target, ['ALTER']);
-  const request = {
-    transactionalId: journal.topic,
-    producerId: Number.MAX_SAFE_INTEGER,
-    producerEpoch: 0,
-    committed: false,
-  };
-  const { errorCode } = await home.cluster.request(routeTo.anyBroker, EndTxn, request, anyResponse);
-  if (errorCode === ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-    require(home, `transactional ID ${journal.topic}`, ['WRITE']);
-  return problems;
+  }
+
+  async #planTopics(): Promise<PlannedTopic[]> {
+    const { names, topics } = this.#selection;
+    const settingsOf = await describeSettings(this.#options.source, names, 'all');
+    const planned = await mapConcurrently(topics, concurrentRequests, (topic) =>
+      this.#attempt(topic.name, () => this.#planTopic(topic, settingsOf(topic.name))),
+    );
+    return planned.filter((topic) => topic !== undefined).sort((a, b) => a.topic.localeCompare(b.topic));
+  }
+
+  async #planTopic(topic: Topic, settings: Settings): Promise<PlannedTopic> {
+    const { existing } = await this.#planner.plan(topic);
+    if (existing === undefined) await this.#validateCreation(topic, settings);
+    if (this.#options.merge !== true) this.#listOmittedSettings(topic, settings);
+    const action = existing === undefined ? 'create' : 'append';
+    return { topic: topic.name, partitions: topic.partitions.length, action };
+  }
+
+  async #validateCreation({ name, partitions }: Topic, settings: Settings): Promise<void> {
+    // The keys that the target supports are unknown until it has a topic.
+    const topic = { partitions: partitions.length, config: settingsDuringCopy(settings, commonKeys) };
+    const created = await this.#options.target.admin.createTopics({ [name]: topic }, { validateOnly: true });
+    const sourceReplicas = partitions[0]?.replicas.length ?? 0;
+    const targetReplicas = created[name]?.replicationFactor ?? -1;
+    if (targetReplicas > 0 && targetReplicas < sourceReplicas) {
+      this.#warnings.push(problemOf(name, `the target's default.replication.factor is only ${targetReplicas}`));
+    }
+  }
+
+  #listOmittedSettings({ name }: Topic, settings: Settings): void {
+    for (const [key, entry] of Object.entries(settings)) {
+      const isSet = entry.source === 'DYNAMIC_TOPIC_CONFIG';
+      if (isSet && !copiedKeys.includes(key)) this.#omitted.push(problemOf(name, `the setting ${key}`));
+    }
+  }
+
+  async #listUnselectedTopics(): Promise<void> {
+    const names = await this.#options.source.admin.listTopics({ internal: true });
+    for (const name of names) {
+      if (!isSelected(this.#options, name)) this.#omitted.push(problemOf(name, 'internal, or not selected by --topic'));
+    }
+  }
+
+  /** Returns the groups that have offsets for a selected topic. */
+  async #planGroups(): Promise<string[]> {
+    if (this.#options.merge === true) return [];
+    const { admin } = this.#options.source;
+    const listed = await admin.listGroups();
+    for (const { groupId } of listed.filter(isShareGroup)) this.#omitted.push(problemOf(groupId, 'share group'));
+
+    const groupIds = listed.filter(isCopiedGroup).map(({ groupId }) => groupId);
+    const committed = await partialResults(admin.listConsumerGroupOffsets(groupIds), this.#problems, 'group');
+    const groups: string[] = [];
+    for (const [groupId, offsets] of Object.entries(committed)) {
+      if (this.#selection.names.some((name) => Object.hasOwn(offsets, name))) groups.push(groupId);
+    }
+    return groups.sort();
+  }
+
+  /** Returns undefined if the mirror would not copy ACLs. */
+  async #countAcls(): Promise<number | undefined> {
+    if (this.#options.acls !== true) return undefined;
+    const acls = await this.#attempt('ACLs', () => compareAcls(this.#options, this.#journal));
+    return acls?.missing.length;
+  }
+
+  async #checkPermissions(groups: string[]): Promise<void> {
+    const skipped = new Set(this.#selection.warnings.map(({ subject }) => subject));
+    const topics = this.#selection.names.filter((name) => !skipped.has(name));
+    const missing = await missingPermissions(this.#options, topics, groups);
+    this.#problems.push(...missing);
+  }
+
+  #neverCopied(acls: number | undefined): string {
+    if (this.#options.merge === true) return 'everything except records';
+    const always = 'users, quotas, schemas (see "tidelog schemas copy") and deletions';
+    return acls === undefined ? `ACLs (see --acls), ${always}` : always;
+  }
 }

@@ -1,4 +1,5 @@
 /** The operations of `tidelog mirror`. See docs/design/mirror.md. */
+export type { Findings } from './core/problems.ts';
 export { cutOver } from './cutover.ts';
 export { planMirror, type MirrorPlan } from './dry-run.ts';
 export { runMirror, TakenOverError } from './mirror.ts';

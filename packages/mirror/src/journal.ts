@@ -2,30 +2,53 @@
  * A mirror's state, as JSON values in a compacted topic. The journal is written in transactions, so that its entries
  * are consistent and only the newest process can change them. It is on the target, or on the source with `--merge`.
  */
-import { hasCode, KafkaError, type Kafka, type Producer, type Topic } from '@tidelog/client';
+import { hasCode, KafkaError, type Kafka, type KafkaErrorCode, type Producer, type Topic } from '@tidelog/client';
 import { unknownFormat, type Millis, type Uuid } from '@tidelog/core';
-import { MirroredPartition, type Checkpoint, type TopicIdPartition } from './core/mirrored-partition.ts';
+import type { Checkpoint, TopicIdPartition } from './core/checkpoint.ts';
+import { MirroredPartition } from './core/mirrored-partition.ts';
+import { journalPrefix } from './core/names.ts';
 import type { CommitHistory } from './core/offset-commits.ts';
 import { OffsetMap } from './core/offset-map.ts';
 import type { Problem } from './core/problems.ts';
 import type { MirrorOptions } from './options.ts';
 import { PartitionReader } from './partition-reader.ts';
 
-export const journalPrefix = '_tidelog_mirror_';
 const config = { 'cleanup.policy': 'compact', 'segment.bytes': 2 * 1024 * 1024, 'delete.retention.ms': 600_000 };
 const version = 1;
+/** After any other error, the next transaction may succeed. */
+const permanentErrors = new Set<KafkaErrorCode>([
+  'CLOSED',
+  'SASL_AUTHENTICATION_FAILED',
+  'UNSUPPORTED_SASL_MECHANISM',
+  'CLUSTER_AUTHORIZATION_FAILED',
+  'TOPIC_AUTHORIZATION_FAILED',
+  'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+  'INVALID_TRANSACTION_TIMEOUT',
+  'UNSUPPORTED_COMPRESSION_TYPE',
+  'UNSUPPORTED_FOR_MESSAGE_FORMAT',
+  'UNSUPPORTED_VERSION',
+]);
 
+/** The JSON value of each key. The journal also has the pages of the offset maps, as text under `page/`. */
 interface Entries {
   version: number;
   /** The process that has claimed the journal. `intervalMs` is absent after a clean stop. */
   owner: { readonly id: Uuid; readonly intervalMs?: Millis };
+  /** The wall time of the owner's last heartbeat. */
   seenAt: Millis;
+  /** The owner's current problems, for `status`. */
   problems: readonly Problem[];
   [key: `topic/${string}`]: { readonly sourceId: Uuid; readonly targetId: Uuid };
   [key: `partition/${string}`]: Checkpoint & { readonly pages: [first: number, count: number] };
   [key: `group/${string}`]: CommitHistory;
   /** The ACLs that the source has had. */
   [key: `acl/${string}`]: true;
+}
+
+interface OpenPartition {
+  readonly partition: MirroredPartition;
+  /** The checkpoint that was last copied into the entries. */
+  staged?: Checkpoint;
 }
 
 /** The key has both topic IDs, so a recreated topic never inherits a position. */
@@ -40,10 +63,11 @@ export class Journal {
   readonly #merge: boolean;
   readonly #entries = new Map<string, string>();
   readonly #unsaved = new Set<string>();
-  readonly #partitions = new Map<string, { readonly partition: MirroredPartition; saved?: Checkpoint }>();
+  readonly #partitions = new Map<string, OpenPartition>();
   readonly #fenced = new AbortController();
   #producer: Producer | undefined;
   #lastWrite: Promise<void> = Promise.resolve();
+  /** The write that waits for the one in flight. */
   #nextWrite: Promise<void> | undefined;
 
   constructor({ source, target, name, merge = false }: Pick<MirrorOptions, 'source' | 'target' | 'name' | 'merge'>) {
@@ -60,11 +84,7 @@ export class Journal {
 
   /** Fences any earlier process, and then loads the journal. */
   async claim(owner: Entries['owner']): Promise<void> {
-    if ((await this.#describe()) === undefined) {
-      await this.#kafka.admin.createTopics({ [this.topic]: { partitions: 1, config } }).catch((error: unknown) => {
-        if (!hasCode(error, 'TOPIC_ALREADY_EXISTS')) throw error;
-      });
-    }
+    await this.#createIfMissing();
     const options = { transactionalId: this.topic, allowAutoTopicCreation: false, closeTimeoutMs: 1000 };
     this.#producer ??= this.#kafka.producer(options);
     this.set('owner', owner);
@@ -76,6 +96,7 @@ export class Journal {
     this.set('version', version);
   }
 
+  /** Reads the journal without claiming it. A journal that does not exist has no entries. */
   async load(): Promise<this> {
     const topic = await this.#describe();
     if (topic !== undefined) await this.#read(topic);
@@ -83,44 +104,52 @@ export class Journal {
   }
 
   async close(): Promise<void> {
-    await this.#producer?.close().catch(() => undefined);
+    try {
+      await this.#producer?.close();
+    } catch {
+      // The next claim aborts any transaction that is still open.
+    }
   }
 
   get<Key extends keyof Entries>(key: Key): Entries[Key] | undefined {
-    return (JSON.parse(this.#entries.get(key) ?? 'null') as Entries[Key] | null) ?? undefined;
+    const text = this.#entries.get(key);
+    return text === undefined ? undefined : (JSON.parse(text) as Entries[Key]);
   }
 
+  /** Changes an entry in memory. The next `save` makes it durable. */
   set<Key extends keyof Entries>(key: Key, value: Entries[Key]): void {
     this.#setText(key, JSON.stringify(value));
   }
 
   /** The names of all topics that the mirror has started to copy. */
   get topics(): string[] {
-    return [...this.#entries.keys()].flatMap((key) => /^topic\/(.*)/.exec(key)?.[1] ?? []);
+    const prefix = 'topic/';
+    const keys = this.#entries.keys().filter((key) => key.startsWith(prefix));
+    return Array.from(keys, (key) => key.slice(prefix.length));
   }
 
   /** Returns the started partitions of a source topic. It needs no metadata of the target, which may be unreachable. */
   partitionsOf({ name: topic, topicId, partitions }: Topic): MirroredPartition[] {
-    const { targetId = '' } = this.get(`topic/${topic}`) ?? {};
-    return partitions.flatMap(({ partition }) => this.partition({ topic, topicId, partition }, targetId) ?? []);
+    const ids = this.get(`topic/${topic}`);
+    if (ids === undefined) return [];
+    const started = partitions.map(({ partition }) => this.partition({ topic, topicId, partition }, ids.targetId));
+    return started.filter((partition) => partition !== undefined);
   }
 
+  /** Returns the state machine of a started partition. From then on, each `save` includes its changes. */
   partition(source: TopicIdPartition, targetId: Uuid): MirroredPartition | undefined {
     const key = keyOf(source, targetId);
-    const stored = this.#partitions.has(key) ? undefined : this.get(`partition/${key}`);
-    if (stored !== undefined) {
-      const [first, length] = stored.pages;
-      const pages = Array.from({ length }, (_, at) => this.#entries.get(`page/${key}/${first + at}`));
-      if (!pages.every((page) => page !== undefined))
-        throw new Error(`${this.topic} has lost records. Delete it and the copied topics to start again`);
-      this.add(source, targetId, stored, new OffsetMap(first, pages));
-    }
-    return this.#partitions.get(key)?.partition;
+    const open = this.#partitions.get(key);
+    if (open !== undefined) return open.partition;
+    const stored = this.get(`partition/${key}`);
+    if (stored === undefined) return undefined;
+    return this.add(source, targetId, stored, this.#restoreMap(key, ...stored.pages));
   }
 
-  add(source: TopicIdPartition, targetId: Uuid, checkpoint: Checkpoint, map = new OffsetMap()): void {
+  add(source: TopicIdPartition, targetId: Uuid, checkpoint: Checkpoint, map = new OffsetMap()): MirroredPartition {
     const partition = new MirroredPartition(source, targetId, checkpoint, map, { merge: this.#merge });
     this.#partitions.set(keyOf(source, targetId), { partition });
+    return partition;
   }
 
   /** Saves even if nothing has changed, and so proves that no other process has taken over. */
@@ -132,37 +161,72 @@ export class Journal {
 
   /** Resolves when the entries and all partitions are durable. Concurrent callers share a transaction. */
   save(): Promise<void> {
-    const write = (): Promise<void> => this.#write();
-    return (this.#lastWrite = this.#nextWrite ??= this.#lastWrite.then(write, write));
+    if (this.#nextWrite === undefined) {
+      // The callers of the previous write receive its error, and this write repeats its entries.
+      const write = (): Promise<void> => this.#write();
+      this.#nextWrite = this.#lastWrite.then(write, write);
+      this.#lastWrite = this.#nextWrite;
+    }
+    return this.#nextWrite;
   }
 
   async #write(): Promise<void> {
     this.#nextWrite = undefined;
     this.fenced.throwIfAborted();
-    for (const [key, entry] of this.#partitions) {
-      const { checkpoint, map } = entry.partition;
-      if (checkpoint === entry.saved) continue;
-      entry.saved = checkpoint;
-      for (const { index, text } of map.takeChanges()) this.#setText(`page/${key}/${index}`, text);
-      this.set(`partition/${key}`, { ...checkpoint, pages: map.extent });
-    }
+    this.#stagePartitions();
+    if (this.#unsaved.size === 0) return;
+
     const records = Array.from(this.#unsaved, (key) => ({ key, value: this.#entries.get(key) ?? null }));
     this.#unsaved.clear();
     try {
-      if (records.length > 0) await this.#producer?.transaction((transaction) => transaction.send(this.topic, records));
+      await this.#producer?.transaction((transaction) => transaction.send(this.topic, records));
     } catch (error) {
       for (const { key } of records) this.#unsaved.add(key);
       if (!(error instanceof KafkaError)) throw error;
       if (error.fatal) this.#fenced.abort(error);
-      const retriable = error.retriable || !/AUTH|UNSUPPORTED|CLOSED|TRANSACTION_TIMEOUT/.test(error.code);
+      const retriable = error.retriable || !permanentErrors.has(error.code);
       throw new KafkaError(error.code, `Cannot write ${this.topic}: ${error.message}`, { cause: error, retriable });
     }
+  }
+
+  /** Copies the changed checkpoints and pages into the entries. */
+  #stagePartitions(): void {
+    for (const [key, open] of this.#partitions) {
+      const { checkpoint, map } = open.partition;
+      if (checkpoint === open.staged) continue;
+      open.staged = checkpoint;
+      for (const { index, text } of map.takeChanges()) this.#setText(`page/${key}/${index}`, text);
+      this.set(`partition/${key}`, { ...checkpoint, pages: map.extent });
+    }
+  }
+
+  #restoreMap(key: string, firstPage: number, pageCount: number): OffsetMap {
+    const pages: string[] = [];
+    for (let index = firstPage; index < firstPage + pageCount; index++) {
+      const page = this.#entries.get(`page/${key}/${index}`);
+      if (page === undefined) {
+        throw new Error(`${this.topic} has lost records. Delete it and the copied topics to start again`);
+      }
+      pages.push(page);
+    }
+    return new OffsetMap(firstPage, pages);
   }
 
   #setText(key: string, text: string | undefined): void {
     if (text !== this.#entries.get(key)) this.#unsaved.add(key);
     if (text === undefined) this.#entries.delete(key);
     else this.#entries.set(key, text);
+  }
+
+  async #createIfMissing(): Promise<void> {
+    const existing = await this.#describe();
+    if (existing !== undefined) return;
+    try {
+      await this.#kafka.admin.createTopics({ [this.topic]: { partitions: 1, config } });
+    } catch (error) {
+      // Another process or an earlier attempt may have created it first.
+      if (!hasCode(error, 'TOPIC_ALREADY_EXISTS')) throw error;
+    }
   }
 
   async #describe(): Promise<Topic | undefined> {
@@ -173,8 +237,11 @@ export class Journal {
 
   async #read({ name: topic, topicId }: Topic): Promise<void> {
     const reader = new PartitionReader(this.#kafka.cluster, { topic, topicId, partition: 0 }, `topic ${topic}`);
-    for (let record; (record = reader.poll() ?? (await reader.next()));)
+    let record = await reader.next();
+    while (record !== undefined) {
       this.#setText(String(record.key), record.value?.toString());
+      record = reader.poll() ?? (await reader.next());
+    }
     this.#unsaved.clear();
     const found = this.get('version') ?? version;
     if (found !== version) throw new Error(unknownFormat(topic, found));

@@ -1,5 +1,5 @@
 /** Requests to the leader of several partitions. None is retried, because a retry must locate the copy first. */
-import { KafkaError, partitionName, routeTo, throwIfError, type Cluster } from '@tidelog/client';
+import { KafkaError, routeTo, throwIfError, type Cluster } from '@tidelog/client';
 import { Chunks, must, type Uuid } from '@tidelog/core';
 import {
   DescribeProducers,
@@ -8,10 +8,13 @@ import {
   ListOffsets,
   OffsetForLeaderEpoch,
   Produce,
+  type Api,
+  type RequestInputOf,
+  type ResponseOf,
 } from '@tidelog/protocol';
-import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
-import type { TopicIdPartition } from './core/mirrored-partition.ts';
+import type { TopicIdPartition } from './core/checkpoint.ts';
 
+/** A partition with its current leader. */
 export interface LedPartition extends TopicIdPartition {
   readonly nodeId: number;
   readonly currentLeaderEpoch: number;
@@ -19,8 +22,16 @@ export interface LedPartition extends TopicIdPartition {
 
 /** Returns the result of one partition, or throws its error. */
 type Results<Result> = (partition: TopicIdPartition) => Result;
+/** The partitions of one request, which must all have the same leader. */
 type Items<Fields = unknown> = readonly (LedPartition & Fields)[];
 
+interface FetchLimits {
+  readonly maxBytes: number;
+  readonly maxWaitMs: number;
+  readonly isolation: Isolation;
+}
+
+/** Each API has its own names for the fields that identify a topic and a partition. */
 interface PartitionResponse {
   readonly partitionIndex?: number;
   readonly partition?: number;
@@ -36,13 +47,29 @@ interface TopicResponse<Result> {
   readonly partitions: readonly Result[];
 }
 
+const isolationLevels = { read_uncommitted: 0, read_committed: 1 };
+type Isolation = keyof typeof isolationLevels;
+const offsetTimestamps = { earliest: -2, latest: -1 };
+const partitionMaxBytes = 1024 * 1024;
+const consumerReplicaId = -1;
+
 /** Adds a partition's leader from the cached metadata. Throws a retriable error if it has none. */
-export function withLeader({ metadata }: Cluster, one: TopicIdPartition, side: string): LedPartition {
-  if (metadata.topic(one.topic)?.topicId !== one.topicId)
+export function withLeader({ metadata }: Cluster, partition: TopicIdPartition, side: string): LedPartition {
+  if (metadata.topic(partition.topic)?.topicId !== partition.topicId) {
     throw new KafkaError('UNKNOWN_TOPIC_ID', `the ${side} is unreachable, or its topic was deleted`);
-  const leader = metadata.image.leaderOf(one.topic, one.partition);
+  }
+  const leader = metadata.image.leaderOf(partition.topic, partition.partition);
   if (leader === undefined) throw new KafkaError('LEADER_NOT_AVAILABLE', `the ${side} partition has no leader`);
-  return { ...one, nodeId: leader.nodeId, currentLeaderEpoch: leader.leaderEpoch };
+  return { ...partition, nodeId: leader.nodeId, currentLeaderEpoch: leader.leaderEpoch };
+}
+
+/** Refreshes the cached leaders before a retry. */
+export async function refreshLeaders(cluster: Cluster, topics: Iterable<string>): Promise<void> {
+  try {
+    await cluster.refreshLeaders(topics);
+  } catch {
+    // The retry then fails too, and reports the problem.
+  }
 }
 
 export async function newProducerId(cluster: Cluster): Promise<number> {
@@ -64,9 +91,15 @@ export class Leader {
     this.#purpose = purpose;
   }
 
-  fetch(items: Items<{ fetchOffset: number }>, limits: { maxBytes: number; maxWaitMs: number; isolationLevel: 0 | 1 }) {
-    const topics = byTopic(items, (item) => ({ ...item, partitionMaxBytes: 1024 * 1024 }));
-    const request = { ...limits, minBytes: 1, topics, forgottenTopicsData: [] };
+  fetch(items: Items<{ fetchOffset: number }>, { maxBytes, maxWaitMs, isolation }: FetchLimits) {
+    const request = {
+      minBytes: 1,
+      maxBytes,
+      maxWaitMs,
+      isolationLevel: isolationLevels[isolation],
+      topics: byTopic(items, (item) => ({ ...item, partitionMaxBytes })),
+      forgottenTopicsData: [],
+    };
     return this.#send(Fetch, items, request, ({ responses }) => responses);
   }
 
@@ -79,16 +112,25 @@ export class Leader {
     );
   }
 
-  listOffsets(items: Items, spec: 'earliest' | 'latest', isolationLevel: 0 | 1 = 0) {
-    const timestamp = spec === 'earliest' ? -2 : -1;
-    const topics = byTopic(items, (item) => ({ ...item, partitionIndex: item.partition, timestamp }));
-    const request = { replicaId: -1, isolationLevel, topics, timeoutMs: this.#cluster.requestTimeoutMs };
-    return this.#send(ListOffsets, items, request, (response) => response.topics);
+  listOffsets(items: Items, spec: 'earliest' | 'latest', isolation: Isolation = 'read_uncommitted') {
+    const timestamp = offsetTimestamps[spec];
+    const request = {
+      replicaId: consumerReplicaId,
+      isolationLevel: isolationLevels[isolation],
+      topics: byTopic(items, (item) => ({ ...item, partitionIndex: item.partition, timestamp })),
+      timeoutMs: this.#cluster.requestTimeoutMs,
+    };
+    return this.#send(ListOffsets, items, request, ({ topics }) => topics);
+  }
+
+  async offsetOf(partition: LedPartition, spec: 'earliest' | 'latest', isolation?: Isolation): Promise<number> {
+    const resultOf = await this.listOffsets([partition], spec, isolation);
+    return resultOf(partition).offset;
   }
 
   /** Returns where each leader epoch ends. The current one ends at the log end offset. */
   endsOfEpochs(items: Items<{ leaderEpoch: number }>) {
-    const request = { replicaId: -1, topics: byTopic(items, (item) => item) };
+    const request = { replicaId: consumerReplicaId, topics: byTopic(items, (item) => item) };
     return this.#send(OffsetForLeaderEpoch, items, request, ({ topics }) => topics);
   }
 
@@ -98,35 +140,50 @@ export class Leader {
     return this.#send(DescribeProducers, items, request, (response) => response.topics);
   }
 
+  /** Sends no request if there are no items. */
   async #send<A extends Api, Result extends PartitionResponse>(
     api: A,
     items: Items,
     request: RequestInputOf<A>,
     topicsOf: (response: ResponseOf<A>) => readonly TopicResponse<Result>[],
   ): Promise<Results<Result>> {
-    const results = new Map<string, Result>();
     const what = `${api.name} failed on the ${this.#side}`;
-    if (items[0] !== undefined) {
-      const options = { purpose: this.#purpose, routedPartitions: () => items };
-      const response = await this.#cluster.requestOnce(routeTo.broker(items[0].nodeId), api, request, options);
-      for (const { name, topic = name, topicId, partitions } of topicsOf(response)) {
-        for (const one of partitions)
-          results.set(`${topic || topicId}-${one.partitionIndex ?? one.partition ?? one.index}`, one);
-      }
-    }
-    return (one) => {
-      const result = results.get(`${one.topicId}-${one.partition}`) ?? results.get(partitionName(one));
-      // A throttled Fetch response omits its partitions.
-      if (result === undefined) throw new KafkaError('THROTTLING_QUOTA_EXCEEDED', `${what}: it exceeds a quota`);
-      throwIfError(what, result.errorCode, result.errorMessage);
-      return result;
-    };
+    const [first] = items;
+    if (first === undefined) return resultsOf<Result>([], what);
+    const options = { purpose: this.#purpose, routedPartitions: () => items };
+    const response = await this.#cluster.requestOnce(routeTo.broker(first.nodeId), api, request, options);
+    return resultsOf(topicsOf(response), what);
   }
 }
 
+function resultsOf<Result extends PartitionResponse>(
+  topics: readonly TopicResponse<Result>[],
+  what: string,
+): Results<Result> {
+  const results = new Map<string, Result>();
+  for (const { name, topic, topicId, partitions } of topics) {
+    // The name is empty in the versions that have topic IDs.
+    const nameOrId = topic || name || topicId;
+    for (const result of partitions) {
+      const index = result.partitionIndex ?? result.partition ?? result.index;
+      results.set(`${nameOrId}-${index}`, result);
+    }
+  }
+  return ({ topic, topicId, partition }) => {
+    const result = results.get(`${topicId}-${partition}`) ?? results.get(`${topic}-${partition}`);
+    // A throttled Fetch response omits its partitions.
+    if (result === undefined) throw new KafkaError('THROTTLING_QUOTA_EXCEEDED', `${what}: it exceeds a quota`);
+    throwIfError(what, result.errorCode, result.errorMessage);
+    return result;
+  };
+}
+
+/** Groups the items of a request by topic. The first item stays first. */
 function byTopic<Item extends LedPartition, Entry>(items: readonly Item[], entryOf: (item: Item) => Entry) {
-  return Array.from(
-    Map.groupBy(items, ({ topic }) => topic),
-    ([name, all]) => ({ name, topic: name, topicId: must(all[0]).topicId, partitions: all.map(entryOf) }),
-  );
+  const topics = [];
+  for (const [name, partitions] of Map.groupBy(items, ({ topic }) => topic)) {
+    const { topicId } = must(partitions[0]);
+    topics.push({ name, topic: name, topicId, partitions: partitions.map(entryOf) });
+  }
+  return topics;
 }

@@ -1,32 +1,42 @@
 /** Runs a mirror: the copier, and the periodic tasks that follow topics, groups and ACLs and report the progress. */
-import { aclName, isRetriableError, KafkaError, nestPartitions, untilAborted, within } from '@tidelog/client';
 import {
-  counted,
-  errorMessage,
-  PeriodicTask,
-  randomUuid,
-  sleep,
-  sumOf,
-  type Millis,
-  type Uuid,
-  type World,
-} from '@tidelog/core';
+  isRetriableError,
+  KafkaError,
+  nestPartitions,
+  untilAborted,
+  within,
+  type KafkaErrorCode,
+} from '@tidelog/client';
+import { errorMessage, PeriodicTask, randomUuid, sleep, type Millis, type Uuid, type World } from '@tidelog/core';
+import { syncAcls } from './acl-sync.ts';
 import { Copier } from './copier.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
-import { describeProblems, ProblemFilter, problemOf, type Problem } from './core/problems.ts';
-import { groupPrefix } from './core/topic-plan.ts';
-import { syncGroups } from './groups.ts';
+import { groupPrefix } from './core/names.ts';
+import { problemOf, type Problem } from './core/problems.ts';
+import { GroupSync } from './group-sync.ts';
 import { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
-import { connectTarget, TopicSync } from './topics.ts';
+import { Reporter } from './reporter.ts';
+import { connectTarget } from './topic-selection.ts';
+import { TopicSync } from './topic-sync.ts';
+
+/** Work that is repeated. It can fail in part, and then returns the problems of those parts. */
+export type Step = () => Promise<readonly Problem[] | void>;
 
 const retryMs: Millis = 1000;
+const reportIntervalMs: Millis = 1000;
 const stopTimeoutMs: Millis = 5000;
 /** A process that has fenced this one needs a moment to record that it is the owner. */
 const claimMs: Millis = 3000;
-/** The journal stores the problems in one record. */
-const maxSavedProblems = 500;
-const once = { retry: false };
+/** The mirror repeats whole steps, so that it can report a failure while it lasts. */
+const withoutRetries = { retry: false };
+/** These errors affect every request, so they end the mirror. */
+const fatalErrors = new Set<KafkaErrorCode>([
+  'CLOSED',
+  'ILLEGAL_SASL_STATE',
+  'SASL_AUTHENTICATION_FAILED',
+  'UNSUPPORTED_SASL_MECHANISM',
+]);
 
 export class TakenOverError extends Error {
   constructor(name: string) {
@@ -43,14 +53,15 @@ export class TakenOverError extends Error {
 export async function runMirror(options: MirrorOptions, signal: AbortSignal): Promise<void> {
   const { world } = options.source.cluster;
   const id = randomUuid(world.random);
-  for (let hasClaimed = false, hasWarned = false; !signal.aborted;) {
+  let hasClaimed = false;
+  let hasWarned = false;
+  while (!signal.aborted) {
     const mirror = new Mirror(options, id);
     try {
-      // A coordinator can also fence a producer whose transaction has timed out during an outage.
-      const owner = hasClaimed ? (await untilAborted(new Journal(options).load(), signal)).get('owner') : undefined;
-      if (owner !== undefined && owner.id !== id) throw new TakenOverError(options.name);
+      if (hasClaimed) await untilAborted(checkOwner(options, id), signal);
       await untilAborted(mirror.start(), signal);
-      [hasClaimed, hasWarned] = [true, false];
+      hasClaimed = true;
+      hasWarned = false;
       await untilAborted(mirror.ended, signal);
     } catch (error) {
       if (signal.aborted) return;
@@ -60,8 +71,16 @@ export async function runMirror(options: MirrorOptions, signal: AbortSignal): Pr
     } finally {
       await mirror.stop();
     }
+    // Only the signal interrupts the pause, and it also ends the loop.
     await sleep(world, hasClaimed ? claimMs : retryMs, signal).catch(() => undefined);
   }
+}
+
+/** Not every fencing is a takeover: a coordinator also fences a producer whose transaction has timed out. */
+async function checkOwner(options: MirrorOptions, id: Uuid): Promise<void> {
+  const journal = await new Journal(options).load();
+  const owner = journal.get('owner');
+  if (owner !== undefined && owner.id !== id) throw new TakenOverError(options.name);
 }
 
 /** One claim of the journal. */
@@ -71,10 +90,11 @@ export class Mirror {
   readonly #id: Uuid;
   readonly #world: World;
   readonly #topics: TopicSync;
+  readonly #groups: GroupSync;
   readonly #ended = Promise.withResolvers<void>();
-  readonly #tasks = new Map<PeriodicTask, readonly Problem[]>();
-  readonly #filter = new ProblemFilter();
-  #problems: readonly Problem[] = [];
+  readonly #tasks: PeriodicTask[] = [];
+  /** The problems of each task's last run, by the task's subject. */
+  readonly #problems = new Map<string, readonly Problem[]>();
   #copier: Copier | undefined;
   #isStopped = false;
 
@@ -84,6 +104,7 @@ export class Mirror {
     this.#world = options.source.cluster.world;
     this.journal = new Journal(options);
     this.#topics = new TopicSync(options, this.journal);
+    this.#groups = new GroupSync(options, this.journal, withoutRetries);
     this.journal.fenced.addEventListener('abort', () => this.#ended.resolve());
   }
 
@@ -103,110 +124,93 @@ export class Mirror {
     this.#copier = new Copier(this.#options, this.journal, () => this.partitions);
   }
 
+  /** Claims the journal, and starts the copier and the periodic tasks. */
   async start(): Promise<void> {
-    const { source, merge = false, intervalMs } = this.#options;
-    await source.cluster.connect(once);
-    if (!merge) await connectTarget(this.#options, [], once);
+    const { source, name, merge = false, intervalMs } = this.#options;
+    await source.cluster.connect(withoutRetries);
+    // A merge starts without its target, so that the source retains the records and shows the lag.
+    if (!merge) await connectTarget(this.#options, [], withoutRetries);
     await this.claim();
+
     this.#repeat('topics', 0, () => this.syncTopics());
-    this.#repeat('ACLs', 0, () => this.syncAcls());
+    this.#repeat('ACLs', 0, () => syncAcls(this.#options, this.journal));
     if (!merge) this.#repeat('groups', retryMs, () => this.syncGroups());
-    this.#repeat(`group ${groupPrefix}${this.#options.name}`, retryMs, () => this.#commitProgress());
+    this.#repeat(`group ${groupPrefix}${name}`, retryMs, () => this.#commitProgress());
     this.#repeat('journal', intervalMs, () => this.journal.touch());
-    const reporter = new PeriodicTask(this.#world, { intervalMs: 1000, run: () => this.#report() });
-    this.#tasks.set(reporter, []);
-    reporter.start(1000);
+    this.#startReporter();
   }
 
-  /** Stops copying, and saves the progress if the clusters respond in time. Correctness does not depend on that. */
+  /** Stops copying, and saves the progress if the clusters respond in time. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    for (const task of this.#tasks.keys()) task.stop();
-    const saved = this.#copier?.stop().then(async () => {
-      this.journal.set('owner', { id: this.#id });
-      await this.journal.touch();
-      return await this.#commitProgress();
-    });
-    if (saved !== undefined) await within(this.#world, stopTimeoutMs, saved).catch(() => undefined);
+    for (const task of this.#tasks) task.stop();
+    try {
+      if (this.#copier !== undefined) await within(this.#world, stopTimeoutMs, this.#release(this.#copier));
+    } catch {
+      // The next process locates the copy on the target, as it does after a crash.
+    }
     await this.journal.close();
   }
 
   syncTopics(): Promise<Problem[]> {
-    return this.#topics.sync(once);
+    return this.#topics.sync(withoutRetries);
   }
 
   syncGroups(): Promise<Problem[]> {
-    return syncGroups(this.#options, this.journal, this.partitions, once);
+    return this.#groups.sync(this.partitions);
   }
 
-  /** Returns the revoked ACLs. They are not deleted, because an operator may revoke them only to fence the source. */
-  async syncAcls(): Promise<Problem[]> {
-    if (this.#options.acls !== true) return [];
-    const { missing, revoked } = await compareAcls(this.#options, this.journal);
-    await this.journal.save();
-    await this.#options.target.admin.createAcls(missing);
-    return revoked.map((name) => problemOf(name, 'the source has revoked this ACL, but the target still has it'));
+  async #release(copier: Copier): Promise<void> {
+    await copier.stop();
+    this.journal.set('owner', { id: this.#id });
+    await this.journal.touch();
+    await this.#commitProgress();
   }
 
   /** The mirror never reads this group. It serves lag alerts and retention.waits.for.groups. */
   async #commitProgress(): Promise<void> {
     const positions = this.partitions.map(({ source, position }) => ({ ...source, position }));
+    const started = nestPartitions(positions, ({ position }) => position);
     const waiting = Object.fromEntries(this.#topics.waiting.map((topic) => [topic, 'earliest' as const]));
-    const offsets = { ...waiting, ...nestPartitions(positions, ({ position }) => position) };
-    const { source, name } = this.#options;
-    if (Object.keys(offsets).length > 0) await source.admin.alterConsumerGroupOffsets(groupPrefix + name, offsets);
+    const offsets = { ...waiting, ...started };
+    if (Object.keys(offsets).length === 0) return;
+    await this.#options.source.admin.alterConsumerGroupOffsets(groupPrefix + this.#options.name, offsets);
   }
 
-  #repeat(subject: string, firstDelayMs: Millis, work: () => Promise<readonly Problem[] | void>): void {
+  /** Runs a step once per interval, and sooner after a transient failure. */
+  #repeat(subject: string, firstDelayMs: Millis, step: Step): void {
     const { intervalMs } = this.#options;
-    const onError = (error: unknown): Problem[] => {
-      const isLocal = error instanceof KafkaError && (error.retriable || !/SASL|CLOSED/.test(error.code));
-      if (!isLocal && !task.isStopped) this.#ended.reject(error);
-      return [problemOf(subject, error)];
-    };
     const run = async () => {
-      const problems = (await work().catch(onError)) ?? [];
-      this.#tasks.set(task, problems);
-      return { delayMs: problems.some(({ isTransient }) => isTransient) ? Math.min(retryMs, intervalMs) : intervalMs };
+      const problems = await this.#attempt(subject, step);
+      this.#problems.set(subject, problems);
+      const mayRecover = problems.some(({ isTransient }) => isTransient);
+      return { delayMs: mayRecover ? Math.min(retryMs, intervalMs) : intervalMs };
     };
-    const task: PeriodicTask = new PeriodicTask(this.#world, { intervalMs, run });
-    this.#tasks.set(task, []);
-    task.start(firstDelayMs);
+    this.#startTask(new PeriodicTask(this.#world, { intervalMs, run }), firstDelayMs);
   }
 
-  /** Logs each problem when it begins and ends, and saves the current ones for `status`. */
-  #report(): void {
-    const { logger, onProgress } = this.#options;
-    const { partitions } = this;
-    const current = [...this.#tasks.values(), partitions.flatMap(({ problem }) => problem ?? [])].flat();
-    const before = new Map(this.#problems.map(({ subject, reason }) => [subject, reason]));
-    this.#problems = this.#filter.update(current, this.#world.clock.monotonic());
-    const added = this.#problems.filter(({ subject, reason }) => before.get(subject) !== reason);
-    for (const line of describeProblems(added)) logger.warn({}, line);
-    for (const { subject } of this.#problems) before.delete(subject);
-    for (const line of describeProblems(Array.from(before.keys(), (subject) => ({ subject, reason: 'recovered' }))))
-      logger.info({}, line);
-    this.journal.set('problems', this.#problems.slice(0, maxSavedProblems));
-    // The next heartbeat reports a failure of this write.
-    if (added.length + before.size > 0) this.journal.save().catch(() => undefined);
-    const copying = partitions.filter(({ checkpoint }) => checkpoint.state === 'copying');
-    const records = counted(
-      sumOf(copying, ({ checkpoint }) => checkpoint.copied - checkpoint.start),
-      'record',
-    );
-    const state = current.length > 0 ? counted(current.length, 'problem') : `lag ${sumOf(copying, ({ lag }) => lag)}`;
-    const rest = partitions.filter(({ checkpoint }) => checkpoint.state === 'cut-over').length;
-    onProgress?.(
-      `Copying ${counted(copying.length, 'partition')}: ${records}, ${state}${rest > 0 ? `; ${rest} cut over` : ''}`,
-    );
+  async #attempt(subject: string, step: Step): Promise<readonly Problem[]> {
+    try {
+      return (await step()) ?? [];
+    } catch (error) {
+      if (isFatal(error) && !this.#isStopped) this.#ended.reject(error);
+      return [problemOf(subject, error)];
+    }
+  }
+
+  #startReporter(): void {
+    const reporter = new Reporter(this.#options, this.journal);
+    const run = () => reporter.report(this.partitions, [...this.#problems.values()].flat());
+    this.#startTask(new PeriodicTask(this.#world, { intervalMs: reportIntervalMs, run }), reportIntervalMs);
+  }
+
+  #startTask(task: PeriodicTask, firstDelayMs: Millis): void {
+    this.#tasks.push(task);
+    task.start(firstDelayMs);
   }
 }
 
-/** Returns the ACLs that the target lacks, and those that it has although the source has since deleted them. */
-export async function compareAcls({ source, target }: MirrorOptions, journal: Journal) {
-  const [wanted, existing] = await Promise.all([source.admin.describeAcls(), target.admin.describeAcls()]);
-  const [onSource, onTarget] = [new Set(wanted.map(aclName)), new Set(existing.map(aclName))];
-  for (const name of onSource) journal.set(`acl/${name}`, true);
-  const revoked = [...onTarget].filter((name) => !onSource.has(name) && journal.get(`acl/${name}`));
-  return { missing: wanted.filter((acl) => !onTarget.has(aclName(acl))), revoked };
+function isFatal(error: unknown): boolean {
+  if (!(error instanceof KafkaError)) return true;
+  return !error.retriable && fatalErrors.has(error.code);
 }

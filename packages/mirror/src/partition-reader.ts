@@ -1,11 +1,11 @@
 /** Reads the committed records of one partition on demand, so that two partitions can be read in step. */
 import { hasCode, isRetriableError, type Cluster } from '@tidelog/client';
 import { recordsOf, type Record } from '@tidelog/protocol';
-import { checkedBatches, type Fetched } from './core/batch-encoder.ts';
-import type { TopicIdPartition } from './core/mirrored-partition.ts';
-import { Leader, withLeader } from './leader.ts';
+import type { TopicIdPartition } from './core/checkpoint.ts';
+import { fetchedBatches, type Fetched } from './core/fetched-batches.ts';
+import { Leader, refreshLeaders, withLeader } from './leader.ts';
 
-const limits = { maxBytes: 1024 * 1024, maxWaitMs: 100, isolationLevel: 1 } as const;
+const limits = { maxBytes: 1024 * 1024, maxWaitMs: 100, isolation: 'read_committed' } as const;
 
 export class PartitionReader {
   readonly #cluster: Cluster;
@@ -13,6 +13,7 @@ export class PartitionReader {
   readonly #side: string;
   #position = 0;
   #logStartOffset = 0;
+  /** Undefined until the offsets are listed, which the reader repeats after a failure. */
   #lastStableOffset: number | undefined;
   #records: Iterator<Record, undefined> | undefined;
 
@@ -34,44 +35,61 @@ export class PartitionReader {
 
   /** Returns the next record, or undefined once the reader has caught up with the last stable offset. */
   async next(): Promise<Record | undefined> {
-    for (let deadline; ;) {
-      const record = this.poll();
-      if (record !== undefined || this.#position >= (this.#lastStableOffset ?? Infinity)) return record;
+    let record = this.poll();
+    while (record === undefined && !this.#isAtEnd) {
+      await this.#fetchWithRetries();
+      record = this.poll();
+    }
+    return record;
+  }
+
+  get #isAtEnd(): boolean {
+    return this.#lastStableOffset !== undefined && this.#position >= this.#lastStableOffset;
+  }
+
+  async #fetchWithRetries(): Promise<void> {
+    let deadline;
+    for (;;) {
       try {
-        await this.#fetch();
-        deadline = undefined;
+        return await this.#fetch();
       } catch (error) {
+        if (!isRetriableError(error) && !hasCode(error, 'OFFSET_OUT_OF_RANGE')) throw error;
         deadline ??= this.#cluster.retryDeadline();
         deadline.recordFailure(error);
-        const canRetry = isRetriableError(error) || hasCode(error, 'OFFSET_OUT_OF_RANGE');
-        if (!canRetry || !(await deadline.backOff())) throw error;
-        this.#lastStableOffset = undefined;
-        await this.#cluster.refreshLeaders([this.#partition.topic]).catch(() => undefined);
+        const hasTimeLeft = await deadline.backOff();
+        if (!hasTimeLeft) throw error;
       }
+      this.#lastStableOffset = undefined;
+      await refreshLeaders(this.#cluster, [this.#partition.topic]);
     }
   }
 
   async #fetch(): Promise<void> {
     const leader = new Leader(this.#cluster, this.#side);
-    const one = withLeader(this.#cluster, this.#partition, this.#side);
+    const partition = withLeader(this.#cluster, this.#partition, this.#side);
     if (this.#lastStableOffset === undefined) {
       // A new leader can report an outdated end in a Fetch response, but not in a ListOffsets response (KIP-207).
       const [start, end] = await Promise.all([
-        leader.listOffsets([one], 'earliest'),
-        leader.listOffsets([one], 'latest', 1),
+        leader.offsetOf(partition, 'earliest'),
+        leader.offsetOf(partition, 'latest', 'read_committed'),
       ]);
-      [this.#logStartOffset, this.#lastStableOffset] = [start(one).offset, end(one).offset];
-      this.#position = Math.max(this.#position, this.#logStartOffset);
-      if (this.#position >= this.#lastStableOffset) return;
+      this.#logStartOffset = start;
+      this.#lastStableOffset = end;
+      this.#position = Math.max(this.#position, start);
+      if (this.#isAtEnd) return;
     }
-    const fetched = (await leader.fetch([{ ...one, fetchOffset: this.#position }], limits))(one);
+    const resultOf = await leader.fetch([{ ...partition, fetchOffset: this.#position }], limits);
+    const fetched = resultOf(partition);
     this.#lastStableOffset = Math.max(this.#lastStableOffset, fetched.lastStableOffset);
     this.#records = this.#recordsOf(fetched);
   }
 
   *#recordsOf(fetched: Fetched): Generator<Record, undefined> {
-    for (const [{ header, bytes }, isVisible] of checkedBatches(fetched)) {
-      if (isVisible) for (const record of recordsOf(bytes, header)) if (record.offset >= this.#position) yield record;
+    for (const { header, bytes, isVisible } of fetchedBatches(fetched)) {
+      const records = isVisible ? recordsOf(bytes, header) : [];
+      for (const record of records) {
+        if (record.offset >= this.#position) yield record;
+      }
       this.#position = Math.max(this.#position, header.nextOffset);
     }
   }

@@ -1,145 +1,148 @@
-/** Compares every record of the source with the record at its translated offset on the target. */
-import { counted, mapConcurrently, sleep, sumOf, type Millis } from '@tidelog/core';
+/** `tidelog mirror verify`: compares every record of the source with its copy on the target. */
+import { counted, mapConcurrently, must, sleep, sumOf, type Millis } from '@tidelog/core';
 import type { Record } from '@tidelog/protocol';
+import { listOffsets } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
-import { describeProblems, type Problem } from './core/problems.ts';
-import type { Settings } from './core/topic-plan.ts';
+import { findingsOf, type Findings, type Problem } from './core/problems.ts';
+import { RecordComparison } from './core/record-comparison.ts';
+import { inspect, type Inspection } from './inspection.ts';
 import type { MirrorOptions } from './options.ts';
 import { PartitionReader } from './partition-reader.ts';
-import { inspect, listOffsets, type Inspection } from './status.ts';
+
+interface Verification extends Findings {
+  /** The count of records that are equal on both sides. */
+  readonly records: number;
+}
 
 /** A running mirror that copies nothing for this long counts as stalled. */
 const stallMs: Millis = 15_000;
+const pollMs: Millis = 1000;
+const concurrentPartitions = 8;
+const recordsPerReport = 10_000;
 
 /**
  * Checks that the target has each record that the source had committed at the start. It waits for a running mirror
- * to copy them. Returns the count of equal records, and the first difference in each partition.
+ * to copy them, and reports the first difference in each partition.
  */
-export async function verifyMirror(
-  options: MirrorOptions,
-): Promise<{ records: number; problems: string[]; warnings: string[] }> {
-  const { partitions, settingsOf, problems, warnings } = await awaitCopy(options);
-  let [records, done] = [0, 0];
-  const report = () =>
-    options.onProgress?.(`Verified ${done} of ${counted(partitions.length, 'partition')}, ${records} records`);
-  await mapConcurrently(partitions, 8, async (partition) => {
-    const comparison = new Comparison(options, partition, settingsOf(partition.source.topic));
-    const difference = await comparison.run(() => ++records % 10_000 === 0 && report());
+export async function verifyMirror(options: MirrorOptions): Promise<Verification> {
+  const inspection = await awaitRecords(options);
+  const problems = [...inspection.problems];
+  const warnings = [...inspection.warnings];
+
+  const progress = new Progress(options, inspection.partitions.length);
+  await mapConcurrently(inspection.partitions, concurrentPartitions, async (partition) => {
+    const comparison = new RecordComparison(partition, inspection.settingsOf(partition.source.topic));
+    await readInStep(options, partition, comparison, progress);
+    const { difference, hasExpired } = comparison;
     if (difference !== undefined) problems.push(partition.problemOf(partition.diverged(difference)));
-    if (comparison.hasExpired)
-      warnings.push(partition.problemOf('the target has deleted old records that the source still has'));
-    done++;
-    report();
+    if (hasExpired) warnings.push(partition.problemOf('the target has deleted old records that the source still has'));
+    progress.onPartition();
   });
-  return { records, problems: describeProblems(problems), warnings: describeProblems(warnings) };
+  return { records: progress.records, ...findingsOf(problems, warnings) };
 }
 
-async function awaitCopy(options: MirrorOptions): Promise<Inspection> {
+/** Returns an inspection once the mirror has reached the source's current ends, or has stopped or stalled. */
+async function awaitRecords(options: MirrorOptions): Promise<Inspection> {
   const { world } = options.source.cluster;
   let inspection = await inspect(options);
   const failures: Problem[] = [];
-  const endOf = await listOffsets(
-    options.source,
-    inspection.partitions.map(({ source }) => source),
-    'stable',
-    failures,
-  );
-  const lagOf = (one: MirroredPartition): number => Math.max(0, (endOf(one.source) ?? 0) - one.position);
-  for (let lowest = Infinity, progressAt = 0; ; inspection = await inspect(options)) {
-    const behind = inspection.partitions.filter((one) => one.problem === undefined && lagOf(one) > 0);
-    const [lag, now] = [sumOf(behind, lagOf), world.clock.monotonic()];
-    if (lag < lowest) [lowest, progressAt] = [lag, now];
-    if (lag === 0 || inspection.state !== 'running' || now - progressAt >= stallMs) {
-      const missing = behind.map((one) => one.problemOf('the last records are missing. Check "tidelog mirror status"'));
+  const sources = inspection.partitions.map(({ source }) => source);
+  const goalOf = await listOffsets(options.source, sources, 'stable', failures);
+  const lagOf = (partition: MirroredPartition): number => partition.lagBehind(goalOf(partition.source));
+
+  let lowestLag = Infinity;
+  let progressedAt: Millis = 0;
+  for (;;) {
+    const lagging = inspection.partitions.filter(
+      (partition) => partition.problem === undefined && lagOf(partition) > 0,
+    );
+    const lag = sumOf(lagging, lagOf);
+    const now = world.clock.monotonic();
+    if (lag < lowestLag) {
+      lowestLag = lag;
+      progressedAt = now;
+    }
+    const isProgressing = inspection.state === 'running' && now - progressedAt < stallMs;
+    if (lag === 0 || !isProgressing) {
+      const reason = 'the last records are missing. Check "tidelog mirror status"';
+      const missing = lagging.map((partition) => partition.problemOf(reason));
       return { ...inspection, problems: [...failures, ...inspection.problems, ...missing] };
     }
     options.onProgress?.(`Waiting for the mirror: lag ${lag}`);
-    await sleep(world, 1000);
+    await sleep(world, pollMs);
+    inspection = await inspect(options);
   }
 }
 
-/** Reads both sides of a partition in step. Each side applies retention and compaction at its own pace. */
-class Comparison {
-  readonly #partition: MirroredPartition;
-  readonly #source: PartitionReader;
-  readonly #target: PartitionReader;
-  readonly #policy: string;
-  readonly #mayExpire: (timestamp: number) => boolean;
-  /** By key, the records that only one side has. Compaction explains them if a later record has the same key. */
-  readonly #unexplained = new Map<string, string>();
-  hasExpired = false;
+/** Passes the copied records of both sides to the comparison, in the order of their target offsets. */
+async function readInStep(
+  options: MirrorOptions,
+  partition: MirroredPartition,
+  comparison: RecordComparison,
+  progress: Progress,
+): Promise<void> {
+  const { clock } = options.source.cluster.world;
+  const source = new PartitionReader(options.source.cluster, partition.source, 'source');
+  const target = new PartitionReader(options.target.cluster, partition.target, 'target');
+  const sourceEnd = partition.position;
+  const targetEnd = partition.checkpoint.copied;
 
-  constructor({ source, target }: MirrorOptions, partition: MirroredPartition, settings: Settings) {
-    this.#partition = partition;
-    this.#source = new PartitionReader(source.cluster, partition.source, 'source');
-    this.#target = new PartitionReader(target.cluster, partition.target, 'target');
-    this.#policy = settings['cleanup.policy']?.value ?? 'delete';
-    const [bytes, ms] = [Number(settings['retention.bytes']?.value), Number(settings['retention.ms']?.value)];
-    this.#mayExpire = (timestamp) => bytes >= 0 || (ms >= 0 && timestamp + ms < source.cluster.world.clock.wall());
-  }
+  let [original, copy] = await Promise.all([source.next(), target.next()]);
+  while (!comparison.hasFailed) {
+    const expected = original && original.offset < sourceEnd ? partition.translate(original.offset) : Infinity;
+    const found = copy && copy.offset < targetEnd ? copy.offset : Infinity;
+    if (expected === Infinity && found === Infinity) break;
 
-  /** Returns the first difference. */
-  async run(onEqual: () => void): Promise<string | undefined> {
-    const [source, target, partition] = [this.#source, this.#target, this.#partition];
-    const { copied } = partition.checkpoint;
-    let [original, copy] = await Promise.all([source.next(), target.next()]);
-    for (;;) {
-      const [expected, found] = [original ? partition.translate(original.offset) : copied, copy?.offset ?? copied];
-      const isDone = (original === undefined || original.offset >= partition.position) && found >= copied;
-      if (isDone) break;
-      const left = expected <= found ? original : undefined;
-      const right = found <= expected && found < copied ? copy : undefined;
-      if (left && right && !isEqual(left, right))
-        return `the record at source offset ${left.offset} differs from that at target offset ${right.offset}`;
-      if (this.#unexplained.size > 0) this.#unexplained.delete(keyOf(left ?? right));
-      if (left && right) onEqual();
-      else if (left) this.#onMissing(left, expected);
-      else if (right) this.#onExtra(right);
-      if (this.#unexplained.size > 0 && !this.#policy.includes('compact')) return this.#firstDifference;
-      if (left) original = source.poll() ?? (await source.next());
-      if (right) copy = target.poll() ?? (await target.next());
+    if (expected < found) {
+      comparison.onOnlyOnSource(must(original), target.logStartOffset, clock.wall());
+    } else if (found < expected) {
+      comparison.onOnlyOnTarget(must(copy), source.logStartOffset);
+    } else {
+      comparison.onPair(must(original), must(copy));
+      if (!comparison.hasFailed) progress.onRecord();
     }
-    for (; original && this.#unexplained.size > 0; original = await source.next())
-      this.#unexplained.delete(keyOf(original));
-    for (; copy && this.#unexplained.size > 0; copy = await target.next()) this.#unexplained.delete(keyOf(copy));
-    return this.#firstDifference;
+    if (expected <= found) original = source.poll() ?? (await source.next());
+    if (found <= expected) copy = target.poll() ?? (await target.next());
   }
+  await readLaterRecords(source, original, comparison);
+  await readLaterRecords(target, copy, comparison);
+}
 
-  get #firstDifference(): string | undefined {
-    return this.#unexplained.values().next().value;
-  }
-
-  #onMissing(record: Record, expected: number): void {
-    // A pruned map translates old offsets to its first number, which is below the target's log start offset.
-    const isDeleted = this.#policy.includes('delete') && expected < this.#target.logStartOffset;
-    // On the way back, the target may have deleted its own records after they were copied.
-    const { generation, start } = this.#partition.checkpoint;
-    if (isDeleted && ((generation % 2 === 1 && expected < start) || this.#mayExpire(record.timestamp)))
-      this.hasExpired = true;
-    else this.#add(record, `the record at source offset ${record.offset} is missing on the target`);
-  }
-
-  #onExtra(record: Record): void {
-    const isDeleted =
-      this.#policy.includes('delete') && record.offset < this.#partition.translate(this.#source.logStartOffset);
-    if (!isDeleted) this.#add(record, `the record at target offset ${record.offset} is not on the source`);
-  }
-
-  #add(record: Record, difference: string): void {
-    if (record.value !== null || !this.#policy.includes('compact')) this.#unexplained.set(keyOf(record), difference);
+/** A record that was written during the verification can be the reason why compaction has removed an earlier one. */
+async function readLaterRecords(reader: PartitionReader, first: Record | undefined, comparison: RecordComparison) {
+  let record = first;
+  while (record !== undefined && comparison.needsLaterRecords) {
+    comparison.onLaterRecord(record);
+    record = await reader.next();
   }
 }
 
-function keyOf(record: Record | undefined): string {
-  return record?.key?.toString('latin1') ?? '';
-}
+class Progress {
+  readonly #onProgress: MirrorOptions['onProgress'];
+  readonly #total: string;
+  #partitions = 0;
+  #records = 0;
 
-function isEqual(a: Record, b: Record): boolean {
-  const same = (x: Buffer | null, y: Buffer | null = null): boolean => x === y || (y !== null && x?.equals(y) === true);
-  const [headers, others] = [a.headers, b.headers];
-  const hasHeaders = headers.every(
-    ({ key, value }, at) => same(key, others[at]?.key) && same(value, others[at]?.value),
-  );
-  const hasContent = a.timestamp === b.timestamp && same(a.key, b.key) && same(a.value, b.value);
-  return hasContent && hasHeaders && headers.length === others.length;
+  constructor({ onProgress }: MirrorOptions, partitionCount: number) {
+    this.#onProgress = onProgress;
+    this.#total = counted(partitionCount, 'partition');
+  }
+
+  get records(): number {
+    return this.#records;
+  }
+
+  onRecord(): void {
+    this.#records++;
+    if (this.#records % recordsPerReport === 0) this.#report();
+  }
+
+  onPartition(): void {
+    this.#partitions++;
+    this.#report();
+  }
+
+  #report(): void {
+    this.#onProgress?.(`Verified ${this.#partitions} of ${this.#total}, ${this.#records} records`);
+  }
 }

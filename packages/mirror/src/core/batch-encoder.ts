@@ -1,181 +1,134 @@
-/** Turns the batches of a Fetch response into batches that a broker accepts from a producer. */
-import type { Chunks } from '@tidelog/core';
-import {
-  batchesOf,
-  batchHeaderLength,
-  codecId,
-  compress,
-  recordCursor,
-  verifyCrc,
-  VisibleBatches,
-} from '@tidelog/protocol';
-import { sizeOfVarint, sizeOfVarlong, writeBatchHeader, writeVarint, writeVarlong } from '@tidelog/protocol';
-import type { BatchHeader, BatchSlice, Codec, RecordCursor } from '@tidelog/protocol';
-import { remedies } from './problems.ts';
-
-export interface Fetched {
-  readonly records: Chunks | null;
-  readonly abortedTransactions: ConstructorParameters<typeof VisibleBatches>[0];
-}
+/**
+ * Turns the batches of a Fetch response into batches that a broker accepts from a producer. Each batch costs a round
+ * trip, so small ones are joined. Large ones pass through with a new header.
+ */
+import { recordCursor, type BatchHeader, type Codec } from '@tidelog/protocol';
+import { BatchBuilder, type AddedHeader, type Batch } from './batch-builder.ts';
+import { fetchedBatches, type Fetched, type FetchedBatch } from './fetched-batches.ts';
 
 export interface Encoding {
   /** By default the records keep their codec, because their consumers may support no other. */
   readonly compression?: Codec | undefined;
   /** Added to every record. */
-  readonly headers?: readonly { readonly name: string; readonly value: string }[] | undefined;
+  readonly headers?: readonly AddedHeader[] | undefined;
 }
 
-/** A batch whose header has not been written yet. */
-export interface Batch extends Pick<BatchHeader, 'recordCount' | 'baseTimestamp' | 'maxTimestamp'> {
-  readonly bytes: Buffer;
-  readonly codec: Codec;
-  /** The size that counted toward the size limit. */
-  readonly size: number;
+/** The state of the partition for which batches are encoded. */
+export interface CopyPosition {
+  /** The first source offset to encode. */
+  readonly position: number;
+  /** Only a batch with one record can exceed this size. */
+  readonly maxBatchBytes: number;
+}
+
+export interface OffsetRange {
+  readonly offset: number;
+  count: number;
 }
 
 export interface Encoded {
   readonly batches: Batch[];
   /** The source offsets of the batches' records. */
-  readonly ranges: { readonly offset: number; count: number }[];
+  readonly ranges: OffsetRange[];
   /** The last source batch that was read, which may have had no visible records. */
-  last?: Pick<BatchHeader, 'nextOffset' | 'partitionLeaderEpoch'>;
+  readonly last: Pick<BatchHeader, 'nextOffset' | 'partitionLeaderEpoch'> | undefined;
 }
 
-/** Each batch costs a round trip, so smaller ones are joined. That is cheap only without compression. */
-const passThroughBytes = (codec: BatchHeader['codec']): number => (codec === 'none' ? 500_000 : 65_536);
+/** The size from which a batch passes through. Joining is cheap only without compression. */
+const passThroughBytes = { uncompressed: 500_000, compressed: 65_536 };
+/** A change of the codec ends a batch only at this size, so that alternating producers cause no tiny batches. */
 const minBytesPerCodec = 16_384;
-/** The largest encoding of a record's length, attributes, timestamp, offset, key length and header count. */
-const maxRecordOverhead = 31;
-const magicPosition = 16;
-
-/** Yields the batches of a response, and whether a `read_committed` consumer receives their records. */
-export function* checkedBatches({ records, abortedTransactions }: Fetched): Generator<[BatchSlice, boolean]> {
-  if (records === null || records.byteLength <= magicPosition) return;
-  const advice = remedies.skip;
-  if (records.contiguous(magicPosition, 1)[0] !== 2) throw new Error(`a batch predates Kafka 0.11. ${advice}`);
-  const visible = new VisibleBatches(abortedTransactions);
-  for (const batch of batchesOf(records)) {
-    const { header, bytes } = batch;
-    if (!verifyCrc(bytes, 0, header)) throw new Error(`the batch at offset ${header.baseOffset} is corrupt. ${advice}`);
-    yield [batch, visible.has(header, bytes)];
-  }
-}
-
-/** Writes a batch's header, and returns the complete batch. */
-export function seal(
-  batch: Batch,
-  producer: Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>,
-): Buffer {
-  const offsets = { baseOffset: 0, partitionLeaderEpoch: -1, lastOffsetDelta: batch.recordCount - 1 };
-  writeBatchHeader(batch.bytes, { ...batch, ...offsets, ...producer, attributes: codecId(batch.codec) });
-  return batch.bytes;
-}
 
 export class BatchEncoder {
   readonly #compression: Codec | undefined;
-  readonly #headerCount: number;
-  readonly #headers: Buffer;
-  /** The uncompressed records of the batch that is being joined. */
-  #body = Buffer.alloc(0);
-  #open = emptyBatch();
+  readonly #addsHeaders: boolean;
+  readonly #builder: BatchBuilder;
 
   constructor({ compression, headers = [] }: Encoding) {
     this.#compression = compression;
-    this.#headerCount = headers.length;
-    this.#headers = Buffer.concat(headers.flatMap(({ name, value }) => [name, value].map(encodeString)));
+    this.#addsHeaders = headers.length > 0;
+    this.#builder = new BatchBuilder(headers);
   }
 
-  /** Encodes the committed records from an offset on. Only a batch with one record can exceed `maxBytes`. */
-  encode(fetched: Fetched, from: number, maxBytes: number): Encoded {
-    const result: Encoded = { batches: [], ranges: [] };
-    this.#open = emptyBatch();
-    for (const [{ header, bytes }, isVisible] of checkedBatches(fetched)) {
-      if (header.nextOffset > from) result.last = header;
-      if (!isVisible || header.recordCount === 0) continue;
+  /** Encodes the committed records from the position on. */
+  encode(fetched: Fetched, from: CopyPosition): Encoded {
+    const output = new BatchList(this.#builder, from);
+    let last: Encoded['last'];
+    for (const batch of fetchedBatches(fetched)) {
+      const { header } = batch;
+      if (header.nextOffset > output.position) last = header;
+      if (!batch.isVisible || header.recordCount === 0) continue;
+
       const codec = this.#compression ?? (header.codec as Codec);
-      const isUnchanged = codec === header.codec && this.#headerCount === 0 && header.baseOffset >= from;
-      if (isUnchanged && canPassThrough(header, maxBytes)) {
-        const { recordCount, baseTimestamp, maxTimestamp, sizeInBytes: size } = header;
-        this.#flush(result);
-        result.batches.push({
-          bytes: bytes.contiguous(0, size),
-          codec,
-          size,
-          recordCount,
-          baseTimestamp,
-          maxTimestamp,
-        });
-        addRange(result, header.baseOffset, recordCount);
-        continue;
-      }
-      if (codec !== this.#open.codec && this.#open.size >= minBytesPerCodec) this.#flush(result);
-      for (const record = recordCursor(bytes, header); record.next();) {
-        if (record.offset < from) continue;
-        const maxSize = maxRecordOverhead + record.end - record.keyAt + this.#headers.length;
-        if (batchHeaderLength + this.#open.size + maxSize > maxBytes) this.#flush(result);
-        // A joined batch has the codec of its last record, which each of its consumers would have needed anyway.
-        this.#open.codec = codec;
-        this.#append(record, maxSize);
-        addRange(result, record.offset, 1);
-      }
+      const isUnchanged = codec === header.codec && !this.#addsHeaders;
+      if (isUnchanged && canPassThrough(header, output)) output.passThrough(batch, codec);
+      else output.join(batch, codec);
     }
-    this.#flush(result);
-    return result;
-  }
-
-  #append(record: RecordCursor, maxSize: number): void {
-    const open = this.#open;
-    if (open.size + maxSize > this.#body.length) this.#body = Buffer.concat([this.#body], 2 * open.size + maxSize);
-    const { bytes, timestamp, keyAt, keyLength, headersAt, end } = record;
-    if (open.recordCount === 0) open.baseTimestamp = timestamp;
-    open.maxTimestamp = Math.max(open.maxTimestamp, timestamp);
-    const delta = timestamp - open.baseTimestamp;
-    const valueEnd = record.valueAt + Math.max(0, record.valueLength);
-    const headerCount = record.headerCount + this.#headerCount;
-    const varints = sizeOfVarlong(delta) + sizeOfVarint(open.recordCount) + sizeOfVarint(keyLength);
-    const headersSize = sizeOfVarint(headerCount) + end - headersAt + this.#headers.length;
-    const body = this.#body;
-    let at = writeVarint(body, open.size, 1 + varints + valueEnd - keyAt + headersSize);
-    body[at++] = 0;
-    at = writeVarlong(body, at, delta);
-    at = writeVarint(body, at, open.recordCount++);
-    at = writeVarint(body, at, keyLength);
-    at += bytes.copy(body, at, keyAt, valueEnd);
-    at = writeVarint(body, at, headerCount);
-    at += bytes.copy(body, at, headersAt, end);
-    open.size = at + this.#headers.copy(body, at);
-  }
-
-  #flush({ batches }: Encoded): void {
-    const open = this.#open;
-    if (open.recordCount === 0) return;
-    const payload = compress(open.codec, this.#body.subarray(0, open.size));
-    batches.push({ ...open, bytes: Buffer.concat([Buffer.alloc(batchHeaderLength), payload]) });
-    this.#open = emptyBatch();
+    return output.finish(last);
   }
 }
 
-function emptyBatch(): { -readonly [Key in Exclude<keyof Batch, 'bytes'>]: Batch[Key] } {
-  return { codec: 'none', size: 0, recordCount: 0, baseTimestamp: -1, maxTimestamp: -1 };
+function canPassThrough(header: BatchHeader, { position, maxBatchBytes }: CopyPosition): boolean {
+  const isWhole = header.baseOffset >= position && header.recordCount === header.lastOffsetDelta + 1;
+  const hasOwnTimestamps = header.timestampType === 'CreateTime' && !header.hasDeleteHorizon;
+  const minBytes = header.codec === 'none' ? passThroughBytes.uncompressed : passThroughBytes.compressed;
+  const needsSplit = header.sizeInBytes > maxBatchBytes && header.recordCount > 1;
+  return isWhole && hasOwnTimestamps && header.sizeInBytes >= minBytes && !needsSplit;
 }
 
-function canPassThrough(header: BatchHeader, maxBytes: number): boolean {
-  const isAsProduced = header.recordCount === header.lastOffsetDelta + 1 && !header.hasDeleteHorizon;
-  const fits =
-    header.sizeInBytes >= passThroughBytes(header.codec) &&
-    (header.sizeInBytes <= maxBytes || header.recordCount === 1);
-  return isAsProduced && fits && header.timestampType === 'CreateTime';
-}
+/** Collects the batches for one partition of one Fetch response. */
+class BatchList implements CopyPosition {
+  readonly position: number;
+  readonly maxBatchBytes: number;
+  readonly #builder: BatchBuilder;
+  readonly #batches: Batch[] = [];
+  readonly #ranges: OffsetRange[] = [];
 
-function addRange({ ranges }: Encoded, offset: number, count: number): void {
-  const last = ranges.at(-1);
-  if (last !== undefined && last.offset + last.count === offset) last.count += count;
-  else ranges.push({ offset, count });
-}
+  constructor(builder: BatchBuilder, from: CopyPosition) {
+    this.position = from.position;
+    this.maxBatchBytes = from.maxBatchBytes;
+    this.#builder = builder;
+    // A corrupt batch may have interrupted the builder's previous partition.
+    builder.clear();
+  }
 
-function encodeString(text: string): Buffer {
-  const length = Buffer.byteLength(text);
-  const bytes = Buffer.alloc(sizeOfVarint(length) + length);
-  bytes.write(text, writeVarint(bytes, 0, length));
-  return bytes;
+  passThrough({ header, bytes }: FetchedBatch, codec: Codec): void {
+    this.#flush();
+    this.#batches.push({
+      bytes: bytes.contiguous(0, header.sizeInBytes),
+      codec,
+      size: header.sizeInBytes,
+      recordCount: header.recordCount,
+      baseTimestamp: header.baseTimestamp,
+      maxTimestamp: header.maxTimestamp,
+    });
+    this.#addRange(header.baseOffset, header.recordCount);
+  }
+
+  join({ header, bytes }: FetchedBatch, codec: Codec): void {
+    const builder = this.#builder;
+    if (codec !== builder.codec && builder.size >= minBytesPerCodec) this.#flush();
+    const record = recordCursor(bytes, header);
+    while (record.next()) {
+      if (record.offset < this.position) continue;
+      if (!builder.fits(record, this.maxBatchBytes)) this.#flush();
+      builder.append(record, codec);
+      this.#addRange(record.offset, 1);
+    }
+  }
+
+  finish(last: Encoded['last']): Encoded {
+    this.#flush();
+    return { batches: this.#batches, ranges: this.#ranges, last };
+  }
+
+  #flush(): void {
+    if (this.#builder.size > 0) this.#batches.push(this.#builder.finish());
+  }
+
+  #addRange(offset: number, count: number): void {
+    const previous = this.#ranges.at(-1);
+    if (previous !== undefined && previous.offset + previous.count === offset) previous.count += count;
+    else this.#ranges.push({ offset, count });
+  }
 }

@@ -1,14 +1,14 @@
 import { zeroUuid } from '@tidelog/core';
 import { BatchHeader, buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { MirroredPartition, type Checkpoint } from './mirrored-partition.ts';
+import { firstCheckpoint, type Checkpoint } from './checkpoint.ts';
+import { MirroredPartition } from './mirrored-partition.ts';
 import { OffsetMap } from './offset-map.ts';
 import { reasons } from './problems.ts';
-import { firstCheckpoint } from './topic-plan.ts';
 
 /** Returns a partition after a restart. It has planned the source offsets 100 to 109, and may have sent them. */
 function restarted({ merge = false, copied = 0, ...changes }: Partial<Checkpoint> & { merge?: boolean } = {}) {
-  const first = firstCheckpoint({ targetPartition: 0, producerId: 7, nextOffset: 110, searchFrom: 0 }, undefined);
+  const first = firstCheckpoint({ targetPartition: 0, producerId: 7, sourceStart: 110, targetEnd: 0 }, undefined);
   const checkpoint = { ...first, copied, planned: copied + 10, lastEpoch: 3, ...changes };
   const source = { topic: 'orders', topicId: zeroUuid, partition: 0 };
   return new MirroredPartition(source, zeroUuid, checkpoint, new OffsetMap(0, [`${copied},100`]), { merge });

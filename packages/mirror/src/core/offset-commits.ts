@@ -1,6 +1,6 @@
 /** Decides when the mirror commits a group's offset on the target, where the group may already be running. */
 import type { OffsetAndMetadata } from '@tidelog/client';
-import type { Checkpoint } from './mirrored-partition.ts';
+import type { Checkpoint } from './checkpoint.ts';
 
 /** An offset and its metadata on the source, with the offset of the same record on the target. */
 export interface Translation extends OffsetAndMetadata {
@@ -16,7 +16,6 @@ export interface CommitHistory {
 }
 
 const maxUnconfirmed = 16;
-const commitOf = (offset: number, { metadata }: OffsetAndMetadata): string => `${offset}:${metadata ?? ''}`;
 
 /** Returns true if the mirror must replace `current`, the group's offset on the target. */
 export function needsCommit(
@@ -26,18 +25,31 @@ export function needsCommit(
   { start, planned }: Pick<Checkpoint, 'start' | 'planned'>,
 ): boolean {
   if (current === undefined) return true;
-  const isLate = unconfirmed.includes(commitOf(current.offset, current));
-  if (current.offset === wanted.translated)
-    return wanted.metadata !== current.metadata && (isLate || wanted.metadata !== last?.metadata);
-  if (current.offset === last?.translated || isLate) return true;
-  // The offset is not the mirror's. If it is outside the copied records, it is left over from before the migration.
+  const isDelayedCommit = unconfirmed.includes(commitOf(current.offset, current));
+  if (current.offset === wanted.translated) {
+    if (current.metadata === wanted.metadata) return false;
+    return isDelayedCommit || wanted.metadata !== last?.metadata;
+  }
+  const isFromMirror = current.offset === last?.translated || isDelayedCommit;
+  if (isFromMirror) return true;
+
   const isBehind = current.offset < wanted.translated;
-  if (last === undefined) return isBehind || current.offset <= start || current.offset > planned;
-  return wanted.translated !== last.translated && (isBehind || wanted.offset < last.offset);
+  if (last === undefined) {
+    const predatesMigration = current.offset <= start || current.offset > planned;
+    return isBehind || predatesMigration;
+  }
+  // The group has committed on the target. That offset stays, unless the source has since passed it or was reset.
+  const hasSourceChanged = wanted.translated !== last.translated;
+  const wasSourceReset = wanted.offset < last.offset;
+  return hasSourceChanged && (isBehind || wasSourceReset);
 }
 
 /** Returns the history to save before a commit is sent. */
 export function beforeCommit({ last, unconfirmed }: CommitHistory, wanted: Translation): CommitHistory {
   const commits = new Set([...unconfirmed, commitOf(wanted.translated, wanted)]);
   return { last, unconfirmed: [...commits].slice(-maxUnconfirmed) };
+}
+
+function commitOf(offset: number, { metadata }: OffsetAndMetadata): string {
+  return `${offset}:${metadata ?? ''}`;
 }

@@ -7,115 +7,154 @@
  */
 import { must } from '@tidelog/core';
 
+/** The first of several records whose offsets are consecutive. */
+interface Run {
+  readonly number: number;
+  readonly offset: number;
+}
+
+interface PageChange {
+  readonly index: number;
+  /** Undefined if the page was removed. */
+  readonly text: string | undefined;
+}
+
 const runsPerPage = 128;
-/** The position of a value within a pair. */
-type Side = 0 | 1;
+const afterLastRun: Run = { number: Infinity, offset: Infinity };
 
 export class OffsetMap {
   readonly #pages: string[];
-  /** The number of pages that were pruned. */
+  /** The journal's index of the first page, which is the count of pruned pages. */
   #firstPage: number;
+  /** The journal's indexes of the unsaved pages. */
   readonly #changed = new Set<number>();
-  /** The last page that was decoded. `pairs` has absolute values. */
-  #decoded: { readonly text: string; readonly pairs: number[] } | undefined;
+  /** Caches the last page that was decoded. */
+  #decoded: { readonly text: string; readonly runs: Run[] } | undefined;
 
   constructor(firstPage = 0, pages: string[] = []) {
     this.#firstPage = firstPage;
     this.#pages = pages;
   }
 
-  /** The index of the first page, and the page count. */
-  get extent(): [number, number] {
+  get extent(): [firstPage: number, pageCount: number] {
     return [this.#firstPage, this.#pages.length];
   }
 
   /** Returns the number of the first record at or after an offset. The last run has no end, so limit the result. */
   numberOf(offset: number): number {
-    return this.#project(1, offset);
+    return this.#convert(offset, 'offset', 'number');
   }
 
   offsetOf(number: number): number {
-    return this.#project(0, number);
+    return this.#convert(number, 'number', 'offset');
   }
 
   /** Maps a number, which must not be lower than any other, and the numbers that follow it. */
   append(number: number, offset: number): void {
-    const last = this.#pages.length - 1;
-    const pairs = this.#pairsOf(last);
-    const [numberDelta, offsetDelta] = [number - (pairs.at(-2) ?? NaN), offset - (pairs.at(-1) ?? NaN)];
-    if (numberDelta === offsetDelta) return;
-    if (last < 0 || pairs.length === 2 * runsPerPage) return this.#setPage(last + 1, `${number},${offset}`);
+    const lastPage = this.#pages.length - 1;
+    const runs = this.#runsOf(lastPage);
+    const last = runs.at(-1);
+    const continuesLastRun = last !== undefined && number - last.number === offset - last.offset;
+    if (continuesLastRun) return;
+    if (last === undefined || runs.length === runsPerPage) {
+      this.#setPage(lastPage + 1, `${number},${offset}`);
+      return;
+    }
     // Unlike a concatenation, join() returns a string that does not retain its parts.
-    const text = [this.#pages[last], numberDelta, offsetDelta].join();
-    pairs.push(number, offset);
-    this.#decoded = { text, pairs };
-    this.#setPage(last, text);
+    const text = [this.#pages[lastPage], number - last.number, offset - last.offset].join();
+    runs.push({ number, offset });
+    this.#decoded = { text, runs };
+    this.#setPage(lastPage, text);
   }
 
   /** Removes the runs that start at or after a number. */
   truncate(number: number): void {
-    const index = Math.max(0, this.#pageOf(0, number));
-    const pairs = this.#pairsOf(index);
-    this.#pages.splice(index).forEach((_, at) => this.#changed.add(this.#firstPage + index + at));
-    this.#decoded = undefined;
-    for (let at = 0; (pairs[at] ?? Infinity) < number; at += 2) this.append(must(pairs[at]), must(pairs[at + 1]));
+    const page = Math.max(0, this.#pageOf(number, 'number'));
+    const kept = this.#runsOf(page).filter((run) => run.number < number);
+    this.#removePages(page, this.#pages.length);
+    for (const run of kept) this.append(run.number, run.offset);
   }
 
   /** Removes the pages that have only lower numbers. */
   prune(number: number): void {
-    this.#pages.splice(0, this.#pageOf(0, number)).forEach(() => this.#changed.add(this.#firstPage++));
+    const page = Math.max(0, this.#pageOf(number, 'number'));
+    this.#removePages(0, page);
+    this.#firstPage += page;
   }
 
   /** Returns the map for the opposite direction. */
   inverted(): OffsetMap {
     const inverse = new OffsetMap();
-    this.#pages.forEach((text, index) => inverse.#setPage(index, text.replaceAll(/(\d+),(\d+)/g, '$2,$1')));
+    for (let page = 0; page < this.#pages.length; page++) {
+      for (const { number, offset } of this.#runsOf(page)) inverse.append(offset, number);
+    }
     return inverse;
   }
 
-  /** Returns the pages that have changed since the last call. A removed page has no text. */
-  takeChanges(): { index: number; text: string | undefined }[] {
+  /** Returns the pages that have changed since the last call. */
+  takeChanges(): PageChange[] {
     const changes = Array.from(this.#changed, (index) => ({ index, text: this.#pages[index - this.#firstPage] }));
     this.#changed.clear();
     return changes;
   }
 
-  #setPage(index: number, text: string): void {
-    this.#pages[index] = text;
-    this.#changed.add(this.#firstPage + index);
+  #setPage(page: number, text: string): void {
+    this.#pages[page] = text;
+    this.#changed.add(this.#firstPage + page);
   }
 
-  #project(from: Side, value: number): number {
-    const to = from === 0 ? 1 : 0;
-    const index = this.#pageOf(from, value);
-    if (index < 0) return this.#startOf(0, to);
-    const pairs = this.#pairsOf(index);
-    const at = 2 * lastIndexOf(pairs.length / 2, (run) => must(pairs[2 * run + from]) <= value);
-    const nextRun = pairs[at + 2 + to] ?? this.#startOf(index + 1, to);
-    return Math.min(must(pairs[at + to]) + value - must(pairs[at + from]), nextRun);
+  #removePages(from: number, to: number): void {
+    for (let page = from; page < to; page++) this.#changed.add(this.#firstPage + page);
+    this.#pages.splice(from, to - from);
   }
 
-  #pageOf(side: Side, value: number): number {
-    return lastIndexOf(this.#pages.length, (index) => this.#startOf(index, side) <= value);
+  /** A value between two runs converts to the start of the second one. */
+  #convert(value: number, from: keyof Run, to: keyof Run): number {
+    const page = this.#pageOf(value, from);
+    if (page < 0) return this.#firstRunOf(0)[to];
+    const runs = this.#runsOf(page);
+    const index = searchLast(runs.length, (at) => must(runs[at])[from] <= value);
+    const run = must(runs[index]);
+    const nextRun = runs[index + 1] ?? this.#firstRunOf(page + 1);
+    return Math.min(run[to] + (value - run[from]), nextRun[to]);
   }
 
-  #startOf(index: number, side: Side): number {
-    return Number(this.#pages[index]?.split(',', 2)[side] ?? Infinity);
+  /** Returns -1 for a value before the first page. */
+  #pageOf(value: number, kind: keyof Run): number {
+    return searchLast(this.#pages.length, (page) => this.#firstRunOf(page)[kind] <= value);
   }
 
-  #pairsOf(index: number): number[] {
-    const text = this.#pages[index] ?? '';
-    if (text === this.#decoded?.text) return this.#decoded.pairs;
-    const pairs = JSON.parse(`[${text}]`) as number[];
-    for (let at = 2; at < pairs.length; at++) pairs[at] = must(pairs[at]) + must(pairs[at - 2]);
-    this.#decoded = { text, pairs };
-    return pairs;
+  #firstRunOf(page: number): Run {
+    const text = this.#pages[page];
+    if (text === undefined) return afterLastRun;
+    const [number, offset] = text.split(',', 2);
+    return { number: Number(number), offset: Number(offset) };
+  }
+
+  #runsOf(page: number): Run[] {
+    const text = this.#pages[page] ?? '';
+    if (this.#decoded?.text !== text) this.#decoded = { text, runs: decodePage(text) };
+    return this.#decoded.runs;
   }
 }
 
+function decodePage(text: string): Run[] {
+  const deltas = JSON.parse(`[${text}]`) as number[];
+  const runs: Run[] = [];
+  let number = 0;
+  let offset = 0;
+  for (let at = 0; at < deltas.length; at += 2) {
+    number += must(deltas[at]);
+    offset += must(deltas[at + 1]);
+    runs.push({ number, offset });
+  }
+  return runs;
+}
+
 /** A binary search for the last index that satisfies a condition. Returns -1 if none does. */
-function lastIndexOf(length: number, condition: (index: number) => boolean): number {
-  let [low, high] = [0, length];
+function searchLast(length: number, condition: (index: number) => boolean): number {
+  let low = 0;
+  let high = length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (condition(middle)) low = middle + 1;

@@ -1,5 +1,5 @@
 /** The reasons why a partition, topic or group is not being copied. */
-import { KafkaError } from '@tidelog/client';
+import { isRetriableError } from '@tidelog/client';
 import { errorMessage, type Millis } from '@tidelog/core';
 
 export interface Problem {
@@ -9,6 +9,12 @@ export interface Problem {
   readonly reason: string;
   /** True if the problem may end without an operator, as an outage does. */
   readonly isTransient?: boolean;
+}
+
+/** The result of a command, as lines for the operator. Only a problem makes the command fail. */
+export interface Findings {
+  readonly problems: string[];
+  readonly warnings: string[];
 }
 
 export const reasons = {
@@ -26,19 +32,23 @@ export const remedies = {
 };
 
 export function problemOf(subject: string, error: unknown, topic?: string): Problem {
-  return { subject, topic, reason: errorMessage(error), isTransient: error instanceof KafkaError && error.retriable };
+  return { subject, topic, reason: errorMessage(error), isTransient: isRetriableError(error) };
 }
 
 /** Returns one line for each reason, because an outage affects many partitions at once. */
 export function describeProblems(problems: readonly Problem[], maxSubjects = 10): string[] {
-  return Array.from(
-    Map.groupBy(problems, ({ reason }) => reason),
-    ([reason, all]) => {
-      const subjects = [...new Set(all.map(({ subject }) => subject))];
-      const more = subjects.length > maxSubjects ? ` and ${subjects.length - maxSubjects} more` : '';
-      return `${subjects.slice(0, maxSubjects).join(', ')}${more}: ${reason}`;
-    },
-  );
+  const lines: string[] = [];
+  for (const [reason, affected] of Map.groupBy(problems, (problem) => problem.reason)) {
+    const subjects = [...new Set(affected.map(({ subject }) => subject))];
+    const named = subjects.slice(0, maxSubjects).join(', ');
+    const others = subjects.length > maxSubjects ? ` and ${subjects.length - maxSubjects} more` : '';
+    lines.push(`${named}${others}: ${reason}`);
+  }
+  return lines;
+}
+
+export function findingsOf(problems: readonly Problem[], warnings: readonly Problem[]): Findings {
+  return { problems: describeProblems(problems), warnings: describeProblems(warnings) };
 }
 
 /** A leader election takes less time than this. */
@@ -50,12 +60,20 @@ export class ProblemFilter {
 
   /** Takes all current problems, and returns those that the operator should know. */
   update(problems: readonly Problem[], now: Millis): Problem[] {
-    const entries = problems.map((problem) => {
-      const known = this.#known.get(problem.subject);
-      return known !== undefined && problem.isTransient === true ? known : { problem, since: now };
-    });
-    this.#known = new Map(entries.map((entry) => [entry.problem.subject, entry]));
-    const lasting = entries.filter(({ problem, since }) => problem.isTransient !== true || now - since >= transientMs);
-    return lasting.map(({ problem }) => problem);
+    const previous = this.#known;
+    this.#known = new Map();
+    const lasting: Problem[] = [];
+    for (const problem of problems) {
+      const earlier = problem.isTransient === true ? previous.get(problem.subject) : undefined;
+      const entry = earlier ?? { problem, since: now };
+      this.#known.set(problem.subject, entry);
+      const isShort = entry.problem.isTransient === true && now - entry.since < transientMs;
+      if (!isShort) lasting.push(entry.problem);
+    }
+    return lasting;
+  }
+
+  clear(): void {
+    this.#known.clear();
   }
 }

@@ -23,7 +23,7 @@ export const mirrorMutations: readonly Required<SearchedMutation>[] = [
           function (this: Journal) {
             const saved = original.call(this);
             // Only the copier's save is affected. The others would fail in unrelated ways.
-            if (new Error('caller').stack?.includes('#round') !== true) return saved;
+            if (new Error('caller').stack?.includes('#copy ') !== true) return saved;
             saved.catch(() => undefined);
             return Promise.resolve();
           },

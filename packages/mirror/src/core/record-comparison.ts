@@ -1,0 +1,112 @@
+/**
+ * Judges the records of one partition, which `verify` reads from both sides in step. Each side applies retention and
+ * compaction at its own pace, so a record that only one side has is not always a difference.
+ */
+import { must, type Millis } from '@tidelog/core';
+import type { Record } from '@tidelog/protocol';
+import type { MirroredPartition } from './mirrored-partition.ts';
+import { hasCleanupPolicy, type Settings } from './topic-settings.ts';
+
+export class RecordComparison {
+  readonly #partition: MirroredPartition;
+  readonly #isCompacted: boolean;
+  readonly #hasRetention: boolean;
+  readonly #retentionMs: Millis;
+  readonly #retentionBytes: number;
+  /** By key, the records that only one side has. Compaction explains them if a later record has the same key. */
+  readonly #unexplained = new Map<string, string>();
+  #failure: string | undefined;
+  #hasExpired = false;
+
+  constructor(partition: MirroredPartition, settings: Settings) {
+    this.#partition = partition;
+    this.#isCompacted = hasCleanupPolicy(settings, 'compact');
+    this.#hasRetention = hasCleanupPolicy(settings, 'delete');
+    this.#retentionMs = Number(settings['retention.ms']?.value);
+    this.#retentionBytes = Number(settings['retention.bytes']?.value);
+  }
+
+  /** True after a difference that no later record can explain. */
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
+  }
+
+  /** True if the result depends on the records that follow. */
+  get needsLaterRecords(): boolean {
+    return !this.hasFailed && this.#unexplained.size > 0;
+  }
+
+  /** True if the target has rightly deleted records that the source still has. */
+  get hasExpired(): boolean {
+    return this.#hasExpired;
+  }
+
+  /** The first difference, once all records were read. */
+  get difference(): string | undefined {
+    return this.#failure ?? this.#unexplained.values().next().value;
+  }
+
+  onPair(original: Record, copy: Record): void {
+    this.onLaterRecord(original);
+    if (isSameRecord(original, copy)) return;
+    this.#failure = `the record at source offset ${original.offset} differs from that at target offset ${copy.offset}`;
+  }
+
+  onOnlyOnSource(original: Record, targetStart: number, now: Millis): void {
+    this.onLaterRecord(original);
+    // A pruned map translates old offsets to its first number, which is below the target's log start offset.
+    const targetOffset = this.#partition.translate(original.offset);
+    const isDeleted = this.#hasRetention && targetOffset < targetStart;
+    if (isDeleted && (this.#predatesRollback(targetOffset) || this.#mayExpire(original, now))) this.#hasExpired = true;
+    else this.#onUnmatched(original, `the record at source offset ${original.offset} is missing on the target`);
+  }
+
+  onOnlyOnTarget(copy: Record, sourceStart: number): void {
+    this.onLaterRecord(copy);
+    const isDeleted = this.#hasRetention && copy.offset < this.#partition.translate(sourceStart);
+    if (!isDeleted) this.#onUnmatched(copy, `the record at target offset ${copy.offset} is not on the source`);
+  }
+
+  /** Takes a record of either side, which explains why earlier records with its key are gone. */
+  onLaterRecord(record: Record): void {
+    if (this.#unexplained.size > 0) this.#unexplained.delete(keyOf(record));
+  }
+
+  #onUnmatched(record: Record, difference: string): void {
+    // Compaction removes a tombstone without a later record.
+    const isTombstone = record.value === null;
+    if (!this.#isCompacted) this.#failure = difference;
+    else if (!isTombstone) this.#unexplained.set(keyOf(record), difference);
+  }
+
+  /** The target of a rollback may have deleted its own records after the migration had copied them. */
+  #predatesRollback(targetOffset: number): boolean {
+    const { generation, start } = this.#partition.checkpoint;
+    return generation % 2 === 1 && targetOffset < start;
+  }
+
+  #mayExpire({ timestamp }: Record, now: Millis): boolean {
+    if (this.#retentionBytes >= 0) return true;
+    return this.#retentionMs >= 0 && timestamp + this.#retentionMs < now;
+  }
+}
+
+function keyOf({ key }: Record): string {
+  return key?.toString('latin1') ?? '';
+}
+
+function isSameRecord(a: Record, b: Record): boolean {
+  return a.timestamp === b.timestamp && isSameEntry(a, b) && areSameHeaders(a.headers, b.headers);
+}
+
+function areSameHeaders(a: Record['headers'], b: Record['headers']): boolean {
+  return a.length === b.length && a.every((header, index) => isSameEntry(header, must(b[index])));
+}
+
+function isSameEntry(a: Pick<Record, 'key' | 'value'>, b: Pick<Record, 'key' | 'value'>): boolean {
+  return areSameBytes(a.key, b.key) && areSameBytes(a.value, b.value);
+}
+
+function areSameBytes(a: Buffer | null, b: Buffer | null): boolean {
+  return a === null || b === null ? a === b : a.equals(b);
+}

@@ -1,0 +1,104 @@
+/** Decides which consumer groups can move to the target. It changes nothing. */
+import { settle, type GroupListing } from '@tidelog/client';
+import { listOffsets } from './admin-requests.ts';
+import { problemOf, type Problem } from './core/problems.ts';
+import { GroupSync, type ComparedGroup, type ComparedOffset } from './group-sync.ts';
+import type { Inspection } from './inspection.ts';
+import type { MirrorOptions } from './options.ts';
+
+/**
+ * - `active`: the group has members on the source.
+ * - `waiting`: its offsets, or the records before them, are not copied yet.
+ * - `ready`: it can start on the target.
+ * - `moved`: it has progressed on the target.
+ */
+export type GroupState = 'active' | 'waiting' | 'ready' | 'moved';
+
+export interface GroupStatus {
+  readonly group: string;
+  readonly state: GroupState;
+}
+
+interface GroupInspection {
+  readonly groups: GroupStatus[];
+  readonly problems: Problem[];
+}
+
+export async function inspectGroups(options: MirrorOptions, inspection: Inspection): Promise<GroupInspection> {
+  if (options.merge === true) return { groups: [], problems: [] };
+  const { listed, groups, problems } = await new GroupSync(options, inspection.journal).compare(inspection.partitions);
+  const withDeletedRecords = await findDeletedRecords(options, inspection, groups, problems);
+
+  const states = new Map<string, GroupState>();
+  for (const group of groups) {
+    if (group.offsets.length === 0) continue;
+    const isWaiting = withDeletedRecords.has(group) || !isCopied(group, inspection);
+    if (isWaiting) states.set(group.groupId, 'waiting');
+    else states.set(group.groupId, hasMoved(group) ? 'moved' : 'ready');
+  }
+
+  const copiedTopics = new Set(inspection.partitions.map(({ source }) => source.topic));
+  const running = await assignedTopics(options, listed);
+  for (const [groupId, topics] of running) {
+    // A group can have members but no offsets yet.
+    if (states.has(groupId) || topics.some((topic) => copiedTopics.has(topic))) states.set(groupId, 'active');
+  }
+  return { groups: Array.from(states, ([group, state]) => ({ group, state })), problems };
+}
+
+/** Returns the groups whose next records only the source still has, and adds a problem for each. */
+async function findDeletedRecords(
+  { source, target }: MirrorOptions,
+  { settingsOf }: Inspection,
+  groups: readonly ComparedGroup[],
+  problems: Problem[],
+): Promise<Set<ComparedGroup>> {
+  const partitions = groups.flatMap(({ offsets }) => offsets);
+  const targetStartOf = await listOffsets(target, partitions, 'earliest', problems);
+  const sourceStartOf = await listOffsets(source, partitions, 'earliest', problems);
+  const isDeleted = (offset: ComparedOffset): boolean => {
+    if (settingsOf(offset.topic)['cleanup.policy']?.value === 'compact') return false;
+    const isOnSource = offset.wanted.offset >= (sourceStartOf(offset) ?? 0);
+    const resumesAt = Math.max(offset.wanted.translated, offset.current?.offset ?? 0);
+    return isOnSource && resumesAt < (targetStartOf(offset) ?? 0);
+  };
+
+  const affected = new Set<ComparedGroup>();
+  for (const group of groups) {
+    const deleted = group.offsets.find(isDeleted);
+    if (deleted === undefined) continue;
+    const reason = `the target has deleted its next records of ${deleted.topic}`;
+    const advice = 'Let the group read them on the source, or reset its offsets there';
+    problems.push(problemOf(`group ${group.groupId}`, `${reason}. ${advice}`));
+    affected.add(group);
+  }
+  return affected;
+}
+
+function isCopied({ topics, offsets }: ComparedGroup, { waiting, endOf }: Inspection): boolean {
+  if (waiting.some(({ topic }) => topics.includes(topic))) return false;
+  return offsets.every(({ copy, wanted, history: { last }, isDue }) => {
+    const hasRecords = copy.position >= Math.min(wanted.offset, endOf(copy.source) ?? Infinity);
+    // Until the journal has the last commit, the mirror cannot distinguish the group's own commits from older ones.
+    const isInJournal = last?.translated === wanted.translated && last.metadata === wanted.metadata;
+    return hasRecords && isInJournal && !isDue;
+  });
+}
+
+function hasMoved({ offsets }: ComparedGroup): boolean {
+  return offsets.some(({ current, wanted }) => current?.offset !== wanted.translated);
+}
+
+/** Returns the assigned topics of each group that has members on the source. */
+async function assignedTopics({ source }: MirrorOptions, listed: readonly GroupListing[]) {
+  const groupIds = listed.filter(({ state }) => state !== 'Empty').map(({ groupId }) => groupId);
+  const { results } = await settle(source.admin.describeConsumerGroups(groupIds));
+  const byGroup = new Map<string, string[]>();
+  for (const groupId of groupIds) {
+    const description = results[groupId];
+    if (description?.state === 'Empty') continue;
+    const topics = description?.members.flatMap(({ assignment }) => Object.keys(assignment));
+    byGroup.set(groupId, topics ?? []);
+  }
+  return byGroup;
+}

@@ -1,0 +1,151 @@
+/** Creates the selected topics on the target, copies their settings and starts their partitions. */
+import { hasCode, type AdminOptions, type Topic } from '@tidelog/client';
+import { getOrCreate, mapConcurrently, must, type Uuid } from '@tidelog/core';
+import { concurrentRequests, describeSettings, type SettingsOf } from './admin-requests.ts';
+import { firstCheckpoint } from './core/checkpoint.ts';
+import type { MirroredPartition } from './core/mirrored-partition.ts';
+import { describeProblems, problemOf, type Problem } from './core/problems.ts';
+import { differingKeys, settingsDuringCopy } from './core/topic-settings.ts';
+import type { Journal } from './journal.ts';
+import { newProducerId } from './leader.ts';
+import type { MirrorOptions } from './options.ts';
+import { OtherJournals } from './other-journals.ts';
+import { TopicPlanner, type PartitionStart, type TopicPlan } from './topic-planner.ts';
+import { connectTarget, selectTopics } from './topic-selection.ts';
+
+/** The state that the topics of one pass share. */
+interface Pass {
+  readonly sourceSettingsOf: SettingsOf;
+  readonly targetSettingsOf: SettingsOf;
+  readonly producerIds: Map<number, Promise<number>>;
+}
+
+export class TopicSync {
+  readonly #options: MirrorOptions;
+  readonly #journal: Journal;
+  readonly #others: OtherJournals;
+  readonly #planner: TopicPlanner;
+  /** The started partitions of each selected topic. */
+  readonly #partitions = new Map<string, MirroredPartition[]>();
+  #loggedWarnings: string[] = [];
+
+  constructor(options: MirrorOptions, journal: Journal) {
+    this.#options = options;
+    this.#journal = journal;
+    this.#others = new OtherJournals(options);
+    this.#planner = new TopicPlanner(options, journal, this.#others);
+  }
+
+  get partitions(): MirroredPartition[] {
+    return [...this.#partitions.values()].flat();
+  }
+
+  /** The selected topics of which no partition has started. */
+  get waiting(): string[] {
+    return [...this.#partitions.keys()].filter((name) => this.#partitions.get(name)?.length === 0);
+  }
+
+  /** Brings the target's topics up to date, and returns the problems of those for which that failed. */
+  async sync(attempts: AdminOptions): Promise<Problem[]> {
+    const { target, merge = false } = this.#options;
+    const { names, topics, settingsOf, problems, warnings } = await selectTopics(this.#options, attempts);
+    this.#logNewWarnings(warnings);
+    this.#forgetUnlisted(new Set(names));
+    // The started partitions resume, and report their lag, even if the target is unreachable.
+    for (const topic of topics) this.#partitions.set(topic.name, this.#journal.partitionsOf(topic));
+
+    this.#others.beginPass();
+    await connectTarget(this.#options, names, attempts);
+    const pass: Pass = {
+      sourceSettingsOf: settingsOf,
+      targetSettingsOf: await describeSettings(target, merge ? [] : [...names, this.#journal.topic]),
+      producerIds: new Map(),
+    };
+    await mapConcurrently(topics, concurrentRequests, async (topic) => {
+      try {
+        await this.#syncTopic(topic, pass);
+      } catch (error) {
+        problems.push(topicProblem(topic, error));
+      }
+    });
+    await this.#journal.save();
+    return problems;
+  }
+
+  #logNewWarnings(warnings: readonly Problem[]): void {
+    const lines = describeProblems(warnings);
+    for (const line of lines) {
+      if (!this.#loggedWarnings.includes(line)) this.#options.logger.warn({}, line);
+    }
+    this.#loggedWarnings = lines;
+  }
+
+  #forgetUnlisted(listed: ReadonlySet<string>): void {
+    for (const name of this.#partitions.keys()) {
+      if (listed.has(name)) continue;
+      this.#options.logger.warn({}, `${name}: the source no longer lists this topic. Its copy stays on the target`);
+      this.#partitions.delete(name);
+    }
+  }
+
+  async #syncTopic(topic: Topic, pass: Pass): Promise<void> {
+    const { merge = false, logger } = this.#options;
+    const plan = await this.#planner.plan(topic);
+    const targetId = merge ? must(plan.existing).topicId : await this.#prepareTarget(topic, plan, pass);
+    if (plan.starts.length > 0) await this.#startPartitions(topic, targetId, plan.starts, pass);
+
+    const previous = this.#journal.get(`topic/${topic.name}`);
+    if (previous !== undefined && previous.targetId !== targetId) {
+      logger.warn({}, `${topic.name}: the target topic has a new ID, so all retained records are sent again`);
+    }
+    this.#journal.set(`topic/${topic.name}`, { sourceId: topic.topicId, targetId });
+    this.#partitions.set(topic.name, this.#journal.partitionsOf(topic));
+  }
+
+  /** Creates or changes the target topic of a migration, and returns its ID. */
+  async #prepareTarget(topic: Topic, { existing, starts }: TopicPlan, pass: Pass): Promise<Uuid> {
+    const { admin } = this.#options.target;
+    const { name } = topic;
+    const partitions = topic.partitions.length;
+    // The journal is a topic on the target, so its settings show which keys the target supports.
+    const supportedKeys = Object.keys(pass.targetSettingsOf(this.#journal.topic));
+    const config = settingsDuringCopy(pass.sourceSettingsOf(name), supportedKeys);
+
+    // Each change follows a heartbeat, because a process that was replaced must not undo the settings of a cutover.
+    if (existing === undefined) {
+      await this.#journal.touch();
+      const created = await admin.createTopics({ [name]: { partitions, config } });
+      return must(created[name]).topicId;
+    }
+    const first = this.#journal.partition({ topic: name, topicId: topic.topicId, partition: 0 }, existing.topicId);
+    const isCutOver = first?.isCutOver === true && starts.every(({ reversed }) => reversed === undefined);
+    if (!isCutOver && differingKeys(pass.targetSettingsOf(name), config).length > 0) {
+      await this.#journal.touch();
+      await admin.alterConfig({ topic: name }, config);
+    }
+    if (existing.partitions.length < partitions) await admin.createPartitions({ [name]: partitions });
+    return existing.topicId;
+  }
+
+  async #startPartitions({ name }: Topic, targetId: Uuid, starts: readonly PartitionStart[], pass: Pass) {
+    const startOffsets = await this.#options.source.admin.listOffsets({ [name]: 'earliest' });
+    for (const { source, reversed, targetPartition, targetEnd } of starts) {
+      const producerId = await this.#producerIdFor(source.partition, pass);
+      const sourceStart = must(startOffsets[name]?.[source.partition]);
+      const checkpoint = firstCheckpoint({ targetPartition, producerId, sourceStart, targetEnd }, reversed?.checkpoint);
+      this.#journal.add(source, targetId, checkpoint, reversed?.invertedMap());
+    }
+  }
+
+  /** Partitions can share a producer ID unless they share a target partition, as they may in a merge. */
+  #producerIdFor(partition: number, { producerIds }: Pass): Promise<number> {
+    const { target, merge = false } = this.#options;
+    return getOrCreate(producerIds, merge ? partition : 0, () => newProducerId(target.cluster));
+  }
+}
+
+function topicProblem({ name }: Topic, error: unknown): Problem {
+  const problem = problemOf(name, error, name);
+  const hadStaleMetadata = hasCode(error, 'TOPIC_ALREADY_EXISTS') || hasCode(error, 'INVALID_PARTITIONS');
+  return hadStaleMetadata ? { ...problem, isTransient: true } : problem;
+}
