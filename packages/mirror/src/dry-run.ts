@@ -3,7 +3,7 @@ import type { Topic } from '@tidelog/client';
 import { mapConcurrently } from '@tidelog/core';
 import { compareAcls } from './acl-sync.ts';
 import { concurrentRequests, describeSettings, partialResults } from './admin-requests.ts';
-import { describeProblems, problemOf, type Findings, type Problem } from './core/problems.ts';
+import { describeProblems, problemOf, remedies, type Findings, type Problem } from './core/problems.ts';
 import { commonKeys, copiedKeys, settingsDuringCopy, type Settings } from './core/topic-settings.ts';
 import { isCopiedGroup, isShareGroup } from './group-sync.ts';
 import { Journal } from './journal.ts';
@@ -65,7 +65,7 @@ class DryRun {
       acls: acls ?? 0,
       notCopied: [...describeProblems(this.#omitted, Infinity), this.#neverCopied(acls)],
       problems: describeProblems(this.#problems, Infinity),
-      warnings: describeProblems(this.#warnings),
+      warnings: describeProblems(this.#warnings, Infinity),
     };
   }
 
@@ -91,7 +91,10 @@ class DryRun {
   async #planTopic(topic: Topic, settings: Settings): Promise<PlannedTopic> {
     const { existing } = await this.#planner.plan(topic);
     if (existing === undefined) await this.#validateCreation(topic, settings);
-    if (this.#options.merge !== true) this.#listOmittedSettings(topic, settings);
+    if (this.#options.merge !== true) {
+      this.#listOmittedSettings(topic, settings);
+      this.#warnings.push(problemOf(topic.name, `the offsets can differ on the target. ${remedies.changedOffsets}`));
+    }
     const action = existing === undefined ? 'create' : 'append';
     return { topic: topic.name, partitions: topic.partitions.length, action };
   }

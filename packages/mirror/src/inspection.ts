@@ -3,7 +3,7 @@ import { partitionName, type Kafka, type Topic } from '@tidelog/client';
 import { errorMessage, sumOf, type Millis, type TopicPartition } from '@tidelog/core';
 import { listOffsets, type OffsetOf, type SettingsOf } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
-import { problemOf, type Problem } from './core/problems.ts';
+import { problemOf, remedies, type Problem } from './core/problems.ts';
 import { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
 import { TopicPlanner } from './topic-planner.ts';
@@ -50,6 +50,7 @@ export async function inspect(options: MirrorOptions): Promise<Inspection> {
     if (partition.problem !== undefined) problems.push(partition.problem);
   }
   warnings.push(...lostOffsets(partitions), ...unlistedTopics(options, journal, names));
+  if (!merge) warnings.push(...changedOffsets(partitions));
 
   const started = new Set(partitions.map((partition) => partitionName(partition.source)));
   const waiting = partitionsOn(source, topics).filter((partition) => !started.has(partitionName(partition)));
@@ -109,6 +110,12 @@ function lostOffsets(partitions: readonly MirroredPartition[]): Problem[] {
     if (lost > 0) warnings.push(partition.problemOf(`the source deleted ${lost} offsets before they were copied`));
   }
   return warnings;
+}
+
+function changedOffsets(partitions: readonly MirroredPartition[]): Problem[] {
+  const changed = partitions.filter(({ hasChangedOffsets }) => hasChangedOffsets);
+  const reason = `the offsets differ on the target. ${remedies.changedOffsets}`;
+  return changed.map(({ source }) => problemOf(source.topic, reason));
 }
 
 function unlistedTopics(options: MirrorOptions, journal: Journal, listed: readonly string[]): Problem[] {

@@ -105,6 +105,11 @@ export class MirroredPartition {
     return this.#maxBatchBytes;
   }
 
+  /** True if a record or the end of the partition has another offset on the target. */
+  get hasChangedOffsets(): boolean {
+    return !this.map.isIdentity || this.#checkpoint.planned !== this.#checkpoint.nextOffset;
+  }
+
   /** Returns the count of uncopied offsets below a source offset, or 0 if that offset is unknown. */
   lagBehind(offset = 0): number {
     return Math.max(0, offset - this.position);

@@ -40,6 +40,12 @@ export class OffsetMap {
     return [this.#firstPage, this.#pages.length];
   }
 
+  /** True if each number equals its offset. */
+  get isIdentity(): boolean {
+    // A second run never continues the first one, so the first page decides.
+    return this.#runsOf(0).every(({ number, offset }) => number === offset);
+  }
+
   /** Returns the number of the first record at or after an offset. The last run has no end, so limit the result. */
   numberOf(offset: number): number {
     return this.#convert(offset, 'offset', 'number');

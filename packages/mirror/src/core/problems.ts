@@ -29,6 +29,10 @@ export const remedies = {
   merge: 'To send all retained records of all topics again, stop the mirror and delete its _tidelog_mirror_ topic',
   skip: 'If the source no longer needs it or any earlier record, "tidelog delete-records" skips it',
   cutOver: 'The target has been in use since the cutover, so keep both topics',
+  changedOffsets:
+    "Group offsets are translated. Before applications start on the target, delete Kafka Streams' state directories " +
+    'on every host, and replace any offsets that are stored outside a group ' +
+    '(docs/start/migrating-from-kafka.md#when-offsets-change)',
 };
 
 export function problemOf(subject: string, error: unknown, topic?: string): Problem {
@@ -47,8 +51,9 @@ export function describeProblems(problems: readonly Problem[], maxSubjects = 10)
   return lines;
 }
 
+/** A command that succeeds is not repeated, so its warnings name all their subjects. */
 export function findingsOf(problems: readonly Problem[], warnings: readonly Problem[]): Findings {
-  return { problems: describeProblems(problems), warnings: describeProblems(warnings) };
+  return { problems: describeProblems(problems), warnings: describeProblems(warnings, Infinity) };
 }
 
 /** A leader election takes less time than this. */
