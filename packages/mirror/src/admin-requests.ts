@@ -3,7 +3,7 @@ import { brokerError, nestPartitions, settle, type Kafka } from '@tidelog/client
 import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { problemOf, type Problem } from './core/problems.ts';
-import { copiedKeys, type Settings } from './core/topic-settings.ts';
+import { copiedKeys, gapsKey, type Settings } from './core/topic-settings.ts';
 
 /** The limit on concurrent work that needs its own requests for each topic or group. */
 export const concurrentRequests = 16;
@@ -25,7 +25,7 @@ export async function partialResults<T>(operation: Promise<T>, problems: Problem
 export async function describeSettings(
   { admin }: Kafka,
   topics: readonly string[],
-  keys: readonly string[] | 'all' = copiedKeys,
+  keys: readonly string[] | 'all' = [...copiedKeys, gapsKey],
 ): Promise<SettingsOf> {
   const resources = topics.map((topic) => ({ topic }));
   const { results, failures } = await settle(admin.describeConfigs(resources, keys === 'all' ? {} : { keys }));

@@ -101,7 +101,11 @@ export class CopyRound {
   /** Sends the next batch of each target partition. */
   async produce(): Promise<void> {
     const sent = onePerTarget(this.#unsent.keys()).map((routed) => ({ routed, batch: this.#takeBatch(routed) }));
-    const items = sent.map(({ routed, batch }) => ({ ...routed.target, batch: routed.partition.seal(batch) }));
+    const wallTime = this.#world.clock.wall();
+    const items = sent.map(({ routed, batch }) => ({
+      ...routed.target,
+      batch: routed.partition.seal(batch, wallTime),
+    }));
     let resultOf;
     try {
       resultOf = await this.#target.produce(items);
@@ -192,10 +196,12 @@ export class CopyRound {
     if (encoded.last !== undefined) this.#context.onServed(routed.partition);
   }
 
-  async #skipDeletedOffsets({ partition, source }: RoutedPartition): Promise<void> {
+  async #skipDeletedOffsets(routed: RoutedPartition): Promise<void> {
+    const { partition, source } = routed;
     const start = await this.#source.offsetOf(source, 'earliest');
     const end = await this.#source.offsetOf(source, 'latest');
     const lost = partition.onOutOfRange(start, end);
+    if (start > partition.position) this.#plan(routed, this.#context.encoder.encodeDeleted(start, partition), end);
     if (lost === 0) return;
     const offsets = `offsets ${start - lost} to ${start - 1}`;
     this.#warn(partition, `the source deleted ${offsets} before they were copied. Raise its retention`);

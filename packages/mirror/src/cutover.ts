@@ -4,9 +4,10 @@ import { sleep, sumOf, type Millis, type World } from '@tidelog/core';
 import { syncAcls } from './acl-sync.ts';
 import { describeSettings, listOffsets, type OffsetOf } from './admin-requests.ts';
 import { findingsOf, ProblemFilter, problemOf, type Findings, type Problem } from './core/problems.ts';
-import { finalSettings } from './core/topic-settings.ts';
+import { finalSettings, gapsKey } from './core/topic-settings.ts';
 import { inspectGroups, type GroupState } from './group-status.ts';
 import { inspect, type Inspection } from './inspection.ts';
+import { alignStartOffsets } from './kept-offsets.ts';
 import { Mirror, TakenOverError, type Step } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
 import { isSelected } from './topic-selection.ts';
@@ -113,9 +114,14 @@ class Takeover {
     const revokedAcls = await syncAcls(options, this.#mirror.journal);
     const warnings = [...after.warnings, ...revokedAcls, ...this.#unselectedTopics()];
 
-    if (problems.length === 0) await this.#finish(after);
-    else problems.push(problemOf(options.name, 'the mirror has stopped. Start it, or repeat the cutover'));
-    return findingsOf(problems, warnings);
+    if (problems.length > 0) {
+      const stopped = problemOf(options.name, 'the mirror has stopped. Start it, or repeat the cutover');
+      return findingsOf([...problems, stopped], warnings);
+    }
+    const partitions = this.#mirror.partitions.filter(({ isCopying }) => isCopying);
+    const laterStarts = await alignStartOffsets(options, partitions, after.settingsOf);
+    await this.#finish(partitions, after);
+    return findingsOf([], [...warnings, ...laterStarts]);
   }
 
   /** Returns the problems of the first step that fails. */
@@ -179,14 +185,16 @@ class Takeover {
     return topics.map((topic) => problemOf(topic, reason));
   }
 
-  async #finish({ settingsOf }: Inspection): Promise<void> {
+  async #finish(partitions: Mirror['partitions'], { settingsOf }: Inspection): Promise<void> {
     const { target } = this.#options;
-    const partitions = this.#mirror.partitions.filter(({ isCopying }) => isCopying);
     const topics = [...new Set(partitions.map(({ source }) => source.topic))];
     const targetSettingsOf = await describeSettings(target, topics);
     const updates = topics.map((topic) => ({
       resource: { topic },
-      configs: finalSettings(settingsOf(topic), Object.keys(targetSettingsOf(topic))),
+      configs: {
+        ...finalSettings(settingsOf(topic), Object.keys(targetSettingsOf(topic))),
+        ...(gapsKey in targetSettingsOf(topic) && { [gapsKey]: null }),
+      },
     }));
     await target.admin.incrementalAlterConfigs(updates);
     for (const partition of partitions) partition.becomeCutOver();

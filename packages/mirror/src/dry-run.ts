@@ -1,15 +1,17 @@
 /** `tidelog mirror --dry-run`: lists what a mirror would and would not copy, and the permissions that it lacks. */
 import type { Topic } from '@tidelog/client';
 import { mapConcurrently } from '@tidelog/core';
+import { offsetGapsFeature } from '@tidelog/protocol';
 import { compareAcls } from './acl-sync.ts';
 import { concurrentRequests, describeSettings, partialResults } from './admin-requests.ts';
 import { describeProblems, problemOf, remedies, type Findings, type Problem } from './core/problems.ts';
 import { commonKeys, copiedKeys, settingsDuringCopy, type Settings } from './core/topic-settings.ts';
 import { isCopiedGroup, isShareGroup } from './group-sync.ts';
 import { Journal } from './journal.ts';
+import { gapSupportOf, type GapSupport } from './kept-offsets.ts';
 import type { MirrorOptions } from './options.ts';
 import { missingPermissions } from './permissions.ts';
-import { TopicPlanner } from './topic-planner.ts';
+import { TopicPlanner, type TopicPlan } from './topic-planner.ts';
 import { connectTarget, isSelected, selectTopics, type TopicSelection } from './topic-selection.ts';
 
 export interface MirrorPlan extends Findings {
@@ -30,12 +32,14 @@ interface PlannedTopic {
 export async function planMirror(options: MirrorOptions): Promise<MirrorPlan> {
   const selection = await selectTopics(options);
   await connectTarget(options, selection.names);
-  return await new DryRun(options, selection).run();
+  const gaps = await gapSupportOf(options);
+  return await new DryRun(options, selection, gaps).run();
 }
 
 class DryRun {
   readonly #options: MirrorOptions;
   readonly #selection: TopicSelection;
+  readonly #gaps: GapSupport;
   readonly #journal: Journal;
   readonly #planner: TopicPlanner;
   readonly #problems: Problem[];
@@ -43,9 +47,10 @@ class DryRun {
   /** The topics, settings and groups that the mirror would not copy. */
   readonly #omitted: Problem[];
 
-  constructor(options: MirrorOptions, selection: TopicSelection) {
+  constructor(options: MirrorOptions, selection: TopicSelection, gaps: GapSupport) {
     this.#options = options;
     this.#selection = selection;
+    this.#gaps = gaps;
     this.#journal = new Journal(options);
     this.#planner = new TopicPlanner(options, this.#journal);
     this.#problems = [...selection.problems];
@@ -89,14 +94,28 @@ class DryRun {
   }
 
   async #planTopic(topic: Topic, settings: Settings): Promise<PlannedTopic> {
-    const { existing } = await this.#planner.plan(topic);
+    const plan = await this.#planner.plan(topic);
+    const { existing } = plan;
     if (existing === undefined) await this.#validateCreation(topic, settings);
     if (this.#options.merge !== true) {
       this.#listOmittedSettings(topic, settings);
-      this.#warnings.push(problemOf(topic.name, `the offsets can differ on the target. ${remedies.changedOffsets}`));
+      if (!this.#keepsOffsets(topic, plan)) this.#warnOfChangedOffsets(topic);
     }
     const action = existing === undefined ? 'create' : 'append';
     return { topic: topic.name, partitions: topic.partitions.length, action };
+  }
+
+  #keepsOffsets(topic: Topic, { starts }: TopicPlan): boolean {
+    if (this.#gaps !== 'enabled') return false;
+    if (starts.some(({ reversed }) => reversed?.hasChangedOffsets === true)) return false;
+    const isNew = starts.length === topic.partitions.length;
+    return isNew || this.#journal.partitionsOf(topic).every(({ keepsOffsets }) => keepsOffsets);
+  }
+
+  #warnOfChangedOffsets({ name }: Topic): void {
+    const upgrade = `, unless you first run "tidelog features upgrade --feature ${offsetGapsFeature}=1" there`;
+    const reason = `the offsets can differ on the target${this.#gaps === 'disabled' ? upgrade : ''}`;
+    this.#warnings.push(problemOf(name, `${reason}. ${remedies.changedOffsets}`));
   }
 
   async #validateCreation({ name, partitions }: Topic, settings: Settings): Promise<void> {
@@ -150,7 +169,7 @@ class DryRun {
   async #checkPermissions(groups: string[]): Promise<void> {
     const skipped = new Set(this.#selection.warnings.map(({ subject }) => subject));
     const topics = this.#selection.names.filter((name) => !skipped.has(name));
-    const missing = await missingPermissions(this.#options, topics, groups);
+    const missing = await missingPermissions(this.#options, topics, groups, this.#gaps);
     this.#problems.push(...missing);
   }
 

@@ -58,9 +58,10 @@ async function findDeletedRecords(
   const sourceStartOf = await listOffsets(source, partitions, 'earliest', problems);
   const isDeleted = (offset: ComparedOffset): boolean => {
     if (settingsOf(offset.topic)['cleanup.policy']?.value === 'compact') return false;
+    const isTranslated = offset.copy.position >= offset.wanted.offset;
     const isOnSource = offset.wanted.offset >= (sourceStartOf(offset) ?? 0);
     const resumesAt = Math.max(offset.wanted.translated, offset.current?.offset ?? 0);
-    return isOnSource && resumesAt < (targetStartOf(offset) ?? 0);
+    return isTranslated && isOnSource && resumesAt < (targetStartOf(offset) ?? 0);
   };
 
   const affected = new Set<ComparedGroup>();

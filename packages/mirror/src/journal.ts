@@ -14,7 +14,8 @@ import type { MirrorOptions } from './options.ts';
 import { PartitionReader } from './partition-reader.ts';
 
 const config = { 'cleanup.policy': 'compact', 'segment.bytes': 2 * 1024 * 1024, 'delete.retention.ms': 600_000 };
-const version = 1;
+/** Version 2 has added checkpoints with gaps, which an older mirror would continue with other offsets. */
+const version = 2;
 /** After any other error, the next transaction may succeed. */
 const permanentErrors = new Set<KafkaErrorCode>([
   'CLOSED',
@@ -244,6 +245,6 @@ export class Journal {
     }
     this.#unsaved.clear();
     const found = this.get('version') ?? version;
-    if (found !== version) throw new Error(unknownFormat(topic, found));
+    if (found > version) throw new Error(unknownFormat(topic, found));
   }
 }

@@ -169,7 +169,11 @@ export class Mirror {
 
   /** The mirror never reads this group. It serves lag alerts and retention.waits.for.groups. */
   async #commitProgress(): Promise<void> {
-    const positions = this.partitions.map(({ source, position }) => ({ ...source, position }));
+    // An offset in the leading gap would look as if the group had missed deleted records.
+    const positions = this.partitions.map(({ source, position, firstOffset }) => ({
+      ...source,
+      position: Math.max(position, firstOffset),
+    }));
     const started = nestPartitions(positions, ({ position }) => position);
     const waiting = Object.fromEntries(this.#topics.waiting.map((topic) => [topic, 'earliest' as const]));
     const offsets = { ...waiting, ...started };

@@ -8,13 +8,14 @@ import { AclOperationCode, EndTxn, ErrorCode, Heartbeat, Metadata, type AclOpera
 import { concurrentRequests } from './admin-requests.ts';
 import { groupPrefix, journalPrefix } from './core/names.ts';
 import { problemOf, type Problem } from './core/problems.ts';
+import type { GapSupport } from './kept-offsets.ts';
 import type { MirrorOptions } from './options.ts';
 
 const acceptErrorCodes = { retryOn: () => false };
 const noOperations = 0;
 
 /** Checks the permissions that docs/start/migrating-from-kafka.md lists. */
-export async function missingPermissions(options: MirrorOptions, topics: string[], groups: string[]) {
+export async function missingPermissions(options: MirrorOptions, topics: string[], groups: string[], gaps: GapSupport) {
   const { name, merge = false, acls = false } = options;
   const problems: Problem[] = [];
   const source = new PermissionCheck(options.source, 'source', problems);
@@ -22,8 +23,12 @@ export async function missingPermissions(options: MirrorOptions, topics: string[
   const journalSide = merge ? source : target;
   const journal = journalPrefix + name;
 
+  const onCopies: AclOperation[] = ['READ', 'WRITE'];
+  if (!merge) onCopies.push('ALTER', 'ALTER_CONFIGS');
+  if (gaps === 'enabled') onCopies.push('DELETE');
+
   await source.topics(topics, ['READ', 'DESCRIBE_CONFIGS']);
-  await target.topics(topics, merge ? ['READ', 'WRITE'] : ['READ', 'WRITE', 'ALTER', 'ALTER_CONFIGS']);
+  await target.topics(topics, onCopies);
   await journalSide.topics([journal], merge ? ['READ', 'WRITE'] : ['READ', 'WRITE', 'DESCRIBE_CONFIGS']);
   await journalSide.creation(journal);
   await source.group(groupPrefix + name);

@@ -50,7 +50,7 @@ export class Reporter {
 function describeProgress(partitions: readonly MirroredPartition[], problems: readonly Problem[]): string {
   const copying = partitions.filter(({ isCopying }) => isCopying);
   const cutOver = partitions.filter(({ isCutOver }) => isCutOver);
-  const records = sumOf(copying, ({ checkpoint }) => checkpoint.copied - checkpoint.start);
+  const records = sumOf(copying, ({ acknowledgedRecords }) => acknowledgedRecords);
   const lag = sumOf(copying, (partition) => partition.lag);
   const state = problems.length > 0 ? counted(problems.length, 'problem') : `lag ${lag}`;
   const text = `Copying ${counted(copying.length, 'partition')}: ${counted(records, 'record')}, ${state}`;

@@ -5,8 +5,9 @@ import { concurrentRequests, describeSettings, type SettingsOf } from './admin-r
 import { firstCheckpoint } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { describeProblems, problemOf, type Problem } from './core/problems.ts';
-import { differingKeys, settingsDuringCopy } from './core/topic-settings.ts';
+import { differingKeys, gapsKey, hasCleanupPolicy, settingsDuringCopy } from './core/topic-settings.ts';
 import type { Journal } from './journal.ts';
+import { gapSupportOf, LeadingGaps } from './kept-offsets.ts';
 import { newProducerId } from './leader.ts';
 import type { MirrorOptions } from './options.ts';
 import { OtherJournals } from './other-journals.ts';
@@ -17,6 +18,7 @@ import { connectTarget, selectTopics } from './topic-selection.ts';
 interface Pass {
   readonly sourceSettingsOf: SettingsOf;
   readonly targetSettingsOf: SettingsOf;
+  readonly canSkipOffsets: boolean;
   readonly producerIds: Map<number, Promise<number>>;
 }
 
@@ -25,6 +27,7 @@ export class TopicSync {
   readonly #journal: Journal;
   readonly #others: OtherJournals;
   readonly #planner: TopicPlanner;
+  readonly #leadingGaps: LeadingGaps;
   /** The started partitions of each selected topic. */
   readonly #partitions = new Map<string, MirroredPartition[]>();
   #loggedWarnings: string[] = [];
@@ -34,6 +37,7 @@ export class TopicSync {
     this.#journal = journal;
     this.#others = new OtherJournals(options);
     this.#planner = new TopicPlanner(options, journal, this.#others);
+    this.#leadingGaps = new LeadingGaps(options.target);
   }
 
   get partitions(): MirroredPartition[] {
@@ -56,9 +60,11 @@ export class TopicSync {
 
     this.#others.beginPass();
     await connectTarget(this.#options, names, attempts);
+    const gapSupport = await gapSupportOf(this.#options, attempts);
     const pass: Pass = {
       sourceSettingsOf: settingsOf,
       targetSettingsOf: await describeSettings(target, merge ? [] : [...names, this.#journal.topic]),
+      canSkipOffsets: gapSupport === 'enabled',
       producerIds: new Map(),
     };
     await mapConcurrently(topics, concurrentRequests, async (topic) => {
@@ -99,7 +105,9 @@ export class TopicSync {
       logger.warn({}, `${topic.name}: the target topic has a new ID, so all retained records are sent again`);
     }
     this.#journal.set(`topic/${topic.name}`, { sourceId: topic.topicId, targetId });
-    this.#partitions.set(topic.name, this.#journal.partitionsOf(topic));
+    const partitions = this.#journal.partitionsOf(topic);
+    this.#partitions.set(topic.name, partitions);
+    if (hasCleanupPolicy(pass.sourceSettingsOf(topic.name), 'delete')) await this.#leadingGaps.delete(partitions);
   }
 
   /** Creates or changes the target topic of a migration, and returns its ID. */
@@ -110,6 +118,7 @@ export class TopicSync {
     // The journal is a topic on the target, so its settings show which keys the target supports.
     const supportedKeys = Object.keys(pass.targetSettingsOf(this.#journal.topic));
     const config = settingsDuringCopy(pass.sourceSettingsOf(name), supportedKeys);
+    if (pass.canSkipOffsets) config[gapsKey] = 'true';
 
     // Each change follows a heartbeat, because a process that was replaced must not undo the settings of a cutover.
     if (existing === undefined) {
@@ -132,7 +141,9 @@ export class TopicSync {
     for (const { source, reversed, targetPartition, targetEnd } of starts) {
       const producerId = await this.#producerIdFor(source.partition, pass);
       const sourceStart = must(startOffsets[name]?.[source.partition]);
-      const checkpoint = firstCheckpoint({ targetPartition, producerId, sourceStart, targetEnd }, reversed?.checkpoint);
+      const keepsOffsets = pass.canSkipOffsets && reversed?.hasChangedOffsets !== true;
+      const copy = { targetPartition, producerId, sourceStart, targetEnd, keepsOffsets };
+      const checkpoint = firstCheckpoint(copy, reversed?.checkpoint);
       this.#journal.add(source, targetId, checkpoint, reversed?.invertedMap());
     }
   }

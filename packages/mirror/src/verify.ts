@@ -3,7 +3,7 @@ import { counted, mapConcurrently, must, sleep, sumOf, type Millis } from '@tide
 import type { Record } from '@tidelog/protocol';
 import { listOffsets } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
-import { findingsOf, type Findings, type Problem } from './core/problems.ts';
+import { findingsOf, reasons, type Findings, type Problem } from './core/problems.ts';
 import { RecordComparison } from './core/record-comparison.ts';
 import { inspect, type Inspection } from './inspection.ts';
 import type { MirrorOptions } from './options.ts';
@@ -35,7 +35,7 @@ export async function verifyMirror(options: MirrorOptions): Promise<Verification
     await readInStep(options, partition, comparison, progress);
     const { difference, hasExpired } = comparison;
     if (difference !== undefined) problems.push(partition.problemOf(partition.diverged(difference)));
-    if (hasExpired) warnings.push(partition.problemOf('the target has deleted old records that the source still has'));
+    if (hasExpired) warnings.push(partition.problemOf(reasons.expired));
     progress.onPartition();
   });
   return { records: progress.records, ...findingsOf(problems, warnings) };

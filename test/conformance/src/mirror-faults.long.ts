@@ -50,27 +50,26 @@ test('a million records and the group offsets arrive exactly through 50 faults',
       throw new Error('declined');
     });
     await expect(aborted).rejects.toThrow('declined');
-    const offsets = (await endsOf(from)).map((end, partition) => [partition, random.below(end + 1)] as const);
+    const ends = await endsOf(from);
+    const offsets = ends.map((end, partition) => [partition, random.below(end + 1)] as const);
     await from.admin.alterConsumerGroupOffsets(must(groups[round % groups.length]), {
       orders: Object.fromEntries(offsets),
     });
     await transactional.transaction((transaction) => transaction.send('orders', records(first, half)));
     // The fault follows the arrival of the transaction's first records. The other half is written during the fault.
-    let copied = 0;
-    await expect
-      .poll(async () => (copied = sumOf(await endsOf(to), (end) => end)), { ...pollOptions, interval: 20 })
-      .toBeGreaterThan(first);
-    console.log(`${new Date().toISOString()} fault ${round + 1}, at a lag of ${first + half - copied}: ${name}`);
+    // The abort markers may follow the listed ends.
+    const beforeTransaction = sumOf(ends, (end) => end + 1);
+    await expect.poll(() => offsetCountOf(to), { ...pollOptions, interval: 20 }).toBeGreaterThan(beforeTransaction);
+    console.log(`${new Date().toISOString()} fault ${round + 1}: ${name}`);
     await Promise.all([inject(), producer.send('orders', records(first + half, half))]);
   }
 
-  await expect
-    .poll(async () => sumOf(await endsOf(to), (end) => end), pollOptions)
-    .toBeGreaterThanOrEqual(faultCount * recordsPerFault);
+  await expect.poll(() => offsetCountOf(to), pollOptions).toBeGreaterThanOrEqual(await offsetCountOf(from));
   const verified = await runProgram(tidelogCommand('mirror', 'verify', ...sides, '--json'));
   expect(JSON.parse(verified)).toEqual({ records: 1_000_000, problems: [], warnings: [] });
   await runProgram(tidelogCommand('mirror', 'cutover', ...sides));
   await mirrors.expectTakenOver();
+  expect(await endsOf(to)).toEqual(await endsOf(from));
   await expectExactCopy(source, target);
 });
 
@@ -80,6 +79,10 @@ function records(first: number, length: number) {
 
 async function endsOf({ admin }: Kafka): Promise<number[]> {
   return Object.values(must((await admin.listOffsets({ orders: 'latest' }))['orders']));
+}
+
+async function offsetCountOf(kafka: Kafka): Promise<number> {
+  return sumOf(await endsOf(kafka), (end) => end);
 }
 
 /** The processes of one mirror. Only a fault starts a new one, so an unexpected exit fails the test. */
@@ -163,13 +166,16 @@ async function pause(node: NodeProcess): Promise<void> {
 
 async function expectExactCopy(source: ProcessCluster, target: ProcessCluster): Promise<void> {
   const [before, after] = [await groupOffsets(source), await groupOffsets(target)];
+  expect(after).toEqual(before);
   for (let partition = 0; partition < partitions; partition++) {
     const originals = await read(source, partition, 'read_committed');
     const copies = await read(target, partition, 'read_uncommitted');
     expect(copies.length).toBe(Math.ceil((faultCount * recordsPerFault - partition) / partitions));
     const wrong = copies.find(
-      ({ value, timestamp }, index) =>
-        value !== index * partitions + partition || timestamp !== originals[index]?.timestamp,
+      ({ offset, value, timestamp }, index) =>
+        value !== index * partitions + partition ||
+        timestamp !== originals[index]?.timestamp ||
+        offset !== originals[index]?.offset,
     );
     expect(wrong).toBeUndefined();
     const nextValues = (log: typeof copies, committed: typeof before) =>

@@ -69,11 +69,11 @@ test('a topic and its group migrate, return, and migrate again', async () => {
   await expect.poll(() => cli('trip', 'status')).toEqual(output(0, /lag of 0.*traveler +ready/s));
   expect(await cli('trip', 'verify')).toEqual(output(0, /Verified 3 records/));
   expect(await cli('trip', 'cutover')).toEqual(output(0, /is complete/));
-  expect(await target.admin.committedOffsets('traveler')).toEqual({ trip: { 0: 1 } });
+  expect(await target.admin.committedOffsets('traveler')).toEqual({ trip: { 0: 2 } });
   expect((await target.admin.describeConfig({ topic: 'trip' }))['max.message.bytes']?.value).toBe('5000');
 
   await to.produce('trip', letters('de'));
-  await target.admin.alterConsumerGroupOffsets('traveler', { trip: { 0: 4 } });
+  await target.admin.alterConsumerGroupOffsets('traveler', { trip: { 0: 5 } });
   const back = start('trip', { source: target, target: source });
   await expect.poll(() => textOf(from, 'trip')).toBe('abcde');
   expect(await cutOver(back.options)).toMatchObject({ problems: [] });

@@ -1,6 +1,8 @@
 /** Writes record batches for the target. It copies each record's bytes without decoding its key, value or headers. */
+import type { Millis } from '@tidelog/core';
 import {
   batchHeaderLength,
+  buildGapBatch,
   codecId,
   compress,
   sizeOfVarint,
@@ -19,6 +21,8 @@ export interface Batch extends Pick<BatchHeader, 'recordCount' | 'baseTimestamp'
   readonly codec: Codec;
   /** The size that counted toward the size limit. */
   readonly size: number;
+  /** It exceeds `recordCount` if the batch skips offsets. */
+  readonly offsetCount: number;
 }
 
 export interface AddedHeader {
@@ -32,14 +36,29 @@ type ProducerFields = Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSe
 const maxRecordOverhead = 31;
 const attributesSize = 1;
 
+/** Returns a batch that only skips offsets. */
+export function gapBatch(offsetCount: number): Batch {
+  return {
+    bytes: Buffer.alloc(0),
+    codec: 'none',
+    size: 0,
+    offsetCount,
+    recordCount: 0,
+    baseTimestamp: -1,
+    maxTimestamp: -1,
+  };
+}
+
 /** Writes a batch's header, and returns the complete batch. */
-export function seal(batch: Batch, producer: ProducerFields): Buffer {
+export function seal(batch: Batch, producer: ProducerFields, wallTime: Millis): Buffer {
+  if (batch.recordCount === 0)
+    return buildGapBatch({ ...producer, offsetCount: batch.offsetCount, timestamp: wallTime });
   writeBatchHeader(batch.bytes, {
     ...batch,
     ...producer,
     baseOffset: 0,
     partitionLeaderEpoch: -1,
-    lastOffsetDelta: batch.recordCount - 1,
+    lastOffsetDelta: batch.offsetCount - 1,
     attributes: codecId(batch.codec),
   });
   return batch.bytes;
@@ -53,6 +72,7 @@ export class BatchBuilder {
   #size = 0;
   #codec: Codec = 'none';
   #recordCount = 0;
+  #offsetCount = 0;
   #baseTimestamp = -1;
   #maxTimestamp = -1;
 
@@ -67,6 +87,10 @@ export class BatchBuilder {
     return this.#size;
   }
 
+  get offsetCount(): number {
+    return this.#offsetCount;
+  }
+
   /** A batch gets the codec of its last record, which each of its consumers would have needed anyway. */
   get codec(): Codec {
     return this.#codec;
@@ -77,12 +101,14 @@ export class BatchBuilder {
     return batchHeaderLength + this.#size + this.#maxSizeOf(record) <= maxBytes;
   }
 
-  append(record: RecordCursor, codec: Codec): void {
+  /** Appends a record after skipping `gap` offsets. */
+  append(record: RecordCursor, codec: Codec, gap: number): void {
     if (this.#recordCount === 0) this.#baseTimestamp = record.timestamp;
     this.#maxTimestamp = Math.max(this.#maxTimestamp, record.timestamp);
     this.#codec = codec;
     this.#reserve(this.#maxSizeOf(record));
-    this.#write(record, this.#recordCount);
+    this.#write(record, this.#offsetCount + gap);
+    this.#offsetCount += gap + 1;
     this.#recordCount++;
   }
 
@@ -94,6 +120,7 @@ export class BatchBuilder {
       codec: this.#codec,
       size: this.#size,
       recordCount: this.#recordCount,
+      offsetCount: this.#offsetCount,
       baseTimestamp: this.#baseTimestamp,
       maxTimestamp: this.#maxTimestamp,
     };
@@ -104,6 +131,7 @@ export class BatchBuilder {
   clear(): void {
     this.#size = 0;
     this.#recordCount = 0;
+    this.#offsetCount = 0;
     this.#maxTimestamp = -1;
   }
 

@@ -1,5 +1,5 @@
 import { Chunks, SeededRandom } from '@tidelog/core';
-import { buildBatch, recordsOf, type BatchInput, type RecordInput } from '@tidelog/protocol';
+import { buildBatch, maxOffsetsPerBatch, recordsOf, type BatchInput, type RecordInput } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { seal } from './batch-builder.ts';
 import { BatchEncoder, type Encoded } from './batch-encoder.ts';
@@ -7,14 +7,16 @@ import type { Fetched } from './fetched-batches.ts';
 
 const random = new SeededRandom(1);
 const record = (size = 10): RecordInput => ({ key: null, value: random.bytes(size), timestamp: 5, headers: [] });
-const at = (position: number, maxBatchBytes = 1_000_000) => ({ position, maxBatchBytes });
+const at = (position: number, maxBatchBytes = 1_000_000) => ({ position, maxBatchBytes, keepsOffsets: false });
 
 function fetched(...batches: BatchInput[]): Fetched {
   return { records: Chunks.of(Buffer.concat(batches.map(buildBatch))), abortedTransactions: null };
 }
 
 function decoded({ batches }: Encoded): RecordInput[] {
-  const sealed = batches.map((batch) => Chunks.of(seal(batch, { producerId: 1, producerEpoch: 0, baseSequence: 0 })));
+  const sealed = batches.map((batch) =>
+    Chunks.of(seal(batch, { producerId: 1, producerEpoch: 0, baseSequence: 0 }, 0)),
+  );
   const records = sealed.flatMap((bytes) => [...recordsOf(bytes)]);
   return records.map(({ key, value, timestamp, headers }) => ({ key, value, timestamp, headers }));
 }
@@ -71,4 +73,33 @@ test.each([
   bytes.writeUInt8(bytes.readUInt8(position) ^ 3, position);
   const input = { records: Chunks.of(bytes), abortedTransactions: null };
   expect(() => new BatchEncoder({}).encode(input, at(0))).toThrow(text);
+});
+
+test.each([
+  { name: 'small gaps', offsets: [3, 4, 9], size: 10, batchCount: 1 },
+  { name: 'gaps before batches that pass through', offsets: [3, 4, 9], size: 600_000, batchCount: 5 },
+  { name: 'a gap that just fits into a batch', offsets: [0, maxOffsetsPerBatch - 1], size: 10, batchCount: 1 },
+  { name: 'a gap that does not fit', offsets: [0, maxOffsetsPerBatch], size: 10, batchCount: 3 },
+  { name: 'a gap that takes several rounds', offsets: [0, 2 ** 32 + 5], size: 10, batchCount: 18 },
+  { name: 'such a gap before a large batch', offsets: [0, 2 ** 32 + 5], size: 600_000, batchCount: 19 },
+])('records keep their offsets across $name', ({ offsets, size, batchCount }) => {
+  const found: number[] = [];
+  const spans: number[] = [];
+  let position = 0;
+  while (found.length < offsets.length) {
+    const input = fetched(...offsets.map((baseOffset) => ({ baseOffset, records: [record(size)] })));
+    const { batches, ranges, last } = new BatchEncoder({}).encode(input, { ...at(position), keepsOffsets: true });
+    expect(ranges).toMatchObject([{ offset: position }]);
+    expect(ranges[0]?.count).toBeLessThan(2 ** 30);
+    for (const batch of batches) {
+      const bytes = seal(batch, { producerId: 1, producerEpoch: 0, baseSequence: 0 }, 0);
+      for (const { offset } of recordsOf(Chunks.of(bytes))) found.push(position + offset);
+      position += batch.offsetCount;
+      spans.push(batch.offsetCount);
+    }
+    expect(last?.nextOffset).toBe(position);
+  }
+  expect(found).toEqual(offsets);
+  expect(spans).toHaveLength(batchCount);
+  expect(Math.max(...spans)).toBeLessThanOrEqual(maxOffsetsPerBatch);
 });

@@ -1,9 +1,12 @@
 /**
  * Turns the batches of a Fetch response into batches that a broker accepts from a producer. Each batch costs a round
  * trip, so small ones are joined. Large ones pass through with a new header.
+ *
+ * To keep offsets, the batches cover every source offset, including those without a visible record. Such a gap is
+ * part of the next record's batch where possible, and otherwise a batch of its own. See docs/design/offset-gaps.md.
  */
-import { recordCursor, type BatchHeader, type Codec } from '@tidelog/protocol';
-import { BatchBuilder, type AddedHeader, type Batch } from './batch-builder.ts';
+import { maxOffsetsPerBatch, recordCursor, type BatchHeader, type Codec } from '@tidelog/protocol';
+import { BatchBuilder, gapBatch, type AddedHeader, type Batch } from './batch-builder.ts';
 import { fetchedBatches, type Fetched, type FetchedBatch } from './fetched-batches.ts';
 
 export interface Encoding {
@@ -19,6 +22,7 @@ export interface CopyPosition {
   readonly position: number;
   /** Only a batch with one record can exceed this size. */
   readonly maxBatchBytes: number;
+  readonly keepsOffsets: boolean;
 }
 
 export interface OffsetRange {
@@ -28,7 +32,7 @@ export interface OffsetRange {
 
 export interface Encoded {
   readonly batches: Batch[];
-  /** The source offsets of the batches' records. */
+  /** The source offsets that the batches cover. */
   readonly ranges: OffsetRange[];
   /** The last source batch that was read, which may have had no visible records. */
   readonly last: Pick<BatchHeader, 'nextOffset' | 'partitionLeaderEpoch'> | undefined;
@@ -38,6 +42,11 @@ export interface Encoded {
 const passThroughBytes = { uncompressed: 500_000, compressed: 65_536 };
 /** A change of the codec ends a batch only at this size, so that alternating producers cause no tiny batches. */
 const minBytesPerCodec = 16_384;
+/**
+ * The unconfirmed offsets must be fewer than the sequence numbers, or the copy could not be located. As a multiple of
+ * the batch limit, this also keeps the batches of a long gap from repeating a sequence number.
+ */
+const maxOffsetsPerRound = 4 * maxOffsetsPerBatch;
 
 export class BatchEncoder {
   readonly #compression: Codec | undefined;
@@ -66,10 +75,16 @@ export class BatchEncoder {
     }
     return output.finish(last);
   }
+
+  /** Encodes the offsets from the position to the source's log start offset, which have no records anymore. */
+  encodeDeleted(logStartOffset: number, from: CopyPosition): Encoded {
+    return new BatchList(this.#builder, from).finish({ nextOffset: logStartOffset, partitionLeaderEpoch: -1 });
+  }
 }
 
-function canPassThrough(header: BatchHeader, { position, maxBatchBytes }: CopyPosition): boolean {
-  const isWhole = header.baseOffset >= position && header.recordCount === header.lastOffsetDelta + 1;
+function canPassThrough(header: BatchHeader, { position, limit, maxBatchBytes }: BatchList): boolean {
+  const isInRange = header.baseOffset >= position && header.nextOffset <= limit;
+  const isWhole = isInRange && header.recordCount === header.lastOffsetDelta + 1;
   const hasOwnTimestamps = header.timestampType === 'CreateTime' && !header.hasDeleteHorizon;
   const minBytes = header.codec === 'none' ? passThroughBytes.uncompressed : passThroughBytes.compressed;
   const needsSplit = header.sizeInBytes > maxBatchBytes && header.recordCount > 1;
@@ -77,28 +92,37 @@ function canPassThrough(header: BatchHeader, { position, maxBatchBytes }: CopyPo
 }
 
 /** Collects the batches for one partition of one Fetch response. */
-class BatchList implements CopyPosition {
+class BatchList {
+  /** The first source offset to encode, and the first one that must wait for the next round. */
   readonly position: number;
+  readonly limit: number;
   readonly maxBatchBytes: number;
+  readonly #keepsOffsets: boolean;
   readonly #builder: BatchBuilder;
   readonly #batches: Batch[] = [];
   readonly #ranges: OffsetRange[] = [];
+  /** The source offset after the last range. */
+  #nextOffset: number;
 
   constructor(builder: BatchBuilder, from: CopyPosition) {
     this.position = from.position;
     this.maxBatchBytes = from.maxBatchBytes;
+    this.limit = from.keepsOffsets ? from.position + maxOffsetsPerRound : Infinity;
+    this.#keepsOffsets = from.keepsOffsets;
+    this.#nextOffset = this.position;
     this.#builder = builder;
     // A corrupt batch may have interrupted the builder's previous partition.
     builder.clear();
   }
 
   passThrough({ header, bytes }: FetchedBatch, codec: Codec): void {
-    this.#flush();
+    this.#flushUpTo(header.baseOffset);
     this.#batches.push({
       bytes: bytes.contiguous(0, header.sizeInBytes),
       codec,
       size: header.sizeInBytes,
       recordCount: header.recordCount,
+      offsetCount: header.recordCount,
       baseTimestamp: header.baseTimestamp,
       maxTimestamp: header.maxTimestamp,
     });
@@ -111,15 +135,35 @@ class BatchList implements CopyPosition {
     const record = recordCursor(bytes, header);
     while (record.next()) {
       if (record.offset < this.position) continue;
+      if (record.offset >= this.limit) return;
       if (!builder.fits(record, this.maxBatchBytes)) this.#flush();
-      builder.append(record, codec);
-      this.#addRange(record.offset, 1);
+      if (builder.offsetCount + this.#gapBefore(record.offset) >= maxOffsetsPerBatch) this.#flushUpTo(record.offset);
+      const gap = this.#gapBefore(record.offset);
+      builder.append(record, codec, gap);
+      this.#addRange(record.offset - gap, gap + 1);
     }
   }
 
-  finish(last: Encoded['last']): Encoded {
-    this.#flush();
+  finish(lastFetched: Encoded['last']): Encoded {
+    const exceedsLimit = lastFetched !== undefined && lastFetched.nextOffset > this.limit;
+    const last = exceedsLimit ? { nextOffset: this.limit, partitionLeaderEpoch: -1 } : lastFetched;
+    this.#flushUpTo(last?.nextOffset ?? this.position);
     return { batches: this.#batches, ranges: this.#ranges, last };
+  }
+
+  /** Returns the count of offsets that the target must skip before a source offset. */
+  #gapBefore(offset: number): number {
+    return this.#keepsOffsets ? offset - this.#nextOffset : 0;
+  }
+
+  /** Ends the open batch. A batch with records must end with one, so any gap up to the offset gets its own batches. */
+  #flushUpTo(offset: number): void {
+    this.#flush();
+    while (this.#gapBefore(offset) > 0) {
+      const count = Math.min(this.#gapBefore(offset), maxOffsetsPerBatch);
+      this.#batches.push(gapBatch(count));
+      this.#addRange(this.#nextOffset, count);
+    }
   }
 
   #flush(): void {
@@ -128,7 +172,8 @@ class BatchList implements CopyPosition {
 
   #addRange(offset: number, count: number): void {
     const previous = this.#ranges.at(-1);
-    if (previous !== undefined && previous.offset + previous.count === offset) previous.count += count;
+    if (previous !== undefined && offset === this.#nextOffset) previous.count += count;
     else this.#ranges.push({ offset, count });
+    this.#nextOffset = offset + count;
   }
 }

@@ -29,6 +29,13 @@ export interface Checkpoint {
   readonly lastEpoch: number;
   /** The count of offsets that the source deleted before they were copied. */
   readonly lost: number;
+  /** Present if each record keeps its offset. All source offsets then have a number, which equals the offset. */
+  readonly gaps?: {
+    /** The source had deleted the lower offsets when the copy began, so they are a gap on the target. */
+    readonly firstOffset: number;
+    /** The lower offsets precede the copy, or `lost` already counts those that were not copied. */
+    readonly countedUntil: number;
+  };
 }
 
 interface NewCopy {
@@ -36,12 +43,13 @@ interface NewCopy {
   readonly producerId: number;
   readonly sourceStart: number;
   readonly targetEnd: number;
+  readonly keepsOffsets?: boolean;
 }
 
 /** Returns the checkpoint of a new copy. After a cutover in the opposite direction, it continues where that ended. */
 export function firstCheckpoint(copy: NewCopy, reverse: Checkpoint | undefined): Checkpoint {
   const start = reverse?.nextOffset ?? 0;
-  return {
+  const checkpoint: Checkpoint = {
     state: 'copying',
     targetPartition: copy.targetPartition,
     generation: reverse === undefined ? 0 : reverse.generation + 1,
@@ -56,4 +64,7 @@ export function firstCheckpoint(copy: NewCopy, reverse: Checkpoint | undefined):
     lastEpoch: -1,
     lost: 0,
   };
+  if (copy.keepsOffsets !== true) return checkpoint;
+  const firstOffset = reverse === undefined ? copy.sourceStart : 0;
+  return { ...checkpoint, nextOffset: start, gaps: { firstOffset, countedUntil: firstOffset } };
 }

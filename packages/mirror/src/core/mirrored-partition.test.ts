@@ -76,6 +76,7 @@ test.each([
 test('a producer ID is replaced before its epochs are exhausted', () => {
   const partition = restarted({ producerEpoch: 32_765, copied: 5 });
   expect(partition.onOutOfRange(120, 200)).toBe(20);
+  partition.plan({ ranges: [], last: { nextOffset: 120, partitionLeaderEpoch: -1 } }, 200);
   expect(partition.needsProducerId).toBe(true);
   partition.onProducerId(9);
   expect(partition.checkpoint).toMatchObject({ producerId: 9, producerEpoch: 0, base: 5 });
@@ -118,4 +119,9 @@ test('a partition has reached an offset only after both sides were checked', () 
   expect([validated.hasReached(100), located.hasReached(100)]).toEqual([false, false]);
   located.onValidated(3, 110);
   expect([located.hasReached(100), located.hasReached(101)]).toEqual([true, false]);
+});
+
+test('with kept offsets, only the deletions since the start of the copy count as lost, and only once', () => {
+  const partition = restarted({ gaps: { firstOffset: 120, countedUntil: 120 } });
+  expect([120, 130, 130].map((start) => partition.onOutOfRange(start, 200))).toEqual([0, 10, 0]);
 });

@@ -3,7 +3,8 @@
  *
  * It numbers the committed records consecutively. A record's number determines its sequence number for an idempotent
  * producer whose ID survives restarts, so the target rejects any repetition. In a migration, the number is also the
- * record's target offset. The caller repeats these steps, and begins again after any failure:
+ * record's target offset. If the target can skip offsets, the gaps between records are numbered too, so that each
+ * record keeps its offset. The caller repeats these steps, and begins again after any failure:
  *
  * 1. Validate the position against the source.
  * 2. Locate the first record that the target lacks.
@@ -21,6 +22,7 @@ import type { Encoded, OffsetRange } from './batch-encoder.ts';
 import type { Checkpoint, TopicIdPartition } from './checkpoint.ts';
 import type { OffsetMap } from './offset-map.ts';
 import { problemOf, reasons, remedies, type Problem } from './problems.ts';
+import { gapsKey } from './topic-settings.ts';
 
 export type ProducerState = Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'lastSequence'>;
 type SearchResult = 'located' | 'searching' | 'abandoned';
@@ -67,6 +69,7 @@ export class MirroredPartition {
   #maxBatchBytes = maxBatchBytes;
   /** The source's last stable offset at the last fetch. */
   #sourceEnd = 0;
+  #acknowledgedRecords = 0;
   #failure: Failure | undefined;
 
   constructor(source: TopicIdPartition, targetId: Uuid, checkpoint: Checkpoint, map: OffsetMap, { merge = false }) {
@@ -103,6 +106,20 @@ export class MirroredPartition {
 
   get maxBatchBytes(): number {
     return this.#maxBatchBytes;
+  }
+
+  /** The count of records that the target has acknowledged to this process. */
+  get acknowledgedRecords(): number {
+    return this.#acknowledgedRecords;
+  }
+
+  get keepsOffsets(): boolean {
+    return this.#checkpoint.gaps !== undefined;
+  }
+
+  /** The end of the gap with which the copy begins, or 0. */
+  get firstOffset(): number {
+    return this.#checkpoint.gaps?.firstOffset ?? 0;
   }
 
   /** True if a record or the end of the partition has another offset on the target. */
@@ -290,12 +307,17 @@ export class MirroredPartition {
     return number >= planned || this.map.offsetOf(number) >= nextOffset;
   }
 
-  /** Handles OFFSET_OUT_OF_RANGE, and returns the count of offsets that the source has deleted before the copy. */
+  /**
+   * Handles OFFSET_OUT_OF_RANGE, and returns the count of offsets that the source has deleted before they were copied.
+   * The caller must then plan the deleted offsets.
+   */
   onOutOfRange(logStartOffset: number, highWatermark: number): number {
     if (highWatermark < this.position) this.#becomeTruncated();
-    const lost = logStartOffset - this.position;
+    const { gaps } = this.#checkpoint;
+    // The position passes a gap only when the target has acknowledged it, so the error can repeat.
+    const lost = logStartOffset - Math.max(this.position, gaps?.countedUntil ?? 0);
     if (lost <= 0) return 0;
-    this.plan({ ranges: [], last: { nextOffset: logStartOffset, partitionLeaderEpoch: -1 } }, highWatermark);
+    if (gaps !== undefined) this.#update({ gaps: { ...gaps, countedUntil: logStartOffset } });
     this.#update({ lost: this.#checkpoint.lost + lost });
     return lost;
   }
@@ -324,15 +346,16 @@ export class MirroredPartition {
   // Step 4: produce the planned batches.
 
   /** Returns the next batch, ready to be sent. */
-  seal(batch: Batch): Buffer {
+  seal(batch: Batch, wallTime: Millis): Buffer {
     const { producerId, producerEpoch, copied } = this.#checkpoint;
-    return seal(batch, { producerId, producerEpoch, baseSequence: this.#sequenceOf(copied) });
+    return seal(batch, { producerId, producerEpoch, baseSequence: this.#sequenceOf(copied) }, wallTime);
   }
 
   onAcknowledged(batch: Batch, response: { baseOffset: number; logStartOffset: number }, now: Millis): void {
     const { copied } = this.#checkpoint;
     if (!this.#merge && response.baseOffset !== copied) throw this.diverged(reasons.foreignWrite);
-    this.#update({ copied: copied + batch.recordCount, searchFrom: response.baseOffset + batch.recordCount });
+    this.#update({ copied: copied + batch.offsetCount, searchFrom: response.baseOffset + batch.offsetCount });
+    this.#acknowledgedRecords += batch.recordCount;
 
     const oldestNeeded = this.#merge ? copied - mergeHistory : Math.min(copied, response.logStartOffset) - 1;
     this.map.prune(oldestNeeded);
@@ -344,14 +367,17 @@ export class MirroredPartition {
 
   onProduceFailed(batch: Batch, error: unknown, now: Millis): void {
     const code = error instanceof KafkaError ? error.code : 'UNKNOWN_SERVER_ERROR';
-    if (recordErrors.has(code)) {
-      this.#onRejected(batch, errorMessage(error), now);
+    const message = errorMessage(error);
+    // The leader has not applied the setting yet, or an interrupted cutover has removed it until the next topic sync.
+    const lacksSetting = code === 'INVALID_RECORD' && message.includes(gapsKey);
+    if (recordErrors.has(code) && !lacksSetting) {
+      this.#onRejected(batch, message, now);
       return;
     }
     const mayHaveArrived = code !== 'TOPIC_AUTHORIZATION_FAILED';
     if (mayHaveArrived) this.#unconfirmed = this.#checkpoint.planned;
-    if (sequenceErrors.has(code)) this.onFailure(new KafkaError(code, errorMessage(error), { retriable: true }), now);
-    else this.onFailure(error, now);
+    const isTransient = lacksSetting || sequenceErrors.has(code);
+    this.onFailure(isTransient ? new KafkaError(code, message, { retriable: true }) : error, now);
   }
 
   /** Halves the batches, until the target accepts the parts or only the offending record is left. */
@@ -361,7 +387,8 @@ export class MirroredPartition {
       return;
     }
     const advice = `Change the topic's settings on the ${this.#merge ? 'target' : 'source'}. ${remedies.skip}`;
-    this.onFailure(`the record at source offset ${this.position} was rejected. ${message}. ${advice}`, now);
+    const offset = this.position + batch.offsetCount - 1;
+    this.onFailure(`the record at source offset ${offset} was rejected. ${message}. ${advice}`, now);
   }
 
   // Failures.

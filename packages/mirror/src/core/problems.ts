@@ -21,6 +21,7 @@ export const reasons = {
   foreignWrite: 'the target has records that this mirror did not write. Stop their producer',
   truncated: 'the source was truncated after its records were copied',
   rolledBack: 'the target or the journal has lost acknowledged records',
+  expired: 'the target has deleted old records that the source still has',
 };
 
 /** The next steps for a partition that has stopped. Each says what it would delete. */

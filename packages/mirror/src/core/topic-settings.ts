@@ -39,6 +39,9 @@ const uncommonKeys = new Set([
 /** The keys that every target supports. */
 export const commonKeys: readonly string[] = copiedKeys.filter((key) => !uncommonKeys.has(key));
 
+/** Lets the mirror skip offsets in a Tidelog topic. It is never copied, and the cutover removes it. */
+export const gapsKey = 'message.offset.gaps.enable';
+
 const unlimited = '9223372036854775807';
 const minMessageBytesDuringCopy = 8 * 1024 * 1024;
 /** Kafka 4 rejects a lower segment.bytes. */

@@ -54,10 +54,14 @@ export function validateClientHeader(header: BatchHeader, rules: OffsetRules = {
 /** Checks that the record count matches the last offset delta, unless the batch may skip offsets. */
 export function validateCounts(header: BatchHeader, { allowsOffsetGaps }: OffsetRules): BatchError | undefined {
   const { recordCount, lastOffsetDelta } = header;
-  if (allowsOffsetGaps === true && recordCount >= 0 && unusedOffsetsOf(header) > 0) return validateGaps(header);
-  if (recordCount <= 0) return invalid(`invalid record count ${recordCount}: a batch must have at least one record`);
+  const skipsOffsets = recordCount >= 0 && unusedOffsetsOf(header) > 0;
+  if (skipsOffsets && allowsOffsetGaps === true) return validateGaps(header);
+  const hint = skipsOffsets ? ' (message.offset.gaps.enable is false)' : '';
+  if (recordCount <= 0) {
+    return invalid(`invalid record count ${recordCount}: a batch must have at least one record${hint}`);
+  }
   if (lastOffsetDelta !== recordCount - 1) {
-    return invalid(`last offset delta ${lastOffsetDelta} does not match the record count ${recordCount}`);
+    return invalid(`last offset delta ${lastOffsetDelta} does not match the record count ${recordCount}${hint}`);
   }
   return undefined;
 }

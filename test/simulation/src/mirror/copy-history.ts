@@ -11,6 +11,7 @@ import {
 } from '@tidelog/client';
 import { getOrCreate, type TopicPartition } from '@tidelog/core';
 import { Violation } from '../violation.ts';
+import type { Scenario } from './scenario.ts';
 
 export interface StoredRecord extends TopicPartition {
   readonly offset: number;
@@ -40,15 +41,17 @@ export class CopyHistory {
   /** The start of the ID of each record that is written to this source. */
   readonly name: string;
   readonly #merge: boolean;
+  readonly #keepsOffsets: boolean;
   readonly #committed = new Map<string, StoredRecord>();
   /** On the way back, the source's records that the target has had all along. */
   readonly #inherited: ReadonlyMap<string, StoredRecord>;
   readonly #deletedBelow = new Map<string, number>();
   readonly #reportedLosses: { readonly name: string; readonly first: number; readonly last: number }[] = [];
 
-  constructor(name: string, { merge }: { readonly merge: boolean }, inherited: readonly StoredRecord[]) {
+  constructor(name: string, { merge, targetHasGaps }: Scenario, inherited: readonly StoredRecord[]) {
     this.name = name;
     this.#merge = merge;
+    this.#keepsOffsets = targetHasGaps && !merge;
     this.#inherited = new Map(inherited.map((record) => [record.id, record]));
   }
 
@@ -89,12 +92,25 @@ export class CopyHistory {
       const expected = { ...original, partition, site: this.#merge ? this.name : undefined };
       for (const field of ['topic', 'partition', 'site', 'key', 'value', 'timestamp'] as const)
         if (copy[field] !== expected[field]) throw new Violation('record changed', `${field} of ${describe(copy)}`);
+      if (this.#keepsOffsets && copy.offset !== original.offset)
+        throw new Violation('offset changed', `${describe(copy)} had offset ${original.offset}`);
       earlier.push({ original, copy });
     }
     for (const record of this.#committed.values()) {
       if (seen.has(record.id)) continue;
       const copied = pairs.get(partitionName(record))?.map(({ original }) => original) ?? [];
       if (!this.#wasRemoved(record, copied)) throw new Violation('record not copied', describe(record));
+    }
+  }
+
+  /** Checks that the warnings of a cutover name each topic in which a record has another offset. */
+  checkOffsetWarning(warnings: readonly string[], copies: readonly StoredRecord[]): void {
+    const named = warnings.flatMap((line) => /^(.*): the offsets differ/.exec(line)?.[1]?.split(', ') ?? []);
+    if (this.#keepsOffsets && named.length > 0) throw new Violation('false problem', warnings.join('; '));
+    for (const copy of copies) {
+      const original = this.#committed.get(copy.id) ?? this.#inherited.get(copy.id);
+      if (original !== undefined && original.offset !== copy.offset && !named.includes(copy.topic))
+        throw new Violation('offset changed', `no warning that ${describe(copy)} had offset ${original.offset}`);
     }
   }
 

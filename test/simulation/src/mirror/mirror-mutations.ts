@@ -1,5 +1,5 @@
 /** The bugs that the mirror's oracle must detect, each with the kind of run that exposes it. */
-import { Journal, MirroredPartition } from '@tidelog/mirror/testing';
+import { BatchBuilder, Journal, MirroredPartition } from '@tidelog/mirror/testing';
 import { wrap } from '../mutating.ts';
 import type { SearchedMutation } from '../mutation-search.ts';
 import { mirrorFaultMs, runMirrorSeed } from './run-mirror-seed.ts';
@@ -52,7 +52,7 @@ export const mirrorMutations: readonly Required<SearchedMutation>[] = [
   {
     name: 'the mirror translates a group offset to the record after the next one',
     breaks: ['group not at its next record'],
-    ...runWith({ merge: false }),
+    ...runWith({ merge: false, targetHasGaps: false }),
     apply: () =>
       wrap(
         MirroredPartition.prototype,
@@ -62,6 +62,26 @@ export const mirrorMutations: readonly Required<SearchedMutation>[] = [
             return original.call(this, offset + 1);
           },
       ),
+  },
+  {
+    name: 'the mirror moves a record into the gap before it',
+    breaks: ['offset changed'],
+    ...runWith({ merge: false, targetHasGaps: true, fault: 'link outage' }),
+    apply: () => {
+      // The gap moves to the next record of the same source batch, so the end offsets stay equal.
+      let postponed = 0;
+      return wrap(
+        BatchBuilder.prototype,
+        'append',
+        (original) =>
+          function (this: BatchBuilder, record, codec, gap) {
+            const isLast = record.end === record.bytes.length;
+            const skipped = postponed + (isLast ? gap : 0);
+            postponed = isLast ? 0 : gap;
+            original.call(this, record, codec, skipped);
+          },
+      );
+    },
   },
   {
     name: 'the mirror forgets its unconfirmed offset commits',

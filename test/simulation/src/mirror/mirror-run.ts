@@ -5,7 +5,7 @@ import { must, type Millis } from '@tidelog/core';
 import { cutOver, mirrorStatus, verifyMirror, type MirrorOptions } from '@tidelog/mirror';
 import { Violation } from '../violation.ts';
 import { ClientProcess } from './client-process.ts';
-import { readRecords, type GroupOffsets, type StoredRecord } from './copy-history.ts';
+import { compactedTopic, readRecords, type GroupOffsets, type StoredRecord } from './copy-history.ts';
 import { MirrorNemesis } from './mirror-faults.ts';
 import { MirrorHost, type MirrorSetup } from './mirror-host.ts';
 import { groups, movingGroup, SourceWorkload } from './source-workload.ts';
@@ -63,19 +63,33 @@ export class MirrorRun {
 
   /** Cuts over, possibly with a backlog or after a killed attempt. Returns the target's records. */
   async cutOver(): Promise<StoredRecord[]> {
-    const { random, target } = this.#setup;
+    const { random, target, history, scenario } = this.#setup;
     target.note('the cutover begins');
     if (random.next() < 0.5) for (const process of this.#host.processes) this.#host.kill(process);
     await this.workload.burst();
     // The markers of the last transaction follow its acknowledgment, and would count as writes.
     await this.#operator.sleep(pollMs);
     if (random.next() < 0.3) await this.#interruptCutover();
-    const { problems } = await this.#command(cutOver);
+    const { problems, warnings } = await this.#command(cutOver);
     if (problems.length > 0) throw new Violation('false problem', `cutover: ${problems.join('; ')}`);
     const copies = await this.#check();
+    history.checkOffsetWarning(warnings, copies);
+    if (scenario.targetHasGaps) await this.#checkStartsAndEnds();
     const verified = await this.#command(verifyMirror);
     if (verified.problems.length > 0) throw new Violation('false problem', `verify: ${verified.problems.join('; ')}`);
     return copies;
+  }
+
+  async #checkStartsAndEnds(): Promise<void> {
+    for (const spec of ['earliest', 'latest'] as const) {
+      const topics = this.workload.topics.filter((topic) => spec === 'latest' || topic !== compactedTopic);
+      const specs = Object.fromEntries(topics.map((topic) => [topic, spec]));
+      const [expected, found] = await this.#command(({ source, target }) =>
+        Promise.all([source.admin.listOffsets(specs), target.admin.listOffsets(specs)]),
+      );
+      if (!isDeepStrictEqual(found, expected))
+        throw new Violation('offset changed', JSON.stringify({ spec, expected, found }));
+    }
   }
 
   /** Kills a cutover at a random one of its writes. */

@@ -5,6 +5,7 @@
  *   merge:     one or two sites copy under faults, while the target has its own writer ─▶ heal ─▶ check
  */
 import { must, SeededRandom, sumOf, type Millis } from '@tidelog/core';
+import { offsetGapsFeature } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { RunOptions, RunResult } from '../run-seed.ts';
 import { Violation } from '../violation.ts';
@@ -86,6 +87,8 @@ function createRun(simulation: Simulation, source: SimCluster, inherited: readon
 async function migrate(simulation: Simulation): Promise<void> {
   const { scenario, sources, target, faultMs } = simulation;
   const source = must(sources[0]);
+  if (!scenario.sourceHasGaps) await disableGaps(source, simulation);
+  if (!scenario.targetHasGaps) await disableGaps(target, simulation);
   const forth = createRun(simulation, source);
   await forth.workload.prepare([]);
   await forth.copy(faultMs);
@@ -93,12 +96,22 @@ async function migrate(simulation: Simulation): Promise<void> {
   const copies = await forth.cutOver();
   if (!scenario.returns) return;
   target.note('the way back begins');
-  const back = createRun({ ...simulation, target: source, scenario: { ...scenario, recordAgeMs: 0 } }, target, copies);
+  // Offsets that the migration has changed stay different.
+  const reversed = { ...scenario, recordAgeMs: 0, targetHasGaps: scenario.sourceHasGaps && scenario.targetHasGaps };
+  const back = createRun({ ...simulation, target: source, scenario: reversed }, target, copies);
   await back.workload.skipDeletedRecords();
   await back.workload.prepare(forth.workload.topics);
   await back.copy(faultMs / 2);
   await back.finish();
   await back.cutOver();
+}
+
+async function disableGaps(cluster: SimCluster, { random }: Simulation): Promise<void> {
+  const operator = new ClientProcess(cluster, 'operator', random.fork());
+  await operator.connect(cluster).admin.updateFeatures({ [offsetGapsFeature]: 0 }, { downgrade: 'unsafe' });
+  // Every broker must report the new level before the mirror starts.
+  await operator.sleep(1000);
+  operator.kill();
 }
 
 async function merge(simulation: Simulation): Promise<void> {

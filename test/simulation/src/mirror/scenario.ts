@@ -20,6 +20,9 @@ export interface Scenario {
   /** True if the migration is reversed after its cutover. */
   readonly returns: boolean;
   readonly intervalMs: Millis;
+  /** Whether the source and the target can skip offsets. A cluster that cannot renumbers the records, as Kafka does. */
+  readonly sourceHasGaps: boolean;
+  readonly targetHasGaps: boolean;
   /** The name of the only fault to inject. By default each mirror gets up to four kinds. */
   readonly fault?: string;
 }
@@ -42,6 +45,8 @@ export function pickScenario(random: SeededRandom): Scenario {
     recordAgeMs: !hasLateRequests && random.next() < 0.6 ? 2 * dayMs : 0,
     returns: !merge && random.next() < 0.3,
     intervalMs: oneOf(random, [1000, 2000]),
+    sourceHasGaps: random.next() < 0.5,
+    targetHasGaps: random.next() < 0.7,
   };
 }
 

@@ -1,0 +1,78 @@
+/** Finds out whether the target can keep the source's offsets, and gives its partitions the same log start offsets. */
+import { hasCode, KafkaError, nestPartitions, type AdminOptions, type Kafka } from '@tidelog/client';
+import { errorMessage, must } from '@tidelog/core';
+import { offsetGapsFeature } from '@tidelog/protocol';
+import type { SettingsOf } from './admin-requests.ts';
+import type { MirroredPartition } from './core/mirrored-partition.ts';
+import { reasons, type Problem } from './core/problems.ts';
+import { hasCleanupPolicy } from './core/topic-settings.ts';
+import type { MirrorOptions } from './options.ts';
+
+/** Gaps are `disabled` on an upgraded Tidelog cluster until its feature level is raised, and `unsupported` on Kafka. */
+export type GapSupport = 'enabled' | 'disabled' | 'unsupported';
+
+export async function gapSupportOf({ target, merge }: MirrorOptions, attempts: AdminOptions = {}): Promise<GapSupport> {
+  if (merge === true) return 'unsupported';
+  const features = await target.admin.describeFeatures(attempts);
+  const feature = features[offsetGapsFeature];
+  if (feature === undefined) return 'unsupported';
+  return feature.level > 0 ? 'enabled' : 'disabled';
+}
+
+/** Deletes the gaps with which copies begin. They would count as consumer lag, and a long one takes many segments. */
+export class LeadingGaps {
+  readonly #target: Kafka;
+  readonly #deletedUntil = new WeakMap<MirroredPartition, number>();
+
+  constructor(target: Kafka) {
+    this.#target = target;
+  }
+
+  async delete(partitions: readonly MirroredPartition[]): Promise<void> {
+    const deletions = [];
+    for (const copy of partitions) {
+      const offset = Math.min(copy.firstOffset, copy.checkpoint.copied);
+      if (copy.isCopying && offset > (this.#deletedUntil.get(copy) ?? 0))
+        deletions.push({ ...copy.target, copy, offset });
+    }
+    if (deletions.length === 0) return;
+    try {
+      await this.#target.admin.deleteRecords(
+        nestPartitions(deletions, ({ offset }) => offset),
+        { retry: false },
+      );
+    } catch (error) {
+      if (!hasCode(error, 'OFFSET_OUT_OF_RANGE')) throw error;
+      // The high watermark of a new leader can still be below the offset.
+      throw new KafkaError('OFFSET_NOT_AVAILABLE', errorMessage(error));
+    }
+    for (const { copy, offset } of deletions) this.#deletedUntil.set(copy, offset);
+  }
+}
+
+/** Deletes the copies of the records that the source has deleted. Returns a warning where the target starts later. */
+export async function alignStartOffsets(
+  { source, target }: MirrorOptions,
+  partitions: readonly MirroredPartition[],
+  settingsOf: SettingsOf,
+): Promise<Problem[]> {
+  const copies = partitions.filter(
+    (copy) => copy.keepsOffsets && hasCleanupPolicy(settingsOf(copy.source.topic), 'delete'),
+  );
+  const names = copies.map((copy) => copy.source);
+  const earliest = nestPartitions(names, () => 'earliest' as const);
+  const targetStarts = await target.admin.listOffsets(earliest);
+  const sourceStarts = await source.admin.listOffsets(earliest);
+
+  const deletions = [];
+  const warnings: Problem[] = [];
+  for (const copy of copies) {
+    const { topic, partition } = copy.source;
+    const sourceStart = must(sourceStarts[topic]?.[partition]);
+    const targetStart = must(targetStarts[topic]?.[partition]);
+    if (targetStart < sourceStart) deletions.push({ topic, partition, offset: sourceStart });
+    if (targetStart > sourceStart) warnings.push(copy.problemOf(reasons.expired));
+  }
+  if (deletions.length > 0) await target.admin.deleteRecords(nestPartitions(deletions, ({ offset }) => offset));
+  return warnings;
+}
