@@ -4,7 +4,6 @@
  */
 import { hasCode, isRetriableError, KafkaError, partitionName } from '@tidelog/client';
 import { mapConcurrently, must, sleep, type Millis, type World } from '@tidelog/core';
-import { batchesOf, type BatchHeader } from '@tidelog/protocol';
 import type { Batch } from './core/batch-builder.ts';
 import type { BatchEncoder, Encoded } from './core/batch-encoder.ts';
 import type { MirroredPartition, ProducerState } from './core/mirrored-partition.ts';
@@ -30,7 +29,6 @@ export interface RoundContext {
 }
 
 const maxWaitMs: Millis = 500;
-const searchLimits = { maxBytes: 512 * 1024, maxWaitMs, isolation: 'read_uncommitted' } as const;
 const replicationPolls = 10;
 const replicationPollMs: Millis = 200;
 const concurrentPartitions = 8;
@@ -81,12 +79,14 @@ export class CopyRound {
 
   /** Fetches and plans the next batches, and returns the fetched bytes. */
   async fetch(partitions: RoutedPartition[], maxBytes: number): Promise<number> {
+    const requestedAt = this.#world.clock.wall();
     const positions = partitions.map(({ source, partition }) => ({ ...source, fetchOffset: partition.position }));
     const resultOf = await this.#source.fetch(positions, { maxBytes, maxWaitMs, isolation: 'read_committed' });
     let bytes = 0;
     await this.#forEach(partitions, async (routed) => {
       try {
         const fetched = resultOf(routed.source);
+        routed.partition.onSourceEnd(fetched.lastStableOffset, requestedAt);
         const encoded = this.#context.encoder.encode(fetched, routed.partition);
         this.#plan(routed, encoded, fetched.lastStableOffset);
         bytes += fetched.records?.byteLength ?? 0;
@@ -167,7 +167,7 @@ export class CopyRound {
   async #locateBelow({ partition, target }: RoutedPartition, end: number, producers: readonly ProducerState[]) {
     const readFrom = partition.onTargetEnd(end, producers);
     if (readFrom !== undefined) {
-      const batches = await this.#readTarget(target, readFrom, end);
+      const batches = await this.#target.readHeaders(target, readFrom, end);
       const result = partition.onTargetBatches(end, batches);
       // The search continues in the next round.
       if (result === 'searching') return;
@@ -176,18 +176,6 @@ export class CopyRound {
     }
     if (partition.needsProducerId) partition.onProducerId(await newProducerId(this.#context.options.target.cluster));
     partition.onLocated(target.currentLeaderEpoch, this.#now);
-  }
-
-  /** Returns the first batch headers between two offsets, or none if the target has deleted those records. */
-  async #readTarget(target: LedPartition, from: number, end: number): Promise<BatchHeader[]> {
-    const logStartOffset = await this.#target.offsetOf(target, 'earliest');
-    const fetchOffset = Math.max(from, logStartOffset);
-    if (fetchOffset >= end) return [];
-    const resultOf = await this.#target.fetch([{ ...target, fetchOffset }], searchLimits);
-    const { records } = resultOf(target);
-    const headers = records === null ? [] : Array.from(batchesOf(records), ({ header }) => header);
-    if (headers.length === 0) throw new KafkaError('OFFSET_NOT_AVAILABLE', 'the target has not returned its records');
-    return headers.filter(({ baseOffset }) => baseOffset < end);
   }
 
   #plan(routed: RoutedPartition, encoded: Encoded, sourceEnd: number): void {

@@ -1,12 +1,13 @@
 /** `tidelog mirror cutover`: finishes a migration after the source's clients have stopped. */
 import { partitionName } from '@tidelog/client';
-import { sleep, sumOf, type Millis, type World } from '@tidelog/core';
+import { must, sleep, sumOf, type Millis, type World } from '@tidelog/core';
 import { syncAcls } from './acl-sync.ts';
-import { describeSettings, listOffsets, type OffsetOf } from './admin-requests.ts';
+import { listOffsets, type OffsetOf } from './admin-requests.ts';
+import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, ProblemFilter, problemOf, type Findings, type Problem } from './core/problems.ts';
-import { finalSettings, gapsKey } from './core/topic-settings.ts';
 import { inspectGroups, type GroupState } from './group-status.ts';
-import { inspect, type Inspection } from './inspection.ts';
+import { checkSourceReachable, inspect, type Inspection } from './inspection.ts';
+import type { Journal } from './journal.ts';
 import { alignStartOffsets } from './kept-offsets.ts';
 import { Mirror, TakenOverError, type Step } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
@@ -32,6 +33,8 @@ const afterLastCopy: GroupObstacles = {
  */
 export async function cutOver(options: MirrorOptions): Promise<Findings> {
   options.onProgress?.('Checking that the source has no producers or consumers');
+  const outage = await checkSourceReachable(options);
+  if (outage !== undefined) return findingsOf([outage], []);
   const before = await inspect(options);
   const problems = await checkQuiet(options, before);
   if (before.state === 'cut-over') {
@@ -49,6 +52,23 @@ export async function cutOver(options: MirrorOptions): Promise<Findings> {
   } finally {
     await mirror.stop();
   }
+}
+
+/** Gives the topics their final settings, and then records that their partitions are cut over. */
+export async function completeCutover(
+  { target }: MirrorOptions,
+  journal: Journal,
+  topics: Iterable<string>,
+  partitions: readonly MirroredPartition[],
+): Promise<void> {
+  const updates = Array.from(topics, (topic) => ({
+    resource: { topic },
+    configs: must(journal.get(`settings/${topic}`)),
+  }));
+  await target.admin.incrementalAlterConfigs(updates);
+  for (const partition of partitions) partition.becomeCutOver();
+  journal.set('cutOverAt', target.cluster.world.clock.wall());
+  await journal.publish();
 }
 
 /** Returns the reasons to leave the mirror running. */
@@ -120,7 +140,8 @@ class Takeover {
     }
     const partitions = this.#mirror.partitions.filter(({ isCopying }) => isCopying);
     const laterStarts = await alignStartOffsets(options, partitions, after.settingsOf);
-    await this.#finish(partitions, after);
+    const topics = new Set(partitions.map(({ source }) => source.topic));
+    await completeCutover(options, this.#mirror.journal, topics, partitions);
     return findingsOf([], [...warnings, ...laterStarts]);
   }
 
@@ -130,7 +151,7 @@ class Takeover {
       () => this.#mirror.syncTopics(),
       () => this.#awaitRecords(),
       () => this.#mirror.syncGroups(),
-      () => this.#publishJournal(),
+      () => this.#mirror.journal.publish(),
     ];
     for (const step of steps) {
       const problems = await this.#retry(step);
@@ -172,32 +193,9 @@ class Takeover {
     }
   }
 
-  /** Makes the journal's entries visible to the next inspection. */
-  async #publishJournal(): Promise<void> {
-    await this.#mirror.journal.save();
-    // The coordinator begins this transaction only after it has written the previous one's marker.
-    await this.#mirror.journal.touch();
-  }
-
   #unselectedTopics(): Problem[] {
     const topics = this.#mirror.journal.topics.filter((topic) => !isSelected(this.#options, topic));
     const reason = 'not part of this cutover. Start the mirror again to continue its copy';
     return topics.map((topic) => problemOf(topic, reason));
-  }
-
-  async #finish(partitions: Mirror['partitions'], { settingsOf }: Inspection): Promise<void> {
-    const { target } = this.#options;
-    const topics = [...new Set(partitions.map(({ source }) => source.topic))];
-    const targetSettingsOf = await describeSettings(target, topics);
-    const updates = topics.map((topic) => ({
-      resource: { topic },
-      configs: {
-        ...finalSettings(settingsOf(topic), Object.keys(targetSettingsOf(topic))),
-        ...(gapsKey in targetSettingsOf(topic) && { [gapsKey]: null }),
-      },
-    }));
-    await target.admin.incrementalAlterConfigs(updates);
-    for (const partition of partitions) partition.becomeCutOver();
-    await this.#mirror.journal.save();
   }
 }

@@ -4,5 +4,6 @@ export { cutOver } from './cutover.ts';
 export { planMirror, type MirrorPlan } from './dry-run.ts';
 export { runMirror, TakenOverError } from './mirror.ts';
 export type { MirrorOptions } from './options.ts';
+export { forceCutOver } from './standby.ts';
 export { mirrorStatus, type MirrorStatus } from './status.ts';
 export { verifyMirror } from './verify.ts';

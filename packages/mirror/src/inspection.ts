@@ -1,5 +1,5 @@
 /** Reads the state of a mirror from its journal and both clusters, for `status`, `verify` and `cutover`. */
-import { partitionName, type Kafka, type Topic } from '@tidelog/client';
+import { isRetriableError, partitionName, type Kafka, type Topic } from '@tidelog/client';
 import { errorMessage, sumOf, type Millis, type TopicPartition } from '@tidelog/core';
 import { listOffsets, type OffsetOf, type SettingsOf } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
@@ -31,6 +31,18 @@ export interface Inspection {
 }
 
 const heartbeatGraceMs: Millis = 60_000;
+
+/** Returns a problem if no broker of the source responds within the client's timeout. */
+export async function checkSourceReachable({ source }: MirrorOptions): Promise<Problem | undefined> {
+  try {
+    await source.cluster.connect();
+    return undefined;
+  } catch (error) {
+    if (!isRetriableError(error)) throw error;
+    const advice = 'If it is lost, "tidelog mirror cutover --force" promotes the target';
+    return problemOf('source', `unreachable (${errorMessage(error)}). ${advice}`);
+  }
+}
 
 /** Changes nothing, so it can run at any time beside the mirror. */
 export async function inspect(options: MirrorOptions): Promise<Inspection> {
@@ -103,7 +115,7 @@ async function explainNotStarted({ merge }: MirrorOptions, planner: TopicPlanner
   return { subject: topic.name, reason, isTransient: true };
 }
 
-function lostOffsets(partitions: readonly MirroredPartition[]): Problem[] {
+export function lostOffsets(partitions: readonly MirroredPartition[]): Problem[] {
   const warnings: Problem[] = [];
   for (const partition of partitions) {
     const { lost } = partition.checkpoint;
@@ -112,7 +124,7 @@ function lostOffsets(partitions: readonly MirroredPartition[]): Problem[] {
   return warnings;
 }
 
-function changedOffsets(partitions: readonly MirroredPartition[]): Problem[] {
+export function changedOffsets(partitions: readonly MirroredPartition[]): Problem[] {
   const changed = partitions.filter(({ hasChangedOffsets }) => hasChangedOffsets);
   const reason = `the offsets differ on the target. ${remedies.changedOffsets}`;
   return changed.map(({ source }) => problemOf(source.topic, reason));
@@ -129,11 +141,11 @@ async function countOffsets(source: Kafka, waiting: readonly TopicPartition[], e
   return sumOf(waiting, (partition) => Math.max(0, (endOf(partition) ?? 0) - (startOf(partition) ?? 0)));
 }
 
-function areCutOver(partitions: readonly MirroredPartition[]): boolean {
+export function areCutOver(partitions: readonly MirroredPartition[]): boolean {
   return partitions.length > 0 && partitions.every(({ isCutOver }) => isCutOver);
 }
 
-function ownerState(journal: Journal, now: Millis): 'running' | 'stopped' {
+export function ownerState(journal: Journal, now: Millis): 'running' | 'stopped' {
   const intervalMs = journal.get('owner')?.intervalMs;
   if (intervalMs === undefined) return 'stopped';
   const heartbeatDueAt = (journal.get('seenAt') ?? 0) + intervalMs;

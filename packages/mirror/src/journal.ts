@@ -10,6 +10,7 @@ import { journalPrefix } from './core/names.ts';
 import type { CommitHistory } from './core/offset-commits.ts';
 import { OffsetMap } from './core/offset-map.ts';
 import type { Problem } from './core/problems.ts';
+import type { SettingChanges } from './core/topic-settings.ts';
 import type { MirrorOptions } from './options.ts';
 import { PartitionReader } from './partition-reader.ts';
 
@@ -39,6 +40,13 @@ interface Entries {
   seenAt: Millis;
   /** The owner's current problems, for `status`. */
   problems: readonly Problem[];
+  /** The wall times as of which the target is known to have all records, and all group offsets. */
+  recordsCompleteAt: Millis;
+  groupsCompleteAt: Millis;
+  /** The wall time of the latest cutover. Applications may have used the target since. */
+  cutOverAt: Millis;
+  /** The changes that the cutover makes to a topic's settings. */
+  [key: `settings/${string}`]: SettingChanges;
   [key: `topic/${string}`]: { readonly sourceId: Uuid; readonly targetId: Uuid };
   [key: `partition/${string}`]: Checkpoint & { readonly pages: [first: number, count: number] };
   [key: `group/${string}`]: CommitHistory;
@@ -137,6 +145,13 @@ export class Journal {
     return started.filter((partition) => partition !== undefined);
   }
 
+  /** Returns the partitions that a migration has copied into a target topic. It needs no metadata of the source. */
+  partitionsInto(target: Topic): MirroredPartition[] {
+    const ids = this.get(`topic/${target.name}`);
+    if (ids?.targetId !== target.topicId) return [];
+    return this.partitionsOf({ ...target, topicId: ids.sourceId });
+  }
+
   /** Returns the state machine of a started partition. From then on, each `save` includes its changes. */
   partition(source: TopicIdPartition, targetId: Uuid): MirroredPartition | undefined {
     const key = keyOf(source, targetId);
@@ -158,6 +173,13 @@ export class Journal {
     this.set('seenAt', this.#kafka.cluster.world.clock.wall());
     this.#unsaved.add('seenAt');
     return this.save();
+  }
+
+  /** Saves, and resolves when other processes can read the entries. */
+  async publish(): Promise<void> {
+    await this.save();
+    // The coordinator begins this transaction only after it has written the previous one's marker.
+    await this.touch();
   }
 
   /** Resolves when the entries and all partitions are durable. Concurrent callers share a transaction. */
@@ -206,7 +228,8 @@ export class Journal {
     for (let index = firstPage; index < firstPage + pageCount; index++) {
       const page = this.#entries.get(`page/${key}/${index}`);
       if (page === undefined) {
-        throw new Error(`${this.topic} has lost records. Delete it and the copied topics to start again`);
+        const advice = 'If no application uses the target, delete the journal and the copied topics to start again';
+        throw new Error(`${this.topic} has lost records. ${advice}`);
       }
       pages.push(page);
     }

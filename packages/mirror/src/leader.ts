@@ -2,6 +2,7 @@
 import { KafkaError, routeTo, throwIfError, type Cluster } from '@tidelog/client';
 import { Chunks, must, type Uuid } from '@tidelog/core';
 import {
+  batchesOf,
   DescribeProducers,
   Fetch,
   InitProducerId,
@@ -9,6 +10,7 @@ import {
   OffsetForLeaderEpoch,
   Produce,
   type Api,
+  type BatchHeader,
   type RequestInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
@@ -51,6 +53,7 @@ const isolationLevels = { read_uncommitted: 0, read_committed: 1 };
 type Isolation = keyof typeof isolationLevels;
 const offsetTimestamps = { earliest: -2, latest: -1 };
 const partitionMaxBytes = 1024 * 1024;
+const headerLimits: FetchLimits = { maxBytes: 512 * 1024, maxWaitMs: 500, isolation: 'read_uncommitted' };
 const consumerReplicaId = -1;
 
 /** Adds a partition's leader from the cached metadata. Throws a retriable error if it has none. */
@@ -126,6 +129,19 @@ export class Leader {
   async offsetOf(partition: LedPartition, spec: 'earliest' | 'latest', isolation?: Isolation): Promise<number> {
     const resultOf = await this.listOffsets([partition], spec, isolation);
     return resultOf(partition).offset;
+  }
+
+  /** Returns the first batch headers between two offsets, or none if the leader has deleted those records. */
+  async readHeaders(partition: LedPartition, from: number, end: number): Promise<BatchHeader[]> {
+    const logStartOffset = await this.offsetOf(partition, 'earliest');
+    const fetchOffset = Math.max(from, logStartOffset);
+    if (fetchOffset >= end) return [];
+    const resultOf = await this.fetch([{ ...partition, fetchOffset }], headerLimits);
+    const { records } = resultOf(partition);
+    const headers = records === null ? [] : Array.from(batchesOf(records), ({ header }) => header);
+    if (headers.length === 0)
+      throw new KafkaError('OFFSET_NOT_AVAILABLE', `the ${this.#side} has not returned its records`);
+    return headers.filter(({ baseOffset }) => baseOffset < end);
   }
 
   /** Returns where each leader epoch ends. The current one ends at the log end offset. */

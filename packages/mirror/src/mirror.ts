@@ -96,6 +96,7 @@ export class Mirror {
   /** The problems of each task's last run, by the task's subject. */
   readonly #problems = new Map<string, readonly Problem[]>();
   #copier: Copier | undefined;
+  #groupsCompleteAt: Millis | undefined;
   #isStopped = false;
 
   constructor(options: MirrorOptions, id: Uuid = randomUuid(options.source.cluster.world.random)) {
@@ -136,7 +137,7 @@ export class Mirror {
     this.#repeat('ACLs', 0, () => syncAcls(this.#options, this.journal));
     if (!merge) this.#repeat('groups', retryMs, () => this.syncGroups());
     this.#repeat(`group ${groupPrefix}${name}`, retryMs, () => this.#commitProgress());
-    this.#repeat('journal', intervalMs, () => this.journal.touch());
+    this.#repeat('journal', intervalMs, () => this.#heartbeat());
     this.#startReporter();
   }
 
@@ -156,14 +157,38 @@ export class Mirror {
     return this.#topics.sync(withoutRetries);
   }
 
-  syncGroups(): Promise<Problem[]> {
-    return this.#groups.sync(this.partitions);
+  async syncGroups(): Promise<Problem[]> {
+    const { partitions } = this;
+    const startedAt = this.#world.clock.wall();
+    const problems = await this.#groups.sync(partitions);
+    if (partitions.length > 0 && problems.length === 0) this.#groupsCompleteAt = startedAt;
+    return problems;
+  }
+
+  /** The heartbeats continue while the source is down, so the age of the copy has its own entries. */
+  async #heartbeat(): Promise<void> {
+    const recordsCompleteAt = this.#recordsCompleteAt();
+    if (recordsCompleteAt !== undefined) this.journal.set('recordsCompleteAt', recordsCompleteAt);
+    if (this.#groupsCompleteAt !== undefined) this.journal.set('groupsCompleteAt', this.#groupsCompleteAt);
+    await this.journal.touch();
+  }
+
+  /** Returns the time of the partition that lags most, or undefined if any has none. */
+  #recordsCompleteAt(): Millis | undefined {
+    if (this.#topics.waiting.length > 0) return undefined;
+    let oldest: Millis | undefined;
+    for (const { completeAt, isCutOver } of this.partitions) {
+      if (isCutOver) continue;
+      if (completeAt === undefined) return undefined;
+      oldest = Math.min(oldest ?? completeAt, completeAt);
+    }
+    return oldest;
   }
 
   async #release(copier: Copier): Promise<void> {
     await copier.stop();
     this.journal.set('owner', { id: this.#id });
-    await this.journal.touch();
+    await this.#heartbeat();
     await this.#commitProgress();
   }
 

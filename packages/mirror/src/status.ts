@@ -2,13 +2,22 @@
 import { sumOf, type TopicPartition } from '@tidelog/core';
 import { findingsOf, problemOf, type Findings, type Problem } from './core/problems.ts';
 import { inspectGroups, type GroupStatus } from './group-status.ts';
-import { inspect, type Inspection, type MirrorState } from './inspection.ts';
+import {
+  areCutOver,
+  checkSourceReachable,
+  inspect,
+  ownerState,
+  type Inspection,
+  type MirrorState,
+} from './inspection.ts';
+import { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
+import { inspectStandby } from './standby.ts';
 
 export interface MirrorStatus extends Findings {
   readonly state: MirrorState;
-  /** The source offsets that remain to be copied. */
-  readonly lag: number;
+  /** The source offsets that remain to be copied. If the source is unreachable, it is null and the lists are empty. */
+  readonly lag: number | null;
   /** The source offsets that were deleted before they were copied. */
   readonly lost: number;
   readonly partitions: PartitionStatus[];
@@ -21,6 +30,10 @@ interface PartitionStatus extends TopicPartition {
 }
 
 export async function mirrorStatus(options: MirrorOptions): Promise<MirrorStatus> {
+  // The journal of a merge is on its source.
+  const outage = options.merge === true ? undefined : await checkSourceReachable(options);
+  if (outage !== undefined) return await statusWithoutSource(options, outage);
+
   const inspection = await inspect(options);
   const { groups, problems: groupProblems } = await inspectGroups(options, inspection);
   const problems = [...currentProblems(inspection), ...groupProblems];
@@ -35,6 +48,26 @@ export async function mirrorStatus(options: MirrorOptions): Promise<MirrorStatus
     groups,
     ...findingsOf(problems, inspection.warnings),
   };
+}
+
+async function statusWithoutSource(options: MirrorOptions, outage: Problem): Promise<MirrorStatus> {
+  const journal = await new Journal(options).load();
+  const { partitions, problems, warnings } = await inspectStandby(options, journal);
+  const status = {
+    lag: null,
+    lost: sumOf(partitions, ({ checkpoint }) => checkpoint.lost),
+    partitions: [],
+    groups: [],
+  };
+  if (areCutOver(partitions)) {
+    const unchecked = problemOf(
+      'source',
+      'unreachable. If it returns, "tidelog mirror status" shows what was not copied',
+    );
+    return { state: 'cut-over', ...status, ...findingsOf(problems, [...warnings, unchecked]) };
+  }
+  const state = ownerState(journal, options.target.cluster.world.clock.wall());
+  return { state, ...status, ...findingsOf([outage, ...problems], warnings) };
 }
 
 /** The running mirror knows the cause of a problem, whereas an inspection may only find its effect. */

@@ -5,6 +5,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { TopicIdPartition } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { checkEmpty, checkUnchanged, findReversed, mergedPartition } from './core/partition-start.ts';
+import { remedies } from './core/problems.ts';
 import type { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
 import { OtherJournals } from './other-journals.ts';
@@ -46,6 +47,8 @@ export class TopicPlanner {
     }
     const unstarted = await this.#findUnstarted(topic, existing);
     if (unstarted.length === 0) return { existing, starts: [] };
+
+    if (unstarted.every(({ reversed }) => reversed === undefined)) this.#checkNotCutOver(topic, existing);
 
     const { target, merge = false } = this.#options;
     const ends = await target.admin.listOffsets({ [topic.name]: 'latest' });
@@ -97,10 +100,22 @@ export class TopicPlanner {
     return unstarted;
   }
 
+  /** After its cutover, only a rollback lets the mirror write to a target topic again. */
+  #checkNotCutOver(topic: Topic, existing: Topic): void {
+    const finished = this.#journal.partitionsInto(existing).find(({ isCutOver }) => isCutOver);
+    if (finished === undefined) return;
+    const change =
+      finished.source.topicId === topic.topicId
+        ? 'has new partitions, which were not copied'
+        : 'was recreated, and its new records were not copied';
+    throw new Error(`the source topic ${change}. ${remedies.cutOver}`);
+  }
+
   #checkMigration(topic: Topic, existing: Topic, { targetEnd, reversed }: PartitionStart): void {
     const copied = this.#journal.get(`topic/${topic.name}`);
     const isSourceRecreated = copied !== undefined && copied.sourceId !== topic.topicId;
-    if (reversed === undefined) checkEmpty(targetEnd, { isSourceRecreated });
+    const isTargetInUse = this.#journal.get('cutOverAt') !== undefined;
+    if (reversed === undefined) checkEmpty(targetEnd, { isSourceRecreated, isTargetInUse });
     else checkUnchanged(targetEnd, reversed);
 
     const count = existing.partitions.length;

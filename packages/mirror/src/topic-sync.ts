@@ -1,17 +1,24 @@
 /** Creates the selected topics on the target, copies their settings and starts their partitions. */
 import { hasCode, type AdminOptions, type Topic } from '@tidelog/client';
 import { getOrCreate, mapConcurrently, must, type Uuid } from '@tidelog/core';
-import { concurrentRequests, describeSettings, type SettingsOf } from './admin-requests.ts';
+import { concurrentRequests, describeSettings, listOffsets, type SettingsOf } from './admin-requests.ts';
 import { firstCheckpoint } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { describeProblems, problemOf, type Problem } from './core/problems.ts';
-import { differingKeys, gapsKey, hasCleanupPolicy, settingsDuringCopy } from './core/topic-settings.ts';
+import {
+  differingKeys,
+  finalSettings,
+  type SettingChanges,
+  gapsKey,
+  hasCleanupPolicy,
+  settingsDuringCopy,
+} from './core/topic-settings.ts';
 import type { Journal } from './journal.ts';
 import { gapSupportOf, LeadingGaps } from './kept-offsets.ts';
 import { newProducerId } from './leader.ts';
 import type { MirrorOptions } from './options.ts';
 import { OtherJournals } from './other-journals.ts';
-import { TopicPlanner, type PartitionStart, type TopicPlan } from './topic-planner.ts';
+import { TopicPlanner, type PartitionStart } from './topic-planner.ts';
 import { connectTarget, selectTopics } from './topic-selection.ts';
 
 /** The state that the topics of one pass share. */
@@ -75,6 +82,23 @@ export class TopicSync {
       }
     });
     await this.#journal.save();
+    const uncopied = await this.#findUncopied(problems);
+    return [...problems, ...uncopied];
+  }
+
+  /** Returns a problem for each partition whose source has records beyond its cutover. */
+  async #findUncopied(known: readonly Problem[]): Promise<Problem[]> {
+    // A rollback also writes to the source, and is among the known problems.
+    const explained = new Set(known.map(({ topic }) => topic));
+    const finished = this.partitions.filter(({ isCutOver, source }) => isCutOver && !explained.has(source.topic));
+    const problems: Problem[] = [];
+    if (finished.length === 0) return problems;
+    const sources = finished.map(({ source }) => source);
+    const endOf = await listOffsets(this.#options.source, sources, 'latest', problems);
+    for (const partition of finished) {
+      const error = partition.checkEnds(endOf(partition.source) ?? 0, partition.checkpoint.planned);
+      if (error !== undefined) problems.push(partition.problemOf(error));
+    }
     return problems;
   }
 
@@ -96,29 +120,37 @@ export class TopicSync {
 
   async #syncTopic(topic: Topic, pass: Pass): Promise<void> {
     const { merge = false, logger } = this.#options;
-    const plan = await this.#planner.plan(topic);
-    const targetId = merge ? must(plan.existing).topicId : await this.#prepareTarget(topic, plan, pass);
-    if (plan.starts.length > 0) await this.#startPartitions(topic, targetId, plan.starts, pass);
+    const { existing, starts } = await this.#planner.plan(topic);
+    const staysCutOver = starts.length === 0 && this.#partitions.get(topic.name)?.[0]?.isCutOver === true;
+    if (staysCutOver) return;
+    const targetId = merge ? must(existing).topicId : await this.#prepareTarget(topic, existing, pass);
 
     const previous = this.#journal.get(`topic/${topic.name}`);
     if (previous !== undefined && previous.targetId !== targetId) {
       logger.warn({}, `${topic.name}: the target topic has a new ID, so all retained records are sent again`);
     }
     this.#journal.set(`topic/${topic.name}`, { sourceId: topic.topicId, targetId });
+
+    if (starts.length > 0) await this.#startPartitions(topic, targetId, starts, pass);
     const partitions = this.#journal.partitionsOf(topic);
     this.#partitions.set(topic.name, partitions);
     if (hasCleanupPolicy(pass.sourceSettingsOf(topic.name), 'delete')) await this.#leadingGaps.delete(partitions);
   }
 
   /** Creates or changes the target topic of a migration, and returns its ID. */
-  async #prepareTarget(topic: Topic, { existing, starts }: TopicPlan, pass: Pass): Promise<Uuid> {
+  async #prepareTarget(topic: Topic, existing: Topic | undefined, pass: Pass): Promise<Uuid> {
     const { admin } = this.#options.target;
     const { name } = topic;
     const partitions = topic.partitions.length;
     // The journal is a topic on the target, so its settings show which keys the target supports.
     const supportedKeys = Object.keys(pass.targetSettingsOf(this.#journal.topic));
     const config = settingsDuringCopy(pass.sourceSettingsOf(name), supportedKeys);
-    if (pass.canSkipOffsets) config[gapsKey] = 'true';
+    const atCutover: SettingChanges = finalSettings(pass.sourceSettingsOf(name), supportedKeys);
+    if (pass.canSkipOffsets) {
+      config[gapsKey] = 'true';
+      atCutover[gapsKey] = null;
+    }
+    this.#journal.set(`settings/${name}`, atCutover);
 
     // Each change follows a heartbeat, because a process that was replaced must not undo the settings of a cutover.
     if (existing === undefined) {
@@ -126,9 +158,7 @@ export class TopicSync {
       const created = await admin.createTopics({ [name]: { partitions, config } });
       return must(created[name]).topicId;
     }
-    const first = this.#journal.partition({ topic: name, topicId: topic.topicId, partition: 0 }, existing.topicId);
-    const isCutOver = first?.isCutOver === true && starts.every(({ reversed }) => reversed === undefined);
-    if (!isCutOver && differingKeys(pass.targetSettingsOf(name), config).length > 0) {
+    if (differingKeys(pass.targetSettingsOf(name), config).length > 0) {
       await this.#journal.touch();
       await admin.alterConfig({ topic: name }, config);
     }

@@ -242,6 +242,11 @@ test('a dry run lists what is not copied, and changes nothing', async () => {
   expect(await target.admin.listTopics()).toEqual(before);
 });
 
+test('cutover --force prints the age of the copy', async () => {
+  await copied('forced');
+  expect(await cli('forced', 'cutover', '--force')).toEqual(output(0, /is complete.*the copied records are/s));
+});
+
 test('wrong options end the mirror', async () => {
   expect(await cli('wrong', '--header', 'a=b')).toEqual(output(2, /--header requires --merge/));
   expect(String(await start('wrong', { target: source }).ended)).toMatch(/the same cluster/);

@@ -101,7 +101,7 @@ test('a truncated source stops the partition permanently', () => {
 test.each([
   { state: 'copying', sourceEnd: 109, targetEnd: 10, reason: reasons.truncated },
   { state: 'copying', sourceEnd: 110, targetEnd: 11, reason: reasons.foreignWrite },
-  { state: 'cut-over', sourceEnd: 111, targetEnd: 10, reason: 'the source has' },
+  { state: 'cut-over', sourceEnd: 111, targetEnd: 10, reason: 'offsets 110 to 110 were not copied' },
   { state: 'cut-over', sourceEnd: 110, targetEnd: 9, reason: 'the target has lost the copied records from offset 9' },
 ] as const)('an inspection reports the ends $sourceEnd and $targetEnd in the state $state', (ends) => {
   const partition = restarted({ state: ends.state });
@@ -124,4 +124,20 @@ test('a partition has reached an offset only after both sides were checked', () 
 test('with kept offsets, only the deletions since the start of the copy count as lost, and only once', () => {
   const partition = restarted({ gaps: { firstOffset: 120, countedUntil: 120 } });
   expect([120, 130, 130].map((start) => partition.onOutOfRange(start, 200))).toEqual([0, 10, 0]);
+});
+
+test('a copy that never catches up is complete as of the last end that it has passed', () => {
+  const partition = restarted();
+  partition.onSourceEnd(104, 1000);
+  partition.onSourceEnd(108, 2000);
+  expect(partition.completeAt).toBeUndefined();
+  partition.onTargetBatches(4, [batch(7, 0)]);
+  partition.onSourceEnd(112, 3000);
+  expect(partition.completeAt).toBe(1000);
+});
+
+test('an abandoned copy ends at the source offset of the first record that the target lacks', () => {
+  const partition = restarted();
+  partition.abandonAfter(4);
+  expect(partition.checkpoint).toMatchObject({ copied: 4, planned: 4, nextOffset: 104 });
 });

@@ -70,6 +70,9 @@ export class MirroredPartition {
   /** The source's last stable offset at the last fetch. */
   #sourceEnd = 0;
   #acknowledgedRecords = 0;
+  /** An earlier end of the source, and its wall time. Once the copy reaches it, it is complete as of that time. */
+  #milestone: { readonly offset: number; readonly at: Millis } | undefined;
+  #completeAt: Millis | undefined;
   #failure: Failure | undefined;
 
   constructor(source: TopicIdPartition, targetId: Uuid, checkpoint: Checkpoint, map: OffsetMap, { merge = false }) {
@@ -111,6 +114,12 @@ export class MirroredPartition {
   /** The count of records that the target has acknowledged to this process. */
   get acknowledgedRecords(): number {
     return this.#acknowledgedRecords;
+  }
+
+  /** The target has all records that were readable on the source at this wall time. Undefined after a start. */
+  get completeAt(): Millis | undefined {
+    const milestone = this.#milestone;
+    return milestone !== undefined && this.position >= milestone.offset ? milestone.at : this.#completeAt;
   }
 
   get keepsOffsets(): boolean {
@@ -279,6 +288,13 @@ export class MirroredPartition {
 
   // Step 3: plan the fetched records.
 
+  /** Takes the last stable offset from the response to a Fetch request that was sent at a wall time. */
+  onSourceEnd(offset: number, at: Millis): void {
+    if (this.#milestone !== undefined && this.position < this.#milestone.offset) return;
+    this.#completeAt = this.#milestone?.at;
+    this.#milestone = { offset, at };
+  }
+
   /** Numbers the records that were fetched from `position`. */
   plan({ ranges, last }: Omit<Encoded, 'batches'>, lastStableOffset: number): void {
     this.#sourceEnd = lastStableOffset;
@@ -441,7 +457,16 @@ export class MirroredPartition {
     if (targetEnd < planned) return new Error(`the target has lost the copied records from offset ${targetEnd}`);
     if (sourceEnd <= nextOffset) return undefined;
     const advice = `Move its producers to the target, and send the records from offset ${nextOffset} again`;
-    return new Error(`the source has grown since the cutover. ${advice}`);
+    const cause = 'The source has grown since the cutover, or the cutover was forced';
+    return new Error(`offsets ${nextOffset} to ${sourceEnd - 1} were not copied. ${cause}. ${advice}`);
+  }
+
+  /** Discards the planned records that the target lacks, because the source is lost. */
+  abandonAfter(copied: number): void {
+    this.#update({ copied });
+    const nextOffset = this.position;
+    this.map.truncate(copied);
+    this.#update({ planned: copied, nextOffset });
   }
 
   becomeCutOver(): void {

@@ -26,17 +26,16 @@ export function findReversed(others: readonly OtherCopy[], { merge = false }): M
 export function checkUnchanged(targetEnd: number, { source, checkpoint }: MirroredPartition): void {
   if (targetEnd === checkpoint.nextOffset) return;
   const actual = `partition ${source.partition} of the target ends at offset ${targetEnd}`;
-  throw new Error(
-    `${actual} instead of ${checkpoint.nextOffset}, where it ended at the cutover. ${remedies.migration}`,
-  );
+  throw new Error(`${actual} instead of ${checkpoint.nextOffset}, where it ended at the cutover. ${remedies.rollback}`);
 }
 
 /** Throws unless the target partition of a new migration has never had a record. */
-export function checkEmpty(targetEnd: number, { isSourceRecreated = false }): void {
+export function checkEmpty(targetEnd: number, { isSourceRecreated = false, isTargetInUse = false }): void {
   if (targetEnd === 0) return;
+  if (isTargetInUse) throw new Error(`the topic was not copied, and the target has its own. ${remedies.cutOver}`);
   if (isSourceRecreated) throw new Error(`the source topic was recreated. ${remedies.migration}`);
   const advice = "Use --merge, or leave it out with --topic. A rollback needs Read on the first mirror's journal";
-  throw new Error(`the target topic has other records. ${advice}. ${remedies.migration}`);
+  throw new Error(`the target topic has other records. ${advice}. ${remedies.unusedTarget}`);
 }
 
 /** Returns the target partition of a merge. If the partition counts differ, the topic IDs spread the sites evenly. */

@@ -26,7 +26,11 @@ export const reasons = {
 
 /** The next steps for a partition that has stopped. Each says what it would delete. */
 export const remedies = {
-  migration: 'To start over, save any records that only the target has, and delete the target topic',
+  migration:
+    'If applications have failed over to the target, run "tidelog mirror cutover --force". ' +
+    'Otherwise, to start over, save any records that only the target has, and delete the target topic',
+  unusedTarget: 'If the target topic is no longer in use, save any records that only it has, and delete it',
+  rollback: 'To copy the whole topic back, save any records that only the old cluster (--to) has, and delete it there',
   merge: 'To send all retained records of all topics again, stop the mirror and delete its _tidelog_mirror_ topic',
   skip: 'If the source no longer needs it or any earlier record, "tidelog delete-records" skips it',
   cutOver: 'The target has been in use since the cutover, so keep both topics',

@@ -5,6 +5,8 @@ import { groupPrefix } from './names.ts';
 /** A topic's settings as DescribeConfigs returns them. */
 export type Settings = ResourceConfig['entries'];
 export type SettingValues = Record<string, string>;
+/** A null value removes the setting. */
+export type SettingChanges = Record<string, string | null>;
 
 /** These settings decide which records exist, so they are copied even if they are the source's defaults. */
 const alwaysCopied = [

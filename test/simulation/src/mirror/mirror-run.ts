@@ -56,7 +56,7 @@ export class MirrorRun {
       if (this.#host.processes.length !== 1) return `${this.#host.processes.length} processes are running`;
       const status = await this.#command(mirrorStatus);
       const isWaiting = status.groups.some(({ state }) => state === 'waiting');
-      return status.lag > 0 || status.problems.length > 0 || isWaiting ? JSON.stringify(status) : undefined;
+      return status.lag !== 0 || status.problems.length > 0 || isWaiting ? JSON.stringify(status) : undefined;
     });
     await this.#check();
   }
