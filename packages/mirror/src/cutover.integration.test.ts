@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { planMirror } from './dry-run.ts';
+import { TakenOverError } from './mirror.ts';
 import { eventually, letters, lines, TestMirror } from './testing/test-mirror.ts';
 
 const stopped = /^test: the mirror has stopped/;
@@ -136,4 +138,66 @@ test.concurrent('a cutover names the topics and offsets that it leaves out', asy
       ),
     ),
   );
+});
+
+test.concurrent('a dry run, a copy and a cutover leave no warning on the target', async () => {
+  await using mirror = await TestMirror.create();
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
+  const atStart = mirror.targetWarnings.length;
+  const { ended } = mirror.start();
+  await mirror.caughtUp();
+  expect(await planMirror(mirror.options)).toMatchObject({ problems: [] });
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: [] });
+  expect(await ended).toBeInstanceOf(TakenOverError);
+  // A busy machine can add warnings about stalls.
+  expect(mirror.targetWarnings.slice(atStart).filter((message) => !/stall|event loop/.test(message))).toEqual([]);
+});
+
+test.concurrent('a cutover warns about the principals that may be unable to authenticate', async () => {
+  await using mirror = await TestMirror.copied();
+  const credential = { password: 'secret', mechanism: 'SCRAM-SHA-512' } as const;
+  await mirror.source.admin.alterUserScramCredentials({ ada: credential, bob: credential, cy: credential });
+  await mirror.target.admin.alterUserScramCredentials({
+    ada: credential,
+    bob: { ...credential, mechanism: 'SCRAM-SHA-256' },
+  });
+  const read = { operation: 'READ', resourceType: 'TOPIC', resourceName: 'other' } as const;
+  await mirror.source.admin.createAcls(['ada', 'dee', '*'].map((user) => ({ ...read, principal: `User:${user}` })));
+  expect(await mirror.cutOver()).toEqual({
+    problems: [],
+    warnings: lines(/^User:bob, User:cy: cannot authenticate on the target with SCRAM-SHA-512/, /^User:dee: has ACLs/),
+  });
+});
+
+test.concurrent('a cutover warns if it cannot list the users', async () => {
+  await using mirror = await TestMirror.copied();
+  mirror.from.intercept({ api: 'DescribeAcls', error: 'CLUSTER_AUTHORIZATION_FAILED' });
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: lines(/^users: cannot check/) });
+});
+
+test.concurrent('cutover and verify fail if the source may hide groups', async () => {
+  await using mirror = await TestMirror.copied();
+  const cluster = { resourceType: 'CLUSTER', resourceName: 'kafka-cluster' } as const;
+  await mirror.source.admin.createAcls([{ ...cluster, principal: 'User:ANONYMOUS', operation: 'CLUSTER_ACTION' }]);
+  const hidden = lines(/^groups: the source may hide some/);
+  await eventually(async () => expect(await mirror.status()).toMatchObject({ warnings: hidden }));
+  expect(await mirror.verify()).toMatchObject({ problems: hidden });
+  expect(await mirror.cutOver()).toMatchObject({ problems: hidden });
+});
+
+test.concurrent('a cutover fails for a running group that it cannot describe', async () => {
+  await using mirror = await TestMirror.copied();
+  await joinGroup(mirror.source);
+  for (const api of ['ConsumerGroupDescribe', 'DescribeGroups'])
+    mirror.from.intercept({ api, error: 'GROUP_AUTHORIZATION_FAILED' });
+  expect(await mirror.cutOver()).toMatchObject({ problems: lines(/^group billing: .*GROUP_AUTHORIZATION_FAILED/) });
+});
+
+test.concurrent('every command rejects a journal that retention would delete', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.target.admin.alterConfig({ topic: '_tidelog_mirror_test' }, { 'cleanup.policy': 'compact,delete' });
+  const problems = lines(/_tidelog_mirror_test: .*cleanup.policy=compact/);
+  await eventually(async () => expect(await planMirror(mirror.options)).toMatchObject({ problems }));
+  expect(await mirror.cutOver()).toMatchObject({ problems });
+  expect([String(await mirror.start().ended)]).toEqual(problems);
 });

@@ -6,11 +6,14 @@ import { listOffsets, type OffsetOf } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, ProblemFilter, problemOf, type Findings, type Problem } from './core/problems.ts';
 import { inspectGroups, type GroupState } from './group-status.ts';
+import { requestHandover } from './handover.ts';
 import { checkSourceReachable, inspect, type Inspection } from './inspection.ts';
 import type { Journal } from './journal.ts';
 import { alignStartOffsets } from './kept-offsets.ts';
 import { Mirror, TakenOverError, type Step } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
+import { checkGroupsVisible } from './permissions.ts';
+import { checkPrincipals } from './principals.ts';
 import { isSelected } from './topic-selection.ts';
 
 /** The group states that prevent a cutover, each with its reason. */
@@ -43,6 +46,7 @@ export async function cutOver(options: MirrorOptions): Promise<Findings> {
   }
   if (problems.length > 0) return findingsOf(problems, before.warnings);
 
+  await requestHandover(options, before.journal);
   const mirror = new Mirror(options);
   try {
     await mirror.claim();
@@ -76,8 +80,9 @@ async function checkQuiet(options: MirrorOptions, inspection: Inspection): Promi
   await sleep(options.source.cluster.world, quietMs);
   const stoppedTopics = inspection.reported.filter(({ topic, isTransient }) => topic !== undefined && !isTransient);
   const groups = await checkGroups(options, inspection, beforeTakeover);
+  const hiddenGroups = await checkGroupsVisible(options);
   const writers = await checkWriters(options, inspection, inspection.endOf);
-  return [...inspection.problems, ...stoppedTopics, ...groups, ...writers];
+  return [...inspection.problems, ...stoppedTopics, ...groups, ...hiddenGroups, ...writers];
 }
 
 async function checkGroups(options: MirrorOptions, inspection: Inspection, obstacles: GroupObstacles) {
@@ -132,7 +137,8 @@ class Takeover {
     const problems = [...failures, ...after.problems, ...groups, ...lateWriters];
 
     const revokedAcls = await syncAcls(options, this.#mirror.journal);
-    const warnings = [...after.warnings, ...revokedAcls, ...this.#unselectedTopics()];
+    const principals = await checkPrincipals(options.source, options.target);
+    const warnings = [...after.warnings, ...revokedAcls, ...principals, ...this.#unselectedTopics()];
 
     if (problems.length > 0) {
       const stopped = problemOf(options.name, 'the mirror has stopped. Start it, or repeat the cutover');

@@ -59,6 +59,8 @@ class DryRun {
 
   async run(): Promise<MirrorPlan> {
     await this.#attempt(this.#journal.topic, () => this.#journal.load());
+    const wrongPolicy = await this.#journal.checkCleanupPolicy();
+    if (wrongPolicy !== undefined) this.#problems.push(wrongPolicy);
     const topics = await this.#planTopics();
     await this.#listUnselectedTopics();
     const groups = await this.#planGroups();

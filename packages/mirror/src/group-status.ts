@@ -1,5 +1,5 @@
 /** Decides which consumer groups can move to the target. It changes nothing. */
-import { settle, type GroupListing } from '@tidelog/client';
+import { hasCode, settle, type GroupListing } from '@tidelog/client';
 import { listOffsets } from './admin-requests.ts';
 import { problemOf, type Problem } from './core/problems.ts';
 import { GroupSync, type ComparedGroup, type ComparedOffset } from './group-sync.ts';
@@ -10,7 +10,7 @@ import type { MirrorOptions } from './options.ts';
  * - `active`: the group has members on the source.
  * - `waiting`: its offsets, or the records before them, are not copied yet.
  * - `ready`: it can start on the target.
- * - `moved`: it has progressed on the target.
+ * - `moved`: it has members or its own offsets on the target.
  */
 export type GroupState = 'active' | 'waiting' | 'ready' | 'moved';
 
@@ -29,16 +29,19 @@ export async function inspectGroups(options: MirrorOptions, inspection: Inspecti
   const { listed, groups, problems } = await new GroupSync(options, inspection.journal).compare(inspection.partitions);
   const withDeletedRecords = await findDeletedRecords(options, inspection, groups, problems);
 
+  const runningOnTarget = await listRunningOnTarget(options);
+
   const states = new Map<string, GroupState>();
   for (const group of groups) {
     if (group.offsets.length === 0) continue;
     const isWaiting = withDeletedRecords.has(group) || !isCopied(group, inspection);
+    const hasMoved = group.hasOwnOffsets || runningOnTarget.has(group.groupId);
     if (isWaiting) states.set(group.groupId, 'waiting');
-    else states.set(group.groupId, hasMoved(group) ? 'moved' : 'ready');
+    else states.set(group.groupId, hasMoved ? 'moved' : 'ready');
   }
 
   const copiedTopics = new Set(inspection.partitions.map(({ source }) => source.topic));
-  const running = await assignedTopics(options, listed);
+  const running = await assignedTopics(options, listed, problems);
   for (const [groupId, topics] of running) {
     // A group can have members but no offsets yet.
     if (states.has(groupId) || topics.some((topic) => copiedTopics.has(topic))) states.set(groupId, 'active');
@@ -57,7 +60,7 @@ async function findDeletedRecords(
   const targetStartOf = await listOffsets(target, partitions, 'earliest', problems);
   const sourceStartOf = await listOffsets(source, partitions, 'earliest', problems);
   const isDeleted = (offset: ComparedOffset): boolean => {
-    if (settingsOf(offset.topic)['cleanup.policy']?.value === 'compact') return false;
+    if (offset.copy.isCutOver || settingsOf(offset.topic)['cleanup.policy']?.value === 'compact') return false;
     const isTranslated = offset.copy.position >= offset.wanted.offset;
     const isOnSource = offset.wanted.offset >= (sourceStartOf(offset) ?? 0);
     const resumesAt = Math.max(offset.wanted.translated, offset.current?.offset ?? 0);
@@ -79,6 +82,7 @@ async function findDeletedRecords(
 function isCopied({ topics, offsets }: ComparedGroup, { waiting, endOf }: Inspection): boolean {
   if (waiting.some(({ topic }) => topics.includes(topic))) return false;
   return offsets.every(({ copy, wanted, history: { last }, isDue }) => {
+    if (copy.isCutOver) return true;
     const hasRecords = copy.position >= Math.min(wanted.offset, endOf(copy.source) ?? Infinity);
     // Until the journal has the last commit, the mirror cannot distinguish the group's own commits from older ones.
     const isInJournal = last?.translated === wanted.translated && last.metadata === wanted.metadata;
@@ -86,14 +90,24 @@ function isCopied({ topics, offsets }: ComparedGroup, { waiting, endOf }: Inspec
   });
 }
 
-function hasMoved({ offsets }: ComparedGroup): boolean {
-  return offsets.some(({ current, wanted }) => current?.offset !== wanted.translated);
+async function listRunningOnTarget({ target }: MirrorOptions): Promise<Set<string>> {
+  // A broker that fails is no obstacle. Its groups are shown as moved once they have committed.
+  const { results } = await settle(target.admin.listGroups());
+  return new Set(runningIds(results));
+}
+
+function runningIds(groups: readonly GroupListing[]): string[] {
+  return groups.filter(({ state }) => state !== 'Empty').map(({ groupId }) => groupId);
 }
 
 /** Returns the assigned topics of each group that has members on the source. */
-async function assignedTopics({ source }: MirrorOptions, listed: readonly GroupListing[]) {
-  const groupIds = listed.filter(({ state }) => state !== 'Empty').map(({ groupId }) => groupId);
-  const { results } = await settle(source.admin.describeConsumerGroups(groupIds));
+async function assignedTopics({ source }: MirrorOptions, listed: readonly GroupListing[], problems: Problem[]) {
+  const groupIds = runningIds(listed);
+  const { results, failures } = await settle(source.admin.describeConsumerGroups(groupIds));
+  for (const [groupId, error] of Object.entries(failures)) {
+    // Such a group was just deleted, or is of another type. Its offsets still show which topics it reads.
+    if (!hasCode(error, 'GROUP_ID_NOT_FOUND')) problems.push(problemOf(`group ${groupId}`, error));
+  }
   const byGroup = new Map<string, string[]>();
   for (const groupId of groupIds) {
     const description = results[groupId];

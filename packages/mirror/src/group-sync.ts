@@ -39,6 +39,8 @@ export interface ComparedGroup {
   /** All topics for which the group has offsets on the source. */
   readonly topics: readonly string[];
   readonly offsets: readonly ComparedOffset[];
+  /** True if the group has committed an offset on the target itself. */
+  readonly hasOwnOffsets: boolean;
 }
 
 interface GroupComparison {
@@ -73,7 +75,7 @@ export class GroupSync {
 
   /** Commits the offsets that are due, and returns the problems of the groups for which that failed. */
   async sync(partitions: readonly MirroredPartition[]): Promise<Problem[]> {
-    const { groups, problems } = await this.compare(partitions);
+    const { groups, problems } = await this.compare(partitions.filter(({ isCopying }) => isCopying));
     for (const { groupId, offsets } of groups) {
       for (const { copy, history, wanted, isDue } of offsets) {
         const next = isDue ? beforeCommit(history, wanted) : { ...history, last: wanted };
@@ -136,7 +138,7 @@ export class GroupSync {
     const copies = new Map<string, MirroredPartition>();
     for (const copy of partitions) {
       const isCurrent = hasTopic(this.#source, copy.source) && hasTopic(this.#target, copy.target);
-      if (isCurrent && copy.isCopying) copies.set(partitionName(copy.source), copy);
+      if (isCurrent && (copy.isCopying || copy.isCutOver)) copies.set(partitionName(copy.source), copy);
     }
     return copies;
   }
@@ -154,10 +156,20 @@ export class GroupSync {
       const wanted = { ...value, translated: copy.translate(value.offset) };
       const current = onTarget[topic]?.[partition];
       const history = this.#journal.get(historyKey(groupId, copy)) ?? { unconfirmed: [] };
-      const isDue = needsCommit(wanted, current, history, copy.checkpoint);
+      const isDue = copy.isCopying && needsCommit(wanted, current, history, copy.checkpoint);
       offsets.push({ topic, partition, copy, wanted, current, history, isDue });
     }
-    return { groupId, topics: Object.keys(onSource), offsets };
+    const hasOwnOffsets = flattenPartitions(onTarget).some((committed) => {
+      const copy = copies.get(partitionName(committed));
+      return copy !== undefined && this.#isOwnOffset(groupId, copy, committed.value);
+    });
+    return { groupId, topics: Object.keys(onSource), offsets, hasOwnOffsets };
+  }
+
+  /** Returns false for the mirror's last commit, and for an offset that is left over from before a rollback. */
+  #isOwnOffset(groupId: string, copy: MirroredPartition, { offset }: OffsetAndMetadata): boolean {
+    const last = this.#journal.get(historyKey(groupId, copy))?.last;
+    return last === undefined ? offset > copy.checkpoint.start : offset !== last.translated;
   }
 
   async #commit({ groupId, offsets }: ComparedGroup): Promise<void> {

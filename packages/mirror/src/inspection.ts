@@ -56,6 +56,9 @@ export async function inspect(options: MirrorOptions): Promise<Inspection> {
   const journal = await new Journal(options).load();
   const endOf = await listOffsets(source, partitionsOn(source, topics), 'latest', problems);
 
+  const wrongPolicy = await journal.checkCleanupPolicy();
+  if (wrongPolicy !== undefined) problems.push(wrongPolicy);
+
   const partitions = await findStarted(options, journal, topics, problems);
   for (const partition of partitions) {
     partition.onInspected(endOf(partition.source), targetEndOf(partition.target));

@@ -4,13 +4,14 @@
  */
 import { hasCode, KafkaError, type Kafka, type KafkaErrorCode, type Producer, type Topic } from '@tidelog/client';
 import { unknownFormat, type Millis, type Uuid } from '@tidelog/core';
+import type { Record } from '@tidelog/protocol';
 import type { Checkpoint, TopicIdPartition } from './core/checkpoint.ts';
 import { MirroredPartition } from './core/mirrored-partition.ts';
 import { journalPrefix } from './core/names.ts';
 import type { CommitHistory } from './core/offset-commits.ts';
 import { OffsetMap } from './core/offset-map.ts';
-import type { Problem } from './core/problems.ts';
-import type { SettingChanges } from './core/topic-settings.ts';
+import { problemOf, type Problem } from './core/problems.ts';
+import { hasCleanupPolicy, type SettingChanges } from './core/topic-settings.ts';
 import type { MirrorOptions } from './options.ts';
 import { PartitionReader } from './partition-reader.ts';
 
@@ -36,6 +37,8 @@ interface Entries {
   version: number;
   /** The process that has claimed the journal. `intervalMs` is absent after a clean stop. */
   owner: { readonly id: Uuid; readonly intervalMs?: Millis };
+  /** The ID of an owner that a cutover is waiting for. */
+  stopRequest: Uuid;
   /** The wall time of the owner's last heartbeat. */
   seenAt: Millis;
   /** The owner's current problems, for `status`. */
@@ -75,6 +78,7 @@ export class Journal {
   readonly #partitions = new Map<string, OpenPartition>();
   readonly #fenced = new AbortController();
   #producer: Producer | undefined;
+  #reader: PartitionReader | undefined;
   #lastWrite: Promise<void> = Promise.resolve();
   /** The write that waits for the one in flight. */
   #nextWrite: Promise<void> | undefined;
@@ -110,6 +114,36 @@ export class Journal {
     const topic = await this.#describe();
     if (topic !== undefined) await this.#read(topic);
     return this;
+  }
+
+  /** Returns the latest value of an entry that another process writes. It skips the new records of all other keys. */
+  async refresh<Key extends 'owner' | 'stopRequest'>(key: Key): Promise<Entries[Key] | undefined> {
+    const wanted = Buffer.from(key);
+    await this.#readNewRecords((record) => {
+      if (record.key?.equals(wanted) === true) this.#entries.set(key, String(record.value));
+    });
+    return this.get(key);
+  }
+
+  /** This is the only write outside a transaction, because beginning one would fence the owner. */
+  async requestStop(ownerId: Uuid): Promise<void> {
+    await using producer = this.#kafka.producer({ allowAutoTopicCreation: false });
+    await producer.send(this.topic, { key: 'stopRequest', value: JSON.stringify(ownerId), partition: 0 });
+  }
+
+  /** Returns a problem if an administrator has given the topic a policy under which retention deletes entries. */
+  async checkCleanupPolicy(): Promise<Problem | undefined> {
+    const existing = await this.#describe();
+    if (existing === undefined) return undefined;
+    try {
+      const settings = await this.#kafka.admin.describeConfig({ topic: this.topic }, { keys: ['cleanup.policy'] });
+      if (!hasCleanupPolicy(settings, 'delete')) return undefined;
+      return problemOf(this.topic, "retention would delete the mirror's state. Set cleanup.policy=compact on it");
+    } catch (error) {
+      // A merge does not need DescribeConfigs, and a migration reports that it is missing when it copies settings.
+      if (hasCode(error, 'TOPIC_AUTHORIZATION_FAILED')) return undefined;
+      throw error;
+    }
   }
 
   async close(): Promise<void> {
@@ -260,14 +294,21 @@ export class Journal {
   }
 
   async #read({ name: topic, topicId }: Topic): Promise<void> {
-    const reader = new PartitionReader(this.#kafka.cluster, { topic, topicId, partition: 0 }, `topic ${topic}`);
-    let record = await reader.next();
-    while (record !== undefined) {
-      this.#setText(String(record.key), record.value?.toString());
-      record = reader.poll() ?? (await reader.next());
-    }
+    this.#reader = new PartitionReader(this.#kafka.cluster, { topic, topicId, partition: 0 }, `topic ${topic}`);
+    await this.#readNewRecords(({ key, value }) => this.#setText(String(key), value?.toString()));
     this.#unsaved.clear();
     const found = this.get('version') ?? version;
     if (found > version) throw new Error(unknownFormat(topic, found));
+  }
+
+  async #readNewRecords(onRecord: (record: Record) => void): Promise<void> {
+    const reader = this.#reader;
+    if (reader === undefined) return;
+    reader.resume();
+    let record = await reader.next();
+    while (record !== undefined) {
+      onRecord(record);
+      record = reader.poll() ?? (await reader.next());
+    }
   }
 }

@@ -14,6 +14,7 @@ import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { groupPrefix } from './core/names.ts';
 import { problemOf, type Problem } from './core/problems.ts';
 import { GroupSync } from './group-sync.ts';
+import { isHandoverRequested } from './handover.ts';
 import { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
 import { Reporter } from './reporter.ts';
@@ -25,6 +26,7 @@ export type Step = () => Promise<readonly Problem[] | void>;
 
 const retryMs: Millis = 1000;
 const reportIntervalMs: Millis = 1000;
+const handoverPollMs: Millis = 1000;
 const stopTimeoutMs: Millis = 5000;
 /** A process that has fenced this one needs a moment to record that it is the owner. */
 const claimMs: Millis = 3000;
@@ -109,7 +111,7 @@ export class Mirror {
     this.journal.fenced.addEventListener('abort', () => this.#ended.resolve());
   }
 
-  /** Resolves when the process is fenced, and rejects after an error that no retry can fix. */
+  /** Resolves when the process is fenced, and rejects at a handover or after an error that no retry can fix. */
   get ended(): Promise<void> {
     return this.#ended.promise;
   }
@@ -131,6 +133,8 @@ export class Mirror {
     await source.cluster.connect(withoutRetries);
     // A merge starts without its target, so that the source retains the records and shows the lag.
     if (!merge) await connectTarget(this.#options, [], withoutRetries);
+    const problem = await this.journal.checkCleanupPolicy();
+    if (problem !== undefined) throw new Error(`${problem.subject}: ${problem.reason}`);
     await this.claim();
 
     this.#repeat('topics', 0, () => this.syncTopics());
@@ -139,6 +143,7 @@ export class Mirror {
     this.#repeat(`group ${groupPrefix}${name}`, retryMs, () => this.#commitProgress());
     this.#repeat('journal', intervalMs, () => this.#heartbeat());
     this.#startReporter();
+    if (!merge) this.#watchForHandover();
   }
 
   /** Stops copying, and saves the progress if the clusters respond in time. */
@@ -231,6 +236,14 @@ export class Mirror {
     const reporter = new Reporter(this.#options, this.journal);
     const run = () => reporter.report(this.partitions, [...this.#problems.values()].flat());
     this.#startTask(new PeriodicTask(this.#world, { intervalMs: reportIntervalMs, run }), reportIntervalMs);
+  }
+
+  #watchForHandover(): void {
+    const run = async (): Promise<void> => {
+      const isRequested = await isHandoverRequested(this.journal, this.#id);
+      if (isRequested && !this.#isStopped) this.#ended.reject(new TakenOverError(this.#options.name));
+    };
+    this.#startTask(new PeriodicTask(this.#world, { intervalMs: handoverPollMs, run }), handoverPollMs);
   }
 
   #startTask(task: PeriodicTask, firstDelayMs: Millis): void {

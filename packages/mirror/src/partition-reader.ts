@@ -13,6 +13,7 @@ export class PartitionReader {
   readonly #side: string;
   #position = 0;
   #logStartOffset = 0;
+  #bytesRead = 0;
   /** Undefined until the offsets are listed, which the reader repeats after a failure. */
   #lastStableOffset: number | undefined;
   #records: Iterator<Record, undefined> | undefined;
@@ -26,6 +27,16 @@ export class PartitionReader {
   /** The reader has skipped any lower offsets that retention deleted before it reached them. */
   get logStartOffset(): number {
     return this.#logStartOffset;
+  }
+
+  /** The size of the batches that the reader has passed. */
+  get bytesRead(): number {
+    return this.#bytesRead;
+  }
+
+  /** Lets a reader that has caught up continue with the records that were written since. */
+  resume(): void {
+    this.#lastStableOffset = undefined;
   }
 
   /** Returns the next record if it has been fetched. This saves a promise per record. */
@@ -86,6 +97,7 @@ export class PartitionReader {
 
   *#recordsOf(fetched: Fetched): Generator<Record, undefined> {
     for (const { header, bytes, isVisible } of fetchedBatches(fetched)) {
+      this.#bytesRead += header.sizeInBytes;
       const records = isVisible ? recordsOf(bytes, header) : [];
       for (const record of records) {
         if (record.offset >= this.#position) yield record;

@@ -4,7 +4,14 @@
  */
 import { routeTo, type Kafka } from '@tidelog/client';
 import { mapConcurrently, zeroUuid } from '@tidelog/core';
-import { AclOperationCode, EndTxn, ErrorCode, Heartbeat, Metadata, type AclOperation } from '@tidelog/protocol';
+import {
+  AclOperationCode,
+  AddPartitionsToTxn,
+  ErrorCode,
+  Heartbeat,
+  Metadata,
+  type AclOperation,
+} from '@tidelog/protocol';
 import { concurrentRequests } from './admin-requests.ts';
 import { groupPrefix, journalPrefix } from './core/names.ts';
 import { problemOf, type Problem } from './core/problems.ts';
@@ -33,11 +40,18 @@ export async function missingPermissions(options: MirrorOptions, topics: string[
   await journalSide.creation(journal);
   await source.group(groupPrefix + name);
   await mapConcurrently(groups, concurrentRequests, (groupId) => target.group(groupId));
-  // Without this permission, the source omits the groups that the mirror may not describe.
   if (!merge) await source.cluster(['DESCRIBE']);
   if (acls) await target.cluster(['ALTER']);
-  await journalSide.transactionalId(journal);
+  await journalSide.transactionalId(journal, journal);
   return problems;
+}
+
+/** Without Describe on the cluster, the source silently omits the groups that the mirror may not describe. */
+export async function checkGroupsVisible({ source, merge }: MirrorOptions): Promise<Problem[]> {
+  const missing: Problem[] = [];
+  if (merge !== true) await new PermissionCheck(source, 'source', missing).cluster(['DESCRIBE']);
+  const reason = 'the source may hide some, which are then not copied. Grant the mirror Describe on that cluster';
+  return missing.length > 0 ? [problemOf('groups', reason)] : [];
 }
 
 /** Checks the permissions on one cluster, and adds the missing ones to a list of problems. */
@@ -87,9 +101,18 @@ class PermissionCheck {
     this.#compare('cluster', needed, response.clusterAuthorizedOperations);
   }
 
-  async transactionalId(transactionalId: string): Promise<void> {
-    const request = { transactionalId, producerId: Number.MAX_SAFE_INTEGER, producerEpoch: 0, committed: false };
-    const { errorCode } = await this.#kafka.cluster.request(routeTo.anyBroker, EndTxn, request, acceptErrorCodes);
+  /** Names a partition that does not exist. Unlike an unknown producer, that causes no warning on the broker. */
+  async transactionalId(transactionalId: string, topic: string): Promise<void> {
+    const request = {
+      v3AndBelowTransactionalId: transactionalId,
+      v3AndBelowProducerId: Number.MAX_SAFE_INTEGER,
+      v3AndBelowProducerEpoch: 0,
+      v3AndBelowTopics: [{ name: topic, partitions: [2 ** 31 - 1] }],
+      transactions: [],
+    };
+    const options = { ...acceptErrorCodes, maxVersion: 3 };
+    const response = await this.#kafka.cluster.request(routeTo.anyBroker, AddPartitionsToTxn, request, options);
+    const errorCode = response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]?.partitionErrorCode;
     if (errorCode === ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) {
       this.#report(`transactional ID ${transactionalId}`, ['WRITE']);
     }

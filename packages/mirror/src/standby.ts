@@ -4,11 +4,13 @@ import { concurrentRequests } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, problemOf, type Findings, type Problem } from './core/problems.ts';
 import { completeCutover } from './cutover.ts';
+import { requestHandover } from './handover.ts';
 import { areCutOver, changedOffsets, lostOffsets } from './inspection.ts';
 import { Journal } from './journal.ts';
 import { Leader, withLeader } from './leader.ts';
 import { TakenOverError } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
+import { checkPrincipals } from './principals.ts';
 import { isSelected } from './topic-selection.ts';
 
 interface Standby {
@@ -35,6 +37,7 @@ export async function forceCutOver(options: MirrorOptions): Promise<Findings> {
   if (problems.length > 0) return findingsOf(problems, warnings);
   if (pendingTopics.length === 0) return findingsOf([], [...warnings, problemOf(options.name, 'already cut over')]);
 
+  await requestHandover(options, unclaimed);
   const journal = new Journal(options);
   try {
     await journal.claim({ id: randomUuid(options.target.cluster.world.random) });
@@ -91,10 +94,12 @@ async function promote(options: MirrorOptions, journal: Journal): Promise<Findin
   });
   await completeCutover(options, journal, pendingTopics, pending);
 
+  // Without the source, only the copied ACLs name its users.
+  const principals = await checkPrincipals(options.target, options.target);
   const reason =
     "offsets that applications have stored can be beyond the copy. Delete Kafka Streams' state directories, and " +
     "limit other stored offsets to the target's end offsets (docs/start/migrating-from-kafka.md#standby-clusters)";
-  return findingsOf([], [...warnings, problemOf(options.name, reason)]);
+  return findingsOf([], [...warnings, problemOf(options.name, reason), ...principals]);
 }
 
 /** Returns the target offset after the mirror's last batch. Applications may already have written beyond it. */

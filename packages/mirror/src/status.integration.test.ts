@@ -39,3 +39,21 @@ test.concurrent('a mirror that has missed its heartbeat counts as stopped', asyn
   mirror.skip(61_000);
   expect(await mirror.status()).toMatchObject({ state: 'stopped', problems: ['test: the mirror is not running'] });
 });
+
+test.concurrent('a group has moved if it has advanced on a partition without a source offset', async () => {
+  await using mirror = await TestMirror.create({ partitions: 2 });
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 1: 0 } });
+  await mirror.copy();
+  await mirror.target.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1 } });
+  expect(await groupState(mirror)).toBe('moved');
+});
+
+test.concurrent('a group has moved once it has members on the target, also after the cutover', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1 } });
+  await mirror.cutOver();
+  expect(await groupState(mirror)).toBe('ready');
+  await using consumer = mirror.target.consumer({ topics: ['orders'], group: 'billing', commit: 'manual' });
+  await new Promise((resolve) => void consumer.run(resolve));
+  expect(await groupState(mirror)).toBe('moved');
+});

@@ -12,6 +12,7 @@ import {
 } from './inspection.ts';
 import { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
+import { checkGroupsVisible } from './permissions.ts';
 import { inspectStandby } from './standby.ts';
 
 export interface MirrorStatus extends Findings {
@@ -39,6 +40,7 @@ export async function mirrorStatus(options: MirrorOptions): Promise<MirrorStatus
   const problems = [...currentProblems(inspection), ...groupProblems];
   if (inspection.state === 'stopped') problems.push(problemOf(options.name, 'the mirror is not running'));
 
+  const hiddenGroups = await checkGroupsVisible(options);
   const partitions = describePartitions(inspection);
   return {
     state: inspection.state,
@@ -46,7 +48,7 @@ export async function mirrorStatus(options: MirrorOptions): Promise<MirrorStatus
     lost: sumOf(partitions, ({ lost }) => lost),
     partitions,
     groups,
-    ...findingsOf(problems, inspection.warnings),
+    ...findingsOf(problems, [...inspection.warnings, ...hiddenGroups]),
   };
 }
 

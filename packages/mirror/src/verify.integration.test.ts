@@ -85,3 +85,65 @@ test.concurrent('verify waits for a running mirror, unless it has stalled', asyn
   expect(stalled.problems).toEqual(lines(/^orders-0: the last records are missing/));
   expect(await mirror.verify({ onProgress: () => rejected.remove() })).toMatchObject({ records: 4, problems: [] });
 });
+
+test.concurrent.each(['delete', 'compact,delete'])(
+  'retention.bytes does not explain an emptied target with %s',
+  async (policy) => {
+    const records = letters('abc').map((record) => ({ ...record, value: 'x'.repeat(1000) }));
+    await using mirror = await TestMirror.copied({
+      records,
+      config: { 'retention.bytes': 2000, 'cleanup.policy': policy },
+    });
+    await mirror.target.admin.deleteRecords({ orders: { 0: 1 } });
+    expect(await mirror.verify()).toMatchObject({ problems: [], warnings: expired });
+    await mirror.target.admin.deleteRecords({ orders: { 0: 3 } });
+    expect(await mirror.verify()).toMatchObject({ problems: missing, warnings: [] });
+  },
+);
+
+test.concurrent('retention.bytes does not explain a deletion from a smaller log', async () => {
+  await using mirror = await TestMirror.copied({ config: { 'retention.bytes': 1_000_000 } });
+  await mirror.target.admin.deleteRecords({ orders: { 0: 1 } });
+  expect(await mirror.verify()).toMatchObject({ problems: missing });
+});
+
+test.concurrent('verify compares the settings before and after the cutover', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.source.admin.alterConfig({ topic: 'orders' }, { 'retention.ms': -1 });
+  expect(await mirror.verify()).toMatchObject({
+    problems: ['orders: retention.ms is 604800000 on the target instead of -1'],
+  });
+  await mirror.cutOver();
+  await mirror.target.admin.alterConfig({ topic: 'orders' }, { 'max.message.bytes': 8_388_608 });
+  expect(await mirror.verify()).toMatchObject({ problems: lines(/^orders: max.message.bytes is 8388608/) });
+});
+
+test.concurrent('verify compares the group offsets before and after the cutover', async () => {
+  await using mirror = await TestMirror.copied();
+  const verifyAt = async (side: 'source' | 'target', offset: number) => {
+    await mirror[side].admin.alterConsumerGroupOffsets('billing', { orders: { 0: offset } });
+    return await mirror.verify();
+  };
+  expect(await verifyAt('source', 2)).toMatchObject({ problems: lines(/^group billing: .*orders-0 is missing/) });
+  await mirror.copy();
+  expect(await verifyAt('source', 1)).toMatchObject({ problems: lines(/is 2 on the target instead of 1/) });
+  expect(await verifyAt('source', 2)).toMatchObject({ problems: [], warnings: [] });
+  expect(await verifyAt('target', 1)).toMatchObject({ problems: lines(/is 1 on the target instead of 2/) });
+  expect(await verifyAt('target', 4)).toMatchObject({ problems: lines(/is 4 on the target instead of 2/) });
+  expect(await verifyAt('target', 3)).toMatchObject({ problems: [], warnings: lines(/only if the group has moved/) });
+  await mirror.cutOver();
+  expect(await mirror.verify()).toMatchObject({ problems: [], warnings: [] });
+  expect(await verifyAt('target', 1)).toMatchObject({ problems: lines(/is 1 on the target instead of 2/) });
+});
+
+test.concurrent('verify gives a running mirror time to copy a group offset', async () => {
+  await using mirror = await TestMirror.create();
+  mirror.start();
+  await mirror.caughtUp();
+  const rejected = mirror.to.intercept({ api: 'OffsetCommit', error: 'COORDINATOR_LOAD_IN_PROGRESS' });
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
+  expect(await mirror.verify({ onProgress: () => mirror.skip(8000) })).toMatchObject({
+    problems: lines(/^group billing/),
+  });
+  expect(await mirror.verify({ onProgress: () => rejected.remove() })).toMatchObject({ problems: [] });
+});

@@ -1,4 +1,4 @@
-/** `tidelog mirror verify`: compares every record of the source with its copy on the target. */
+/** `tidelog mirror verify`: compares the records, topic settings and group offsets of the two clusters. */
 import { counted, mapConcurrently, must, sleep, sumOf, type Millis } from '@tidelog/core';
 import type { Record } from '@tidelog/protocol';
 import { listOffsets } from './admin-requests.ts';
@@ -8,6 +8,7 @@ import { RecordComparison } from './core/record-comparison.ts';
 import { inspect, type Inspection } from './inspection.ts';
 import type { MirrorOptions } from './options.ts';
 import { PartitionReader } from './partition-reader.ts';
+import { verifyMetadata } from './verify-metadata.ts';
 
 interface Verification extends Findings {
   /** The count of records that are equal on both sides. */
@@ -26,8 +27,9 @@ const recordsPerReport = 10_000;
  */
 export async function verifyMirror(options: MirrorOptions): Promise<Verification> {
   const inspection = await awaitRecords(options);
-  const problems = [...inspection.problems];
-  const warnings = [...inspection.warnings];
+  const metadata = await verifyMetadata(options, inspection);
+  const problems = [...inspection.problems, ...metadata.problems];
+  const warnings = [...inspection.warnings, ...metadata.warnings];
 
   const progress = new Progress(options, inspection.partitions.length);
   await mapConcurrently(inspection.partitions, concurrentPartitions, async (partition) => {
@@ -106,9 +108,10 @@ async function readInStep(
   }
   await readLaterRecords(source, original, comparison);
   await readLaterRecords(target, copy, comparison);
+  comparison.onTargetSize(target.bytesRead);
 }
 
-/** A record that was written during the verification can be the reason why compaction has removed an earlier one. */
+/** A record that was written during the verification can be the reason why an earlier one is gone. */
 async function readLaterRecords(reader: PartitionReader, first: Record | undefined, comparison: RecordComparison) {
   let record = first;
   while (record !== undefined && comparison.needsLaterRecords) {

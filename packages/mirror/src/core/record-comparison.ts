@@ -17,6 +17,8 @@ export class RecordComparison {
   readonly #unexplained = new Map<string, string>();
   #failure: string | undefined;
   #hasExpired = false;
+  /** The first deleted record that only retention.bytes can explain. That depends on the size of the remaining ones. */
+  #deletedBySize: string | undefined;
 
   constructor(partition: MirroredPartition, settings: Settings) {
     this.#partition = partition;
@@ -33,7 +35,7 @@ export class RecordComparison {
 
   /** True if the result depends on the records that follow. */
   get needsLaterRecords(): boolean {
-    return !this.hasFailed && this.#unexplained.size > 0;
+    return !this.hasFailed && (this.#unexplained.size > 0 || this.#deletedBySize !== undefined);
   }
 
   /** True if the target has rightly deleted records that the source still has. */
@@ -43,7 +45,7 @@ export class RecordComparison {
 
   /** The first difference, once all records were read. */
   get difference(): string | undefined {
-    return this.#failure ?? this.#unexplained.values().next().value;
+    return this.#failure ?? this.#deletedBySize ?? this.#unexplained.values().next().value;
   }
 
   onPair(original: Record, copy: Record): void {
@@ -57,8 +59,10 @@ export class RecordComparison {
     // A pruned map translates old offsets to its first number, which is below the target's log start offset.
     const targetOffset = this.#partition.translate(original.offset);
     const isDeleted = this.#hasRetention && targetOffset < targetStart;
-    if (isDeleted && (this.#predatesRollback(targetOffset) || this.#mayExpire(original, now))) this.#hasExpired = true;
-    else this.#onUnmatched(original, `the record at source offset ${original.offset} is missing on the target`);
+    if (!isDeleted) this.#onUnmatched(original, describeMissing(original));
+    else if (this.#predatesRollback(targetOffset) || this.#isTooOld(original, now)) this.#hasExpired = true;
+    else if (this.#retentionBytes >= 0) this.#deletedBySize ??= describeMissing(original);
+    else this.#onUnmatched(original, describeMissing(original));
   }
 
   onOnlyOnTarget(copy: Record, sourceStart: number): void {
@@ -70,6 +74,16 @@ export class RecordComparison {
   /** Takes a record of either side, which explains why earlier records with its key are gone. */
   onLaterRecord(record: Record): void {
     if (this.#unexplained.size > 0) this.#unexplained.delete(keyOf(record));
+  }
+
+  /** Takes the size of the target's log, once it was read. Retention never leaves less than retention.bytes. */
+  onTargetSize(bytes: number): void {
+    if (this.#deletedBySize === undefined) return;
+    // A reader does not receive the gap batches, and compaction can shrink the log afterward.
+    const minBytes = this.#isCompacted ? Math.min(1, this.#retentionBytes) : this.#retentionBytes / 2;
+    if (bytes < minBytes) return;
+    this.#deletedBySize = undefined;
+    this.#hasExpired = true;
   }
 
   #onUnmatched(record: Record, difference: string): void {
@@ -85,10 +99,13 @@ export class RecordComparison {
     return generation % 2 === 1 && targetOffset < start;
   }
 
-  #mayExpire({ timestamp }: Record, now: Millis): boolean {
-    if (this.#retentionBytes >= 0) return true;
+  #isTooOld({ timestamp }: Record, now: Millis): boolean {
     return this.#retentionMs >= 0 && timestamp + this.#retentionMs < now;
   }
+}
+
+function describeMissing({ offset }: Record): string {
+  return `the record at source offset ${offset} is missing on the target`;
 }
 
 function keyOf({ key }: Record): string {

@@ -1,5 +1,5 @@
 /** A test fixture: two clusters in this process, and the mirror's commands between them. */
-import { Kafka, type RequestEvent } from '@tidelog/client';
+import { Kafka } from '@tidelog/client';
 import { createNodeWorld, silentLogger, type Millis, type World } from '@tidelog/core';
 import { createCluster, type TestCluster, type TopicOptions } from '@tidelog/testing';
 import { expect, vi } from 'vitest';
@@ -29,15 +29,16 @@ export async function eventually(check: () => unknown): Promise<void> {
 export class TestMirror implements AsyncDisposable {
   /** The warnings that the running mirror has logged. */
   readonly warnings: string[] = [];
-  /** The requests that were sent to either cluster. */
-  readonly requests: RequestEvent[] = [];
+  /** The warnings that the first target's broker has logged. */
+  readonly targetWarnings: readonly string[];
   #from: TestCluster;
   #to: TestCluster;
   #options: MirrorOptions;
   #running: { readonly controller: AbortController; readonly ended: Promise<unknown> } | undefined;
   #skippedMs: Millis = 0;
 
-  private constructor(from: TestCluster, to: TestCluster) {
+  private constructor(from: TestCluster, to: TestCluster, targetWarnings: readonly string[]) {
+    this.targetWarnings = targetWarnings;
     this.#from = from;
     this.#to = to;
     const logger = { ...silentLogger, warn: (_: unknown, text: string) => void this.warnings.push(text) };
@@ -47,7 +48,14 @@ export class TestMirror implements AsyncDisposable {
   /** Starts the clusters. The source has the topic `orders`, by default with the records a, b and c. */
   static async create(orders: TopicOptions = {}): Promise<TestMirror> {
     const from = await createCluster({ settings, topics: { orders: { records: letters('abc'), ...orders } } });
-    return new TestMirror(from, await createCluster({ settings }));
+    const targetWarnings: string[] = [];
+    const to = await createCluster({
+      settings,
+      onLog: ({ level, message }) => {
+        if (level === 'warn' || level === 'error') targetWarnings.push(message);
+      },
+    });
+    return new TestMirror(from, to, targetWarnings);
   }
 
   /** Like `create`, and then copies the topic. The mirror is not running afterward. */
@@ -150,7 +158,6 @@ export class TestMirror implements AsyncDisposable {
       brokers: bootstrap,
       world: this.#createWorld(),
       logger: silentLogger,
-      requestListener: { onSent: (event) => void this.requests.push(event) },
       timeoutMs,
       requestTimeoutMs: timeoutMs,
     });

@@ -1,0 +1,47 @@
+import { Chunks, must, zeroUuid } from '@tidelog/core';
+import { buildBatch, recordsOf, type Record } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { firstCheckpoint } from './checkpoint.ts';
+import { MirroredPartition } from './mirrored-partition.ts';
+import { OffsetMap } from './offset-map.ts';
+import { RecordComparison } from './record-comparison.ts';
+import type { Settings } from './topic-settings.ts';
+
+/** Returns a comparison of the offsets 0 to 9, whose records are older than retention.ms at any later time. */
+function comparisonOf(policy: string): RecordComparison {
+  const first = firstCheckpoint({ targetPartition: 0, producerId: 7, sourceStart: 10, targetEnd: 0 }, undefined);
+  const source = { topic: 'orders', topicId: zeroUuid, partition: 0 };
+  const partition = new MirroredPartition(
+    source,
+    zeroUuid,
+    { ...first, copied: 10, planned: 10 },
+    new OffsetMap(0, ['0,0']),
+    {},
+  );
+  const settings = { 'cleanup.policy': { value: policy }, 'retention.ms': { value: '0' } };
+  return new RecordComparison(partition, settings as unknown as Settings);
+}
+
+function record(baseOffset: number, key: string, value: Buffer | null = Buffer.alloc(1)): Record {
+  const [only] = recordsOf(
+    Chunks.of(buildBatch({ baseOffset, records: [{ key: Buffer.from(key), value, timestamp: 0 }] })),
+  );
+  return must(only);
+}
+
+for (const input of ['onOnlyOnSource', 'onOnlyOnTarget'] as const) {
+  test.each([
+    { policy: 'delete', otherStart: 3, isExplained: true },
+    { policy: 'delete', otherStart: 2, isExplained: false },
+    { policy: 'compact', otherStart: 3, isExplained: false },
+    { policy: 'compact', laterKey: 'a', isExplained: true },
+    { policy: 'delete', laterKey: 'a', isExplained: false },
+    { policy: 'compact', value: null, isExplained: true },
+    { policy: 'delete', value: null, isExplained: false },
+  ])(`${input} at offset 2: %j`, ({ policy, otherStart = 0, laterKey = 'b', value, isExplained }) => {
+    const comparison = comparisonOf(policy);
+    comparison[input](record(2, 'a', value), otherStart, 1000);
+    comparison.onPair(record(3, laterKey), record(3, laterKey));
+    expect(comparison.difference === undefined).toBe(isExplained);
+  });
+}
