@@ -24,6 +24,7 @@ import { java } from './support/java.ts';
 import { requireTools } from './support/requirements.ts';
 import { scramConsumers } from './support/scram-consumers.ts';
 import { setup as buildBundle } from './support/shared-bundle.ts';
+import { OrderSink, VisitsApplication } from './support/shop-applications.ts';
 import { waitTimeoutMs } from './support/timeouts.ts';
 
 type Side = 'old' | 'new';
@@ -46,10 +47,12 @@ const poll = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: waitTim
 const resources = new AsyncDisposableStack();
 const orders: string[] = [];
 const consumed = new Map<string, string[]>();
+const sink = new OrderSink();
+let visits: VisitsApplication;
 let directory: string;
 let sides: Record<Side, { readonly bootstrap: string; readonly kafka: Kafka }>;
 
-describe('the migration guide', { ...requireTools('kafka', 'librdkafka'), timeout: 1_200_000 }, () => {
+describe('the migration guide', { ...requireTools('kafka', 'kafka-streams', 'librdkafka'), timeout: 1_200_000 }, () => {
   beforeEach(({ task, skip }) =>
     skip(
       must(task.suite).tasks.some(({ result }) => result?.state === 'fail'),
@@ -68,10 +71,31 @@ describe('the migration guide', { ...requireTools('kafka', 'librdkafka'), timeou
     await consume('old', 250);
   });
 
+  test('Kafka Streams and a sink with its own offsets run on Kafka', async () => {
+    const module = 'org.apache.kafka.common.security.plain.PlainLoginModule';
+    visits = resources.use(
+      new VisitsApplication({
+        'security.protocol': 'SASL_SSL',
+        'ssl.truststore.type': 'PEM',
+        'ssl.truststore.location': join(directory, 'ca.pem'),
+        'sasl.mechanism': 'PLAIN',
+        'sasl.jaas.config': `${module} required username="admin" password="secret";`,
+      }),
+    );
+    await visits.prepare(sides.old);
+    await visits.runAndCheck(sides.old);
+    await sink.read(sides.old, { leaving: 20 });
+  });
+
   test('the dry run names each permission that a migration lacks', () => checkPermissions(forward));
 
   test('migrates from Kafka to Tidelog', async () => {
-    await migrate(forward, '3. Start the mirror');
+    const output = await migrate(forward, '3. Start the mirror');
+    // Only the mirror's own user on the source is missing on the target.
+    expect(output.match(/^Warning: .*/gm)?.filter((line) => !line.includes('has moved'))).toEqual([
+      expect.stringMatching(/^Warning: User:old: cannot authenticate/),
+    ]);
+    expect(await offsetsOn(sides.new.kafka)).toEqual(await offsetsOn(sides.old.kafka));
     await writeOrders(sides.new.kafka);
     await sides.new.kafka.admin.createTopics({
       'shop.refunds': { partitions: 1, config: { 'flush.before.ack': true } },
@@ -80,9 +104,29 @@ describe('the migration guide', { ...requireTools('kafka', 'librdkafka'), timeou
     await consume('new', 750);
   });
 
+  test('Kafka Streams and the sink continue on Tidelog with their stored offsets', async () => {
+    await visits.runAndCheck(sides.new);
+    await sink.read(sides.new, { leaving: 20 });
+    expect(new Set(sink.rows).size).toBe(orders.length - 3 * 20);
+    expect(sink.rows).toHaveLength(orders.length - 3 * 20);
+  });
+
   test('the dry run names each permission that a rollback lacks', () => checkPermissions(back));
 
-  test('migrates back to Kafka', () => migrate(back, 'Rollback'));
+  test('migrates back to Kafka', async () => {
+    await sink.exportOffsets(sides.new, 'shop.sink');
+    const output = await migrate(back, 'Rollback');
+    const changed = /^Warning: (.*): the offsets differ/m.exec(output)?.[1];
+    expect(changed).toMatch(/^shop.orders, shop.plans, shop.reports, \S+changelog, \S+repartition$/);
+  });
+
+  test('Kafka Streams and the sink continue on Kafka after the steps for changed offsets', async () => {
+    visits.deleteStateDirectories();
+    await visits.runAndCheck(sides.old);
+    await sink.importOffsets(sides.old, 'shop.sink');
+    await sink.read(sides.old);
+    expect(sink.rows.toSorted()).toEqual(orders.toSorted());
+  });
 
   test('Java, librdkafka and kafkajs consumers have each received every record once', () => {
     expect([...consumed.keys()]).toEqual(['java', 'librdkafka', 'kafkajs']);
@@ -92,7 +136,7 @@ describe('the migration guide', { ...requireTools('kafka', 'librdkafka'), timeou
   test('the cleanup removes the journal and the group', async () => {
     await grant('new', [{ resourceType: 'TOPIC', resourceName: '_tidelog_mirror_default', operation: 'DELETE' }]);
     await grant('old', [{ resourceType: 'GROUP', resourceName: 'tidelog-mirror-default', operation: 'DELETE' }]);
-    await follow('6. Clean up');
+    await follow('7. Clean up');
     await poll(async () => (await sides.new.kafka.admin.listTopics()).join()).not.toContain('mirror');
     expect(JSON.stringify(await sides.old.kafka.admin.listGroups())).not.toContain('mirror');
   });
@@ -166,7 +210,9 @@ function documentedPermissions(direction: Direction) {
         .toUpperCase();
       const resource = label.includes('Copied') ? shop : { resourceName: label.split('`')[1] ?? 'kafka-cluster' };
       return direction.flatMap((side, column) => {
-        const cell = must(cells[column]);
+        // Only Tidelog keeps offsets.
+        const cell =
+          side === 'new' ? must(cells[column]) : must(cells[column]).replace('`Delete` if it keeps offsets', '');
         if (cell.includes('rollback') && direction === forward) return [];
         return (cell.match(/[A-Z]\w+/g) ?? []).map((name) => {
           const operation = name.replace(/\B[A-Z]/, '_$&').toUpperCase();
@@ -218,7 +264,8 @@ function expectedProblem(role: string, { resourceType, resourceName, operation }
   return `${name}.*missing permission on the ${role}: ${operation}$`;
 }
 
-async function migrate(direction: Direction, heading: string): Promise<void> {
+/** Returns the output of `verify` and `cutover`. */
+async function migrate(direction: Direction, heading: string): Promise<string> {
   const [source, target] = [sides[direction[0]].kafka, sides[direction[1]].kafka];
   const [command] = codeBlocks(page, heading);
   const killed = start(command, direction);
@@ -229,16 +276,20 @@ async function migrate(direction: Direction, heading: string): Promise<void> {
   using mirror = start(command, direction);
   onTestFailed(() => console.log(mirror.output));
   await poll(async () => mirror.output).toMatch(/Copying [1-9]/);
-  await poll(() => follow('4. Move the consumers', direction)).toMatch(/(shop\.\w+ +ready\s+){3}/);
+  await poll(() => follow('5. Move the consumers', direction)).toMatch(/STATE\s+(shop\.\w+ +ready\s+){4,}(?!\s|shop)/);
   await consume(direction[1], direction === forward ? 450 : orders.length - must(consumed.get('java')).length);
-  expect(await follow('4. Move the consumers', direction)).toMatch(/(shop\.\w+ +moved\s+){3}/);
-  expect(await follow('5. Verify and cut over', direction)).toContain('The cutover is complete');
+  expect(await follow('5. Move the consumers', direction)).toMatch(/(shop\.\w+ +moved.*){3}/s);
+  const output = await follow('6. Verify and cut over', direction);
+  expect(output).toContain('The cutover is complete');
   expect(await mirror.exited).toBe(3);
   expect(killed.output + mirror.output).not.toContain('WARN');
   for (const topic of (await source.admin.listTopics()).filter((name) => name.startsWith('shop.'))) {
-    expect(await recordsOf(target, topic)).toEqual(await recordsOf(source, topic));
     expect(await settingsOf(target, topic)).toEqual(await settingsOf(source, topic));
+    // Streams purges this topic, and a rollback to Kafka copies no deletions.
+    if (direction === back && topic.endsWith('-repartition')) continue;
+    expect(await recordsOf(target, topic)).toEqual(await recordsOf(source, topic));
   }
+  return output;
 }
 
 /** Writes deleted records, a tombstone, and an old record that exceeds the default size limit. */
@@ -264,7 +315,7 @@ async function writeHistory(kafka: Kafka): Promise<void> {
   await writeOrders(kafka);
 }
 
-/** Commits 600 records between aborted ones, so that the offsets of the two clusters differ. */
+/** Commits 600 records between aborted ones, so that their offsets have gaps. */
 async function writeOrders(kafka: Kafka): Promise<void> {
   await using producer = kafka.producer({ transactionalId: 'checkout', compression: 'gzip' });
   for (let round = 0; round < 3; round++) {
@@ -296,6 +347,16 @@ async function recordsOf(kafka: Kafka, topic: string): Promise<string[]> {
     .map(({ partition, timestamp, key, value, headers }) =>
       JSON.stringify([partition, timestamp, key, value?.toString('base64'), [...headers]]),
     );
+}
+
+/** Returns the start and end offsets of the shop's partitions, and the offset of each record. */
+async function offsetsOn(kafka: Kafka): Promise<unknown> {
+  const names = (await kafka.admin.listTopics()).filter((name) => name.startsWith('shop.'));
+  const list = (spec: 'earliest' | 'latest') =>
+    kafka.admin.listOffsets(Object.fromEntries(names.map((name) => [name, spec])));
+  await using consumer = kafka.consumer({ topics: names, stopAtEnd: true });
+  const records = await Array.fromAsync(consumer, ({ topic, partition, offset }) => `${topic}-${partition}@${offset}`);
+  return { starts: await list('earliest'), ends: await list('latest'), records: records.sort() };
 }
 
 async function settingsOf({ admin }: Kafka, topic: string): Promise<unknown[]> {
