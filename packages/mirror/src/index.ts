@@ -6,4 +6,4 @@ export { runMirror, TakenOverError } from './mirror.ts';
 export type { MirrorOptions } from './options.ts';
 export { forceCutOver } from './standby.ts';
 export { mirrorStatus, type MirrorStatus } from './status.ts';
-export { verifyMirror } from './verify.ts';
+export { verifyMirror, type Verification } from './verify.ts';

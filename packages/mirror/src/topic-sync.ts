@@ -8,10 +8,10 @@ import { describeProblems, problemOf, type Problem } from './core/problems.ts';
 import {
   differingKeys,
   finalSettings,
-  type SettingChanges,
   gapsKey,
   hasCleanupPolicy,
   settingsDuringCopy,
+  type SettingChanges,
 } from './core/topic-settings.ts';
 import type { Journal } from './journal.ts';
 import { gapSupportOf, LeadingGaps } from './kept-offsets.ts';

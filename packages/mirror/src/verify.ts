@@ -10,7 +10,7 @@ import type { MirrorOptions } from './options.ts';
 import { PartitionReader } from './partition-reader.ts';
 import { verifyMetadata } from './verify-metadata.ts';
 
-interface Verification extends Findings {
+export interface Verification extends Findings {
   /** The count of records that are equal on both sides. */
   readonly records: number;
 }
