@@ -201,3 +201,23 @@ test.concurrent('every command rejects a journal that retention would delete', a
   expect(await mirror.cutOver()).toMatchObject({ problems });
   expect([String(await mirror.start().ended)]).toEqual(problems);
 });
+
+test.concurrent('cutover and verify fail if they cannot list the last stable offsets', async () => {
+  await using mirror = await TestMirror.copied();
+  for (const command of ['verify', 'cutOver'] as const) {
+    // The first request lists the high watermarks.
+    mirror.from.intercept({ api: 'ListOffsets', delayMs: 0, times: 1 });
+    mirror.from.intercept({ api: 'ListOffsets', error: 'TOPIC_AUTHORIZATION_FAILED', times: 1 });
+    expect(await mirror[command]()).toMatchObject({ problems: lines(/^orders-0: .*TOPIC_AUTHORIZATION_FAILED/) });
+  }
+});
+
+test.concurrent('a cutover fails if another process claims the journal', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1 } });
+  const commit = mirror.to.intercept({ api: 'OffsetCommit', error: 'COORDINATOR_LOAD_IN_PROGRESS' });
+  const result = mirror.cutOver().catch((error: unknown) => error);
+  await eventually(() => expect(commit.requests).not.toEqual([]));
+  mirror.start();
+  expect(await result).toBeInstanceOf(TakenOverError);
+});

@@ -70,7 +70,7 @@ test.concurrent('records, start offsets and end offsets are equal after a cutove
   expect(mirror.warnings).toEqual([]);
 });
 
-test.concurrent('the copy of an emptied partition starts at its offset, and the progress counts only records', async () => {
+test.concurrent('an emptied partition keeps its start offset, and the progress counts only records', async () => {
   await using mirror = await TestMirror.create();
   await mirror.source.admin.deleteRecords({ orders: { 0: 3 } });
   const progress: string[] = [];
@@ -88,7 +88,7 @@ test.concurrent('a cutover warns if the target starts later than the source', as
   expect(await mirror.cutOver()).toEqual({ problems: [], warnings: lines(/^orders-0: .*deleted old records/) });
 });
 
-test.concurrent('a gap waits for a leader that lacks the setting, and does not count as a rejected record', async () => {
+test.concurrent('a gap waits for a leader that lacks the setting, instead of counting as rejected', async () => {
   await using mirror = await TestMirror.copied();
   await mirror.target.admin.alterConfig({ topic: 'orders' }, { 'message.offset.gaps.enable': null });
   await transact(mirror);

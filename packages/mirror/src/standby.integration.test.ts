@@ -80,7 +80,7 @@ test.concurrent('the uncopied records are reported, even if applications wrote t
   expect(await textOf(mirror.to)).toBe('0a 1b 2c 3x 4y 5z 6f');
 });
 
-test.concurrent('no change of the returning source affects a promoted topic, or leads to advice to delete it', async () => {
+test.concurrent('a changed source neither affects a promoted topic nor leads to advice to delete it', async () => {
   await using mirror = await TestMirror.create();
   await mirror.from.createTopics({ grown: {} });
   await mirror.copy();

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { eventually, letters, TestMirror } from './testing/test-mirror.ts';
+import { forceCutOver } from './standby.ts';
+import { eventually, letters, lines, TestMirror } from './testing/test-mirror.ts';
 
 async function groupState(mirror: TestMirror): Promise<string | undefined> {
   return (await mirror.status()).groups[0]?.state;
@@ -56,4 +57,27 @@ test.concurrent('a group has moved once it has members on the target, also after
   await using consumer = mirror.target.consumer({ topics: ['orders'], group: 'billing', commit: 'manual' });
   await new Promise((resolve) => void consumer.run(resolve));
   expect(await groupState(mirror)).toBe('moved');
+});
+
+test.concurrent('a journal with missing entries or a newer format is reported', async () => {
+  await using mirror = await TestMirror.copied();
+  const journal = '_tidelog_mirror_test';
+  const entries = await mirror.to.records(journal);
+  const overwrite = (prefix: string, value: string | null) =>
+    mirror.to.produce(journal, [{ key: entries.find(({ key }) => key?.startsWith(prefix))?.key ?? '', value }]);
+  await overwrite('settings/', null);
+  expect(await forceCutOver(mirror.options)).toMatchObject({ problems: lines(/^orders: .*final settings/) });
+  await overwrite('page/', null);
+  await expect(mirror.status()).rejects.toThrow('has lost records');
+  await overwrite('version', '99');
+  await expect(mirror.status()).rejects.toThrow('99');
+});
+
+test.concurrent('a target topic with more partitions does not start', async () => {
+  await using mirror = await TestMirror.create();
+  await mirror.to.createTopics({ orders: { partitions: 2 } });
+  expect(await mirror.status()).toMatchObject({
+    lag: 3,
+    problems: lines(/^orders: .*has 2 partitions/, /not running/),
+  });
 });

@@ -1,6 +1,7 @@
 import { zeroUuid } from '@tidelog/core';
 import { BatchHeader, buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { gapBatch } from './batch-builder.ts';
 import { firstCheckpoint, type Checkpoint } from './checkpoint.ts';
 import { MirroredPartition } from './mirrored-partition.ts';
 import { OffsetMap } from './offset-map.ts';
@@ -140,4 +141,19 @@ test('an abandoned copy ends at the source offset of the first record that the t
   const partition = restarted();
   partition.abandonAfter(4);
   expect(partition.checkpoint).toMatchObject({ copied: 4, planned: 4, nextOffset: 104 });
+});
+
+test('a source that ends before the position, or has an older leader epoch, is reported as truncated', () => {
+  expect(() => restarted().onOutOfRange(0, 99)).toThrow(reasons.truncated);
+  expect(() => restarted().onValidated(2, -1)).toThrow(reasons.truncated);
+});
+
+test('an acknowledgment at another offset shows a foreign record', () => {
+  const response = { baseOffset: 1, logStartOffset: 0 };
+  expect(() => restarted().onAcknowledged(gapBatch(1), response, 0)).toThrow(reasons.foreignWrite);
+});
+
+test('offsets have changed if a record or only the end has another offset', () => {
+  const hasChanged = (copied: number, nextOffset: number) => restarted({ copied, nextOffset }).hasChangedOffsets;
+  expect([hasChanged(100, 110), hasChanged(100, 111), hasChanged(101, 111)]).toEqual([false, true, true]);
 });
