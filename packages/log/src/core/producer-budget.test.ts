@@ -147,3 +147,16 @@ test('an append does not wait for an eviction if producers arrive slowly', async
   await fixture.world.advance(10);
   expect(log.producers.size).toBe(500);
 });
+
+test.for([4500, 8500])('an old history makes way for %i live producers of another log', async (count) => {
+  const { fixture, log, replicate, flood, total } = await limited();
+  fixture.store.producerBudget.setLimit(() => 10_000);
+  const quiet = fixture.log(1);
+  replicate(quiet, batch(['v'], live));
+  await flood(quiet, 50);
+  await flood(log, count, now);
+  for (let partition = 2; partition < 6; partition++) await flood(fixture.log(partition), 1500);
+  expect(log.producers.size).toBe(count);
+  expect(total()).toBeLessThan(Math.max(7500, count + 1000));
+  expect(fixture.append(quiet, batch(['v'], live)).kind).toBe('duplicate');
+});

@@ -9,6 +9,7 @@
  *   half of the limit           if their timestamps are older than producer.id.eviction.idle.ms
  *   what ProducerLimit admits   in any case
  *
+ * If recent producers need the space, the first share shrinks to the size of an uncrowded log.
  * Clients choose the timestamps, so an old timestamp alone never causes an eviction.
  */
 import { sumOf, type Millis } from '@tidelog/core';
@@ -19,6 +20,8 @@ import type { Producers } from './producers.ts';
 
 /** No producer is evicted while at most this part of the limit is in use. */
 const evictionThreshold = 0.5;
+/** Old producers make way for recent ones above this part of the limit, which is below the alert at 80%. */
+const pressureThreshold = 0.7;
 /**
  * The part of the limit that is added before an eviction starts in the background. If as much is added again before it
  * ends, the caller has to wait for an eviction.
@@ -61,7 +64,7 @@ export class ProducerBudget {
   }
 
   get isOverThreshold(): boolean {
-    return sumOf(this.#sizes(), (size) => size) > evictionThreshold * this.#max();
+    return this.#total() > evictionThreshold * this.#max();
   }
 
   /** True if the snapshots that wait for the disk keep so many producers in memory that logs should roll later. */
@@ -136,6 +139,7 @@ export class ProducerBudget {
     const clock = this.#options.clock();
     const isOld = ({ lastTimestamp }: ProducerEntry): boolean => clock.ageOf(lastTimestamp) >= this.#options.idleMs;
     yield* this.#evictBeyond(fairShare(this.#sizes(), evictionThreshold * max), isOld);
+    if (this.#total() > pressureThreshold * max) yield* this.#evictBeyond(crowdedProducers, isOld);
     const sizes = this.#sizes();
     const uncrowded = Math.min(crowdedProducers, fairShare(sizes, max));
     yield* this.#evictBeyond(Math.max(uncrowded, fairShare(sizes, crowdedShare * max)), () => true);
@@ -150,6 +154,10 @@ export class ProducerBudget {
         }
       }
     }
+  }
+
+  #total(): number {
+    return sumOf(this.#sizes(), (size) => size);
   }
 
   /** An offline log does not count, because its producers never expire. */
