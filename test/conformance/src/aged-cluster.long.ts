@@ -44,7 +44,7 @@ test('an aged cluster survives maintenance', { ...requireTools('prometheus'), ti
   await using kafka = new Kafka({ brokers: cluster.bootstrap.split(',') });
   const { admin } = kafka;
   await age(cluster, kafka);
-  await using prometheus = await Prometheus.start(cluster);
+  await using prometheus = await Prometheus.start(cluster, { timing: 'production' });
   await expect.poll(() => prometheus.query('up == 1'), polling).toHaveLength(3);
   const writers = (['events', 'hourly'] as const).map((topic) => {
     const partitions = partitionCounts[topic];
@@ -61,6 +61,7 @@ test('an aged cluster survives maintenance', { ...requireTools('prometheus'), ti
     await admin.alterPartitionReassignments({ [topic]: replicas });
   }
   await expect.poll(() => admin.listPartitionReassignments(), polling).toEqual({});
+  for (const topic of Object.keys(partitionCounts)) await admin.alterConfig({ topic }, { 'min.insync.replicas': 2 });
   for (const read of await readers) expect(read.flat().filter(Number.isNaN).length).toBe(7 * maxProducerIds);
   await expect.poll(() => prometheus.query('tidelog_state_producer_ids_evicted_total > 0'), polling).not.toEqual([]);
 
@@ -105,7 +106,7 @@ test('an aged cluster survives maintenance', { ...requireTools('prometheus'), ti
 async function age(cluster: ProcessCluster, kafka: Kafka): Promise<void> {
   const onTwo = (partitions: number, config: Record<string, number>) => ({
     assignment: Array.from({ length: partitions }, () => [1, 2]),
-    config: { 'retention.ms': -1, ...config },
+    config: { 'retention.ms': -1, 'min.insync.replicas': 1, ...config },
   });
   await kafka.admin.createTopics({
     events: onTwo(partitionCounts.events, { 'index.interval.bytes': 1 }),
