@@ -127,3 +127,11 @@ test('at max.log.segments, a producer cannot skip to the end of a segment and ro
   await append(...gapBatches(2 ** 31), sparseBatch(['a']));
   expect(log.segmentCount).toBe(1);
 });
+
+test.for([false, true])('a segment ages from the gap batch at its start: restart %s', async (restarts) => {
+  const { fixture, append } = await open({ config: { segmentMs: 60_000 } });
+  await append(buildGapBatch({ offsetCount: 10, timestamp: fixture.world.clock.wall() - 60_001 }));
+  const log = restarts ? await fixture.restart() : fixture.log();
+  await fixture.put(log, ['a']);
+  expect(log.activeSegmentOffset).toBe(10);
+});

@@ -3,7 +3,7 @@
  * separately. A batch is indexed when it is written.
  */
 import { DiskError, type DiskFile, type DiskPriority, type OpenMode } from '@tidelog/core';
-import { batchHeaderLength, readBatchHeader } from '@tidelog/protocol';
+import { batchHeaderLength, isGapBatch, readBatchHeader } from '@tidelog/protocol';
 import { Chunks } from '@tidelog/core';
 import { BatchScan } from './batch-scan.ts';
 import { CheckedBytes } from '../core/checked-bytes.ts';
@@ -138,7 +138,7 @@ export class Segment {
 
   /**
    * The largest timestamp of the first batch, from which segment.ms is measured. -1 if there is none, or if the segment
-   * predates this process and the timestamp has not been loaded.
+   * predates this process and the timestamp has not been loaded. A gap batch counts with its base timestamp.
    */
   get firstTimestamp(): number {
     return this.#firstTimestamp ?? -1;
@@ -162,8 +162,8 @@ export class Segment {
   }
 
   /** Updates the segment for an append that was accepted but is not written yet. */
-  onAccepted(bytes: number, maxTimestamp: number): void {
-    if (this.sizeInBytes === 0) this.#firstTimestamp = maxTimestamp;
+  onAccepted(bytes: number, timestamp: number): void {
+    if (this.sizeInBytes === 0) this.#firstTimestamp = timestamp;
     this.sizeInBytes += bytes;
   }
 
@@ -410,7 +410,9 @@ export class Segment {
 }
 
 function firstTimestampIn(head: Buffer): number {
-  return readBatchHeader(Chunks.of(head))?.maxTimestamp ?? -1;
+  const header = readBatchHeader(Chunks.of(head));
+  if (header === undefined) return -1;
+  return isGapBatch(header) ? header.baseTimestamp : header.maxTimestamp;
 }
 
 /** Returns true if the error means that a file does not exist. */
