@@ -233,7 +233,7 @@ export class Journal {
     this.#stagePartitions();
     if (this.#unsaved.size === 0) return;
 
-    const records = Array.from(this.#unsaved, (key) => ({ key, value: this.#entries.get(key) ?? null }));
+    const records = Array.from(this.#unsaved, (key) => ({ key, value: this.#entries.get(key) ?? null, partition: 0 }));
     this.#unsaved.clear();
     try {
       await this.#producer?.transaction((transaction) => transaction.send(this.topic, records));
