@@ -86,7 +86,7 @@ export class CopyRound {
     await this.#forEach(partitions, async (routed) => {
       try {
         const fetched = resultOf(routed.source);
-        routed.partition.onSourceEnd(fetched.lastStableOffset, requestedAt);
+        routed.partition.onSourceEnd(fetched.highWatermark, requestedAt);
         const encoded = this.#context.encoder.encode(fetched, routed.partition);
         this.#plan(routed, encoded, fetched.lastStableOffset);
         bytes += fetched.records?.byteLength ?? 0;

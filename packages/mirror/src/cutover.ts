@@ -75,6 +75,13 @@ export async function completeCutover(
   await journal.publish();
 }
 
+/** A cutover ends the whole mirror, so this returns a warning for each topic that it leaves out. */
+export function unselectedTopics(options: MirrorOptions, journal: Journal): Problem[] {
+  const topics = journal.topics.filter((topic) => !isSelected(options, topic));
+  const reason = 'not part of this cutover. Start the mirror again to continue its copy';
+  return topics.map((topic) => problemOf(topic, reason));
+}
+
 /** Returns the reasons to leave the mirror running. */
 async function checkQuiet(options: MirrorOptions, inspection: Inspection): Promise<Problem[]> {
   await sleep(options.source.cluster.world, quietMs);
@@ -138,7 +145,8 @@ class Takeover {
 
     const revokedAcls = await syncAcls(options, this.#mirror.journal);
     const principals = await checkPrincipals(options.source, options.target);
-    const warnings = [...after.warnings, ...revokedAcls, ...principals, ...this.#unselectedTopics()];
+    const unselected = unselectedTopics(options, this.#mirror.journal);
+    const warnings = [...after.warnings, ...revokedAcls, ...principals, ...unselected];
 
     if (problems.length > 0) {
       const stopped = problemOf(options.name, 'the mirror has stopped. Start it, or repeat the cutover');
@@ -197,11 +205,5 @@ class Takeover {
       this.#filter.clear();
       await sleep(this.#world, pollMs);
     }
-  }
-
-  #unselectedTopics(): Problem[] {
-    const topics = this.#mirror.journal.topics.filter((topic) => !isSelected(this.#options, topic));
-    const reason = 'not part of this cutover. Start the mirror again to continue its copy';
-    return topics.map((topic) => problemOf(topic, reason));
   }
 }

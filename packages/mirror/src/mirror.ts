@@ -15,6 +15,7 @@ import { groupPrefix } from './core/names.ts';
 import { problemOf, type Problem } from './core/problems.ts';
 import { GroupSync } from './group-sync.ts';
 import { isHandoverRequested } from './handover.ts';
+import { areCutOver } from './inspection.ts';
 import { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
 import { Reporter } from './reporter.ts';
@@ -138,7 +139,7 @@ export class Mirror {
     await this.claim();
 
     this.#repeat('topics', 0, () => this.syncTopics());
-    this.#repeat('ACLs', 0, () => syncAcls(this.#options, this.journal));
+    this.#repeat('ACLs', 0, () => this.#syncAcls());
     if (!merge) this.#repeat('groups', retryMs, () => this.syncGroups());
     this.#repeat(`group ${groupPrefix}${name}`, retryMs, () => this.#commitProgress());
     this.#repeat('journal', intervalMs, () => this.#heartbeat());
@@ -170,6 +171,22 @@ export class Mirror {
     return problems;
   }
 
+  /** After a cutover, the source's ACLs serve to keep its clients away, and would do the same on the target. */
+  async #syncAcls(): Promise<Problem[]> {
+    if (this.#options.acls !== true || (await this.#hasCutOverTopic())) return [];
+    return await syncAcls(this.#options, this.journal);
+  }
+
+  /** It checks the target's topics, because a failback deletes those of the source. */
+  async #hasCutOverTopic(): Promise<boolean> {
+    if (this.journal.get('cutOverAt') === undefined) return false;
+    const { cluster } = this.#options.target;
+    const { topics } = this.journal;
+    await cluster.connect({ topics, ...withoutRetries });
+    const existing = topics.flatMap((name) => cluster.metadata.topic(name) ?? []);
+    return existing.some((topic) => areCutOver(this.journal.partitionsInto(topic)));
+  }
+
   /** The heartbeats continue while the source is down, so the age of the copy has its own entries. */
   async #heartbeat(): Promise<void> {
     const recordsCompleteAt = this.#recordsCompleteAt();
@@ -178,14 +195,15 @@ export class Mirror {
     await this.journal.touch();
   }
 
-  /** Returns the time of the partition that lags most, or undefined if any has none. */
+  /** Returns the oldest time of the topic list and the partitions, or undefined if any has none. */
   #recordsCompleteAt(): Millis | undefined {
-    if (this.#topics.waiting.length > 0) return undefined;
+    const topicsCompleteAt = this.#topics.completeAt;
+    if (topicsCompleteAt === undefined) return undefined;
     let oldest: Millis | undefined;
     for (const { completeAt, isCutOver } of this.partitions) {
       if (isCutOver) continue;
       if (completeAt === undefined) return undefined;
-      oldest = Math.min(oldest ?? completeAt, completeAt);
+      oldest = Math.min(oldest ?? topicsCompleteAt, completeAt);
     }
     return oldest;
   }

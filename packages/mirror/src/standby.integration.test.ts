@@ -10,6 +10,17 @@ async function textOf(cluster: TestMirror['to']): Promise<string> {
   return records.map(({ offset, value }) => `${offset}${value}`).join(' ');
 }
 
+/** Waits for several intervals of the running mirror, and returns its journal. */
+async function afterHeartbeats({ options }: TestMirror): Promise<Journal> {
+  const heartbeats = new Set<unknown>();
+  await eventually(async () => {
+    const journal = await new Journal(options).load();
+    heartbeats.add(journal.get('seenAt'));
+    expect(heartbeats.size).toBeGreaterThan(8);
+  });
+  return await new Journal(options).load();
+}
+
 test.concurrent('a standby is promoted without its source, and returns to it later', async () => {
   await using mirror = await TestMirror.create({ config: { 'message.timestamp.type': 'LogAppendTime' } });
   await mirror.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
@@ -110,4 +121,81 @@ test.concurrent('a forced cutover fails if the target has no copy', async () => 
     problems: lines(/none of the copies/),
     warnings: lines(/the copied records/, /^orders: the target no longer lists/),
   });
+});
+
+test.concurrent('the ACL that fences the old cluster does not reach the promoted one', async () => {
+  await using mirror = await TestMirror.copied();
+  await forceCutOver(mirror.options);
+  const write = { principal: 'User:shop', operation: 'WRITE', resourceType: 'TOPIC', resourceName: 'other' } as const;
+  await mirror.source.admin.createAcls([{ ...write, permission: 'DENY' }]);
+  mirror.start({ acls: true });
+  await afterHeartbeats(mirror);
+  await mirror.source.admin.deleteTopics(['orders']);
+  await afterHeartbeats(mirror);
+  expect(await mirror.target.admin.describeAcls()).toEqual([]);
+});
+
+test.concurrent('a standby that is restored after a failback gets ACLs, and the advice for a standby', async () => {
+  await using mirror = await TestMirror.copied();
+  await forceCutOver(mirror.options);
+  mirror.reverse();
+  await mirror.copy();
+  await mirror.cutOver();
+  mirror.reverse();
+  const acl = { principal: 'User:shop', operation: 'READ', resourceType: 'TOPIC', resourceName: 'other' } as const;
+  await mirror.source.admin.createAcls([acl]);
+  mirror.start({ acls: true });
+  await mirror.caughtUp();
+  await eventually(async () => expect(await mirror.target.admin.describeAcls()).toMatchObject([acl]));
+  await mirror.stop();
+
+  await mirror.source.admin.deleteTopics(['orders']);
+  await mirror.from.createTopics({ orders: {} });
+  expect((await mirror.status()).problems[0]).toMatch(/^orders: the source topic was recreated.*to start over/);
+});
+
+test.concurrent.each<[string, (mirror: TestMirror) => Promise<unknown>]>([
+  [
+    'a topic whose settings it may not read',
+    async ({ from, source }) => {
+      await from.createTopics({ secret: { records: letters('x') } });
+      const topic = { resourceType: 'TOPIC', resourceName: 'secret' } as const;
+      await source.admin.createAcls([{ ...topic, principal: 'User:*', operation: 'READ' }]);
+    },
+  ],
+  [
+    'a partition that it cannot add',
+    async ({ to, source }) => {
+      to.intercept({ api: 'CreatePartitions', error: 'POLICY_VIOLATION' });
+      await source.admin.createPartitions({ orders: 2 });
+    },
+  ],
+])('the copy does not count as complete while the mirror lacks %s', async (_, change) => {
+  await using mirror = await TestMirror.copied();
+  await change(mirror);
+  const changedAt = Date.now();
+  mirror.start();
+  const journal = await afterHeartbeats(mirror);
+  expect(journal.get('recordsCompleteAt')).toBeLessThan(changedAt);
+});
+
+test.concurrent('the copy does not count as complete while an open transaction delays other records', async () => {
+  await using mirror = await TestMirror.copied();
+  await using producer = mirror.source.producer({ transactionalId: 'shop' });
+  await producer.transaction(async (transaction) => {
+    await transaction.send('orders', letters('x'));
+    await mirror.from.produce('orders', letters('d'));
+    const acknowledgedAt = Date.now();
+    mirror.start();
+    const journal = await afterHeartbeats(mirror);
+    expect(journal.get('recordsCompleteAt')).toBeLessThan(acknowledgedAt);
+  });
+});
+
+test.concurrent('a forced cutover names the topics that it leaves out', async () => {
+  await using mirror = await TestMirror.create();
+  await mirror.from.createTopics({ later: {} });
+  await mirror.copy();
+  const { warnings } = await forceCutOver({ ...mirror.options, topics: (name) => name === 'orders' });
+  expect(warnings).toContainEqual(expect.stringMatching(/^later: not part of this cutover/));
 });

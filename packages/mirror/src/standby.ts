@@ -3,7 +3,7 @@ import { counted, mapConcurrently, randomUuid, sleep, type Millis } from '@tidel
 import { concurrentRequests } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, problemOf, type Findings, type Problem } from './core/problems.ts';
-import { completeCutover } from './cutover.ts';
+import { completeCutover, unselectedTopics } from './cutover.ts';
 import { requestHandover } from './handover.ts';
 import { areCutOver, changedOffsets, lostOffsets } from './inspection.ts';
 import { Journal } from './journal.ts';
@@ -99,7 +99,10 @@ async function promote(options: MirrorOptions, journal: Journal): Promise<Findin
   const reason =
     "offsets that applications have stored can be beyond the copy. Delete Kafka Streams' state directories, and " +
     "limit other stored offsets to the target's end offsets (docs/start/migrating-from-kafka.md#standby-clusters)";
-  return findingsOf([], [...warnings, problemOf(options.name, reason), ...principals]);
+  return findingsOf(
+    [],
+    [...warnings, problemOf(options.name, reason), ...principals, ...unselectedTopics(options, journal)],
+  );
 }
 
 /** Returns the target offset after the mirror's last batch. Applications may already have written beyond it. */

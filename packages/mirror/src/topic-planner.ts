@@ -114,7 +114,9 @@ export class TopicPlanner {
   #checkMigration(topic: Topic, existing: Topic, { targetEnd, reversed }: PartitionStart): void {
     const copied = this.#journal.get(`topic/${topic.name}`);
     const isSourceRecreated = copied !== undefined && copied.sourceId !== topic.topicId;
-    const isTargetInUse = this.#journal.get('cutOverAt') !== undefined;
+    // A topic that the mirror has filled is not cut over here, even if other topics are, or it was before a rollback.
+    const isCopy = copied?.targetId === existing.topicId;
+    const isTargetInUse = !isCopy && this.#journal.get('cutOverAt') !== undefined;
     if (reversed === undefined) checkEmpty(targetEnd, { isSourceRecreated, isTargetInUse });
     else checkUnchanged(targetEnd, reversed);
 

@@ -1,6 +1,6 @@
 /** Creates the selected topics on the target, copies their settings and starts their partitions. */
 import { hasCode, type AdminOptions, type Topic } from '@tidelog/client';
-import { getOrCreate, mapConcurrently, must, type Uuid } from '@tidelog/core';
+import { getOrCreate, mapConcurrently, must, type Millis, type Uuid } from '@tidelog/core';
 import { concurrentRequests, describeSettings, listOffsets, type SettingsOf } from './admin-requests.ts';
 import { firstCheckpoint } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
@@ -38,6 +38,7 @@ export class TopicSync {
   /** The started partitions of each selected topic. */
   readonly #partitions = new Map<string, MirroredPartition[]>();
   #loggedWarnings: string[] = [];
+  #completeAt: Millis | undefined;
 
   constructor(options: MirrorOptions, journal: Journal) {
     this.#options = options;
@@ -56,10 +57,17 @@ export class TopicSync {
     return [...this.#partitions.keys()].filter((name) => this.#partitions.get(name)?.length === 0);
   }
 
+  /** Each selected partition that the source had at this wall time has started. Undefined after a start. */
+  get completeAt(): Millis | undefined {
+    return this.#completeAt;
+  }
+
   /** Brings the target's topics up to date, and returns the problems of those for which that failed. */
   async sync(attempts: AdminOptions): Promise<Problem[]> {
     const { target, merge = false } = this.#options;
+    const startedAt = target.cluster.world.clock.wall();
     const { names, topics, settingsOf, problems, warnings } = await selectTopics(this.#options, attempts);
+    const hasDescribedAll = problems.length === 0;
     this.#logNewWarnings(warnings);
     this.#forgetUnlisted(new Set(names));
     // The started partitions resume, and report their lag, even if the target is unreachable.
@@ -81,9 +89,14 @@ export class TopicSync {
         problems.push(topicProblem(topic, error));
       }
     });
+    if (hasDescribedAll && topics.every((topic) => this.#hasStarted(topic))) this.#completeAt = startedAt;
     await this.#journal.save();
     const uncopied = await this.#findUncopied(problems);
     return [...problems, ...uncopied];
+  }
+
+  #hasStarted({ name, partitions }: Topic): boolean {
+    return this.#partitions.get(name)?.length === partitions.length;
   }
 
   /** Returns a problem for each partition whose source has records beyond its cutover. */

@@ -116,7 +116,7 @@ export class MirroredPartition {
     return this.#acknowledgedRecords;
   }
 
-  /** The target has all records that were readable on the source at this wall time. Undefined after a start. */
+  /** The target has all records that the source had acknowledged at this wall time. Undefined after a start. */
   get completeAt(): Millis | undefined {
     const milestone = this.#milestone;
     return milestone !== undefined && this.position >= milestone.offset ? milestone.at : this.#completeAt;
@@ -288,7 +288,7 @@ export class MirroredPartition {
 
   // Step 3: plan the fetched records.
 
-  /** Takes the last stable offset from the response to a Fetch request that was sent at a wall time. */
+  /** Takes the high watermark from the response to a Fetch request that was sent at a wall time. */
   onSourceEnd(offset: number, at: Millis): void {
     if (this.#milestone !== undefined && this.position < this.#milestone.offset) return;
     this.#completeAt = this.#milestone?.at;
