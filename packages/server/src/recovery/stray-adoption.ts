@@ -73,6 +73,8 @@ async function copy(world: World, segments: readonly string[], log: PartitionLog
     const endOffset = log.nextOffset;
     await log.flush();
     if (log.logEndOffset < endOffset) throw new StorageError(`failed to write to ${log.path}: free some disk space`);
+    // This is the only replica, so the records are committed. The log would otherwise keep every ended transaction.
+    log.updateHighWatermark(endOffset);
   };
   let corruptBatches = 0;
   let unflushed = 0;

@@ -1,9 +1,10 @@
 import { dirname } from 'node:path';
 import { must } from '@tidelog/core';
+import { Producers } from '@tidelog/log';
 import { diagnoseNode, type Finding, type NodeReport } from '@tidelog/operations';
-import { DescribeNode } from '@tidelog/protocol';
+import { buildBatch, buildEndTxnMarker, DescribeNode } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';
 
 async function startWithRecords(size: number): Promise<BackedUpCluster> {
@@ -47,4 +48,24 @@ test('the health report lists a stray with its size and the command that removes
   ]);
   disk.removeDirectory(stray);
   expect(await strayFindings(cluster)).toEqual([]);
+});
+
+test('an adoption does not keep its ended transactions in memory', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  await cluster.kafka.admin.createTopics({ orders: { partitions: 1 } });
+  await cluster.kafka.admin.listOffsets({ orders: 'latest' });
+  const stray = `${must(cluster.node().store.get('orders', 0)).path}.abc-stray`;
+  await cluster.stop(1);
+  const producer = { producerId: 7, producerEpoch: 0 };
+  const records = [{ key: null, value: Buffer.from('v'), timestamp: 1 }];
+  const batches = [
+    buildBatch({ ...producer, baseSequence: 0, isTransactional: true, records }),
+    buildEndTxnMarker({ ...producer, baseOffset: 1, coordinatorEpoch: 0, committed: true, timestamp: 1 }),
+  ];
+  cluster.disk(1).makeDirectory(stray);
+  cluster.disk(1).replaceFile(`${stray}/00000000000000000000.log`, Buffer.concat(batches));
+  const onMarker = vi.spyOn(Producers.prototype, 'onMarker');
+  onTestFinished(() => onMarker.mockRestore());
+  expect(await cluster.adopt(stray, 'orders')).toMatchObject({ endOffset: 2, abortedTransactions: 0 });
+  expect(onMarker.mock.contexts).toMatchObject([{ unstable: [] }]);
 });
