@@ -160,3 +160,27 @@ test.for([4500, 8500])('an old history makes way for %i live producers of anothe
   expect(total()).toBeLessThan(Math.max(7500, count + 1000));
   expect(fixture.append(quiet, batch(['v'], live)).kind).toBe('duplicate');
 });
+
+const hourMs = 3_600_000;
+
+test.for([
+  { name: 'a large snapshot', hours: 169 },
+  { name: 'a small snapshot', producers: 999, hours: 1 },
+  { name: 'records that outgrow the snapshot', valueBytes: 10_000, hours: 5 },
+  { name: 'a retention of 30 days', config: { retentionMs: 720 * hourMs }, hours: 15 },
+  { name: 'a compaction deadline', config: { cleanupPolicy: ['compact'], maxCompactionLagMs: 2 * hourMs }, hours: 3 },
+  { name: 'live traffic', pauseMs: hourMs, hours: 1 },
+] as const)('with $name, a segment takes $hours of the hourly batches', async (scenario) => {
+  const { producers = 1000, valueBytes = 1, pauseMs = 0, config, hours } = scenario;
+  const { fixture, log, replicate, flood } = await limited();
+  fixture.store.producerBudget.setLimit(() => Infinity);
+  await flood(log, producers);
+  log.roll();
+  log.reconfigure({ ...log.config, segmentMs: hourMs - 1, retentionMs: -1, ...config });
+  for (let hour = 0; hour <= hours; hour++) {
+    replicate(log, batch(['v'.repeat(valueBytes)], { timestamp: old + hour * hourMs }));
+    await fixture.write();
+    if (pauseMs > 0) await fixture.world.advance(pauseMs);
+  }
+  expect(log.segments().map(({ baseOffset }) => baseOffset)).toEqual([0, producers, producers + hours]);
+});

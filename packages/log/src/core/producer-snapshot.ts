@@ -21,7 +21,7 @@ import {
 } from './producer-entry.ts';
 
 const headerBytes = 10;
-const entryBytes = 46;
+export const entryBytes = 46;
 
 /** Encodes a snapshot incrementally, because a partition may have hundreds of thousands of producers. */
 export class SnapshotEncoder {

@@ -1,7 +1,14 @@
 /** Decides when to roll a new active segment. */
 import type { LogConfig } from './log-config.ts';
+import { entryBytes } from './producer-snapshot.ts';
 
 const int32Max = 0x7fff_ffff;
+/** A snapshot of fewer producers never delays a roll. */
+const largeSnapshotProducers = 1000;
+/** The longest time span of a segment whose roll a large snapshot delays. It is the default of segment.ms. */
+const extendedSpanMaxMs = 7 * 86_400_000;
+/** That span is also at most this part of retention.ms, because a segment expires only with its newest record. */
+const extendedSpanPerRetention = 0.02;
 
 /** The state of the active segment, including accepted batches that are not written yet. */
 export interface ActiveSegment {
@@ -14,6 +21,8 @@ export interface ActiveSegment {
   readonly jitterMs: number;
   readonly indexEntries: number;
   readonly timeIndexEntries: number;
+  /** The number of producers in the snapshot that a roll would write. */
+  readonly producerCount: number;
 }
 
 export interface Incoming {
@@ -30,11 +39,24 @@ export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: Lo
   const age = knowsTime ? incoming.maxTimestamp - active.firstTimestamp : wallNow - active.createdAt;
   // The active segment is never compacted, so it must roll within max.compaction.lag.ms (KIP-354).
   const lagMax = config.cleanupPolicy.includes('compact') ? config.maxCompactionLagMs : Infinity;
-  if (age > Math.min(config.segmentMs - active.jitterMs, lagMax)) return true;
+  if (age > Math.min(maxSpanMs(active, config, wallNow), lagMax)) return true;
   return (
     active.indexEntries >= Math.floor(config.segmentIndexBytes / 8) ||
     active.timeIndexEntries >= Math.floor(config.segmentIndexBytes / 12) - 1
   );
+}
+
+/**
+ * Returns the time span that a segment's records may cover. A replica that copies a history passes segment.ms with
+ * every fetch, and has all producers of that history. Its snapshots would then be far larger than its records.
+ */
+function maxSpanMs(active: ActiveSegment, { segmentMs, retentionMs }: LogConfig, wallNow: number): number {
+  const { producerCount, sizeInBytes, createdAt, jitterMs } = active;
+  const configured = segmentMs - jitterMs;
+  const isSnapshotLarge = producerCount >= largeSnapshotProducers && producerCount * entryBytes > sizeInBytes;
+  if (!isSnapshotLarge || wallNow - createdAt > configured) return configured;
+  const retentionBound = retentionMs < 0 ? Infinity : extendedSpanPerRetention * retentionMs;
+  return Math.max(configured, Math.min(extendedSpanMaxMs, retentionBound));
 }
 
 /** The size at which a segment rolls even at max.log.segments. It is the default of segment.bytes. */
