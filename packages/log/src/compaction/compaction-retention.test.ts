@@ -1,5 +1,6 @@
 /** Tests a cleaning while segments are deleted from the start of the log. */
-import { must, SeededRandom } from '@tidelog/core';
+import { Chunks, must, SeededRandom } from '@tidelog/core';
+import { buildEndTxnMarker } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { CompactionModel, latestOf, readBack } from '../testing/compaction-model.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
@@ -57,4 +58,24 @@ test('a throttled cleaning overtakes retention that keeps deleting the first seg
   }
   expect(await world.run(cleaned)).toBe(true);
   await expectCompacted();
+});
+
+test('a committed transaction is compacted after the deletion of an earlier abort marker of its producer', async () => {
+  const { fixture, log, deleteBelow } = await filled(1, 0);
+  const producer = { producerId: 7, producerEpoch: 0 };
+  const record = { key: Buffer.from('k'), value: Buffer.from('v'), timestamp: fixture.world.clock.wall() };
+  const records = [record, record];
+  for (const [index, committed] of [false, true].entries()) {
+    await fixture.put(log, [], { ...producer, baseSequence: 2 * index, isTransactional: true, records });
+    const marker = buildEndTxnMarker({ ...producer, coordinatorEpoch: 0, committed, timestamp: record.timestamp });
+    fixture.append(log, Chunks.of(marker), { origin: 'coordinator' });
+    await fixture.write();
+    log.roll();
+  }
+  log.updateHighWatermark(6);
+  await fixture.world.run(log.flush());
+  await fixture.world.advance(1);
+  const clean = (): Promise<boolean> => fixture.store.cleaner.cleanFilthiest();
+  await fixture.world.interleave(0, clean, () => deleteBelow(3));
+  expect((await readBack(fixture, log)).entries).toMatchObject([{ offset: 4 }]);
 });
