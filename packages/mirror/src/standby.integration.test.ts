@@ -52,7 +52,11 @@ test.concurrent('a standby is promoted without its source, and returns to it lat
     'max.message.bytes': { value: '1048588' },
     'message.offset.gaps.enable': { value: 'false' },
   });
-  expect(await mirror.status({ source })).toMatchObject({ state: 'cut-over', problems: [] });
+  expect(await mirror.status({ source })).toMatchObject({
+    state: 'cut-over',
+    problems: [],
+    warnings: lines(age, /If it returns/),
+  });
   expect(await forceCutOver(mirror.options)).toEqual({ problems: [], warnings: lines(age, /already cut over/) });
 
   await mirror.to.produce('orders', letters('x'));
