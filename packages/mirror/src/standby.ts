@@ -73,9 +73,8 @@ export async function inspectStandby(options: MirrorOptions, journal: Journal): 
     if (areCutOver(copies)) continue;
     pendingTopics.push(name);
     if (journal.get(`settings/${name}`) === undefined) {
-      problems.push(
-        problemOf(name, 'an older mirror has not saved its final settings. Set them with "tidelog configs"'),
-      );
+      const advice = 'After the cutover, set max.message.bytes and message.timestamp.* with "tidelog configs"';
+      warnings.push(problemOf(name, `an older mirror has not saved its final settings. ${advice}`));
     }
   }
   if (pendingTopics.length === 0 && partitions.length === 0) {
@@ -92,7 +91,8 @@ async function promote(options: MirrorOptions, journal: Journal): Promise<Findin
   await mapConcurrently(pending, concurrentRequests, async (partition) => {
     partition.abandonAfter(await findEndOfCopy(options, partition));
   });
-  await completeCutover(options, journal, pendingTopics, pending);
+  const withSettings = pendingTopics.filter((topic) => journal.get(`settings/${topic}`) !== undefined);
+  await completeCutover(options, journal, withSettings, pending);
 
   // Without the source, only the copied ACLs name its users.
   const principals = await checkPrincipals(options.target, options.target);
