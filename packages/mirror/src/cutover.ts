@@ -9,11 +9,11 @@ import { inspectGroups, type GroupState } from './group-status.ts';
 import { requestHandover } from './handover.ts';
 import { checkSourceReachable, inspect, type Inspection } from './inspection.ts';
 import type { Journal } from './journal.ts';
-import { alignStartOffsets } from './kept-offsets.ts';
 import { Mirror, TakenOverError, type Step } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
 import { checkGroupsVisible } from './permissions.ts';
 import { checkPrincipals } from './principals.ts';
+import { alignStartOffsets } from './start-offsets.ts';
 import { isSelected } from './topic-selection.ts';
 
 /** The group states that prevent a cutover, each with its reason. */
@@ -153,10 +153,10 @@ class Takeover {
       return findingsOf([...problems, stopped], warnings);
     }
     const partitions = this.#mirror.partitions.filter(({ isCopying }) => isCopying);
-    const laterStarts = await alignStartOffsets(options, partitions, after.settingsOf);
+    const differentStarts = await alignStartOffsets(options, partitions, after);
     const topics = new Set(partitions.map(({ source }) => source.topic));
     await completeCutover(options, this.#mirror.journal, topics, partitions);
-    return findingsOf([], [...warnings, ...laterStarts]);
+    return findingsOf([], [...warnings, ...differentStarts]);
   }
 
   /** Returns the problems of the first step that fails. */

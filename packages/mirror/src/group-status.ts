@@ -1,5 +1,5 @@
 /** Decides which consumer groups can move to the target. It changes nothing. */
-import { hasCode, settle, type GroupListing } from '@tidelog/client';
+import { hasCode, settle, type GroupListing, type Kafka } from '@tidelog/client';
 import { listOffsets } from './admin-requests.ts';
 import { problemOf, type Problem } from './core/problems.ts';
 import { GroupSync, type ComparedGroup, type ComparedOffset } from './group-sync.ts';
@@ -41,7 +41,7 @@ export async function inspectGroups(options: MirrorOptions, inspection: Inspecti
   }
 
   const copiedTopics = new Set(inspection.partitions.map(({ source }) => source.topic));
-  const running = await assignedTopics(options, listed, problems);
+  const running = await assignedTopics(options.source, listed, problems);
   for (const [groupId, topics] of running) {
     // A group can have members but no offsets yet.
     if (states.has(groupId) || topics.some((topic) => copiedTopics.has(topic))) states.set(groupId, 'active');
@@ -100,10 +100,10 @@ function runningIds(groups: readonly GroupListing[]): string[] {
   return groups.filter(({ state }) => state !== 'Empty').map(({ groupId }) => groupId);
 }
 
-/** Returns the assigned topics of each group that has members on the source. */
-async function assignedTopics({ source }: MirrorOptions, listed: readonly GroupListing[], problems: Problem[]) {
+/** Returns the assigned topics of each group that has members. */
+export async function assignedTopics({ admin }: Kafka, listed: readonly GroupListing[], problems: Problem[]) {
   const groupIds = runningIds(listed);
-  const { results, failures } = await settle(source.admin.describeConsumerGroups(groupIds));
+  const { results, failures } = await settle(admin.describeConsumerGroups(groupIds));
   for (const [groupId, error] of Object.entries(failures)) {
     // Such a group was just deleted, or is of another type. Its offsets still show which topics it reads.
     if (!hasCode(error, 'GROUP_ID_NOT_FOUND')) problems.push(problemOf(`group ${groupId}`, error));

@@ -1,11 +1,8 @@
-/** Finds out whether the target can keep the source's offsets, and gives its partitions the same log start offsets. */
+/** Finds out whether the target can keep the source's offsets, and deletes the gaps with which such copies begin. */
 import { hasCode, KafkaError, nestPartitions, type AdminOptions, type Kafka } from '@tidelog/client';
-import { errorMessage, must } from '@tidelog/core';
+import { errorMessage } from '@tidelog/core';
 import { offsetGapsFeature } from '@tidelog/protocol';
-import type { SettingsOf } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
-import { reasons, type Problem } from './core/problems.ts';
-import { hasCleanupPolicy } from './core/topic-settings.ts';
 import type { MirrorOptions } from './options.ts';
 
 /** Gaps are `disabled` on an upgraded Tidelog cluster until its feature level is raised, and `unsupported` on Kafka. */
@@ -48,31 +45,4 @@ export class LeadingGaps {
     }
     for (const { copy, offset } of deletions) this.#deletedUntil.set(copy, offset);
   }
-}
-
-/** Deletes the copies of the records that the source has deleted. Returns a warning where the target starts later. */
-export async function alignStartOffsets(
-  { source, target }: MirrorOptions,
-  partitions: readonly MirroredPartition[],
-  settingsOf: SettingsOf,
-): Promise<Problem[]> {
-  const copies = partitions.filter(
-    (copy) => copy.keepsOffsets && hasCleanupPolicy(settingsOf(copy.source.topic), 'delete'),
-  );
-  const names = copies.map((copy) => copy.source);
-  const earliest = nestPartitions(names, () => 'earliest' as const);
-  const targetStarts = await target.admin.listOffsets(earliest);
-  const sourceStarts = await source.admin.listOffsets(earliest);
-
-  const deletions = [];
-  const warnings: Problem[] = [];
-  for (const copy of copies) {
-    const { topic, partition } = copy.source;
-    const sourceStart = must(sourceStarts[topic]?.[partition]);
-    const targetStart = must(targetStarts[topic]?.[partition]);
-    if (targetStart < sourceStart) deletions.push({ topic, partition, offset: sourceStart });
-    if (targetStart > sourceStart) warnings.push(copy.problemOf(reasons.expired));
-  }
-  if (deletions.length > 0) await target.admin.deleteRecords(nestPartitions(deletions, ({ offset }) => offset));
-  return warnings;
 }

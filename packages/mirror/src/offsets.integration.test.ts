@@ -100,3 +100,50 @@ test.concurrent('a gap waits for a leader that lacks the setting, instead of cou
   await mirror.caughtUp();
   expect(mirror.warnings.join()).not.toContain('was rejected');
 });
+
+const unread = lines(/^orders-0: the target keeps records .*group \w+ has yet to read/);
+
+test.concurrent.each<[string, number, unknown[], (mirror: TestMirror) => unknown]>([
+  ['a group that has not moved', 3, [], () => undefined],
+  ['a moved group without lag', 3, [], ({ target }) => commit(target, 'billing', 3)],
+  ['a lagging moved group', 2, unread, ({ target }) => commit(target, 'billing', 2)],
+  ['a group that only the target has', 1, unread, ({ target }) => commit(target, 'audit', 1)],
+  ['a moved member without a commit', 1, unread, ({ target }) => join(target, 'billing')],
+  ['a new member without a commit', 0, unread, ({ target }) => join(target, 'audit')],
+  ['a share group', 1, unread, ({ target }) => target.admin.alterShareGroupOffsets('mailers', { orders: { 0: 1 } })],
+  [
+    'unreadable groups',
+    0,
+    lines(/^orders-0: the target keeps records .*could not be checked/),
+    ({ to }) => to.intercept({ api: 'ListGroups', error: 'UNKNOWN_SERVER_ERROR' }),
+  ],
+])('with %s, a cutover deletes the records below offset %i', async (_, start, warnings, prepare) => {
+  await using mirror = await TestMirror.create();
+  await commit(mirror.source, 'billing', 1);
+  await mirror.copy();
+  await prepare(mirror);
+  await mirror.source.admin.deleteRecords({ orders: { 0: 3 } });
+  const findings = await mirror.cutOver();
+  expect(await rangeOf(mirror.target)).toEqual([start, 3]);
+  expect(findings).toEqual({ problems: [], warnings });
+  expect(await mirror.verify()).toMatchObject({ problems: [] });
+});
+
+test.concurrent('a cutover keeps the remaining records for a group that is below the start of the target', async () => {
+  await using mirror = await TestMirror.copied();
+  await commit(mirror.target, 'audit', 0);
+  await mirror.target.admin.deleteRecords({ orders: { 0: 1 } });
+  await mirror.source.admin.deleteRecords({ orders: { 0: 2 } });
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: unread });
+  expect(await rangeOf(mirror.target)).toEqual([1, 3]);
+});
+
+function commit({ admin }: Kafka, group: string, offset: number): Promise<unknown> {
+  return admin.alterConsumerGroupOffsets(group, { orders: { 0: offset } });
+}
+
+/** Resolves when a member has received a record. It runs until its client closes. */
+function join(kafka: Kafka, group: string): Promise<unknown> {
+  const consumer = kafka.consumer({ topics: ['orders'], group, commit: 'manual' });
+  return new Promise((resolve) => void consumer.run(resolve));
+}

@@ -74,10 +74,22 @@ export class MirrorRun {
     if (problems.length > 0) throw new Violation('false problem', `cutover: ${problems.join('; ')}`);
     const copies = await this.#check();
     history.checkOffsetWarning(warnings, copies);
+    if (warnings.some((line) => line.includes(`group ${movingGroup} has yet to read`))) await this.#deleteUnread();
     if (scenario.targetHasGaps) await this.#checkStartsAndEnds();
     const verified = await this.#command(verifyMirror);
     if (verified.problems.length > 0) throw new Violation('false problem', `verify: ${verified.problems.join('; ')}`);
     return copies;
+  }
+
+  /** Follows the cutover's advice, but only for the partitions in which the moved group really lags. */
+  async #deleteUnread(): Promise<void> {
+    for (const { topic, partition, value } of flattenPartitions(this.#move?.committed ?? {})) {
+      if (topic === compactedTopic) continue;
+      await this.#command(async ({ source, target }) => {
+        const starts = await source.admin.listOffsets({ [topic]: { [partition]: 'earliest' } });
+        if (value.offset < must(starts[topic]?.[partition])) await target.admin.deleteRecords(starts);
+      });
+    }
   }
 
   async #checkStartsAndEnds(): Promise<void> {
