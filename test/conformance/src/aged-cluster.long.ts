@@ -20,6 +20,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { suspiciousLines } from './support/broker-health.ts';
 import { Prometheus } from './support/prometheus.ts';
 import { requireTools } from './support/requirements.ts';
+import { setup as buildBundle } from './support/shared-bundle.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
 import { waitTimeoutMs } from './support/timeouts.ts';
@@ -40,7 +41,8 @@ const settings = {
 };
 
 test('an aged cluster survives maintenance', { ...requireTools('prometheus'), timeout: 1_200_000 }, async () => {
-  await using cluster = await startCluster({ brokers: 3, settings, heapMebibytes: 256 });
+  await buildBundle();
+  await using cluster = await startCluster({ brokers: 3, settings, heapMebibytes: 256, probe: true });
   await using kafka = new Kafka({ brokers: cluster.bootstrap.split(',') });
   const { admin } = kafka;
   await age(cluster, kafka);
@@ -77,7 +79,7 @@ test('an aged cluster survives maintenance', { ...requireTools('prometheus'), ti
     await sleep(2000);
   }
   for (const node of cluster.nodes) await expect.poll(() => segmentCount(node, 'hourly-0'), polling).toBeLessThan(30);
-  expect(await prometheus.fired()).toEqual([]);
+  expect(await prometheus.fired(), findingsOf(cluster)).toEqual([]);
 
   // Kill the leader, so that the new replica takes over, and then the new replica, which must recover its copy.
   for (const nodeId of [1, 3]) {
@@ -95,7 +97,10 @@ test('an aged cluster survives maintenance', { ...requireTools('prometheus'), ti
     expect(read.map((numbers) => numbers.filter(Number.isInteger))).toEqual(numbersBy(partitions, written));
   }
   const expectedAlerts = new Set(['TidelogNodeDown', 'TidelogReplicasNotInSync']);
-  expect((await prometheus.fired()).filter(({ name }) => !expectedAlerts.has(name))).toEqual([]);
+  expect(
+    (await prometheus.fired()).filter(({ name }) => !expectedAlerts.has(name)),
+    findingsOf(cluster),
+  ).toEqual([]);
   const peak = 'max_over_time(tidelog_state_producer_ids_used_entries[1h])';
   expect(await prometheus.query(`${peak} < ${0.8 * maxProducerIds}`)).toHaveLength(3);
   expect(await prometheus.query('max_over_time(tidelog_state_producer_ids_rejected_total[1h]) > 0')).toEqual([]);
@@ -152,6 +157,12 @@ async function awaitInSync({ admin }: Kafka): Promise<void> {
       .flatMap(({ partitions }) => partitions)
       .filter(({ inSyncReplicas, replicas }) => inSyncReplicas.length < replicas.length);
   await expect.poll(lagging, polling).toEqual([]);
+}
+
+/** Returns the log lines that explain an alert. */
+function findingsOf({ nodes }: ProcessCluster): string {
+  const lines = nodes.flatMap((node) => node.output().split('\n'));
+  return lines.filter((line) => /health finding raised|longIterationMs/.test(line)).join('\n');
 }
 
 function segmentCount({ dataDirectory }: NodeProcess, log: string): number {

@@ -51,6 +51,12 @@ export class CatchUpWindow {
     this.#bytes = Math.max(minBytes, Math.min(bytes * factor, Math.max(this.#bytes, bytes * maxGrowth)));
   }
 
+  /** Appending a response blocks the event loop. With tiny batches or a busy CPU, that takes longer than its transfer. */
+  onAppended(bytes: number, tookMs: Millis): void {
+    if (bytes < minBytes) return;
+    this.#bytes = Math.max(minBytes, Math.min(this.#bytes, (bytes * this.#extraMs) / tookMs));
+  }
+
   /** The link idles for a round trip per fetch. A follower whose lag grows needs that capacity, so it fetches more. */
   #checkLag(now: Millis): void {
     const offsets = this.#readLag();
