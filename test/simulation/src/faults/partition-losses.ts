@@ -26,6 +26,11 @@ interface Failure {
   readonly epoch: number;
 }
 
+/** A loss with epoch -1, such as a full disk, ends without a restart. */
+function awaitsRestart({ incarnation }: SimNode, loss: Failure): boolean {
+  return loss.epoch >= 0 && incarnation <= loss.incarnation;
+}
+
 export class PartitionLosses {
   readonly #cluster: ObservedCluster;
   /** The most recent unclean shutdown of each node, by node ID. */
@@ -83,7 +88,7 @@ export class PartitionLosses {
     return this.#cluster.nodes.every((other) => {
       const loss = this.#losses.get(other.id);
       if (other === voter || loss === undefined || !other.isVoter) return true;
-      return !this.#hasDiskFault(other) && other.state === 'up' && other.incarnation > loss.incarnation;
+      return !this.#hasDiskFault(other) && other.state === 'up' && !awaitsRestart(other, loss);
     });
   }
 
@@ -99,10 +104,7 @@ export class PartitionLosses {
   #isRecovered(node: SimNode): boolean {
     const loss = this.#losses.get(node.id);
     if (loss === undefined || node.node === undefined || this.#hasDiskFault(node)) return false;
-    return (
-      (loss.epoch < 0 || node.incarnation > loss.incarnation) &&
-      ![...this.#candidacies(node)].some((view) => this.#hasLost(node, view))
-    );
+    return !awaitsRestart(node, loss) && ![...this.#candidacies(node)].some((view) => this.#hasLost(node, view));
   }
 
   /** Yields the partitions of which the node could become leader. */
