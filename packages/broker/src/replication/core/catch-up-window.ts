@@ -51,7 +51,7 @@ export class CatchUpWindow {
     this.#bytes = Math.max(minBytes, Math.min(bytes * factor, Math.max(this.#bytes, bytes * maxGrowth)));
   }
 
-  /** Appending a response blocks the event loop. With tiny batches or a busy CPU, that takes longer than its transfer. */
+  /** Appending a response blocks the event loop. With tiny batches or a busy CPU, that outlasts its transfer. */
   onAppended(bytes: number, tookMs: Millis): void {
     if (bytes < minBytes) return;
     this.#bytes = Math.max(minBytes, Math.min(this.#bytes, (bytes * this.#extraMs) / tookMs));
