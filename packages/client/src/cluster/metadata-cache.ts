@@ -82,9 +82,14 @@ export class MetadataCache {
     return round.done;
   }
 
-  /** Fetches metadata for those of the given topics that are stale or not cached. */
+  /** Returns true if the topic is stale or not cached. */
+  needsRefresh(name: string): boolean {
+    return this.isStale(name) || this.topic(name) === undefined;
+  }
+
+  /** Fetches metadata for those of the given topics that are stale or not cached. Does not retry. */
   async ensureFresh(names: Iterable<string>): Promise<void> {
-    const missing = [...names].filter((name) => this.isStale(name) || this.topic(name) === undefined);
+    const missing = [...names].filter((name) => this.needsRefresh(name));
     if (missing.length > 0) await this.refresh(missing);
   }
 

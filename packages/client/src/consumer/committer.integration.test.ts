@@ -57,6 +57,22 @@ test('does not commit an old offset to a topic that is recreated while the consu
   expect(await kafka.admin.committedOffsets('remade')).toEqual({});
 });
 
+test.each(['commit', 'close'] as const)('%s retries while no broker is reachable', async (call) => {
+  const { kafka, servers } = shared;
+  const topic = `outage-${call}`;
+  await using consumer = kafka.consumer({ ...(await filled(topic)), commitIntervalMs: 600_000 });
+  await new Promise<void>((resolve) => void consumer.run(() => resolve()));
+  await servers.stop(1);
+  kafka.cluster.metadata.invalidate(topic);
+  const restart = async (): Promise<void> => {
+    // The second refresh starts after the one that the commit may have shared.
+    for (let i = 0; i < 2; i++) await expect(kafka.cluster.metadata.refresh([topic])).rejects.toThrow('Cannot reach');
+    await servers.restart(1);
+  };
+  await Promise.all([consumer[call](), restart()]);
+  expect(await kafka.admin.committedOffsets(topic)).toEqual({ [topic]: { 0: 1 } });
+});
+
 /** A Cluster that delays OffsetCommit responses until `released` resolves. */
 class SlowCluster extends Cluster {
   readonly responded = Promise.withResolvers<void>();

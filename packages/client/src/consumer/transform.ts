@@ -267,7 +267,7 @@ export async function commitPositions<M>(transform: Transform<M>): Promise<void>
       });
       for (const { buffer } of positions) buffer.retain();
       // No fetch reveals that the topic of a paused partition was deleted or recreated.
-      await cluster.metadata.refresh(positions.map(({ topic }) => topic));
+      await cluster.connect({ topics: positions.map(({ topic }) => topic) });
       const valid = positions.filter(({ buffer, source, topic }) => {
         return buffer.source === source && !isDeleted(cluster, topic);
       });
