@@ -139,9 +139,14 @@ export class TransactionWorkload {
     );
   }
 
-  heal(): void {
+  /** Stops injecting faults into the applications, and restarts those that have crashed. */
+  endApplicationFaults(): void {
     this.#stopFaults?.();
     for (const slot of this.#slots) slot.heal();
+  }
+
+  heal(): void {
+    this.endApplicationFaults();
     if (this.isPresent) this.#stableOffsets.watch();
   }
 
