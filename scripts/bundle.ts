@@ -1,7 +1,7 @@
 /**
  * Bundles the `tidelog` command into a few files, which start much faster than hundreds of modules. Code that a broker
  * does not need to serve requests goes into separate chunks that load on demand. The entry point, main.js, is a
- * loader that runs the chunks with a code cache (packages/core/src/node-script-loader.ts).
+ * loader that runs the chunks with a code cache (packages/base/src/node/node-script-loader.ts).
  */
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
@@ -65,7 +65,7 @@ const commonOptions = {
 export const externalLoader: Plugin = {
   name: 'external-loader',
   setup: (bundle) => {
-    bundle.onResolve({ filter: /^@tidelog\/core\/script-loader$/ }, () => ({ path: 'script-loader', external: true }));
+    bundle.onResolve({ filter: /^@tidelog\/base\/script-loader$/ }, () => ({ path: 'script-loader', external: true }));
   },
 };
 

@@ -18,7 +18,7 @@ for (const [path, content] of [...(await generateFiles()), ...generatePerformanc
 // These files are test snapshots. The chart copies the dashboards, so it comes last.
 for (const name of [
   'packages/registry/src/formats/protobuf/built-in-files',
-  'test/conformance/src/compatibility',
+  'test/conformance/src/protocol/compatibility',
   'scripts/public-api/public-api',
   'scripts/dashboards/dashboards',
   'scripts/dashboards/chart-files',

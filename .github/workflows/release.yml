@@ -18,7 +18,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - name: Check that the tag matches the version and a dated section of the changelog
         run: |
-          version=$(node -p "require('./packages/core/package.json').version")
+          version=$(node -p "require('./packages/base/package.json').version")
           test "$GITHUB_REF_NAME" = "v$version"
           grep -E "^## $version \([0-9-]{10}\)$" CHANGELOG.md
       # GitHub's ARM runners have newer processors than a Raspberry Pi, so that one is emulated.

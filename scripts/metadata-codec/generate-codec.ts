@@ -12,7 +12,7 @@ import { absenceOf, mappingOf, wrappedField, type Schema } from './schema.ts';
 
 const preamble = `// @ts-nocheck
 /* oxlint-disable */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import minimal from 'protobufjs/dist/minimal/protobuf.min.js';
 import * as wire from '../wire-values.ts';
 

@@ -2,7 +2,7 @@
 import type protobuf from 'protobufjs';
 import { absenceOf, mappingOf, wrappedField, type Schema } from './schema.ts';
 
-const imports = `import type { Uuid } from '@tidelog/core';
+const imports = `import type { Uuid } from '@tidelog/base';
 import type { MessageExtras, RecordExtras } from '../record-extras.ts';`;
 const commentColumns = 112;
 

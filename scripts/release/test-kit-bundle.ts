@@ -37,7 +37,7 @@ export async function bundleTestKit(entry: string, staged: string, options: Buil
   const built = Object.entries(loaders).map(async ([file, exported]) => {
     const contents = `
       import { pathToFileURL } from 'node:url';
-      import { runScript } from '../../packages/core/src/node-script-loader.ts';
+      import { runScript } from '../../packages/base/src/node/node-script-loader.ts';
       const script = pathToFileURL(__dirname + '/lib/test-kit.js');
       export const { ${exported.join()} } = runScript(script, 'testing', require);`;
     const stdin = { contents, resolveDir: import.meta.dirname };

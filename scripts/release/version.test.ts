@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { tidelogVersion } from '@tidelog/core';
+import { tidelogVersion } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { published } from './published.ts';
 import { glob } from '../portable.ts';

@@ -48,7 +48,7 @@ test.each([
   ['packages/broker/src/fetch/fetch.ts', "export * from '../../../tiering/src/uploader.ts';"],
   ['packages/broker/src/broker.test.ts', "await import('@tidelog/tiering');"],
   ['packages/queues/src/index.ts', "import { until } from '@tidelog/broker/testing';"],
-  ['packages/unlisted/src/index.ts', "import { must } from '@tidelog/core';"],
+  ['packages/unlisted/src/index.ts', "import { must } from '@tidelog/base';"],
 ])('the layers reject in %s: %s', (path, text) => {
   expect(wrongImports(measureFile(path, text))).toHaveLength(1);
 });
@@ -90,7 +90,7 @@ test('an exported class has no public mutable field, except for those in ratchet
 });
 
 test('product code takes the names of internal topics from their table', () => {
-  const table = 'packages/core/src/internal-topics.ts';
+  const table = 'packages/base/src/kafka/internal-topics.ts';
   const names = stringsOf(table, readFileSync(table, 'utf8')).filter((string) => string.startsWith('__'));
   expect(names).toContain('__cluster_metadata');
   const hasName = (text: string): boolean => names.some((name) => text.includes(name));

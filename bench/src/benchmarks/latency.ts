@@ -3,7 +3,7 @@
  * `min.insync.replicas=2` and acks=all. The same client process runs against Tidelog and Apache Kafka alternately.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { Benchmark } from '../support/benchmark.ts';
 import { productLabels, products } from '../support/broker-process.ts';
 import {

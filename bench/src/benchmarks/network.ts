@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Kafka } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { findTool } from '@tidelog/harness';
 import type { BacklogJob } from '../programs/backlog-produce.ts';
 import type { Links } from '../programs/router.ts';

@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { Chunks, createNodeWorld, must, type Bucket } from '@tidelog/core';
+import { Chunks, createNodeWorld, must, type Bucket } from '@tidelog/base';
 import { findTool, logEndOffset, ObjectStore } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { batchesOf, Fetch, ListOffsets } from '@tidelog/protocol';

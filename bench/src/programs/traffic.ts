@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, type Producer } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { sendOnSchedule } from '../support/open-loop.ts';
 import { serveJobs } from '../support/serve-jobs.ts';
 import { quantileOf } from '../support/statistics.ts';

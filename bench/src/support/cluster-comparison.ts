@@ -1,6 +1,6 @@
 /** Compares a Tidelog cluster with an Apache Kafka cluster. Both keep running, so that Kafka stays warmed up. */
 import { Kafka, type NewTopic } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { BenchmarkContext } from './benchmark.ts';
 import { deleteTopic, newTopicName } from './live-broker.ts';
 import type { LiveCluster } from './live-cluster.ts';

@@ -1,7 +1,7 @@
 /** Loads Confluent's client. It is not a dependency, because installing it can mean compiling librdkafka. */
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { Consumer, Producer } from 'kafkajs';
 
 /** A directory in which `@confluentinc/kafka-javascript` is installed. */

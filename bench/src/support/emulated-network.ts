@@ -7,7 +7,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { NodeAddress } from '@tidelog/config';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { Links } from '../programs/router.ts';
 import { ChildProgram } from './child-program.ts';
 

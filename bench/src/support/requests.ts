@@ -1,5 +1,5 @@
 /** Builds request frames once, so that the load generator can send the same bytes repeatedly. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch, Fetch, Produce, RequestHeader, type Api } from '@tidelog/protocol';
 
 export interface Shape {

@@ -1,5 +1,5 @@
-import { Chunks, type World } from '@tidelog/core';
-import { createLoopWorld, VirtualTime } from '@tidelog/core/testing';
+import { Chunks, type World } from '@tidelog/base';
+import { createLoopWorld, VirtualTime } from '@tidelog/base/testing';
 import { defaultLogConfig, type PartitionLog } from '@tidelog/log';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import {

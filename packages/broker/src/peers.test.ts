@@ -1,4 +1,4 @@
-import { offsetsTopic } from '@tidelog/core';
+import { offsetsTopic } from '@tidelog/base';
 import { Demotion, newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import type { PeerPurpose, PeerSendOptions } from '@tidelog/net';
 import { Metadata } from '@tidelog/protocol';

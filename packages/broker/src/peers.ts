@@ -6,7 +6,7 @@
  * flight fail immediately, and their callers can retry with the broker's successor. The same applies whenever a
  * demoted broker loses a leadership, because such a broker may be unreachable or hung although it is not fenced.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import {
   emptyMetadataImage,
   type BrokerImage,

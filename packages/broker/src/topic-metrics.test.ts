@@ -1,4 +1,4 @@
-import type { Reading } from '@tidelog/core';
+import type { Reading } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { readableMetrics } from './testing/readable-metrics.ts';
 import { TestController } from './testing/test-controller.ts';

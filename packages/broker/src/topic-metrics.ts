@@ -4,7 +4,7 @@
  * At most `maxTopicSeries` topics get their own series, so a client that creates topics cannot grow the metrics without
  * limit. Further topics count only in the total. Deleting a tracked topic frees its series for another topic.
  */
-import type { Labels, Metrics, Uuid } from '@tidelog/core';
+import type { Labels, Metrics, Uuid } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 
 export const maxTopicSeries = 1000;

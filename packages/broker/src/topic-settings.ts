@@ -1,5 +1,5 @@
 import { effectiveTopicConfig, logConfigOf, topicConfigValues, type Settings } from '@tidelog/config';
-import { isInternalTopic } from '@tidelog/core';
+import { isInternalTopic } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { TopicSettings } from './replication/replication-deps.ts';
 

@@ -1,5 +1,5 @@
 /** The entry point of `tidelog <command> <subcommand>`, with about one command per tool in Kafka's bin/ directory. */
-import { saveCodeCache } from '@tidelog/core/script-loader';
+import { saveCodeCache } from '@tidelog/base/script-loader';
 import { createProgram } from './program.ts';
 import { reorderCommonOptions } from './support/argument-order.ts';
 import { explainDeniedAccess } from './support/denied-access.ts';

@@ -2,7 +2,7 @@
  * Builds the tree of commands. Commands are loaded on demand, so that `tidelog server` starts without loading the
  * others.
  */
-import { tidelogVersion } from '@tidelog/core';
+import { tidelogVersion } from '@tidelog/base';
 import type { Command } from 'commander';
 
 /** Imports a command's module and returns the function that registers the command. */

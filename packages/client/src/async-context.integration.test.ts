@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { SeededRandom, silentLogger } from '@tidelog/core';
+import { SeededRandom, silentLogger } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { json, Kafka, string, topic } from './index.ts';

@@ -1,4 +1,4 @@
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { parseBrokers } from './bootstrap.ts';

@@ -1,5 +1,5 @@
 /** Parses the `brokers` option (bootstrap.servers). */
-import type { World } from '@tidelog/core';
+import type { World } from '@tidelog/base';
 import type { Endpoint } from '@tidelog/net';
 import type { Bootstrap } from './cluster/any-broker.ts';
 import { within } from './cluster/retry-deadline.ts';

@@ -1,5 +1,5 @@
 /** The options that the asynchronous methods of the admin client, queues and tables share. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** Limits how long a call waits. */
 export interface CallOptions {

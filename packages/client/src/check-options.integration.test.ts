@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
-import { silentLogger, type OpenStream } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { silentLogger, type OpenStream } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka, RetryLater, type KafkaOptions } from './index.ts';

@@ -3,7 +3,7 @@
  * application already receives them as rejected promises.
  */
 import { inspect } from 'node:util';
-import { silentLogger, type LogFields, type Logger } from '@tidelog/core';
+import { silentLogger, type LogFields, type Logger } from '@tidelog/base';
 
 export const consoleLogger: Logger = {
   ...silentLogger,

@@ -1,5 +1,5 @@
 /** A client that outlives its credentials, its IDs and its topics. */
-import { createNodeWorld, silentLogger, type Millis } from '@tidelog/core';
+import { createNodeWorld, silentLogger, type Millis } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka, string, topic, type Producer } from './index.ts';

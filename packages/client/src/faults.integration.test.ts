@@ -3,8 +3,8 @@
  * be delayed but must arrive exactly once.
  */
 import { connect } from 'node:net';
-import { createNodeWorld, silentLogger, type OpenStream } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createNodeWorld, silentLogger, type OpenStream } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { ErrorCode, Fetch, OffsetFetch, OffsetForLeaderEpoch, type Api, type ResponseOf } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { parseBrokers } from './bootstrap.ts';

@@ -1,6 +1,6 @@
 /** The published API, and the internals for this workspace's packages, which bundle their own copy of the client. */
 export * from './public.ts';
-export { brandErrorClasses, Chunks, realTime } from '@tidelog/core';
+export { brandErrorClasses, Chunks, realTime } from '@tidelog/base';
 export {
   AlterConfigs,
   AlterPartitionReassignments,

@@ -1,5 +1,5 @@
 /** The client's error type, and conversions from broker error codes and network errors. */
-import { brandErrorClasses } from '@tidelog/core';
+import { brandErrorClasses } from '@tidelog/base';
 import { EncodeError, errorName, isRetriable, ProtocolError, ErrorCode, type ErrorName } from '@tidelog/protocol';
 import { NetworkError } from '@tidelog/net';
 

@@ -1,4 +1,4 @@
-import { silentLogger, sleep } from '@tidelog/core';
+import { silentLogger, sleep } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { Kafka } from './kafka.ts';
 import { isApacheKafka, quickShareGroups, sharedTopic, skippingClient } from './testing/share-groups.ts';

@@ -1,4 +1,4 @@
-import type { Logger } from '@tidelog/core';
+import type { Logger } from '@tidelog/base';
 import { adoptThenable } from './thenable.ts';
 
 /** Calls an application's listener. Logs its exception or rejection, which must not disturb the client. */

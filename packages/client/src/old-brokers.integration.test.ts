@@ -1,4 +1,4 @@
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { bind, handler } from '@tidelog/net';
 import { startListener } from '@tidelog/net/testing';
 import { ApiVersions, OffsetFetch } from '@tidelog/protocol';

@@ -130,4 +130,4 @@ export {
 export { InvalidRecordError } from './serde/invalid-record.ts';
 export type { StandardSchema } from './serde/standard-schema.ts';
 export { topic, type TopicSerdes, type TypedTopic } from './serde/topic.ts';
-export type { TopicPartition } from '@tidelog/core';
+export type { TopicPartition } from '@tidelog/base';

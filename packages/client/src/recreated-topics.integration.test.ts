@@ -1,6 +1,6 @@
 /** Tests running producers and consumers whose topic is created late, deleted or recreated. */
-import { silentLogger } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { silentLogger } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { expect, test } from 'vitest';
 import { Kafka } from './kafka.ts';
 import { shareCluster } from './testing/shared-cluster.ts';

@@ -1,5 +1,5 @@
 /** Tests that `retryBackoffMs` applies to the requests that producers and consumers retry on their own. */
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { parseBrokers } from './bootstrap.ts';

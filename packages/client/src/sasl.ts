@@ -1,6 +1,6 @@
 /** SASL authentication options. */
 import { AsyncResource } from 'node:async_hooks';
-import type { Random } from '@tidelog/core';
+import type { Random } from '@tidelog/base';
 import type { ClientMechanism, ServerAddress } from '@tidelog/net';
 import { bearerClient, plainClient, scramClient, type ScramMechanism } from '@tidelog/security/sasl';
 import { bindCallbacks } from './async-context.ts';

@@ -1,7 +1,7 @@
 /** TLS options. */
 import { AsyncResource } from 'node:async_hooks';
 import type { ConnectionOptions } from 'node:tls';
-import { nodeTls } from '@tidelog/core';
+import { nodeTls } from '@tidelog/base';
 import type { ConnectionSecurity } from '@tidelog/net';
 import { bindCallbacks } from './async-context.ts';
 

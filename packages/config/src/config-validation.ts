@@ -2,7 +2,7 @@
  * Validates complete configurations: all keys are known, all values are valid, and the values are consistent with each
  * other. Each function returns the parsed values, or throws a ConfigError for the first problem.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
 import type { ConfigTexts } from './config-resource.ts';
 import {

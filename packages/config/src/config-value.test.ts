@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { configDefinitions } from './config-tables.ts';
 import { defaultValue, formatConfigValue, parseConfigValue } from './config-value.ts';
 import type { ConfigDefinition, ConfigType } from './config-definition.ts';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 
 function definition(key: string): ConfigDefinition {
   return must(

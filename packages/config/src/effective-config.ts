@@ -5,7 +5,7 @@
  * the per-broker dynamic configuration, the cluster-wide dynamic configuration and server.properties. Defaults come
  * last.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { ConfigDefinition, ConfigSynonym } from './config-definition.ts';
 import type { ConfigTexts, DynamicConfigs } from './config-resource.ts';
 import {

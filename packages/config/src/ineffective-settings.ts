@@ -2,7 +2,7 @@
  * Explains why a valid setting has no effect. Nodes log these reasons as warnings, for the static configuration at
  * startup and for dynamic configuration whenever it changes, and the CLI prints them.
  */
-import { isSamePath } from '@tidelog/core';
+import { isSamePath } from '@tidelog/base';
 import type { ConfigDefinition } from './config-definition.ts';
 import { ConfigResourceType, type ConfigTexts } from './config-resource.ts';
 import { brokerDefinition, configDefinitions, isListenerKey, unprefixedKey } from './config-tables.ts';

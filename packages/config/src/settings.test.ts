@@ -1,4 +1,4 @@
-import { limitWarningRatio } from '@tidelog/core';
+import { limitWarningRatio } from '@tidelog/base';
 import { expect, expectTypeOf, test } from 'vitest';
 import type { DynamicConfigs } from './config-resource.ts';
 import { validateDynamicBrokerConfig } from './config-validation.ts';

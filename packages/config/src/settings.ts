@@ -2,7 +2,7 @@
  * The typed settings of one node. The key tables in broker/ are their only declaration: to add a setting, add a table
  * entry and read `settings.current['its.key']` where it applies.
  */
-import { sameList } from '@tidelog/core';
+import { sameList } from '@tidelog/base';
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
 import type { ConfigTexts, DynamicConfigs } from './config-resource.ts';
 import { brokerDefinition, valuesOf, type BrokerKey, type BrokerSettings } from './config-tables.ts';

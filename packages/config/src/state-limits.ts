@@ -2,7 +2,7 @@
  * The limits on the state that clients can create. Each kind of state has its own limit, so that one kind cannot starve
  * the others. The name of a kind is also part of its `tidelog_state_*` metrics.
  */
-import type { Limit } from '@tidelog/core';
+import type { Limit } from '@tidelog/base';
 import { hintFor } from './nearest-key.ts';
 
 /** The kinds that `max.state.bytes` limits. The default budget is the heap limit divided by the number. */

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import { expect, onTestFinished, test } from 'vitest';
 import { ShellHarness } from './testing/shell-harness.ts';
 

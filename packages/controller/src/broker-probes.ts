@@ -6,7 +6,7 @@
  * container. Every controller, active or standby, therefore connects once to each unfenced broker, and later
  * probes only the listeners that accepted that connection.
  */
-import { sleep, type Millis, type Socket, type Timer, type World } from '@tidelog/core';
+import { sleep, type Millis, type Socket, type Timer, type World } from '@tidelog/base';
 import type { ClusterImage, Endpoint } from '@tidelog/metadata';
 
 export interface BrokerProbesOptions {

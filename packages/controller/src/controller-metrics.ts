@@ -8,7 +8,7 @@ import {
   type Logger,
   type Metrics,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { LeaderRecoveryState, type MetadataRecord } from '@tidelog/metadata';
 import type { ControllerState } from './core/controller-state.ts';
 import { metadataKinds, type LimitedKind } from './core/metadata-limits.ts';

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { Chunks, zeroUuid } from '@tidelog/core';
+import { Chunks, zeroUuid } from '@tidelog/base';
 import { decodeRecord, encodeRecord } from '@tidelog/metadata';
 import { bind, handler } from '@tidelog/net';
 import {

@@ -25,7 +25,7 @@ import {
   type Stepped,
   type Steps,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import {
   decodeRecord,
   encodeRecord,

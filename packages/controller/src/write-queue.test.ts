@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { testSettings } from '@tidelog/config/testing';
-import { must, Scheduler } from '@tidelog/core';
+import { must, Scheduler } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { BrokerHeartbeat, CreateTopics, ErrorCode, UnregisterBroker } from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';

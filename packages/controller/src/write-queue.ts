@@ -5,7 +5,7 @@
  * When a stepped write ends, all waiting short writes run first, then the periodic tasks, then the next stepped write.
  * A heartbeat therefore waits for at most one stepped write, and is processed before its broker could be fenced.
  */
-import { Scheduler, type Clock, type Millis, type Stepped, type World } from '@tidelog/core';
+import { Scheduler, type Clock, type Millis, type Stepped, type World } from '@tidelog/base';
 
 /**
  * On a busy event loop, the scheduler's budget could stretch a write until heartbeats time out. A write that has run

@@ -1,5 +1,5 @@
 /** Maps a key to its coordinator: the leader of one partition of an internal topic. */
-import { coordinatorPartition } from '@tidelog/core';
+import { coordinatorPartition } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 
 /** Returns the ID of the broker that coordinates a key, such as a group ID, or undefined if there is none. */

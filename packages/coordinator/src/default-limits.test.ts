@@ -1,6 +1,6 @@
 /** The workloads that docs/operate/configuration.md promises for the default limits of a broker with a 1 GiB heap. */
 import { testSettings } from '@tidelog/config/testing';
-import { limitWarningRatio } from '@tidelog/core';
+import { limitWarningRatio } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { groupBytes } from './group/core/group-limits.ts';
 import { assignmentBytes, memberBytes } from './group/core/member-bytes.ts';

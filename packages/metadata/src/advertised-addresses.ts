@@ -2,7 +2,7 @@
  * Detects advertised listener addresses that are evidently misconfigured. It inspects only the addresses. Reachability
  * depends on the client's network, so `tidelog doctor` tests it from the machine where it runs.
  */
-import { addressText, isLoopback } from '@tidelog/core';
+import { addressText, isLoopback } from '@tidelog/base';
 
 /** The address that one broker advertises. All addresses in one check must belong to the same listener. */
 export interface AdvertisedAddress {

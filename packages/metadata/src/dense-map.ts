@@ -4,7 +4,7 @@
  *
  *   chunks  [ 0..31 ][ 32..63 ][ 64..95 ]      a change copies one chunk and the list of chunks
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 
 type Chunk<V> = readonly (V | undefined)[];
 

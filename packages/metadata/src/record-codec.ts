@@ -7,7 +7,7 @@
  * A node that does not support `required_level` rejects the record, because its metadata would otherwise diverge.
  * Other unknown records and fields are preserved as bytes, so decoding and re-encoding a record loses nothing.
  */
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import minimal, { type Writer } from 'protobufjs/dist/minimal/protobuf.min.js';
 import { converters, decodeEnvelope, encodeEnvelope } from './generated/codec.ts';
 import type { AnyMetadataRecord, UnknownRecord } from './metadata-record.ts';

@@ -1,5 +1,5 @@
 /** Runtime support for generated/codec.ts: the types of its exports, and the conversions of single field values. */
-import { assert, unpooledCopy, uuidFromBytes, uuidToBytes, type Uuid } from '@tidelog/core';
+import { assert, unpooledCopy, uuidFromBytes, uuidToBytes, type Uuid } from '@tidelog/base';
 import type { Reader, Writer } from 'protobufjs/dist/minimal/protobuf.min.js';
 import type { MetadataRecord, MetadataRecordType } from './metadata-record.ts';
 

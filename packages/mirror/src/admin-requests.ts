@@ -1,6 +1,6 @@
 /** Admin requests for many items at once, in which one item's error does not hide the results of the others. */
 import { brokerError, nestPartitions, settle, type Kafka } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { problemOf, type Problem } from './core/problems.ts';
 import { copiedKeys, gapsKey, type Settings } from './core/topic-settings.ts';

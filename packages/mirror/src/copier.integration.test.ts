@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import type { Fetch, RequestInputOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { eventually, TestMirror } from './testing/test-mirror.ts';

@@ -3,7 +3,7 @@
  * partition. A step throws if its whole request fails.
  */
 import { hasCode, isRetriableError, KafkaError, partitionName } from '@tidelog/client';
-import { mapConcurrently, must, sleep, type Millis, type World } from '@tidelog/core';
+import { mapConcurrently, must, sleep, type Millis, type World } from '@tidelog/base';
 import type { Batch } from './core/batch-builder.ts';
 import type { BatchEncoder, Encoded } from './core/batch-encoder.ts';
 import type { MirroredPartition, ProducerState } from './core/mirrored-partition.ts';

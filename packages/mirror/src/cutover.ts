@@ -1,6 +1,6 @@
 /** `tidelog mirror cutover`: finishes a migration after the source's clients have stopped. */
 import { partitionName } from '@tidelog/client';
-import { must, sleep, sumOf, type Millis, type World } from '@tidelog/core';
+import { must, sleep, sumOf, type Millis, type World } from '@tidelog/base';
 import { syncAcls } from './acl-sync.ts';
 import { listOffsets, type OffsetOf } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';

@@ -1,6 +1,6 @@
 /** `tidelog mirror --dry-run`: lists what a mirror would and would not copy, and the permissions that it lacks. */
 import type { Topic } from '@tidelog/client';
-import { mapConcurrently } from '@tidelog/core';
+import { mapConcurrently } from '@tidelog/base';
 import { offsetGapsFeature } from '@tidelog/protocol';
 import { compareAcls } from './acl-sync.ts';
 import { concurrentRequests, describeSettings, partialResults } from './admin-requests.ts';

@@ -10,7 +10,7 @@ import {
   type Kafka,
   type OffsetAndMetadata,
 } from '@tidelog/client';
-import { mapConcurrently, must, type TopicPartition } from '@tidelog/core';
+import { mapConcurrently, must, type TopicPartition } from '@tidelog/base';
 import { concurrentRequests, partialResults } from './admin-requests.ts';
 import type { TopicIdPartition } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';

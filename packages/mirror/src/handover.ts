@@ -2,7 +2,7 @@
  * Lets the running mirror stop before a cutover claims its journal. The claim alone is safe, but the target would
  * reject the fenced mirror's next write, and warn its operator about that.
  */
-import { sleep, type Millis, type Uuid } from '@tidelog/core';
+import { sleep, type Millis, type Uuid } from '@tidelog/base';
 import type { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
 

@@ -1,6 +1,6 @@
 /** Reads the state of a mirror from its journal and both clusters, for `status`, `verify` and `cutover`. */
 import { isRetriableError, partitionName, type Kafka, type Topic } from '@tidelog/client';
-import { errorMessage, sumOf, type Millis, type TopicPartition } from '@tidelog/core';
+import { errorMessage, sumOf, type Millis, type TopicPartition } from '@tidelog/base';
 import { listOffsets, type OffsetOf, type SettingsOf } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { problemOf, remedies, type Problem } from './core/problems.ts';

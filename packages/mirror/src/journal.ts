@@ -3,7 +3,7 @@
  * are consistent and only the newest process can change them. It is on the target, or on the source with `--merge`.
  */
 import { hasCode, KafkaError, type Kafka, type KafkaErrorCode, type Producer, type Topic } from '@tidelog/client';
-import { unknownFormat, type Millis, type Uuid } from '@tidelog/core';
+import { unknownFormat, type Millis, type Uuid } from '@tidelog/base';
 import type { Record } from '@tidelog/protocol';
 import type { Checkpoint, TopicIdPartition } from './core/checkpoint.ts';
 import { MirroredPartition } from './core/mirrored-partition.ts';

@@ -1,6 +1,6 @@
 /** Finds out whether the target can keep the source's offsets, and deletes the gaps with which such copies begin. */
 import { hasCode, KafkaError, nestPartitions, type AdminOptions, type Kafka } from '@tidelog/client';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import { offsetGapsFeature } from '@tidelog/protocol';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import type { MirrorOptions } from './options.ts';

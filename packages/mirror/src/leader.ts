@@ -1,6 +1,6 @@
 /** Requests to the leader of several partitions. None is retried, because a retry must locate the copy first. */
 import { KafkaError, routeTo, throwIfError, type Cluster } from '@tidelog/client';
-import { Chunks, must, type Uuid } from '@tidelog/core';
+import { Chunks, must, type Uuid } from '@tidelog/base';
 import {
   batchesOf,
   DescribeProducers,

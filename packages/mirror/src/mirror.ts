@@ -7,7 +7,7 @@ import {
   within,
   type KafkaErrorCode,
 } from '@tidelog/client';
-import { errorMessage, PeriodicTask, randomUuid, sleep, type Millis, type Uuid, type World } from '@tidelog/core';
+import { errorMessage, PeriodicTask, randomUuid, sleep, type Millis, type Uuid, type World } from '@tidelog/base';
 import { syncAcls } from './acl-sync.ts';
 import { Copier } from './copier.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';

@@ -1,5 +1,5 @@
 import type { Kafka } from '@tidelog/client';
-import type { Logger, Millis } from '@tidelog/core';
+import type { Logger, Millis } from '@tidelog/base';
 import type { Encoding } from './core/batch-encoder.ts';
 
 /** Identifies a mirror. All operations on one mirror take the same options. */

@@ -1,6 +1,6 @@
 /** Reads the journals of the other mirrors on both clusters, to detect a duplicate, a loop or a rollback. */
 import { hasCode, type Kafka } from '@tidelog/client';
-import type { Millis, Uuid } from '@tidelog/core';
+import type { Millis, Uuid } from '@tidelog/base';
 import type { TopicIdPartition } from './core/checkpoint.ts';
 import { journalPrefix } from './core/names.ts';
 import type { OtherCopy } from './core/partition-start.ts';

@@ -3,7 +3,7 @@
  * and otherwise requests that the broker first authorizes and then rejects as invalid.
  */
 import { routeTo, type Kafka } from '@tidelog/client';
-import { mapConcurrently, zeroUuid } from '@tidelog/core';
+import { mapConcurrently, zeroUuid } from '@tidelog/base';
 import {
   AclOperationCode,
   AddPartitionsToTxn,

@@ -1,6 +1,6 @@
 /** Finds the principals that may be unable to authenticate on the target. No API can copy their passwords. */
 import { hasCode, type Kafka } from '@tidelog/client';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import { problemOf, type Problem } from './core/problems.ts';
 
 const userPrefix = 'User:';

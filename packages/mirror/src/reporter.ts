@@ -1,5 +1,5 @@
 /** Reports the progress and the problems of a running mirror: in its log, and in the journal for `status`. */
-import { counted, sumOf } from '@tidelog/core';
+import { counted, sumOf } from '@tidelog/base';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { describeProblems, ProblemFilter, type Problem } from './core/problems.ts';
 import type { Journal } from './journal.ts';

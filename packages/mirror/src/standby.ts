@@ -1,5 +1,5 @@
 /** Inspects and promotes a target whose source is lost. It reads only the journal and the target. */
-import { counted, mapConcurrently, randomUuid, sleep, type Millis } from '@tidelog/core';
+import { counted, mapConcurrently, randomUuid, sleep, type Millis } from '@tidelog/base';
 import { concurrentRequests } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, problemOf, type Findings, type Problem } from './core/problems.ts';

@@ -1,6 +1,6 @@
 /** Gives the target the source's log start offsets at the cutover, unless its groups still need the records. */
 import { flattenPartitions, nestPartitions, partitionName, type Kafka } from '@tidelog/client';
-import { must, type TopicPartition } from '@tidelog/core';
+import { must, type TopicPartition } from '@tidelog/base';
 import { partialResults } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { describeProblems, reasons, type Problem } from './core/problems.ts';

@@ -1,5 +1,5 @@
 /** `tidelog mirror status`: reports the lag, and which groups can move. It changes nothing. */
-import { sumOf, type TopicPartition } from '@tidelog/core';
+import { sumOf, type TopicPartition } from '@tidelog/base';
 import { findingsOf, problemOf, type Findings, type Problem } from './core/problems.ts';
 import { inspectGroups, type GroupStatus } from './group-status.ts';
 import {

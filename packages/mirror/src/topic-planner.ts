@@ -1,6 +1,6 @@
 /** Finds the partitions of a topic whose copy can start. It changes nothing, so the dry run and `status` use it too. */
 import { brokerError, type Topic } from '@tidelog/client';
-import { must, zeroUuid } from '@tidelog/core';
+import { must, zeroUuid } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { TopicIdPartition } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';

@@ -1,6 +1,6 @@
 /** Selects the topics to copy, and loads their metadata on both clusters. */
 import type { AdminOptions, Topic } from '@tidelog/client';
-import { isInternalTopic, zeroUuid } from '@tidelog/core';
+import { isInternalTopic, zeroUuid } from '@tidelog/base';
 import { describeSettings, type SettingsOf } from './admin-requests.ts';
 import { journalPrefix } from './core/names.ts';
 import { problemOf, type Problem } from './core/problems.ts';

@@ -1,6 +1,6 @@
 /** Creates the selected topics on the target, copies their settings and starts their partitions. */
 import { hasCode, type AdminOptions, type Topic } from '@tidelog/client';
-import { getOrCreate, mapConcurrently, must, type Millis, type Uuid } from '@tidelog/core';
+import { getOrCreate, mapConcurrently, must, type Millis, type Uuid } from '@tidelog/base';
 import { concurrentRequests, describeSettings, listOffsets, type SettingsOf } from './admin-requests.ts';
 import { firstCheckpoint } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';

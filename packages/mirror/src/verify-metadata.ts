@@ -1,6 +1,6 @@
 /** The part of `verify` that compares topic settings and group offsets. */
 import { partitionName } from '@tidelog/client';
-import { sleep, type Millis } from '@tidelog/core';
+import { sleep, type Millis } from '@tidelog/base';
 import { describeSettings, listOffsets } from './admin-requests.ts';
 import { problemOf, type Problem } from './core/problems.ts';
 import { differingKeys, finalSettings, settingsDuringCopy } from './core/topic-settings.ts';

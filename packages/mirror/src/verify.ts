@@ -1,5 +1,5 @@
 /** `tidelog mirror verify`: compares the records, topic settings and group offsets of the two clusters. */
-import { counted, mapConcurrently, must, sleep, sumOf, type Millis } from '@tidelog/core';
+import { counted, mapConcurrently, must, sleep, sumOf, type Millis } from '@tidelog/base';
 import type { Record } from '@tidelog/protocol';
 import { listOffsets } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';

@@ -1,5 +1,5 @@
 import type { Topic } from '@tidelog/client';
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { expect, test, vi } from 'vitest';
 import { planMirror } from './dry-run.ts';
 import { forceCutOver } from './standby.ts';

@@ -1,4 +1,4 @@
-import type { Labels, MetricOptions, Metrics, Reading } from '@tidelog/core';
+import type { Labels, MetricOptions, Metrics, Reading } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { startListener, until } from './testing/wire.ts';
 

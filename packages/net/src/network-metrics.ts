@@ -2,7 +2,7 @@
  * Network metrics, named after Kafka's `kafka.network:type=RequestMetrics` and socket server metrics. All listeners and
  * dispatchers that use the same Metrics share one instance. Labels are the API, its version, error and listener.
  */
-import type { Counter, Gauge, Histogram, Labels, Metrics, Millis } from '@tidelog/core';
+import type { Counter, Gauge, Histogram, Labels, Metrics, Millis } from '@tidelog/base';
 
 const prefix = 'kafka_network_requestmetrics';
 const known = new WeakMap<Metrics, NetworkMetrics>();

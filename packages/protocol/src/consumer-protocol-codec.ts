@@ -2,7 +2,7 @@
  * Encodes and decodes the embedded consumer protocol: the subscription in a JoinGroup request and the assignment in a
  * SyncGroup response. Each is an int16 version followed by the message. Other members may use older or newer versions.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from './data/consumer-protocol.ts';
 import { ProtocolError } from './errors.ts';
 import type { DecodeLimits, Message } from './schema/message.ts';

@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import {
   ApiVersions,

@@ -1,5 +1,5 @@
 /** Tests that malformed and malicious input causes only a ProtocolError, with bounded time and memory. */
-import { Chunks, must, SeededRandom } from '@tidelog/core';
+import { Chunks, must, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { ApiVersions, CreateTopics, Fetch, Metadata, ProtocolError, RequestHeader, type Message } from './index.ts';
 import { allMessages, sampleValue, versionsOf } from './testing/sample-value.ts';

@@ -1,5 +1,5 @@
 /** Tests that every version of every message round-trips, and that the compiled and closure codecs agree. */
-import { Chunks, must, runSteps } from '@tidelog/core';
+import { Chunks, must, runSteps } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { Metadata } from './apis/metadata.ts';
 import { closureCodec } from './schema/closure-codec.ts';

@@ -1,5 +1,5 @@
 /** Handles the requests of job queues (docs/design/queues.md). */
-import { Chunks, type Millis } from '@tidelog/core';
+import { Chunks, type Millis } from '@tidelog/base';
 import { bind, handler, type BoundHandler, type RequestContext } from '@tidelog/net';
 import {
   AddJobs,

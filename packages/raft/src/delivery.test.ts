@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import type { Steps } from '@tidelog/core';
-import { pause } from '@tidelog/core/testing';
+import type { Steps } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import type { CommittedBatch, RaftListener } from './raft-listener.ts';
 import { memoryWorld, openNode, Recorder, type Fixture } from './testing/node-fixture.ts';
 

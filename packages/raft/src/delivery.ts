@@ -10,7 +10,7 @@
  * A listener learns that this node is the leader only after it has received all records up to that epoch's LeaderChange
  * record. Any other leader change is reported immediately.
  */
-import { DiskError, Scheduler, type Steps, type World } from '@tidelog/core';
+import { DiskError, Scheduler, type Steps, type World } from '@tidelog/base';
 import { batchesOf } from '@tidelog/protocol';
 import type { ReadOutcome } from '@tidelog/log';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';

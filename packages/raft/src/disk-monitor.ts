@@ -3,7 +3,7 @@
  * reading the clock, so that a pause of the whole process does not look like a slow disk. No timer runs while the disk
  * is idle.
  */
-import type { Clock, Millis, Timer, Timers } from '@tidelog/core';
+import type { Clock, Millis, Timer, Timers } from '@tidelog/base';
 
 /** The reason why a node cannot use its metadata disk. */
 export type DiskFault =

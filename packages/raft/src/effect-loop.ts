@@ -4,14 +4,14 @@
  *
  *   step(input) ──▶ core ──▶ [ queued effects ] ── end of iteration ──▶ perform in order
  *
- * The Driver in @tidelog/core queues inputs instead, which does not work here because `append` must return the assigned
+ * The Driver in @tidelog/base queues inputs instead, which does not work here because `append` must return the assigned
  * offsets synchronously.
  *
  * An effect that waits for the disk, such as a `quorum-state` write or a truncation, blocks the effects after it, so
  * that no message is sent before the state that it depends on is persisted. An effect that fails with a disk error
  * keeps blocking the queue and is retried until it succeeds. The node sends nothing in the meantime.
  */
-import { DiskError, sleep, type Millis, type Timer, type World } from '@tidelog/core';
+import { DiskError, sleep, type Millis, type Timer, type World } from '@tidelog/base';
 import type { RaftEffect, RaftInput } from './core/events.ts';
 import type { LogBatch } from './core/log-batch.ts';
 import type { RaftCore } from './core/raft-core.ts';

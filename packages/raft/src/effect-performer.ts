@@ -2,7 +2,7 @@
  * Performs the core's effects on the `quorum-state` file, the log, the snapshots, peers and listeners. The result of an
  * asynchronous effect is fed back to the core as an input.
  */
-import { errorMessage, unreachable, type Logger, type World } from '@tidelog/core';
+import { errorMessage, unreachable, type Logger, type World } from '@tidelog/base';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState, RaftEffect, RaftInput } from './core/events.ts';
 import type { LogBatch } from './core/log-batch.ts';

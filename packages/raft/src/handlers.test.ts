@@ -1,4 +1,4 @@
-import { metadataTopicId, must, zeroUuid } from '@tidelog/core';
+import { metadataTopicId, must, zeroUuid } from '@tidelog/base';
 import { Fetch, FetchSnapshot } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MetadataLog } from './storage/metadata-log.ts';

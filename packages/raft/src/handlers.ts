@@ -2,7 +2,7 @@
  * The handlers for the Raft RPCs, which the server's dispatcher calls. `fetch` serves both voters and observers.
  * Requests with the wrong cluster ID or for another partition are rejected before they reach the core.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
 import {
   ErrorCode,

@@ -1,5 +1,5 @@
 /** Tests that committed records survive empty voters, and that a node stops if the leader has another history. */
-import { MemoryDisk, must, silentLogger, type Logger } from '@tidelog/core';
+import { MemoryDisk, must, silentLogger, type Logger } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { Quorum, staticVoters, type Member } from './testing/test-quorum.ts';
 

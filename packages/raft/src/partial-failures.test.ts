@@ -1,5 +1,5 @@
 /** Three voters with default timeouts, in virtual time. One of them has a faulty disk or faulty links. */
-import { MemoryDisk, must, type DiskErrorCode } from '@tidelog/core';
+import { MemoryDisk, must, type DiskErrorCode } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import type { FixtureOptions } from './testing/node-fixture.ts';
 import { Quorum, staticVoters, type Member } from './testing/test-quorum.ts';

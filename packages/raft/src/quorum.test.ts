@@ -1,4 +1,4 @@
-import { MemoryDisk, must } from '@tidelog/core';
+import { MemoryDisk, must } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { formatMetadataDirectory } from './storage/format.ts';
 import { dirId, longTimeouts, Quorum, shortTimeouts, staticVoters, type Member } from './testing/test-quorum.ts';

@@ -5,7 +5,7 @@
  * offset first receives a snapshot. A new leader is notified of its leadership only after it has received all records
  * committed in earlier epochs, so that it acts on complete state.
  */
-import type { Steps } from '@tidelog/core';
+import type { Steps } from '@tidelog/base';
 
 export interface RaftListener {
   /**

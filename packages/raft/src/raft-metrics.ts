@@ -1,5 +1,5 @@
 /** The equivalent of Kafka's raft-metrics: leader, epoch, log offsets, commit latency and record rates. */
-import type { Clock, Metrics, Millis } from '@tidelog/core';
+import type { Clock, Metrics, Millis } from '@tidelog/base';
 import type { RaftNodeState } from './raft-options.ts';
 
 /** The minimum length of a sample window. Rates cover the current window and the previous one. */

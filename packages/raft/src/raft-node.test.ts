@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { metadataTopicId, randomUuid, SeededRandom, silentLogger, zeroUuid, type LogFields } from '@tidelog/core';
-import { pause } from '@tidelog/core/testing';
+import { metadataTopicId, randomUuid, SeededRandom, silentLogger, zeroUuid, type LogFields } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import type { RequestOf, Vote } from '@tidelog/protocol';
 import { parseRejectedVotes } from './rpc/describe-quorum.ts';

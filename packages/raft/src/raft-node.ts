@@ -6,7 +6,7 @@
  * While the node cannot write its state, it is *suspended*: it sends nothing and rejects requests, so the other voters
  * treat it as crashed. The process keeps running and reports the cause in `state().diskFault`.
  */
-import { assert, noMetrics, toError, TransferSize, type Chunks, type DiskError } from '@tidelog/core';
+import { assert, noMetrics, toError, TransferSize, type Chunks, type DiskError } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState } from './core/events.ts';

@@ -1,5 +1,5 @@
 /** The constructor options and the observable state of a RaftNode. */
-import type { Logger, Metrics, Uuid, World } from '@tidelog/core';
+import type { Logger, Metrics, Uuid, World } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
 import type { Endpoint } from './core/replica-key.ts';
 import type { RoleName } from './core/states.ts';

@@ -1,6 +1,6 @@
 /** Changes a node's role, listeners or snapshots while it waits for the disk. */
-import { metadataTopicId, must, silentLogger } from '@tidelog/core';
-import { delayNext } from '@tidelog/core/testing';
+import { metadataTopicId, must, silentLogger } from '@tidelog/base';
+import { delayNext } from '@tidelog/base/testing';
 import { ErrorCode, Fetch } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { EffectPerformer } from './effect-performer.ts';

@@ -2,7 +2,7 @@
  * Decides when a snapshot is due, writes it, and enforces `metadata.max.retention.*` by deleting older snapshots and
  * the log that they cover. The latest snapshot and the log after it are never deleted (KIP-630).
  */
-import { DiskError, type Logger, type World } from '@tidelog/core';
+import { DiskError, type Logger, type World } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fromBinary } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema, type DescriptorProto } from '@bufbuild/protobuf/wkt';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { expect, onTestFinished, test } from 'vitest';
 import { SchemaRegistryApi } from './schema-registry-api.ts';
 import { MemoryStore, MemoryTopic } from './testing/memory-store.ts';

@@ -1,4 +1,4 @@
-import { SeededRandom, silentLogger, sleep } from '@tidelog/core';
+import { SeededRandom, silentLogger, sleep } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import type { SchemaWorker } from './formats/schema-thread.ts';
 import { RegistryLog } from './registry-log.ts';

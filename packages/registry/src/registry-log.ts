@@ -1,4 +1,4 @@
-import { backoffMs, errorMessage, sleep, TokenBucket, type Logger, type Millis, type World } from '@tidelog/core';
+import { backoffMs, errorMessage, sleep, TokenBucket, type Logger, type Millis, type World } from '@tidelog/base';
 import { change, encodeKey, encodeRecord } from './core/records.ts';
 import { fail } from './core/registry-error.ts';
 import { RegistryState } from './core/registry-state.ts';

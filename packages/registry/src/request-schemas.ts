@@ -1,4 +1,4 @@
-import type { Scheduler } from '@tidelog/core';
+import type { Scheduler } from '@tidelog/base';
 import type { ApiRequest } from './core/api-request.ts';
 import { maxComparedBytes } from './core/limits.ts';
 import { checkSchemaSize, metadataProperties, resolveReference, schemaOf } from './core/queries.ts';

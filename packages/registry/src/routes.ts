@@ -1,5 +1,5 @@
 /** The routes of Confluent's Schema Registry REST API. A handler may run several times, so it has no side effects. */
-import type { Scheduler } from '@tidelog/core';
+import type { Scheduler } from '@tidelog/base';
 import { excerpt } from '@tidelog/schemas/untrusted-json';
 import { schemaTypes, type ApiRequest } from './core/api-request.ts';
 import { configure, deleteSubject, deleteVersion, purgeDeleted, register, setMode } from './core/decisions.ts';

@@ -1,5 +1,5 @@
 /** Checks that costly requests share the event loop. The tests count work instead of measuring time. */
-import { Scheduler } from '@tidelog/core';
+import { Scheduler } from '@tidelog/base';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { change, encodeRecord, type Change, type ResolvedReference } from './core/records.ts';
 import { RegistryState } from './core/registry-state.ts';

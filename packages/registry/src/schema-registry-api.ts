@@ -1,4 +1,4 @@
-import { logEvent, Scheduler, TokenBucket, type Logger } from '@tidelog/core';
+import { logEvent, Scheduler, TokenBucket, type Logger } from '@tidelog/base';
 import { LRUCache } from 'lru-cache';
 import { ApiRequest } from './core/api-request.ts';
 import { encodeBatch, type Writer } from './core/decisions.ts';

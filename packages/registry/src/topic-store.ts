@@ -19,7 +19,7 @@ import {
   type Logger,
   type Millis,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { buildBatch, ConditionalAppend } from '@tidelog/protocol';
 import { maxRegistryBytes } from './core/limits.ts';
 import type { RegistryRecord, RegistryStore } from './registry-store.ts';

@@ -1,4 +1,4 @@
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { manifestRange, type Manifest } from './format/manifest.ts';
 import { Manifests } from './manifests.ts';

@@ -1,5 +1,5 @@
 /** Reads and writes manifests and their pages through a cache. All methods reject with a BucketError. */
-import { assert, BucketError, must, type Bucket } from '@tidelog/core';
+import { assert, BucketError, must, type Bucket } from '@tidelog/base';
 import type { EpochStart } from '@tidelog/log';
 import { LRUCache } from 'lru-cache';
 import { putWithCopy, readEitherCopy } from './format/copies.ts';

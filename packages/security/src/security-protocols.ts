@@ -1,6 +1,6 @@
 /** Parses `listener.security.protocol.map`, which assigns a security protocol to each listener name. */
 import { ConfigError, splitList, type ConfigReader, type Endpoint } from '@tidelog/config';
-import { isLoopback } from '@tidelog/core';
+import { isLoopback } from '@tidelog/base';
 
 /** Kafka's security protocols. The index is the protocol ID used in broker and controller registrations. */
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;

@@ -1,6 +1,6 @@
 /** The options of a node and the components that its roles share. */
 import type { Properties } from '@tidelog/config';
-import type { Millis, Uuid, World } from '@tidelog/core';
+import type { Millis, Uuid, World } from '@tidelog/base';
 import type { LogStore } from '@tidelog/log';
 import type { MetadataLoader, MetadataRecord } from '@tidelog/metadata';
 import type { BoundHandler, Connections, NetworkBudgets, RequestUsage } from '@tidelog/net';
@@ -10,9 +10,9 @@ import type { ClientQuotas, NodeSecurity, Authorizer } from '@tidelog/security';
 import type { NodeConfig } from './config/node-config.ts';
 import type { EventLog } from './events/event-log.ts';
 import type { Traffic } from './links/counted-network.ts';
-import type { ServerLogger } from './logging.ts';
+import type { ServerLogger } from './logging/logging.ts';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
-import type { DirectoryIdentity } from './storage.ts';
+import type { DirectoryIdentity } from './storage/storage.ts';
 
 export interface NodeOptions {
   readonly world: World;

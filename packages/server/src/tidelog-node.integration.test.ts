@@ -1,11 +1,11 @@
 import { combinedNodeSettings, toProperties } from '@tidelog/config';
-import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type Logger, type World } from '@tidelog/core';
+import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type Logger, type World } from '@tidelog/base';
 import { defaultLogConfig } from '@tidelog/log';
 import { Connection } from '@tidelog/net';
 import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { MetricsRegistry } from './metrics/metrics-registry.ts';
-import { readIdentity } from './storage.ts';
+import { readIdentity } from './storage/storage.ts';
 import { TidelogNode } from './tidelog-node.ts';
 
 const world = (): World => ({ ...createNodeWorld(), random: new SeededRandom(1), disk: new MemoryDisk() });

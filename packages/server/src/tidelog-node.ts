@@ -7,7 +7,7 @@
  *
  * This file only wires the other packages together and contains no policy. Components stop in reverse start order.
  */
-import { metadataTopic, PeriodicTask, randomUuid, type Logger, type Uuid } from '@tidelog/core';
+import { metadataTopic, PeriodicTask, randomUuid, type Logger, type Uuid } from '@tidelog/base';
 import { LogStore } from '@tidelog/log';
 import { MetadataLoader, snapshotValues, type MetadataImage } from '@tidelog/metadata';
 import { Connections } from '@tidelog/net';
@@ -21,28 +21,28 @@ import {
   UnreadResponses,
   type Authorizer,
 } from '@tidelog/security';
-import { loadAdminToken } from './admin-token.ts';
+import { loadAdminToken } from './http/admin-token.ts';
 import { dynamicConfigWarnings } from './config/dynamic-config-warnings.ts';
 import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
 import { logStoreConfig, quotaWindows } from './config/settings.ts';
-import { isolateDisks } from './disk-isolation.ts';
-import { DiskReserve } from './disk-reserve.ts';
+import { isolateDisks } from './storage/disk-isolation.ts';
+import { DiskReserve } from './storage/disk-reserve.ts';
 import { EventLog } from './events/event-log.ts';
 import { HealthMonitor } from './health/health-monitor.ts';
 import { RecentLog } from './health/recent-log.ts';
-import { createDeferredHttp } from './http-endpoint.ts';
-import { formatNode, isOnlyController, isSoleStaticVoter } from './initial-voters.ts';
-import { hasKafkaMetadata } from './kafka-metadata.ts';
+import { createDeferredHttp } from './http/http-endpoint.ts';
+import { formatNode, isOnlyController, isSoleStaticVoter } from './storage/initial-voters.ts';
+import { hasKafkaMetadata } from './storage/kafka-metadata.ts';
 import { countedNetwork } from './links/counted-network.ts';
 import { maxResponseBytes } from './links/peers.ts';
-import { nodeIdOf } from './logging.ts';
+import { nodeIdOf } from './logging/logging.ts';
 import { ClusterMetrics } from './metrics/cluster-metrics.ts';
 import { exposeLogStore } from './metrics/log-metrics.ts';
 import { exposeMetadata } from './metrics/metadata-metrics.ts';
 import { TableCollector } from './metrics/metric-tables.ts';
 import { exposeProcess } from './metrics/process-metrics.ts';
 import type { LinkOptions, NodeOptions, NodeParts } from './node-parts.ts';
-import { startRemoteStorage } from './remote-storage.ts';
+import { startRemoteStorage } from './storage/remote-storage.ts';
 import { checkNoInterruptedRestore } from './restore/restore-marker.ts';
 import { startBackup } from './roles/backup.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
@@ -52,7 +52,7 @@ import { createRequestLimits } from './roles/dynamic-limits.ts';
 import { createQuorumMember, syncMetadataLog } from './roles/quorum-member.ts';
 import type { SchemaRegistryRole } from './roles/schema-registry.ts';
 import { ShutdownHooks } from './shutdown-hooks.ts';
-import { formatStorage, isUnformatted, openStorage, StorageError, type OpenedStorage } from './storage.ts';
+import { formatStorage, isUnformatted, openStorage, StorageError, type OpenedStorage } from './storage/storage.ts';
 
 export class TidelogNode {
   readonly config: NodeConfig;
@@ -176,7 +176,7 @@ async function startRegistry(
 ): Promise<SchemaRegistryRole | undefined> {
   const { registryListener: endpoint } = parts.config;
   if (broker === undefined || endpoint === undefined) return undefined;
-  const { startSchemaRegistry } = await import('./registry-endpoint.ts');
+  const { startSchemaRegistry } = await import('./http/registry-endpoint.ts');
   return await startSchemaRegistry(parts, broker, { ...options, endpoint });
 }
 

@@ -1,6 +1,6 @@
 /** Tests the features for application tests. The recipes in the README run in test/conformance. */
 import { Kafka } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { createCluster, type InterceptOptions, type TestCluster } from './index.ts';
 import { createNewTopics } from './new-topics.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { MemoryDisk, NodeDisk, NodeTimers, sleep, type Clock, type Disk } from '@tidelog/core';
+import { MemoryDisk, NodeDisk, NodeTimers, sleep, type Clock, type Disk } from '@tidelog/base';
 
 export interface ClusterStorage {
   /** The parent of the nodes' log directories. */

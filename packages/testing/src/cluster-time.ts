@@ -2,7 +2,7 @@
  * The clock that all nodes of a test cluster share. Its wall time, which decides what has expired, can be moved
  * forward. Its monotonic time, which drives heartbeats, sessions and elections, is always real.
  */
-import { NodeClock, type Clock, type Millis } from '@tidelog/core';
+import { NodeClock, type Clock, type Millis } from '@tidelog/base';
 import { batchesOf, shiftTimestamps, verifyCrc, type Produce, type RequestOf } from '@tidelog/protocol';
 
 /** A record whose timestamp is at most this far from the real time is assumed to have the producer's default one. */

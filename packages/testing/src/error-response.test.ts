@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { apis, ErrorCode, Fetch, OffsetFetch, type Field } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { errorResponse, type Struct } from './error-response.ts';

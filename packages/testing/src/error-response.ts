@@ -3,7 +3,7 @@
  * schema: it repeats the topics, partitions or other items of the request, and carries the error in the outermost error
  * code field, as Kafka's own error responses do.
  */
-import { Chunks, zeroUuid } from '@tidelog/core';
+import { Chunks, zeroUuid } from '@tidelog/base';
 import type { Api, Field, Fields } from '@tidelog/protocol';
 
 /** A decoded request or response, or a struct within one. */

@@ -7,7 +7,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
-import { NodeNetwork } from '@tidelog/core';
+import { NodeNetwork } from '@tidelog/base';
 
 const network = new NodeNetwork();
 const host = '127.0.0.1';

@@ -1,6 +1,6 @@
 /** Implements `cluster.waitForGroup`, and describes groups for the message of a timeout. */
 import type { ByPartition, MemberDescription } from '@tidelog/client';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 import type { GroupProgress } from './group-progress.ts';
 import { leadersOf, readCommitted } from './log-reader.ts';

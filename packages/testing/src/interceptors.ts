@@ -1,5 +1,5 @@
 /** Applies the interceptions of `cluster.intercept` to client requests. The oldest matching interception wins. */
-import { sleep, type Timers } from '@tidelog/core';
+import { sleep, type Timers } from '@tidelog/base';
 import { noResponse, RejectedRequestError } from '@tidelog/net';
 import { apis, ErrorCode, jobQueueApis } from '@tidelog/protocol';
 import { groupsOf, topicOf, topicsOf, type ClientRequest } from './client-request.ts';

@@ -1,5 +1,5 @@
 /** Moves partition leaders and coordinators with the admin requests that an operator would use. */
-import { coordinatorPartition, type TopicPartition } from '@tidelog/core';
+import { coordinatorPartition, type TopicPartition } from '@tidelog/base';
 import type { PartitionImage } from '@tidelog/metadata';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 import { leaderOf } from './log-reader.ts';

@@ -1,5 +1,5 @@
 /** Tests that a four-broker cluster restores the replication factor after one broker is lost permanently. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { WireClient } from '@tidelog/harness';
 import type { Metadata, ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { createCluster } from './index.ts';
 

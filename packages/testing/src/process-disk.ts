@@ -17,7 +17,7 @@ import {
   type OpenMode,
   type ReplaceOptions,
   type VolumeSpace,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { VirtualProcess } from './virtual-process.ts';
 
 /**

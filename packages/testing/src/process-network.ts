@@ -12,7 +12,7 @@ import {
   type ListenOptions,
   type Network,
   type Socket,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { Links } from './links.ts';
 import { ProcessSocket } from './process-socket.ts';
 import type { VirtualProcess } from './virtual-process.ts';

@@ -3,7 +3,7 @@
  * buffered, then delivered in order when the partition heals. If one side aborts the connection during the partition,
  * the peer also sees the close only after the partition heals.
  */
-import { realTime, type Millis, type RealTimer, type Socket, type SocketHandlers, type TlsPeer } from '@tidelog/core';
+import { realTime, type Millis, type RealTimer, type Socket, type SocketHandlers, type TlsPeer } from '@tidelog/base';
 import type { VirtualProcess } from './virtual-process.ts';
 
 export interface ProcessSocketHost {

@@ -13,7 +13,7 @@ import {
   type Timer,
   type Timers,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { ProcessDisk } from './process-disk.ts';
 import { ProcessNetwork, type ProcessNetworkOptions } from './process-network.ts';
 import type { VirtualProcess } from './virtual-process.ts';

@@ -1,5 +1,5 @@
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { Produce } from '@tidelog/protocol';
 
 /** Appends encoded batches with acks=all. The topic must have a leader. */

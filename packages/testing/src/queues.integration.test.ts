@@ -1,6 +1,6 @@
 /** Tests share groups and job queues with the kit's clock, waits and reset. */
 import { Kafka } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { createCluster, type TestCluster } from './index.ts';
 

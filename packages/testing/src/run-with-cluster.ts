@@ -8,7 +8,7 @@
  */
 import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import { createCluster } from './test-cluster.ts';
 
 const help = `Starts a temporary Kafka-compatible cluster, runs a command, and deletes the cluster.

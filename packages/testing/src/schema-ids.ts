@@ -4,7 +4,7 @@
  * broker before the reset.
  */
 import type { Broker } from '@tidelog/broker';
-import { schemaRegistryTopic } from '@tidelog/core';
+import { schemaRegistryTopic } from '@tidelog/base';
 import { ErrorCode, recordsOf, type ConditionalAppend, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { RegistryRecord, RegistryStore } from '@tidelog/registry';
 

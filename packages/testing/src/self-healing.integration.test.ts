@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties } from '@tidelog/config';
-import { must, silentLogger } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/base';
 import { Demotion, type MetadataImage } from '@tidelog/metadata';
 import type { BoundHandler } from '@tidelog/net';
 import { Fetch } from '@tidelog/protocol';

@@ -1,6 +1,6 @@
 /** Reads the progress of a share group or a job queue for `cluster.waitForGroup`. */
 import type { AdminOptions, SharePartitionOffset } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 import type { GroupProgress } from './group-progress.ts';
 import { leadersOf } from './log-reader.ts';

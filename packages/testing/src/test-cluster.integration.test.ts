@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { pause } from '@tidelog/core/testing';
+import { pause } from '@tidelog/base/testing';
 import { WireClient } from '@tidelog/harness';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

@@ -6,7 +6,7 @@
  *    running ◀──pause, resume──▶ paused
  *       └──────── kill ────────────┴──▶ dead
  */
-import { toError } from '@tidelog/core';
+import { toError } from '@tidelog/base';
 
 export class VirtualProcess {
   #state: 'running' | 'paused' | 'dead' = 'running';

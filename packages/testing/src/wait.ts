@@ -1,5 +1,5 @@
 /** Waits for a condition of the cluster. A timeout explains what the brokers saw. */
-import { NodeTimers } from '@tidelog/core';
+import { NodeTimers } from '@tidelog/base';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 
 export interface Wait<Result> {

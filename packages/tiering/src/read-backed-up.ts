@@ -1,6 +1,6 @@
 /** Reads the batches of the segments and tails of a partition's backup. */
 import type { RemoteStorage } from '@tidelog/broker';
-import { Chunks, type Scheduler } from '@tidelog/core';
+import { Chunks, type Scheduler } from '@tidelog/base';
 import { batchesFrom, readSegment, readTails, type CheckpointEntry } from '@tidelog/remote';
 
 /** See `LogBackup.read`. */

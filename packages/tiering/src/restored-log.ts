@@ -1,7 +1,7 @@
 /** Rebuilds the log of one partition from a backup, while its replica neither leads nor follows. */
 import { logUndecidedAbort } from '@tidelog/broker';
 import { loadBatch, type RestoredEnds, type Rewind } from '@tidelog/coordinator';
-import { Chunks, type Logger, type Millis } from '@tidelog/core';
+import { Chunks, type Logger, type Millis } from '@tidelog/base';
 import { emptyBatches, type PartitionLog, type ProducerState } from '@tidelog/log';
 import { batchesOf, buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
 

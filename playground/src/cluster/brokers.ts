@@ -1,5 +1,5 @@
 /** The three machines, and the faults that a visitor can inflict on them. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { Note } from './core/narration.ts';
 import { brokerIds } from './core/settings.ts';
 import { isDown } from './core/view.ts';

@@ -1,6 +1,6 @@
 /** The applications that consume the topic as one group. Each runs on its own host. */
 import type { Consumer, Kafka } from '@tidelog/client';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import type { Note } from './core/narration.ts';
 import { maxVisibleRecords, topic, type GroupName } from './core/settings.ts';
 import type { ConsumerView } from './core/view.ts';

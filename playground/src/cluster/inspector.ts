@@ -1,6 +1,6 @@
 /** Reads the state of the running nodes and their segment files. It sends no request and changes nothing. */
 import type { Replica } from '@tidelog/broker';
-import { Chunks, must, offsetsTopic } from '@tidelog/core';
+import { Chunks, must, offsetsTopic } from '@tidelog/base';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import { batchesOf, recordsOf } from '@tidelog/protocol';
 import type { Brokers } from './brokers.ts';

@@ -1,6 +1,6 @@
 /** A simulated machine that runs one production node, which is both a broker and a controller. */
 import { combinedNodeSettings, replicationSettings, toProperties } from '@tidelog/config';
-import { silentLogger, type LogFields } from '@tidelog/core';
+import { silentLogger, type LogFields } from '@tidelog/base';
 import { MetricsRegistry, TidelogNode, type NodeBroker } from '@tidelog/server';
 import { createOwner, epochMs, Volume, type Owner } from '@tidelog/simulation/world';
 import { brokerIds } from './core/settings.ts';

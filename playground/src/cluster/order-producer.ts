@@ -1,6 +1,6 @@
 /** The application that produces to the topic. It labels each record and enters it in the ledger. */
 import type { Kafka, Producer } from '@tidelog/client';
-import { errorMessage, must } from '@tidelog/core';
+import { errorMessage, must } from '@tidelog/base';
 import type { Ledger } from './core/ledger.ts';
 import type { Note } from './core/narration.ts';
 import { defaultProducer, keys, topic, type ProducerSettings } from './core/settings.ts';

@@ -1,5 +1,5 @@
 /** One running playground: three brokers, a topic, a producer and two consumer groups, with a view of them all. */
-import { counted, must, type Millis } from '@tidelog/core';
+import { counted, must, type Millis } from '@tidelog/base';
 import { dequal } from 'dequal';
 import { Brokers } from './brokers.ts';
 import { ConsumerGroup } from './consumer-group.ts';

@@ -1,6 +1,6 @@
 /** The virtual time and the network that all processes of one playground share. */
 import { Kafka } from '@tidelog/client';
-import { SeededRandom, silentLogger, type Millis, type World } from '@tidelog/core';
+import { SeededRandom, silentLogger, type Millis, type World } from '@tidelog/base';
 import { createOwner, createSimWorld, Scheduler, SimNetwork, type Owner, type Volume } from '@tidelog/simulation/world';
 import { brokerIds } from './core/settings.ts';
 import { brokerPort, Wiretap } from './wiretap.ts';

@@ -1,6 +1,6 @@
 /** Creates and changes the topic through the admin client. */
 import type { Admin } from '@tidelog/client';
-import { errorMessage, must, type Uuid } from '@tidelog/core';
+import { errorMessage, must, type Uuid } from '@tidelog/base';
 import type { Note } from './core/narration.ts';
 import { brokerIds, defaultTopicConfig, topic, type TopicConfig, type TopicSettings } from './core/settings.ts';
 import type { Inspector } from './inspector.ts';

@@ -2,7 +2,7 @@
  * Decodes the traffic on the simulated network, to find the topic's records and their acknowledgments. It delays those
  * messages so that the eye can follow them. A record that the page shows in flight has therefore really not arrived.
  */
-import { assert, must, type Chunks, type Millis, type Network, type Socket, type Uuid } from '@tidelog/core';
+import { assert, must, type Chunks, type Millis, type Network, type Socket, type Uuid } from '@tidelog/base';
 import { FrameReader } from '@tidelog/net';
 import {
   batchesOf,

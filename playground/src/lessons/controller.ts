@@ -1,4 +1,4 @@
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { firstPartition, isAcknowledged, isHealthy, leaderOf, logIs, produce, type Lesson } from './lesson.ts';
 
 export const controller: Lesson = {

@@ -1,4 +1,4 @@
-import { sameList } from '@tidelog/core';
+import { sameList } from '@tidelog/base';
 import { keys } from '../cluster/core/settings.ts';
 import type { View } from '../cluster/core/view.ts';
 import { hasNoLag, produce, type Lesson } from './lesson.ts';

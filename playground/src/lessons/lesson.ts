@@ -1,5 +1,5 @@
 /** The shape of a lesson, and the actions and conditions that several lessons use. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { healthOf } from '../cluster/core/narration.ts';
 import type { Setup } from '../cluster/core/settings.ts';
 import { leaderLog, type PartitionView, type View } from '../cluster/core/view.ts';

@@ -1,4 +1,4 @@
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { travelMs } from '../cluster/wiretap.ts';
 import {
   firstPartition,

@@ -1,6 +1,6 @@
 /** Starts a new cluster for each lesson and each reset. The URL's fragment selects the lesson. */
 import { ThemeButton } from '@tidelog/console/components';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { Playground, startupStages, type StartupStage } from '../cluster/playground.ts';

@@ -1,5 +1,5 @@
 /** The controls in the picture. During a lesson, actions are hidden and settings are plain text. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { LucideIcon } from 'lucide-preact';
 import { createContext, type JSX } from 'preact';
 import { useContext } from 'preact/hooks';

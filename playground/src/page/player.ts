@@ -1,7 +1,7 @@
 /**
  * Plays a playground in real time. Only animation frames advance virtual time, so a paused or hidden page does no work.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { Playground } from '../cluster/playground.ts';
 import { travelMs } from '../cluster/wiretap.ts';
 

@@ -1,4 +1,4 @@
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { JSX } from 'preact';
 import type { TimelineEntry } from '../cluster/playground.ts';
 

@@ -1,5 +1,5 @@
 /** Fills topics with what they would accumulate over a long time: keys, segments and producer IDs. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import type { Connection } from '@tidelog/net';
 import { buildBatch, ErrorCode, errorName, Produce, type BatchInput } from '@tidelog/protocol';
 

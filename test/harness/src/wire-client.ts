@@ -1,6 +1,6 @@
 /** Sends raw protocol requests, for tests and benchmarks that must not depend on a client's batching and backoff. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Chunks, createNodeWorld, must, silentLogger } from '@tidelog/core';
+import { Chunks, createNodeWorld, must, silentLogger } from '@tidelog/base';
 import { Connection, type ConnectionSecurity } from '@tidelog/net';
 import {
   batchesOf,

@@ -2,7 +2,7 @@
  * The entry point of `npm run explore -- simulate`. On the first failure it prints the seed, the violated invariant and
  * the replay command, and exits with code 1. One seed in 20 runs twice to check determinism. See `--help` for examples.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { readFlags } from '@tidelog/harness';
 import { withAllFeatures, type ClusterSettings } from './cluster/settings.ts';
 import type { LogLine } from './cluster/sim-cluster.ts';
@@ -12,8 +12,8 @@ import { describeAvailability } from './liveness/liveness-check.ts';
 import { directedRun, livenessScenarios, permanentFaults, type LivenessScenario } from './liveness/partial-faults.ts';
 import { mirrorMutations } from './mirror/mirror-mutations.ts';
 import { runMirrorSeed } from './mirror/run-mirror-seed.ts';
-import { updateMutationSeeds, type SearchedMutation } from './mutation-search.ts';
-import { mutations as otherMutations, testedMutations } from './mutations.ts';
+import { updateMutationSeeds, type SearchedMutation } from './mutations/mutation-search.ts';
+import { mutations as otherMutations, testedMutations } from './mutations/mutations.ts';
 import { runSeed, type RunResult } from './run-seed.ts';
 import { runIncidents } from './tiering/incidents/run-incidents.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';

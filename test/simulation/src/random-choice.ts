@@ -1,4 +1,4 @@
-import type { Random } from '@tidelog/core';
+import type { Random } from '@tidelog/base';
 
 /** Returns a random element of a list that is not empty. */
 export function oneOf<const T>(random: Random, values: readonly T[]): T {

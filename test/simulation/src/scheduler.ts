@@ -7,7 +7,7 @@
  *
  * The trace hash covers the time, owner and kind of every event. Two runs of the same seed must produce the same hash.
  */
-import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/core';
+import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/base';
 
 /** The run of a simulated process that an event belongs to. Once the process has died, its events are dropped. */
 export interface Owner {

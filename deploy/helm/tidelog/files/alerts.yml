@@ -8,7 +8,7 @@
 # consequences. min_over_time() adds to the "for" duration of a single condition.
 #
 # Every selector of a metric names the job, and every aggregation keeps the target label kafka_cluster, so that one Prometheus
-# can watch several clusters. test/conformance/src/alerts.conformance.ts tests every rule.
+# can watch several clusters. test/conformance/src/monitoring/alerts.conformance.ts tests every rule.
 groups:
   - name: tidelog
     rules:

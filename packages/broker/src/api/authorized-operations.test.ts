@@ -1,4 +1,4 @@
-import { createNodeWorld, Scheduler, silentLogger } from '@tidelog/core';
+import { createNodeWorld, Scheduler, silentLogger } from '@tidelog/base';
 import { bind, type BoundHandler } from '@tidelog/net';
 import {
   DescribeCluster,

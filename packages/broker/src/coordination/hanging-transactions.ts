@@ -13,7 +13,7 @@ import {
   transactionTopic,
   type Logger,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { ProducerState } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import { partitionId, readCheckpoint } from '@tidelog/remote';

@@ -1,7 +1,7 @@
 /** Finds the outcomes of transactions for partitions that will not receive their markers. */
 import type { Settings } from '@tidelog/config';
 import type { TransactionIdentity } from '@tidelog/coordinator';
-import { must, transactionTopic, type Logger, type TopicPartition } from '@tidelog/core';
+import { must, transactionTopic, type Logger, type TopicPartition } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, ResolveTransactions } from '@tidelog/protocol';

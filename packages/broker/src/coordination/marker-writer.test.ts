@@ -1,6 +1,6 @@
 import { MarkerWriter, type MarkerJob, type MarkerWriterDeps, type TransactionMarker } from '@tidelog/coordinator';
-import { silentLogger } from '@tidelog/core';
-import { createLoopWorld, VirtualTime } from '@tidelog/core/testing';
+import { silentLogger } from '@tidelog/base';
+import { createLoopWorld, VirtualTime } from '@tidelog/base/testing';
 import { Demotion } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, WriteTxnMarkers, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';

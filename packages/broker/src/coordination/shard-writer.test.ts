@@ -1,5 +1,5 @@
 import { ShardWriter, Timeline, type Decision } from '@tidelog/coordinator';
-import { Deadlines, must } from '@tidelog/core';
+import { Deadlines, must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { TestCluster } from '../testing/test-cluster.ts';
 

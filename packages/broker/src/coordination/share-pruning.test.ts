@@ -1,6 +1,6 @@
 import { testSettings } from '@tidelog/config/testing';
 import { ShareCoordinator } from '@tidelog/coordinator';
-import { noMetrics, shareStateTopic, silentLogger } from '@tidelog/core';
+import { noMetrics, shareStateTopic, silentLogger } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { VirtualBroker } from '../testing/virtual-broker.ts';
 

@@ -1,6 +1,6 @@
 /** Changes a transaction or a leader while the transaction coordinator or the check for hanging transactions waits. */
-import { must, transactionTopic } from '@tidelog/core';
-import { delayNext } from '@tidelog/core/testing';
+import { must, transactionTopic } from '@tidelog/base';
+import { delayNext } from '@tidelog/base/testing';
 import { ErrorCode, ResolveTransactions } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { batchOf } from '../testing/records.ts';

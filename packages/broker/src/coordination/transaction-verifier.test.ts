@@ -1,6 +1,6 @@
 import { testSettings } from '@tidelog/config/testing';
 import { TransactionVerifier } from '@tidelog/coordinator';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
 import { errorName, InitProducerId } from '@tidelog/protocol';

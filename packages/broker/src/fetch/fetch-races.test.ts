@@ -1,6 +1,6 @@
 /** Changes a partition while a Fetch or ListOffsets request waits for the disk. */
-import { must } from '@tidelog/core';
-import { delayNext } from '@tidelog/core/testing';
+import { must } from '@tidelog/base';
+import { delayNext } from '@tidelog/base/testing';
 import { ErrorCode, Fetch, ListOffsets } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { valuesIn } from '../testing/records.ts';

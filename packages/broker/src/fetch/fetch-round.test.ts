@@ -1,4 +1,4 @@
-import { Chunks, createNodeWorld } from '@tidelog/core';
+import { Chunks, createNodeWorld } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { TestCluster } from '../testing/test-cluster.ts';

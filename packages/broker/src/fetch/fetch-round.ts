@@ -3,7 +3,7 @@
  * as the data is in memory. If a partition needs a disk read, the remaining partitions are read after it completes.
  * A round with very many partitions also yields to the event loop between slices.
  */
-import { must, Scheduler, type World } from '@tidelog/core';
+import { must, Scheduler, type World } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { FetchPartition } from './fetch-partition.ts';
 import type { PartitionReader, PartitionResult } from './partition-reader.ts';

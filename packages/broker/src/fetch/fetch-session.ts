@@ -5,7 +5,7 @@
  * At most one request of a session is being served at a time (`waiting`), and each incremental request must carry
  * exactly `nextEpoch`.
  */
-import { PartitionMap, type Millis } from '@tidelog/core';
+import { PartitionMap, type Millis } from '@tidelog/base';
 import { nextSessionEpoch } from '@tidelog/protocol';
 import type { DelayedFetch } from './delayed-fetch.ts';
 import { FetchPartition, type FetchOwner, type FetchPosition } from './fetch-partition.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { Chunks, must, Scheduler } from '@tidelog/core';
+import { Chunks, must, Scheduler } from '@tidelog/base';
 import { batchesOf, buildBatch, ErrorCode, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';

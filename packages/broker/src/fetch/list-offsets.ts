@@ -3,7 +3,7 @@
  * timestamp, -4 earliest local, -5 latest tiered, -6 earliest pending upload. Timestamps are searched in both tiers.
  * Consumers see offsets up to the high watermark or last stable offset, and replicas up to the log end offset.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, ListOffsets, ProtocolError, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';

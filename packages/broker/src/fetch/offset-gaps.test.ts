@@ -1,4 +1,4 @@
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { batchesOf, ErrorCode, Fetch, recordsOf } from '@tidelog/protocol';
 import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';

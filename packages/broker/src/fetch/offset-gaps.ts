@@ -1,5 +1,5 @@
 /** Presents offsets without records so that every consumer advances past them. See docs/design/offset-gaps.md. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import {
   batchesOf,
   buildBatch,

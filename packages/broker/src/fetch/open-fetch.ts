@@ -5,7 +5,7 @@
  *    epoch  0   full fetch that creates a session if the cache has space; closes the given session, if any
  *    epoch  n   incremental fetch with the changes since request n-1 of the session
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ErrorCode, SessionEpoch } from '@tidelog/protocol';
 import { FetchPartition, type FetchOwner } from './fetch-partition.ts';
 import type { FetchPartitionId, FetchSession, RequestedPartition } from './fetch-session.ts';

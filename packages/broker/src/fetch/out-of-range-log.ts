@@ -2,7 +2,7 @@
  * Logs the consumer fetches that are out of range. The group coordinator cannot see every deletion of unread records,
  * because a running consumer resets its offset at once, and may never commit.
  */
-import { logEvent, type Logger } from '@tidelog/core';
+import { logEvent, type Logger } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';

@@ -1,4 +1,4 @@
-import { BucketError, must, SeededRandom, silentLogger, type Chunks } from '@tidelog/core';
+import { BucketError, must, SeededRandom, silentLogger, type Chunks } from '@tidelog/base';
 import { ErrorCode, Fetch, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
 import { Manifests, MemoryBucket, segmentKey, Stamps, writeSegment, type RemoteSegment } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { openFetch, type FetchParams, type OpenedFetch } from './open-fetch.ts';
 import { sessionEvictionMs, SessionCache } from './session-cache.ts';

@@ -5,7 +5,7 @@
  * A new session can evict one that has been idle for two minutes, or one that is older than two minutes and has lower
  * priority. Followers have priority over consumers, and larger sessions over smaller ones.
  */
-import { sumOf, type Millis, type Random } from '@tidelog/core';
+import { sumOf, type Millis, type Random } from '@tidelog/base';
 import { FetchSession, type SessionOptions } from './fetch-session.ts';
 
 export const sessionEvictionMs: Millis = 120_000;

@@ -1,5 +1,5 @@
 import { testSettings } from '@tidelog/config/testing';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { CreatePartitions, CreateTopics, DeleteTopics } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

@@ -5,7 +5,7 @@
  * closes the connection instead of waiting, because another broker may still reach the controller.
  */
 import type { Settings } from '@tidelog/config';
-import { Chunks, sleep, type Logger, type Millis, type Stepped, type World } from '@tidelog/core';
+import { Chunks, sleep, type Logger, type Millis, type Stepped, type World } from '@tidelog/base';
 import { RejectedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
 import {
   arrayBytesPerElement,

@@ -1,6 +1,6 @@
 /** A member of a group of any type, with its currently assigned partitions. */
 import type { MemberSummary } from '@tidelog/coordinator';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 
 export interface AssignedMember {

@@ -3,7 +3,7 @@
  * of the first batch that a group has not consumed. The metrics, the health report, the console and the CLI all get the
  * value from here.
  */
-import { DiskError, type Millis, type World } from '@tidelog/core';
+import { DiskError, type Millis, type World } from '@tidelog/base';
 import { handler } from '@tidelog/net';
 import {
   DescribeRecordAges,

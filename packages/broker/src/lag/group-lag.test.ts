@@ -1,5 +1,5 @@
 import { commitOffset, GroupHarness } from '@tidelog/coordinator/testing';
-import { Chunks, silentLogger } from '@tidelog/core';
+import { Chunks, silentLogger } from '@tidelog/base';
 import { NetworkError, type PeerConnections } from '@tidelog/net';
 import {
   buildEndTxnMarker,

@@ -5,7 +5,7 @@
  * the bucket.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
-import { logEvent, type Logger, type Millis, type TopicPartition } from '@tidelog/core';
+import { logEvent, type Logger, type Millis, type TopicPartition } from '@tidelog/base';
 import type { Replicas } from '../replication/replicas.ts';
 import {
   assignedMemberOf,

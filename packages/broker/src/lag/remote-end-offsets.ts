@@ -1,5 +1,5 @@
 /** Fetches the high watermarks and the epoch end offsets of partitions from their leader, in batched requests. */
-import type { Millis, TopicPartition } from '@tidelog/core';
+import type { Millis, TopicPartition } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';

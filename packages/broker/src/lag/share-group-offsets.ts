@@ -1,6 +1,6 @@
 /** Reads the start offsets and the lag (KIP-1226) of the share groups that this broker coordinates. */
 import type { GroupCoordinator, ShareStateClient } from '@tidelog/coordinator';
-import { must, type Millis, type TopicPartition, type Uuid } from '@tidelog/core';
+import { must, type Millis, type TopicPartition, type Uuid } from '@tidelog/base';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replicas } from '../replication/replicas.ts';

@@ -5,7 +5,7 @@
  * progress.
  */
 import type { GroupOffsets } from '@tidelog/coordinator';
-import type { Clock, Millis, TopicPartition, World } from '@tidelog/core';
+import type { Clock, Millis, TopicPartition, World } from '@tidelog/base';
 import { NetworkError, type PeerConnections } from '@tidelog/net';
 import { DescribeRecordAges, maxRecordAgesPerRequest, ProtocolError } from '@tidelog/protocol';
 import type { RecordAges } from './describe-record-ages.ts';

@@ -1,5 +1,5 @@
-import { silentLogger, type LogFields, type Millis, type World } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { silentLogger, type LogFields, type Millis, type World } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import type { ControllerChannel } from '@tidelog/net';
 import { BrokerHeartbeat, ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

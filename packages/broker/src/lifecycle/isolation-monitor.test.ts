@@ -1,4 +1,4 @@
-import { VirtualTime } from '@tidelog/core/testing';
+import { VirtualTime } from '@tidelog/base/testing';
 import { expect, test } from 'vitest';
 import { IsolationMonitor, type IsolationMonitorDeps } from './isolation-monitor.ts';
 

@@ -2,7 +2,7 @@
  * Polls this broker's in-sync followers while its heartbeats fail, to find out whether it has been replaced as their
  * leader (see core/isolation.ts). It sends nothing while the controller responds.
  */
-import type { Clock, Millis } from '@tidelog/core';
+import type { Clock, Millis } from '@tidelog/base';
 import type { PeerConnections } from '@tidelog/net';
 import { DescribeCluster } from '@tidelog/protocol';
 import { isIsolated, type FollowerView } from './core/isolation.ts';

@@ -1,5 +1,5 @@
 /** Handles ConditionalAppend v0, the only way to write to the schema registry's topic. */
-import { schemaRegistryTopic } from '@tidelog/core';
+import { schemaRegistryTopic } from '@tidelog/base';
 import { handler } from '@tidelog/net';
 import { ConditionalAppend, ErrorCode, readBatchHeader, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';

@@ -1,4 +1,4 @@
-import { Chunks, must, SeededRandom } from '@tidelog/core';
+import { Chunks, must, SeededRandom } from '@tidelog/base';
 import { defaultLogConfig, Semaphore, validateLargeBatch, validateSmallBatch, type LogConfig } from '@tidelog/log';
 import { batchHeaderLength, buildBatch, ErrorCode, Produce, readBatchHeader, type Codec } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';

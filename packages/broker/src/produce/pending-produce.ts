@@ -3,7 +3,7 @@
  * responses are filled in place as results arrive, so completing the request needs no further work.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import type { Deadline, Deadlines, Millis } from '@tidelog/core';
+import type { Deadline, Deadlines, Millis } from '@tidelog/base';
 import type { AppendWaiter } from '../replication/core/partition-events.ts';
 
 export interface PartitionResponse {

@@ -1,5 +1,5 @@
 import { TransactionVerifier } from '@tidelog/coordinator';
-import { runSteps } from '@tidelog/core';
+import { runSteps } from '@tidelog/base';
 import { ErrorCode, Produce, readBatchHeader } from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';
 import { expect, onTestFinished, test, vi } from 'vitest';

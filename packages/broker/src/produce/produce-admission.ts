@@ -4,7 +4,7 @@
  * producer's batches stay in order.
  */
 import { admissionError, type TransactionVerifier } from '@tidelog/coordinator';
-import type { Stepped } from '@tidelog/core';
+import type { Stepped } from '@tidelog/base';
 import type { VerificationGuard } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';

@@ -1,5 +1,5 @@
 /** The checks that a Produce request must pass before its batches reach a replica, in the order in which they run. */
-import { isInternalTopic, isProtectedTopic } from '@tidelog/core';
+import { isInternalTopic, isProtectedTopic } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, type BatchError } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';

@@ -1,7 +1,7 @@
 /** The data that the steps of a Produce request share. Each batch header is parsed once, here. */
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
-import type { Chunks, PeakUsage, Uuid, World } from '@tidelog/core';
+import type { Chunks, PeakUsage, Uuid, World } from '@tidelog/base';
 import type { LogStore, Semaphore } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
 import { readBatchHeader, type BatchHeader, type ErrorCode, type Produce, type RequestOf } from '@tidelog/protocol';

@@ -1,4 +1,4 @@
-import { Chunks, must, StateLimit } from '@tidelog/core';
+import { Chunks, must, StateLimit } from '@tidelog/base';
 import { ProducerLimit } from '@tidelog/log';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { buildBatch, ErrorCode, InitProducerId, Produce, DeleteRecords } from '@tidelog/protocol';
@@ -78,7 +78,7 @@ test('Produce rejects zstd before v7 and rejects two batches for one partition',
   };
   expect(await errorOf(batchOf(['z'], { codec: 'zstd' }), 6)).toBe(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
   expect(await errorOf(batchOf(['z'], { codec: 'zstd' }), 7)).toBe(ErrorCode.NONE);
-  const { Chunks } = await import('@tidelog/core');
+  const { Chunks } = await import('@tidelog/base');
   expect(await errorOf(Chunks.join([batchOf(['1']), batchOf(['2'])]), 9)).toBe(ErrorCode.INVALID_RECORD);
 });
 

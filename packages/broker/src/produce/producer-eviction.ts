@@ -5,7 +5,7 @@
  * that arrive without admission, and this class reports its evictions too.
  */
 import type { Settings } from '@tidelog/config';
-import { monitoredLimit, Scheduler, sumOf, type Logger, type Metrics, type World } from '@tidelog/core';
+import { monitoredLimit, Scheduler, sumOf, type Logger, type Metrics, type World } from '@tidelog/base';
 import { ProducerLimit, type LogStore, type PartitionLog } from '@tidelog/log';
 
 export interface ProducerEvictionDeps {

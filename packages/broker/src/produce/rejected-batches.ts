@@ -1,5 +1,5 @@
 /** Reports a rejected batch to the producer, the metrics and the producer limit. */
-import { isLegalTopicName } from '@tidelog/core';
+import { isLegalTopicName } from '@tidelog/base';
 import { aliasOf, type Rejected } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, isRetriable } from '@tidelog/protocol';

@@ -1,4 +1,4 @@
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import type { AppendOutcome } from '@tidelog/log';
 import type { Replica, ReplicaAppend } from '../replication/replica.ts';
 

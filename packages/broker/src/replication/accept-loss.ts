@@ -4,7 +4,7 @@
  *    the log has a hole or is corrupt      ─▶ salvage: the log becomes its backup and the intact batches after it
  *    only objects in the bucket are lost   ─▶ skip: fetches and downloads continue after those objects
  */
-import { BucketError, DiskError, sleep, zeroUuid } from '@tidelog/core';
+import { BucketError, DiskError, sleep, zeroUuid } from '@tidelog/base';
 import { LogOfflineError, type LostRange, type PartitionLog } from '@tidelog/log';
 import { localLossKey } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';

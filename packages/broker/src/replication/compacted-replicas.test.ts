@@ -2,7 +2,7 @@
  * Tests that once compaction has removed a tombstone or an abort marker from the leader's log, no replica still holds
  * the deleted or aborted records.
  */
-import { Chunks, must, silentLogger } from '@tidelog/core';
+import { Chunks, must, silentLogger } from '@tidelog/base';
 import { batchesOf, buildBatch, buildEndTxnMarker, ErrorCode, Fetch, recordsOf } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../testing/client.ts';

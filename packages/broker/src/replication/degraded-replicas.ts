@@ -9,7 +9,7 @@
  *
  *    healthy ──failed write, CRC mismatch──▶ degraded ──reaches the high watermark──▶ healthy
  */
-import type { Clock, Millis } from '@tidelog/core';
+import type { Clock, Millis } from '@tidelog/base';
 import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { isUnhealthyDirectoryId, type DirectoryAssignments } from './directory-assignments.ts';
 import type { Replica } from './replica.ts';

@@ -2,7 +2,7 @@
  * Detects that the process has run out of file descriptors. Such a broker keeps committing on its open connections and
  * files, so its offsets show no fault, but no new client can reach the partitions that it leads.
  */
-import { DiskError, type Disk, type Millis, type SampleTime } from '@tidelog/core';
+import { DiskError, type Disk, type Millis, type SampleTime } from '@tidelog/base';
 import type { LogStore } from '@tidelog/log';
 
 /** Opens a file twice per self.healing.timeout.ms. */

@@ -1,4 +1,4 @@
-import { createNodeWorld, randomUuid, silentLogger } from '@tidelog/core';
+import { createNodeWorld, randomUuid, silentLogger } from '@tidelog/base';
 import { DirectoryId } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import type { AssignReplicasToDirs, RequestOf, ResponseOf } from '@tidelog/protocol';

@@ -3,7 +3,7 @@
  * directory failure moves leadership for the right partitions. Assignments are batched and retried until the controller
  * accepts them.
  */
-import { getOrCreate, type Logger, type Uuid, type World } from '@tidelog/core';
+import { getOrCreate, type Logger, type Uuid, type World } from '@tidelog/base';
 import { DirectoryId } from '@tidelog/metadata';
 import { BatchSender, type ControllerChannel } from '@tidelog/net';
 import { AssignReplicasToDirs, ErrorCode, errorName } from '@tidelog/protocol';

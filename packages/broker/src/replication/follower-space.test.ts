@@ -1,4 +1,4 @@
-import type { World } from '@tidelog/core';
+import type { World } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { FollowerSpace } from './follower-space.ts';

@@ -1,5 +1,5 @@
 /** The spare disk space that followers report in their Fetch requests, which lets a leader reject writes early. */
-import type { Millis, Uuid, World } from '@tidelog/core';
+import type { Millis, Uuid, World } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { Replica } from './replica.ts';
 

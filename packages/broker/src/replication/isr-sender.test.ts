@@ -1,5 +1,5 @@
-import { createNodeWorld, noMetrics, silentLogger } from '@tidelog/core';
-import { VirtualTime } from '@tidelog/core/testing';
+import { createNodeWorld, noMetrics, silentLogger } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import type { ControllerChannel } from '@tidelog/net';
 import { ErrorCode, type AlterPartition, type RequestOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

@@ -3,7 +3,7 @@
  * AlterPartition request, and only one request is in flight. A proposal is retried until it gets a definitive response
  * or its leader no longer waits for it. PartitionCore guarantees at most one pending proposal per partition (KIP-497).
  */
-import type { Counter, Logger, Metrics, Millis, World } from '@tidelog/core';
+import type { Counter, Logger, Metrics, Millis, World } from '@tidelog/base';
 import { BatchSender, type ControllerChannel } from '@tidelog/net';
 import { AlterPartition, ErrorCode, errorName, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import type { IsrProposal } from './core/partition-events.ts';

@@ -1,5 +1,5 @@
 /** Tests that work and state from one leader epoch have no effect in the next one. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { ErrorCode, Fetch, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
 import { afterEach, expect, test, vi } from 'vitest';
 import { fetch, produce, until } from '../testing/client.ts';

@@ -3,7 +3,7 @@
  * that is never fetched, while the other replicas are still intact. The scrub reads about 10 MiB/s, so a terabyte takes
  * about a day.
  */
-import { PeriodicTask, type Millis, type World } from '@tidelog/core';
+import { PeriodicTask, type Millis, type World } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
 
 /** The pause between two reads of 1 MiB. */

@@ -1,6 +1,6 @@
 /** Tests a leader without a backup that has lost a segment while it is the only in-sync replica. */
 import { rmSync } from 'node:fs';
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { buildBatch, DeleteRecords, ErrorCode } from '@tidelog/protocol';
 import { afterEach, expect, test, vi } from 'vitest';
 import { fetch, listOffset, produce, until } from '../testing/client.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { DeleteRecords, ErrorCode } from '@tidelog/protocol';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';

@@ -1,5 +1,5 @@
-import { Scheduler } from '@tidelog/core';
-import { VirtualTime } from '@tidelog/core/testing';
+import { Scheduler } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import { expect, test } from 'vitest';
 import { MetadataTaskQueue } from './metadata-task-queue.ts';
 

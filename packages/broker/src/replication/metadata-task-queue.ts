@@ -3,7 +3,7 @@
  * `Scheduler`, so that a delta with thousands of partitions does not block the event loop. Tasks start synchronously
  * and continue in later iterations. A task never starts inside another task.
  */
-import { Scheduler, type Steps, type World } from '@tidelog/core';
+import { Scheduler, type Steps, type World } from '@tidelog/base';
 
 export class MetadataTaskQueue {
   readonly #scheduler: Scheduler;

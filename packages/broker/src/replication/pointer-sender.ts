@@ -1,5 +1,5 @@
 /** Sends AlterLogPointers requests. Changes that arrive while a request is in flight share the next one. */
-import type { World } from '@tidelog/core';
+import type { World } from '@tidelog/base';
 import { BatchSender, type ControllerChannel } from '@tidelog/net';
 import { AlterLogPointers, ErrorCode, type RequestInputOf } from '@tidelog/protocol';
 

@@ -11,7 +11,7 @@ import {
   type Histogram,
   type Millis,
   type PartitionMap,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { Demotion, type MetadataImage } from '@tidelog/metadata';
 import type { ProgressReport } from '@tidelog/protocol';
 import type { FollowerStanding, ProgressCheck } from './core/partition-events.ts';

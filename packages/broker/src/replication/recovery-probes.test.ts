@@ -1,4 +1,4 @@
-import { createNodeWorld, must } from '@tidelog/core';
+import { createNodeWorld, must } from '@tidelog/base';
 import { expect, onTestFinished, test } from 'vitest';
 import { StandaloneBroker } from '../testing/standalone-broker.ts';
 import { RecoveryProbes } from './recovery-probes.ts';

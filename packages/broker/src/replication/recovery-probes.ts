@@ -2,7 +2,7 @@
  * Tests whether demoted brokers have recovered. A demoted broker leads no partitions, so ordinary traffic no longer
  * shows whether followers can reach it or whether its disks work. No probes are sent while no broker is demoted.
  */
-import { DiskError, type Disk, type Millis, type SampleTime } from '@tidelog/core';
+import { DiskError, type Disk, type Millis, type SampleTime } from '@tidelog/base';
 import type { LogStore } from '@tidelog/log';
 import { handler, type PeerConnections } from '@tidelog/net';
 import { ErrorCode, Fetch, ProbeBroker } from '@tidelog/protocol';

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { must, randomUuid, silentLogger } from '@tidelog/core';
-import { createLoopWorld, pause } from '@tidelog/core/testing';
+import { must, randomUuid, silentLogger } from '@tidelog/base';
+import { createLoopWorld, pause } from '@tidelog/base/testing';
 import { defaultLogConfig, LogStore, type PartitionLog } from '@tidelog/log';
 import { DirectoryId, emptyMetadataImage, type PartitionImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';

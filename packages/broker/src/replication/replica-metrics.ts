@@ -3,7 +3,7 @@
  * gauges share the result of one pass over them. That result is cached briefly, because a scrape spans several event
  * loop iterations.
  */
-import type { Metrics, Timers } from '@tidelog/core';
+import type { Metrics, Timers } from '@tidelog/base';
 import type { Replica } from './replica.ts';
 
 interface Tally {

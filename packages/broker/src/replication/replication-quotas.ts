@@ -4,7 +4,7 @@
  * Callers apply the throttle only to lagging replicas.
  */
 import { ConfigResourceType, overrideOf, type Settings } from '@tidelog/config';
-import { WindowedRate, type Clock } from '@tidelog/core';
+import { WindowedRate, type Clock } from '@tidelog/base';
 import { resourceOfKey, type MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 
 export type ReplicationSide = 'leader' | 'follower';

@@ -1,5 +1,5 @@
 /** Tests that an item that is repeated ten thousand times in a request appears only once in the response. */
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { bind, type BoundHandler } from '@tidelog/net';
 import {
   DescribeConfigs,

@@ -1,4 +1,4 @@
-import { noMetrics, silentLogger } from '@tidelog/core';
+import { noMetrics, silentLogger } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { produce } from '../testing/client.ts';

@@ -1,5 +1,5 @@
 /** Reads the archiving records of a share-partition from the log and adds them to a batch of dead letters. */
-import type { Scheduler } from '@tidelog/core';
+import type { Scheduler } from '@tidelog/base';
 import {
   batchHeaderLength,
   BatchRecord,

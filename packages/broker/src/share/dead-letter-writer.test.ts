@@ -1,5 +1,5 @@
 import { DeliveryState } from '@tidelog/coordinator';
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { newPartition } from '@tidelog/metadata';
 import { DeleteRecords, Produce, type Record as LogRecord } from '@tidelog/protocol';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';

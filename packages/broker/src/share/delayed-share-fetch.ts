@@ -3,7 +3,7 @@
  * is parked on them until it has some, one of them fails, the max wait time expires or the session's next request
  * arrives.
  */
-import type { Deadline, Deadlines, Millis } from '@tidelog/core';
+import type { Deadline, Deadlines, Millis } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import { lengthOf } from './core/range-list.ts';

@@ -1,4 +1,4 @@
-import { Chunks, createNodeWorld, must, Scheduler, type Uuid } from '@tidelog/core';
+import { Chunks, createNodeWorld, must, Scheduler, type Uuid } from '@tidelog/base';
 import { batchesOf, buildBatch, recordsOf, verifyCrc, writeBatchHeader, type Codec } from '@tidelog/protocol';
 import { hash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 /** Keeps the batches that share groups acquire in parts, so that the leader decompresses and indexes each only once. */
-import { crc32c, type Chunks, type Stepped } from '@tidelog/core';
+import { crc32c, type Chunks, type Stepped } from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
 import {

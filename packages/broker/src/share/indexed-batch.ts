@@ -1,5 +1,5 @@
 /** Trims a record batch to the part that a share consumer has acquired. See docs/design/share-groups.md. */
-import { Chunks, must, type Stepped } from '@tidelog/core';
+import { Chunks, must, type Stepped } from '@tidelog/base';
 import { attributeBits, batchHeaderLength, RecordCursor, writeBatchHeader, type BatchHeader } from '@tidelog/protocol';
 import type { LogBatch } from './core/log-scan.ts';
 import type { OffsetRange } from './core/range-list.ts';

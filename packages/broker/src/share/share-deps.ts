@@ -1,6 +1,6 @@
 /** The dependencies that all share-partitions of a broker have in common. */
 import type { SharePartitionKey, ShareStatePersister } from '@tidelog/coordinator';
-import type { LogFields, Logger, RateLimitedLog, World } from '@tidelog/core';
+import type { LogFields, Logger, RateLimitedLog, World } from '@tidelog/base';
 import type { RemoteReads } from '../fetch/remote-reads.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';

@@ -1,4 +1,4 @@
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { batchesOf, buildEndTxnMarker, DeleteRecords } from '@tidelog/protocol';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';

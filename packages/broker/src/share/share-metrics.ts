@@ -1,5 +1,5 @@
 /** The metrics of share-partitions and share sessions on their leader. */
-import type { Counter, Histogram, Labels, Metrics, TopicPartition } from '@tidelog/core';
+import type { Counter, Histogram, Labels, Metrics, TopicPartition } from '@tidelog/base';
 import type { Acknowledgement } from './core/acknowledgements.ts';
 import { lengthOf } from './core/range-list.ts';
 

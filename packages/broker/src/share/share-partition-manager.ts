@@ -12,7 +12,7 @@ import {
   type Metrics,
   type Millis,
   type NextRun,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';

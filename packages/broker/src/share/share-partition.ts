@@ -4,7 +4,7 @@
  * new state requires, so no other code has to wake parked fetches.
  */
 import type { SharePartitionKey } from '@tidelog/coordinator';
-import { logEvent, type Deadline, type Millis } from '@tidelog/core';
+import { logEvent, type Deadline, type Millis } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { skippedEvent } from '../lag/skipped-records.ts';
 import type { Replica } from '../replication/replica.ts';

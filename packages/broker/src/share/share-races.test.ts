@@ -1,7 +1,7 @@
 /** Changes a share-partition while its leader or a coordinator waits for the disk or for a response. */
 import { ConfigResourceType } from '@tidelog/config';
-import { must, offsetsTopic, RateLimitedLog, shareStateTopic, zeroUuid } from '@tidelog/core';
-import { delayNext } from '@tidelog/core/testing';
+import { must, offsetsTopic, RateLimitedLog, shareStateTopic, zeroUuid } from '@tidelog/base';
+import { delayNext } from '@tidelog/base/testing';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { acknowledgement, ShareMember } from '../testing/share-member.ts';

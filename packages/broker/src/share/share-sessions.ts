@@ -2,7 +2,7 @@
  * The share sessions of this broker (KIP-932). A session belongs to one member of one group and to the connection that
  * opened it. It holds the partitions that the member fetches from, and orders the member's requests by an epoch.
  */
-import { registerLimit, type Metrics, type Uuid } from '@tidelog/core';
+import { registerLimit, type Metrics, type Uuid } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, nextSessionEpoch, SessionEpoch } from '@tidelog/protocol';
 import type { DelayedShareFetch } from './delayed-share-fetch.ts';

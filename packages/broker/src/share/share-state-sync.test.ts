@@ -1,5 +1,5 @@
 import { DeliveryState } from '@tidelog/coordinator';
-import { RateLimitedLog } from '@tidelog/core';
+import { RateLimitedLog } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';

@@ -4,7 +4,7 @@
  */
 import { parseOffsetReset } from '@tidelog/config';
 import type { SharePartitionKey, ShareState } from '@tidelog/coordinator';
-import { DiskError, must, shareStateTopic, type Millis } from '@tidelog/core';
+import { DiskError, must, shareStateTopic, type Millis } from '@tidelog/base';
 import { ErrorCode, errorName, ProtocolError } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import { isReadCommitted, type SharePartitionConfig } from './core/delivery-policy.ts';

@@ -1,4 +1,4 @@
-import { Chunks, Scheduler } from '@tidelog/core';
+import { Chunks, Scheduler } from '@tidelog/base';
 import { batchesOf } from '@tidelog/protocol';
 import { hash } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';

@@ -1,7 +1,7 @@
 /** Helpers that send simple client requests to a test broker. */
 import { Fetch, ListOffsets, Produce, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
-import { NodeClock, type Chunks } from '@tidelog/core';
-import { pause } from '@tidelog/core/testing';
+import { NodeClock, type Chunks } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import { batchOf } from './records.ts';
 import type { RequestOptions, TestBroker } from './test-broker.ts';
 

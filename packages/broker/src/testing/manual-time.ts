@@ -2,7 +2,7 @@
  * A clock and timers that advance only when a test says so. A timer of at most one millisecond is the exception: code
  * uses it to yield to the event loop, so it advances the clock and fires by itself.
  */
-import { DeadlineQueue, NodeTimers, type Clock, type Millis, type Timer, type Timers } from '@tidelog/core';
+import { DeadlineQueue, NodeTimers, type Clock, type Millis, type Timer, type Timers } from '@tidelog/base';
 
 const pending = Symbol('pending');
 

@@ -3,7 +3,7 @@
  * PartitionCores over in-memory logs. The simulated controller checks epochs and tracks eligible leader replicas
  * (KIP-966), and its metadata reaches each replica with a delay.
  */
-import { must, SeededRandom } from '@tidelog/core';
+import { must, SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { PartitionCore } from '../replication/core/partition-core.ts';
 import type {

@@ -1,4 +1,4 @@
-import { noMetrics, type Clock } from '@tidelog/core';
+import { noMetrics, type Clock } from '@tidelog/base';
 import { ClientQuotas } from '@tidelog/security';
 
 /** Returns ClientQuotas with the default windows. No quota applies until it receives metadata. */

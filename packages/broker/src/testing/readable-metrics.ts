@@ -1,5 +1,5 @@
 /** A Metrics implementation that lets a test read the callback-based gauges and counters, as a scrape would. */
-import { must, noMetrics, type Metrics, type Reading } from '@tidelog/core';
+import { must, noMetrics, type Metrics, type Reading } from '@tidelog/base';
 
 export interface ReadableMetrics extends Metrics {
   read(name: string): Reading;

@@ -1,5 +1,5 @@
 /** Helpers to build record batches and to decode fetched records in tests. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch, recordsOf, batchesOf, type BatchInput } from '@tidelog/protocol';
 
 export function batchOf(values: readonly string[], options: Partial<BatchInput> = {}): Chunks {

@@ -4,7 +4,7 @@
  */
 import { ConfigResourceType } from '@tidelog/config';
 import { type ShareStateRead } from '@tidelog/coordinator';
-import { Chunks, createNodeWorld, must, randomUuid, SeededRandom, shareStateTopic, type Uuid } from '@tidelog/core';
+import { Chunks, createNodeWorld, must, randomUuid, SeededRandom, shareStateTopic, type Uuid } from '@tidelog/base';
 import { newPartition } from '@tidelog/metadata';
 import {
   batchesOf,

@@ -2,7 +2,7 @@
 import { groupConfigValues } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
 import { mergeStateBatches } from '@tidelog/coordinator';
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { parseAcknowledgements, type AcknowledgementBatch } from '../share/core/acknowledgements.ts';
 import type { SharePartitionConfig } from '../share/core/delivery-policy.ts';

@@ -1,5 +1,5 @@
 /** A minimal share consumer for broker tests. It has one connection and keeps track of its session epoch. */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { errorName, ShareAcknowledge, ShareFetch, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { AcknowledgeType, type AcknowledgementBatch } from '../share/core/acknowledgements.ts';

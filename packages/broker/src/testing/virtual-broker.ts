@@ -1,6 +1,6 @@
 /** A standalone broker with virtual time and an in-memory disk, for tests that change its state while it waits. */
-import { createNodeWorld, MemoryDisk, must, randomUuid, SeededRandom, type Millis, type World } from '@tidelog/core';
-import { VirtualTime } from '@tidelog/core/testing';
+import { createNodeWorld, MemoryDisk, must, randomUuid, SeededRandom, type Millis, type World } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import { newPartition } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
 import type { Api, ResponseInputOf } from '@tidelog/protocol';

@@ -3,7 +3,7 @@
  * `offsets.topic.*`, `transaction.state.log.*` and `share.coordinator.state.topic.*`.
  */
 import type { BrokerSettings } from '@tidelog/config';
-import { offsetsTopic, schemaRegistryTopic, shareStateTopic, transactionTopic } from '@tidelog/core';
+import { offsetsTopic, schemaRegistryTopic, shareStateTopic, transactionTopic } from '@tidelog/base';
 import { schemaRegistryTopicConfigs } from '@tidelog/metadata';
 import type { TopicSpec } from './topic-creation.ts';
 

@@ -1,5 +1,5 @@
-import { silentLogger, type Millis } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { silentLogger, type Millis } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

@@ -5,7 +5,7 @@
  * topics requested in one event loop iteration. Callers wait until the local metadata image contains the topic, so the
  * first response to a client already names a leader.
  */
-import { RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/core';
+import { RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/base';
 import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import { CreateTopics, ErrorCode, errorName } from '@tidelog/protocol';

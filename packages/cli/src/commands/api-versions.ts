@@ -3,7 +3,7 @@
  * unreachable broker is not an error, because health checks run this command from hosts that may be unable to reach the
  * advertised addresses.
  */
-import { addressText, tidelogVersion } from '@tidelog/core';
+import { addressText, tidelogVersion } from '@tidelog/base';
 import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
 import { apiByKey, ApiVersions, errorName, unsupportedApis, type ResponseOf } from '@tidelog/protocol';
 import type { Command } from 'commander';

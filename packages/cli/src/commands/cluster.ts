@@ -1,6 +1,6 @@
 /** `tidelog cluster`: prints the cluster ID and brokers, and unregisters nodes, like kafka-cluster. */
 import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client';
-import { addressText, MultilineError } from '@tidelog/core';
+import { addressText, MultilineError } from '@tidelog/base';
 import { readReport } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { cordonBrokers } from '../drain/cordon.ts';

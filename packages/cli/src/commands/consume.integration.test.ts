@@ -1,5 +1,5 @@
 import { Kafka, type PlainRecord } from '@tidelog/client';
-import { pause } from '@tidelog/core/testing';
+import { pause } from '@tidelog/base/testing';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';

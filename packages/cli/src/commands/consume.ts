@@ -7,7 +7,7 @@ import {
   type Message,
   type StartPosition,
 } from '@tidelog/client';
-import { escapeForTerminals } from '@tidelog/core';
+import { escapeForTerminals } from '@tidelog/base';
 import { partitionsOfTopic } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
 import { RecordDecoder, withDecodingOptions, type DecodedMessage, type RecordSchemaFlags } from '../schemas/records.ts';

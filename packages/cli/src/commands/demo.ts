@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NodeRandom, randomUuid } from '@tidelog/core';
+import { NodeRandom, randomUuid } from '@tidelog/base';
 import type { Command } from 'commander';
 import type { AuditResult } from '../demo/core/order-audit.ts';
 import { Shop } from '../demo/shop.ts';

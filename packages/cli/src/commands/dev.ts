@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { checkAdvertisedHost } from '@tidelog/config';
-import { counted, createNodeWorld, MultilineError, randomUuid, shellWord } from '@tidelog/core';
+import { counted, createNodeWorld, MultilineError, randomUuid, shellWord } from '@tidelog/base';
 import { InvalidArgumentError, type Command } from 'commander';
 import { BrokerProcess } from '../dev/broker-process.ts';
 import { layoutOf, type Layout } from '../dev/core/layout.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Kafka, partitionName } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addDisks } from './disks.ts';

@@ -1,6 +1,6 @@
 /** `tidelog disks`: moves replicas between the log directories of a broker, and empties a directory. */
 import { partitionName, type Kafka } from '@tidelog/client';
-import { bytesText } from '@tidelog/core';
+import { bytesText } from '@tidelog/base';
 import type { Command } from 'commander';
 import { planEvacuation, type PlannedMove } from '../disks/core/evacuation-plan.ts';
 import { cordonDirectory, directoriesOf, directoryAt, moveReplicas } from '../disks/move-replicas.ts';

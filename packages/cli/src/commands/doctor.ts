@@ -1,7 +1,7 @@
 /**
  * `tidelog doctor`: diagnoses a cluster and suggests fixes.
  */
-import { addressText, counted } from '@tidelog/core';
+import { addressText, counted } from '@tidelog/base';
 import {
   brokerState,
   diagnose,

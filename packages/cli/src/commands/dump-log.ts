@@ -6,7 +6,7 @@
  * both systems, because their format is the same.
  */
 import { basename, dirname, resolve } from 'node:path';
-import { createNodeWorld, metadataTopic, type Disk } from '@tidelog/core';
+import { createNodeWorld, metadataTopic, type Disk } from '@tidelog/base';
 import {
   dumpEpochs,
   dumpOffsetIndex,

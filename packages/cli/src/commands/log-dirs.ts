@@ -1,6 +1,6 @@
 /** `tidelog log-dirs`: shows the disk usage of the brokers' log directories, like kafka-log-dirs. */
 import { partitionName, type Kafka, type LogDirDescription, type ReplicaInfo } from '@tidelog/client';
-import { bytesText } from '@tidelog/core';
+import { bytesText } from '@tidelog/base';
 import type { Command } from 'commander';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printTable } from '../support/output.ts';

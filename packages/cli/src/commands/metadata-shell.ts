@@ -1,6 +1,6 @@
 /** `tidelog metadata-shell`: the equivalent of kafka-metadata-shell. It reads one node's files and needs no broker. */
 import { createInterface } from 'node:readline/promises';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { readImage, type MetadataFiles } from '@tidelog/server';
 import type { Command } from 'commander';
 import { commands, MetadataShell } from '../metadata-shell/core/shell.ts';

@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { cutOver, mirrorStatus, runMirror, TakenOverError, verifyMirror, type MirrorOptions } from '@tidelog/mirror';
 import { createCluster, type TestCluster, type TopicOptions } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';

@@ -1,6 +1,6 @@
 /** `tidelog offsets`: prints the earliest, latest or timestamp-based offsets of partitions, like kafka-get-offsets. */
 import { nestPartitions, settle, type Kafka, type OffsetSpec } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { dateOf } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { findPartitions } from '../groups/topic-specs.ts';

@@ -3,7 +3,7 @@ import { accessSync, constants, createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { Kafka, type PlainRecord, type Producer, type ProducerOptions } from '@tidelog/client';
-import { counted, silentLogger, type Logger } from '@tidelog/core';
+import { counted, silentLogger, type Logger } from '@tidelog/base';
 import { Option, type Command } from 'commander';
 import { recordEncoder, withEncodingOptions, type RecordSchemaFlags } from '../schemas/records.ts';
 import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';

@@ -1,6 +1,6 @@
 /** `tidelog queues`: shows and manages the job queues of `kafka.queue()`. */
 import type { JobRetention, JobState, Kafka, Queue, QueueLimits, StoredJob } from '@tidelog/client';
-import { counted } from '@tidelog/core';
+import { counted } from '@tidelog/base';
 import { existingQueue, readQueues } from '@tidelog/operations';
 import type { QueueSummary } from '@tidelog/operations/views';
 import { finishedJobStates, jobStates } from '@tidelog/protocol';

@@ -1,5 +1,5 @@
 import { Kafka, routeTo } from '@tidelog/client';
-import { must, NodeRandom, randomUuid } from '@tidelog/core';
+import { must, NodeRandom, randomUuid } from '@tidelog/base';
 import { ApiVersions, UpdateFeatures } from '@tidelog/protocol';
 import type { TidelogNode } from '@tidelog/server';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';

@@ -1,6 +1,6 @@
 /** `tidelog quorum`: describes the controller quorum and changes its voters, like kafka-metadata-quorum. */
 import type { Kafka, QuorumInfo, RaftVoter } from '@tidelog/client';
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import type { Command } from 'commander';
 import type { RecoverFlags } from '../recovery/recover-quorum.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';

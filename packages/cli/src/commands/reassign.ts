@@ -3,7 +3,7 @@
  * previous assignment in that format, so that it can be used to roll back.
  */
 import { flattenPartitions, partitionName, settle, type Kafka, type KafkaError } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { alterReplicas, balancedAssignment, listReassignments, removeThrottles } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
 import { cancelMoves, startMoves, unfinishedMoves, withLogDirs } from '../reassign/log-dirs.ts';

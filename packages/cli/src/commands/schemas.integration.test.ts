@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
-import { errorMessage, silentLogger } from '@tidelog/core';
+import { errorMessage, silentLogger } from '@tidelog/base';
 import { SchemaRegistry, type Schema } from '@tidelog/schemas';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import type { Command } from 'commander';

@@ -1,7 +1,7 @@
 /** `tidelog schemas`: manages Tidelog's schema registry, or any other with Confluent's REST API. */
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { counted } from '@tidelog/core';
+import { counted } from '@tidelog/base';
 import type { CompatibilityLevel, RegistryMode, Schema, SchemaRegistry, SchemaType } from '@tidelog/schemas';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { ignore, notFound, registryOf, withRegistryOption, type RegistryFlags } from '../schemas/connection.ts';

@@ -1,6 +1,6 @@
 /** Tests the commands for share groups and job queues on one cluster. */
 import { Kafka, UnrecoverableError } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';

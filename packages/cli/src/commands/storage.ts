@@ -1,6 +1,6 @@
 /** `tidelog storage`: generates IDs, and formats and inspects log directories, like kafka-storage. */
 import { parseVoters } from '@tidelog/config';
-import { createNodeWorld, randomUuid } from '@tidelog/core';
+import { createNodeWorld, randomUuid } from '@tidelog/base';
 import { parseBootstrapUser, removeBootstrapUsers, writeBootstrapUsers } from '@tidelog/security';
 import { formatNode, readIdentity, supportedFeatures, type InitialVoters, type NodeConfig } from '@tidelog/server';
 import type { Command } from 'commander';

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka } from '@tidelog/client';
-import { bytesText } from '@tidelog/core';
+import { bytesText } from '@tidelog/base';
 import { allVisible, readGroups, readOffsets, readTopics } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';

@@ -1,5 +1,5 @@
 import { Kafka, routeTo } from '@tidelog/client';
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch, Produce } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';

@@ -1,7 +1,7 @@
 /** The traffic of `tidelog demo`: customers place orders, billing writes payments, and shipping reads them. */
 import { setInterval, setTimeout as sleep } from 'node:timers/promises';
 import { json, Kafka, string, topic } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { OrderAudit, type AuditResult } from './core/order-audit.ts';
 
 const orders = topic('orders', { key: string, value: json<{ id: number; item: string; quantity: number }>() });

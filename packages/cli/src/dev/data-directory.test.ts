@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import { formatStorage } from '@tidelog/server';
 import { expect, onTestFinished, test } from 'vitest';
 import { explainDeniedAccess } from '../support/denied-access.ts';

@@ -7,7 +7,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { collectProperties, parseEndpoints, parseVoters } from '@tidelog/config';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import { readIdentity } from '@tidelog/server';
 
 export interface FoundCluster {

@@ -1,7 +1,7 @@
 /** Moves replicas between the log directories of one broker (KIP-113), and waits for the moves to finish. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionName, type Admin, type LogDirDescription } from '@tidelog/client';
-import { bytesText, isSamePath, sumOf } from '@tidelog/core';
+import { bytesText, isSamePath, sumOf } from '@tidelog/base';
 import { cordonedKey } from '../drain/cordon.ts';
 import type { PlannedMove } from './core/evacuation-plan.ts';
 

@@ -1,6 +1,6 @@
 /** Examines a cluster from this machine, with the user's credentials. */
 import { KafkaError, parseBrokers } from '@tidelog/client';
-import { addressText, runSteps } from '@tidelog/core';
+import { addressText, runSteps } from '@tidelog/base';
 import { examineCluster, summarizePartitions, type Examination } from '@tidelog/operations';
 import { createClient } from '../support/admin.ts';
 import type { CommonFlags } from '../support/common-options.ts';

@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 import { routeTo, type Kafka } from '@tidelog/client';
-import { addressText, isolatedLookup } from '@tidelog/core';
+import { addressText, isolatedLookup } from '@tidelog/base';
 import { queryBroker, type Address, type AddressReport, type ProbeResult } from '@tidelog/operations';
 import { ApiVersions, SaslHandshake } from '@tidelog/protocol';
 import { createClient } from '../support/admin.ts';

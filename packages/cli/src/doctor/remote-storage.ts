@@ -1,5 +1,5 @@
 /** Prints the state of tiered storage and of the backup, for `tidelog doctor` and `tidelog remote status`. */
-import { bytesText } from '@tidelog/core';
+import { bytesText } from '@tidelog/base';
 import type { Examination } from '@tidelog/operations';
 import type { RemoteStorageView } from '@tidelog/operations/views';
 import { printLines } from '../support/escaped-console.ts';

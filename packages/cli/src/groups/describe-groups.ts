@@ -9,7 +9,7 @@ import {
   type KafkaError,
   type MemberDescription,
 } from '@tidelog/client';
-import { addressText, type TopicPartition } from '@tidelog/core';
+import { addressText, type TopicPartition } from '@tidelog/base';
 import { readConsumerLag, readShareLag, readTimeLag, type GroupKind, type PartitionLag } from '@tidelog/operations';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { CommonFlags } from '../support/common-options.ts';

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { KafkaError, partitionName, settle, type Kafka } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { commitOffsetReset, planOffsetReset, type GroupKind, type ResetTarget } from '@tidelog/operations';
 import type { OffsetChange } from '@tidelog/operations/views';
 import { parseDate } from '../support/dates.ts';

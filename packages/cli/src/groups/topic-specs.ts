@@ -2,7 +2,7 @@
  * Parses topic arguments as `kafka-consumer-groups` does: `orders` means all partitions, `orders:0,2` only those two.
  */
 import type { Kafka } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { lookUpTopics } from '../support/admin.ts';
 
 export interface TopicSpec {

@@ -3,7 +3,7 @@ import { globSync, mkdtempSync, rmSync, statSync, writeFileSync, type Stats } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { afterAll, expect, test } from 'vitest';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-loader-'));
@@ -20,7 +20,7 @@ writeFileSync(
 /** Runs the scripts in a new process that ends by changing a V8 flag, and returns the status of the chunk's cache. */
 function run(...flags: readonly string[]): Stats {
   const program = `
-    import { runScript } from '@tidelog/core/script-loader';
+    import { runScript } from '@tidelog/base/script-loader';
     import { setV8Flag } from '../support/v8-flags.ts';
     runScript(new URL('${pathToFileURL(entry).href}'), 'test');
     setV8Flag('--expose-gc');`;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { readImage } from '@tidelog/server';
 import { expect, test } from 'vitest';
 import { FormattedNodes } from '../testing/formatted-nodes.ts';

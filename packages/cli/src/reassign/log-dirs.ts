@@ -1,6 +1,6 @@
 /** Applies the `log_dirs` of a reassignment file, which place replicas in specific log directories. */
 import { partitionName, settle, type Admin, type KafkaError, type ReplicaLogDir } from '@tidelog/client';
-import { isSamePath } from '@tidelog/core';
+import { isSamePath } from '@tidelog/base';
 import type { PartitionEntry } from '../support/partitions-file.ts';
 
 type Errors = Readonly<Record<string, KafkaError>>;

@@ -1,6 +1,6 @@
 /** The options, dry run and progress output of the commands that reassign partitions and wait for the result. */
 import { partitionName, type Kafka } from '@tidelog/client';
-import { bytesText, counted } from '@tidelog/core';
+import { bytesText, counted } from '@tidelog/base';
 import {
   previewPlan,
   ReassignmentLoop,

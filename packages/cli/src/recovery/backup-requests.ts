@@ -1,6 +1,6 @@
 /** Runs `tidelog remote promote` and `tidelog topics restore`, which the active controller carries out. */
 import { routeTo, settle, throwIfError, type Kafka } from '@tidelog/client';
-import { counted, MultilineError, toError } from '@tidelog/core';
+import { counted, MultilineError, toError } from '@tidelog/base';
 import { ErrorCode, PromoteCluster, RestoreTopic, type RequestInputOf } from '@tidelog/protocol';
 import { timeText, type CheckpointFlags } from '../support/checkpoint-options.ts';
 import { keyValues, withClient, type CommonFlags } from '../support/common-options.ts';

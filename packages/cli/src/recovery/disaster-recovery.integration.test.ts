@@ -1,7 +1,7 @@
 /** Runs the procedures of docs/operate/disaster-recovery.md, and the growth procedure of docs/operate/operations.md. */
 import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { createNodeWorld, NodeRandom, randomUuid } from '@tidelog/core';
+import { createNodeWorld, NodeRandom, randomUuid } from '@tidelog/base';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { clusterId, RecoveryCluster } from '../testing/recovery-cluster.ts';
 

@@ -1,7 +1,7 @@
 /** Runs `tidelog remote verify` and `tidelog remote history`, which only read the bucket. */
 import { readFileSync } from 'node:fs';
 import { collectProperties } from '@tidelog/config';
-import { bytesText, counted, createNodeWorld, type Bucket } from '@tidelog/core';
+import { bytesText, counted, createNodeWorld, type Bucket } from '@tidelog/base';
 import { openBucket, readHistory, verifyBackup, type BucketSettings, type Verification } from '@tidelog/remote';
 import { timeText, type CheckpointFlags } from '../support/checkpoint-options.ts';
 import { printJson, printTable } from '../support/output.ts';

@@ -1,6 +1,6 @@
 /** Runs `tidelog quorum recover` and explains its effects and the next steps. */
 import { parseVoters, splitList } from '@tidelog/config';
-import { addressText, counted, createNodeWorld, type TopicPartition } from '@tidelog/core';
+import { addressText, counted, createNodeWorld, type TopicPartition } from '@tidelog/base';
 import { planQuorumRecovery, recoverQuorum, type KeptVoter, type QuorumRecoveryPlan } from '@tidelog/server';
 import { wholeNumber } from '../support/common-options.ts';
 import { readConfig } from '../support/node-config.ts';

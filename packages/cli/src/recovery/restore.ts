@@ -1,6 +1,6 @@
 /** Runs `tidelog restore` and explains the result and the next steps. */
 import { splitList } from '@tidelog/config';
-import { counted, createNodeWorld } from '@tidelog/core';
+import { counted, createNodeWorld } from '@tidelog/base';
 import { restoreCluster, type NodeConfig, type RestoredCluster } from '@tidelog/server';
 import type { CheckpointFlags } from '../support/checkpoint-options.ts';
 import { wholeNumber } from '../support/common-options.ts';

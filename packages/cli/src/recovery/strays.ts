@@ -1,6 +1,6 @@
 /** `tidelog storage strays` and `tidelog storage adopt`: list `-stray` directories and make their records readable. */
 import { basename, resolve } from 'node:path';
-import { bytesText, counted, createNodeWorld } from '@tidelog/core';
+import { bytesText, counted, createNodeWorld } from '@tidelog/base';
 import { parseStrayDirectory } from '@tidelog/log';
 import { adoptStray, findStrays } from '@tidelog/server';
 import type { Command } from 'commander';

@@ -1,7 +1,7 @@
 /** `tidelog schemas copy`: copies one registry into another, using only the REST API. */
 import { Readable } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
-import { counted, errorMessage, MultilineError } from '@tidelog/core';
+import { counted, errorMessage, MultilineError } from '@tidelog/base';
 import type { Schema, SchemaRegistry, SchemaRegistryError } from '@tidelog/schemas';
 import { readClientConfig } from '../support/common-options.ts';
 import { printFailures, printJson } from '../support/output.ts';

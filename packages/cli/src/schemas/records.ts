@@ -1,6 +1,6 @@
 /** Converts the keys and values of `tidelog produce` and `tidelog consume` between JSON text and registered schemas. */
 import { InvalidRecordError, topic, type Message, type PlainRecord, type Serde } from '@tidelog/client';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import type { SchemaRegistryError } from '@tidelog/schemas';
 import { Option, type Command } from 'commander';
 import { wholeNumber } from '../support/common-options.ts';

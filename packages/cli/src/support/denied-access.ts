@@ -1,5 +1,5 @@
 /** Explains a data directory that the process may not write to, such as a container's volume that belongs to root. */
-import { DiskError } from '@tidelog/core';
+import { DiskError } from '@tidelog/base';
 
 /** If a denied disk operation caused `error`, returns an error that names the user ID and the fix. */
 export function explainDeniedAccess(error: unknown): Error | undefined {

@@ -4,7 +4,7 @@
  * several.
  */
 import { format } from 'node:util';
-import { errorMessage, escapeLine, MultilineError } from '@tidelog/core';
+import { errorMessage, escapeLine, MultilineError } from '@tidelog/base';
 
 const methods = ['log', 'warn', 'error'] as const;
 type Method = (typeof methods)[number];

@@ -3,7 +3,7 @@
  * command exits silently.
  */
 import { once } from 'node:events';
-import { escapeLine } from '@tidelog/core';
+import { escapeLine } from '@tidelog/base';
 
 const pieceLength = 64 * 1024;
 

@@ -1,5 +1,5 @@
 /** Output helpers for commands: tables for people and JSON for scripts. */
-import { escapeForTerminals } from '@tidelog/core';
+import { escapeForTerminals } from '@tidelog/base';
 import Table from 'cli-table3';
 import { printLines } from './escaped-console.ts';
 

@@ -7,7 +7,7 @@
  * because ignoring a misspelled field could cause an operation that cannot be undone.
  */
 import { readFileSync } from 'node:fs';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 
 export interface PartitionEntry {
   readonly topic: string;

@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from '@tidelog/core';
+import type { LogFields, Logger } from '@tidelog/base';
 import { StatusLine } from './status-line.ts';
 
 const redrawMs = 100;

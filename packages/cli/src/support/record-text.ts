@@ -2,7 +2,7 @@
  * Formats batches and records like Kafka's DumpLogSegments, so that existing scripts can parse the output. Keys and
  * values are printed as text, with control characters escaped.
  */
-import { escapeForTerminals } from '@tidelog/core';
+import { escapeForTerminals } from '@tidelog/base';
 import { readControlMessage, readControlRecord, readEndTxnMarker, type Record } from '@tidelog/protocol';
 import type { DumpedBatch } from '@tidelog/log';
 import { printedHeaders } from './printed-headers.ts';

@@ -1,4 +1,4 @@
-import { escapeForTerminals, escapeLine } from '@tidelog/core';
+import { escapeForTerminals, escapeLine } from '@tidelog/base';
 
 /** A transient status line at the bottom of a terminal. It prints nothing if the stream is not a terminal. */
 export class StatusLine {

@@ -1,5 +1,5 @@
 /** Selects topics by regular expression, as kafka-topics and kafka-get-offsets do. */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 
 /** A valid topic name is never a pattern, so `orders.eu` does not also select `orders-eu`. */
 export const isTopicPattern = (text: string): boolean => !/^[\w.-]*$/.test(text);

@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
-import { saveCodeCache } from '@tidelog/core/script-loader';
+import { saveCodeCache } from '@tidelog/base/script-loader';
 
 /**
  * Changes a V8 flag of the running process. The code cache is saved first, because V8 accepts a cache only under the

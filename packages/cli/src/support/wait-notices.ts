@@ -1,6 +1,6 @@
 /** Tells the user what a command is waiting for while its requests are slow or keep failing. */
 import type { RequestEvent, RequestListener } from '@tidelog/client';
-import { addressText } from '@tidelog/core';
+import { addressText } from '@tidelog/base';
 import { ErrorCode, errorName, isRetriable } from '@tidelog/protocol';
 
 const noticeAfterMs = 2000;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
-import { DiskError, must, silentLogger, type DiskErrorCode, type DiskFile, type World } from '@tidelog/core';
+import { DiskError, must, silentLogger, type DiskErrorCode, type DiskFile, type World } from '@tidelog/base';
 import type { ClusterView } from '@tidelog/operations/views';
 import { MemoryBucket } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, KafkaError, routeTo } from '@tidelog/client';
-import { BucketError, Chunks, metadataTopicId, testCa, testNode } from '@tidelog/core';
+import { BucketError, Chunks, metadataTopicId, testCa, testNode } from '@tidelog/base';
 import type { Cause } from '@tidelog/operations';
 import { buildBatch, JoinGroup, Produce, RestoreTopic, SyncGroup } from '@tidelog/protocol';
 import { generationKey, verifyBackup } from '@tidelog/remote';

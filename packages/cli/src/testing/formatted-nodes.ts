@@ -12,7 +12,7 @@ import {
   type NodeAddress,
   type NodeSettings,
 } from '@tidelog/config';
-import { createNodeWorld, must, silentLogger } from '@tidelog/core';
+import { createNodeWorld, must, silentLogger } from '@tidelog/base';
 import { MetricsRegistry, readIdentity, TidelogNode, type NodeOptions } from '@tidelog/server';
 import { freePorts } from '@tidelog/testing';
 import { Command } from 'commander';

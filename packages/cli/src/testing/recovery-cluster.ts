@@ -13,7 +13,7 @@ import {
   type NodeAddress,
   type NodeSettings,
 } from '@tidelog/config';
-import { createNodeWorld, must } from '@tidelog/core';
+import { createNodeWorld, must } from '@tidelog/base';
 import { readIdentity } from '@tidelog/server';
 import { freePorts } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';

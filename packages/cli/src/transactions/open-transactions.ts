@@ -3,7 +3,7 @@
  * coordinator. No marker will ever be written, so it blocks `read_committed` consumers of that partition indefinitely.
  */
 import { flattenPartitions, partitionsByTopic, type Kafka, type PartitionsByTopic } from '@tidelog/client';
-import { transactionTopic } from '@tidelog/core';
+import { transactionTopic } from '@tidelog/base';
 import type { KnownTransactions, PartitionProducer } from '@tidelog/operations';
 
 export interface PartitionFilter {

@@ -1,4 +1,4 @@
-import { createNodeWorld, noMetrics, silentLogger } from '@tidelog/core';
+import { createNodeWorld, noMetrics, silentLogger } from '@tidelog/base';
 import { bind, Dispatcher, handler, KafkaListener } from '@tidelog/net';
 import { DeleteAcls, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';

@@ -2,7 +2,7 @@
  * The admin client. Its methods delegate to the other files in this directory, such as topics.ts, groups.ts and
  * acls.ts.
  */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';
 import * as acls from './acls.ts';

@@ -1,5 +1,5 @@
 /** Triggers preferred and unclean leader elections (KIP-460). */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { ElectLeaders, ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';

@@ -1,5 +1,5 @@
 /** Describes and updates the cluster's feature levels (KIP-584). */
-import { tidelogVersion } from '@tidelog/core';
+import { tidelogVersion } from '@tidelog/base';
 import { ApiVersions, UpdateFeatures, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';

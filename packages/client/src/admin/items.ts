@@ -2,7 +2,7 @@
  * Runs an admin operation on many items (topics, partitions, groups, brokers). It sends one request per broker, retries
  * only the items that failed with a transient error, and keeps a result or an error for every item.
  */
-import { brandErrorClasses, getOrCreate } from '@tidelog/core';
+import { brandErrorClasses, getOrCreate } from '@tidelog/base';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { callOptionNames, type CallOptions } from '../call-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';

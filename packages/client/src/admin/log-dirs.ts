@@ -1,5 +1,5 @@
 /** Describes the log directories of brokers, and moves replicas between them. */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { AlterReplicaLogDirs, DescribeLogDirs, ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';

@@ -1,5 +1,5 @@
 /** Converts between lists of partitions and the nested objects that `Admin` methods take and return. */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import type { ItemResponse } from './items.ts';
 

@@ -1,5 +1,5 @@
 /** Describes the metadata quorum (KIP-836), changes its voters (KIP-853), and unregisters brokers. */
-import { metadataTopic, type Uuid } from '@tidelog/core';
+import { metadataTopic, type Uuid } from '@tidelog/base';
 import {
   AddRaftVoter,
   DescribeQuorum,

@@ -1,5 +1,5 @@
 /** Finds the brokers for many request targets at once, with one Metadata or FindCoordinator request for all of them. */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { Cluster, RequestOptions } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';

@@ -1,5 +1,5 @@
 /** Creates, lists, describes and deletes topics, and adds partitions to them. */
-import { zeroUuid, type Uuid } from '@tidelog/core';
+import { zeroUuid, type Uuid } from '@tidelog/base';
 import {
   CreatePartitions,
   CreateTopics,

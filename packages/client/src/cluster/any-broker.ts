@@ -9,7 +9,7 @@
  * A broker with stale metadata responds promptly but keeps naming a former leader or coordinator. While requests keep
  * failing, the client therefore moves on to another broker every second.
  */
-import { addressText, type Logger, type Millis, type World } from '@tidelog/core';
+import { addressText, type Logger, type Millis, type World } from '@tidelog/base';
 import { NetworkError, type Endpoint, type NetworkErrorCode } from '@tidelog/net';
 import { KafkaError } from '../kafka-error.ts';
 

@@ -1,6 +1,6 @@
 import { connect, createServer, type Socket } from 'node:net';
-import { createNodeWorld, SeededRandom, silentLogger, type OpenStream } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createNodeWorld, SeededRandom, silentLogger, type OpenStream } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import {
   CreateTopics,
   DescribeCluster,

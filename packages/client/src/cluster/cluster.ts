@@ -1,5 +1,5 @@
 /** Request routing, retries and connection management, shared by producers, consumers and the admin client. */
-import { addressText, type Backoff, type Logger, type Millis, type TopicPartition, type World } from '@tidelog/core';
+import { addressText, type Backoff, type Logger, type Millis, type TopicPartition, type World } from '@tidelog/base';
 import type { ConnectionSecurity, Endpoint, RequestFor, SendOptions } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, InitProducerId, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
 import { asKafkaError, brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';

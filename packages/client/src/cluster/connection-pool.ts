@@ -5,7 +5,7 @@
  * Long-polling requests such as Fetch and JoinGroup get their own connections. A broker responds in request order, so
  * on a shared connection they would delay heartbeats.
  */
-import type { Logger, Millis, World } from '@tidelog/core';
+import type { Logger, Millis, World } from '@tidelog/base';
 import { Connections, type Connection, type ConnectionSecurity, type Endpoint, type ExpectedPeers } from '@tidelog/net';
 import { oldBrokerWarning } from './core/oldest-broker.ts';
 

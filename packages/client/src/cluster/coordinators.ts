@@ -1,5 +1,5 @@
 /** Looks up group and transaction coordinators and caches each until it is invalidated or unused. */
-import { getOrCreate } from '@tidelog/core';
+import { getOrCreate } from '@tidelog/base';
 import type { FindCoordinator, ResponseOf } from '@tidelog/protocol';
 import { throwIfError, KafkaError } from '../kafka-error.ts';
 import type { CoordinatorType } from './target.ts';

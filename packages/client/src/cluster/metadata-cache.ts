@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { zeroUuid, type Millis, type Timer, type World } from '@tidelog/core';
+import { zeroUuid, type Millis, type Timer, type World } from '@tidelog/base';
 import { ErrorCode, type Metadata, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { KafkaError, brokerError } from '../kafka-error.ts';
 import { ClusterImage, type Topic } from './core/cluster-image.ts';

@@ -3,7 +3,7 @@
  * from its peers or waiting for a hung disk keeps its connections open, so the request would otherwise wait for
  * request.timeout.ms. A request is never aborted only for being slow, and a timely response causes no extra request.
  */
-import { Deadlines, type Millis, type World } from '@tidelog/core';
+import { Deadlines, type Millis, type World } from '@tidelog/base';
 
 /** How long a request may be pending, in addition to the time that it asks the broker to wait, before each check. */
 const overdueMs: Millis = 1500;

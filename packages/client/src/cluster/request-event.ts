@@ -1,5 +1,5 @@
 /** Request instrumentation: reports each request, its response and their timestamps to a listener. */
-import type { Millis, World } from '@tidelog/core';
+import type { Millis, World } from '@tidelog/base';
 import { requestFor, type Endpoint, type RequestFor } from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 

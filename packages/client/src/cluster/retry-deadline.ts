@@ -1,5 +1,5 @@
 /** Timeouts, cancellation and retry backoff. */
-import { backoffMs, sleep, type Backoff, type Millis, type World } from '@tidelog/core';
+import { backoffMs, sleep, type Backoff, type Millis, type World } from '@tidelog/base';
 import { hasCode, KafkaError } from '../kafka-error.ts';
 
 export interface RetryDeadlineOptions {

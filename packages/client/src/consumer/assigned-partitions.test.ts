@@ -1,4 +1,4 @@
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { topic } from '../serde/topic.ts';

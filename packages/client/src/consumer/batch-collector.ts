@@ -2,7 +2,7 @@
  * Takes batches from the partition buffers, by count or by time. While a batch fills, its records stay in the buffer,
  * so waiting for it never delays a rebalance or `close`.
  */
-import { getOrCreate, type Millis, type Timer, type World } from '@tidelog/core';
+import { getOrCreate, type Millis, type Timer, type World } from '@tidelog/base';
 import { checkAtLeast, type OptionNames } from '../check-options.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { maxLeaseBytes, type PartitionBuffer, type RecordLease } from './partition-buffer.ts';

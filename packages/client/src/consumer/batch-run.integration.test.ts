@@ -1,4 +1,4 @@
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';

@@ -2,7 +2,7 @@
  * Implements `Consumer.runBatches`. Each partition's batches are processed one at a time, and several partitions can be
  * processed concurrently.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import { checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';

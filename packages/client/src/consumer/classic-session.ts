@@ -1,5 +1,5 @@
 /** Group membership with the classic protocol. Executes the effects of the ClassicMember state machine. */
-import { Driver, type Millis, type Timer } from '@tidelog/core';
+import { Driver, type Millis, type Timer } from '@tidelog/base';
 import { Heartbeat, JoinGroup, LeaveGroup, SyncGroup } from '@tidelog/protocol';
 import { CoordinatorChannel, type Session, type SessionHost } from './coordinator-channel.ts';
 import type { Assignor, PartitionCounts, RawAssignor } from './core/assignors/assignor.ts';

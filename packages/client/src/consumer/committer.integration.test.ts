@@ -1,4 +1,4 @@
-import { createNodeWorld, must, silentLogger, type World } from '@tidelog/core';
+import { createNodeWorld, must, silentLogger, type World } from '@tidelog/base';
 import { OffsetCommit, OffsetFetch, type Api, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';

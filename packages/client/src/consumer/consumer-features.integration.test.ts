@@ -1,5 +1,5 @@
 /** Tests for batching, retries, seeks, subscription changes and group members without partitions. */
-import { silentLogger, type LogFields } from '@tidelog/core';
+import { silentLogger, type LogFields } from '@tidelog/base';
 import { OffsetFetch } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { Kafka, routeTo, type Message } from '../index.ts';

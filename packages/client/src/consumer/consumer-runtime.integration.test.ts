@@ -1,6 +1,6 @@
 /** Tests for rebalances, pauses, seeks and topic changes while a consumer is running. */
 import { connect, type Socket } from 'node:net';
-import { createNodeWorld, type OpenStream, type World } from '@tidelog/core';
+import { createNodeWorld, type OpenStream, type World } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import type { RequestEvent } from '../cluster/request-event.ts';
 import { Kafka } from '../kafka.ts';

@@ -2,7 +2,7 @@
  * Group membership with the consumer protocol (KIP-848), or in a share group. Executes the effects of the
  * ConsumerMember state machine.
  */
-import { Driver, randomUuid, type Backoff, type Millis, type Uuid } from '@tidelog/core';
+import { Driver, randomUuid, type Backoff, type Millis, type Uuid } from '@tidelog/base';
 import { ConsumerGroupHeartbeat, type ShareGroupHeartbeat } from '@tidelog/protocol';
 import { CoordinatorChannel, type Session, type SessionHost } from './coordinator-channel.ts';
 import { ConsumerMember, type ConsumerMemberEffect, type ConsumerMemberInput } from './core/consumer-member.ts';

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
-import { Chunks, type OpenStream } from '@tidelog/core';
-import { createLoopWorld, pause } from '@tidelog/core/testing';
+import { Chunks, type OpenStream } from '@tidelog/base';
+import { createLoopWorld, pause } from '@tidelog/base/testing';
 import {
   batchesOf,
   buildBatch,

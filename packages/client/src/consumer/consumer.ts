@@ -1,5 +1,5 @@
 /** The public consumer API. */
-import { errorMessage, sleep, type Millis } from '@tidelog/core';
+import { errorMessage, sleep, type Millis } from '@tidelog/base';
 import { bindCallbacks } from '../async-context.ts';
 import { checkAtLeast, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';

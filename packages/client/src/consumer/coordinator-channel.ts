@@ -2,7 +2,7 @@
  * Logic shared by both group protocols: sending requests to the coordinator and applying assignment changes. Each
  * member has a dedicated connection, so that other requests cannot delay its heartbeats.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { RequestFor } from '@tidelog/net';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';

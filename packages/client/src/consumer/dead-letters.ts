@@ -1,5 +1,5 @@
 /** Writes messages that could not be processed to a dead-letter topic, so that consumption continues without loss. */
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import type { Message } from './message.ts';

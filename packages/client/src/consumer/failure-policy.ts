@@ -1,5 +1,5 @@
 /** Decides what happens after a handler fails or a record is invalid: retries, `onFailed` and the dead-letter topic. */
-import { backoffMs, sleep } from '@tidelog/core';
+import { backoffMs, sleep } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';

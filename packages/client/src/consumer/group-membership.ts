@@ -4,7 +4,7 @@
  *
  *   member ─(a handler is stuck)─▶ leaving ─▶ outside ─(no handler is stuck)─▶ member
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { ConsumerGroupMetadata } from '../producer/transaction-manager.ts';

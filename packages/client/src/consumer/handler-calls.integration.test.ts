@@ -1,7 +1,7 @@
 /** Tests for handlers that compute, hang, use their signal, or call `stop`, `close` and `commit` themselves. */
 import { once } from 'node:events';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { expect, test } from 'vitest';
 import { Kafka, type Consumer, type HandlerContext, type KafkaError } from '../index.ts';
 import { committedOffset, filledTopic } from '../testing/filled-topic.ts';

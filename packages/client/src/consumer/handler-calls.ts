@@ -6,7 +6,7 @@
  *
  * A call costs no timer and no clock read. One periodic check notes when it first sees each call instead.
  */
-import type { Logger, Millis, Timer, World } from '@tidelog/core';
+import type { Logger, Millis, Timer, World } from '@tidelog/base';
 import { bindCallbacks } from '../async-context.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';

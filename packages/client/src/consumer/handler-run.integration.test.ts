@@ -1,4 +1,4 @@
-import { createNodeWorld, type World } from '@tidelog/core';
+import { createNodeWorld, type World } from '@tidelog/base';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';

@@ -2,7 +2,7 @@
  * Consumer health checks. The consumer retries indefinitely instead of throwing, so these checks are the only way for
  * the application to notice problems such as an unreachable broker.
  */
-import { errorMessage, type Millis } from '@tidelog/core';
+import { errorMessage, type Millis } from '@tidelog/base';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
 /** The result of `Consumer.health`. */

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { topic } from '../serde/topic.ts';

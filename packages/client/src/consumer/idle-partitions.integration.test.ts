@@ -1,5 +1,5 @@
 /** The work for a record must not grow with the number of idle partitions. */
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import { afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Kafka, string, topic, type Consumer } from '../index.ts';
 import { eventually } from '../testing/share-groups.ts';

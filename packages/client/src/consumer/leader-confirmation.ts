@@ -6,7 +6,7 @@
  * an offset that kafkajs or an offset reset has committed. Any successor is one of the replicas, and knows of its own
  * election, so the consumer requests the metadata from each of them.
  */
-import { zeroUuid, type TopicPartition } from '@tidelog/core';
+import { zeroUuid, type TopicPartition } from '@tidelog/base';
 import { Metadata } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';

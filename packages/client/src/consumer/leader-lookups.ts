@@ -1,5 +1,5 @@
 /** Combines the offset lookups that partitions start together into one request per leader. */
-import { getOrCreate, must, type TopicPartition } from '@tidelog/core';
+import { getOrCreate, must, type TopicPartition } from '@tidelog/base';
 import { ErrorCode, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';

@@ -1,5 +1,5 @@
 /** Tests that `commit(message)` and `commit(batch)` never pass an unprocessed message. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { json, topic, type Consumer, type Message } from '../index.ts';
 import { committedOffset, filledTopic } from '../testing/filled-topic.ts';

@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /** Tests that every way of reading retries a temporary deserialization failure, and sets aside only invalid records. */
 import { runInNewContext } from 'node:vm';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import type { RequestEvent } from '../cluster/request-event.ts';
 import { InvalidRecordError, json, Kafka, string, topic, type Consumer, type Message, type Serde } from '../index.ts';

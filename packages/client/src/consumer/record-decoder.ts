@@ -4,7 +4,7 @@
  * temporary failure is retried indefinitely and reported as a health problem, so no caller can mistake it for a bad
  * record.
  */
-import { backoffMs, errorMessage, RateLimitedLog, sleep, type Millis } from '@tidelog/core';
+import { backoffMs, errorMessage, RateLimitedLog, sleep, type Millis } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';

@@ -2,7 +2,7 @@
  * The scheduling loop shared by `run` and `runBatches`. Starts handlers up to the concurrency limit until the consumer
  * closes, the signal aborts or a handler fails. It then waits for the running handlers.
  */
-import type { Logger } from '@tidelog/core';
+import type { Logger } from '@tidelog/base';
 import { checkAtLeast, type OptionNames } from '../check-options.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import type { FailureOptions } from './failure-policy.ts';

@@ -1,5 +1,5 @@
 /** The committed state of one input partition, and its partition of the changelog topic. */
-import { errorMessage, sleep, type Uuid } from '@tidelog/core';
+import { errorMessage, sleep, type Uuid } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';

@@ -6,7 +6,7 @@
  * Whenever the position is looked up again, as after a reassignment or a commit with an unknown outcome, the store is
  * discarded and restored again.
  */
-import { must, type Uuid } from '@tidelog/core';
+import { must, type Uuid } from '@tidelog/base';
 import { listConsumerGroupOffsets } from '../admin/group-offsets.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';

@@ -1,4 +1,4 @@
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   double,

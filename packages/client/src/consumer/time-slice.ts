@@ -2,7 +2,7 @@
  * Limits how long the consumer delivers messages without yielding to the event loop. Handlers that never wait for I/O
  * would otherwise process a whole backlog in microtasks, during which no heartbeat, commit or timer runs.
  */
-import { maxPassesPerTurn, type Millis, type World } from '@tidelog/core';
+import { maxPassesPerTurn, type Millis, type World } from '@tidelog/base';
 
 const sliceMs: Millis = 4;
 /** While this little time passes between two clock reads, the next read is skipped for one more check. */

@@ -1,6 +1,6 @@
 /** A batch that the handler has received is committed exactly once, wherever its partition started. */
-import { silentLogger } from '@tidelog/core';
-import { createLoopWorld, pause } from '@tidelog/core/testing';
+import { silentLogger } from '@tidelog/base';
+import { createLoopWorld, pause } from '@tidelog/base/testing';
 import { ErrorCode, OffsetFetch } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { routeTo } from '../cluster/target.ts';

@@ -1,6 +1,6 @@
 /** A member loses and regains a partition while its TxnOffsetCommit is in flight (simulation seed 25002263). */
-import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { pause } from '@tidelog/core/testing';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import {
   ConsumerGroupHeartbeat,
   ErrorCode,

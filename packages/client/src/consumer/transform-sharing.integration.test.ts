@@ -1,6 +1,6 @@
 /** The batches of several partitions share a transaction. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { expect, onTestFinished, test } from 'vitest';
 import { double, Kafka, KafkaError, string, topic, type Transaction } from '../index.ts';
 import { eventually } from '../testing/share-groups.ts';

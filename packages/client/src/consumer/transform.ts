@@ -1,6 +1,6 @@
 /** Implements `Consumer.transform`: processes the ready batches in a transaction that also commits their offsets. */
 import { AsyncResource } from 'node:async_hooks';
-import { must, type Millis, type Uuid } from '@tidelog/core';
+import { must, type Millis, type Uuid } from '@tidelog/base';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';

@@ -5,7 +5,7 @@
  * An empty assignment alone is no reason to stop. The partitions may belong to a crashed member whose session has not
  * timed out yet, so the consumer stops only once the group has committed their end offsets.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { Admin } from '../admin/admin.ts';
 import type { MemberDescription } from '../admin/groups.ts';
 import { flattenPartitions, type ByPartition } from '../admin/partitions.ts';

@@ -1,5 +1,5 @@
-import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { CreateTopics } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';

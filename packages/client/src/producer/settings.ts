@@ -1,5 +1,5 @@
 /** Validates producer options and applies their defaults. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { Codec } from '@tidelog/protocol';
 import { checkOptions, type OptionNames } from '../check-options.ts';
 import { KafkaError } from '../kafka-error.ts';

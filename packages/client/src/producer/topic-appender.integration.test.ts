@@ -1,5 +1,5 @@
-import { silentLogger } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { silentLogger } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka } from '../index.ts';

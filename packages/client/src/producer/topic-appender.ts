@@ -3,7 +3,7 @@
  * metadata, an asynchronous serializer or buffer space, later records of the topic queue after it to preserve order.
  */
 import { AsyncResource } from 'node:async_hooks';
-import { must, toError, type Millis, type World } from '@tidelog/core';
+import { must, toError, type Millis, type World } from '@tidelog/base';
 import type { Codec } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';

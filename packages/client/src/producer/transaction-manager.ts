@@ -10,7 +10,7 @@
  * Clusters below transaction.version 2 reuse one epoch across transactions and require the producer to register each
  * partition explicitly (see `TransactionScope`).
  */
-import { must, zeroUuid, type Millis, type TopicPartition, type Uuid } from '@tidelog/core';
+import { must, zeroUuid, type Millis, type TopicPartition, type Uuid } from '@tidelog/base';
 import { EndTxn, ErrorCode, InitProducerId, Metadata, TxnOffsetCommit } from '@tidelog/protocol';
 import { describeFeatures } from '../admin/features.ts';
 import { acceptErrorCodes } from '../admin/items.ts';

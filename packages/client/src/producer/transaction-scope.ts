@@ -3,7 +3,7 @@
  * required by clusters below transaction.version 2, including Apache Kafka before 4.0, because they write commit and
  * abort markers only to registered partitions.
  */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { AddOffsetsToTxn, AddPartitionsToTxn, ErrorCode, isRetriable } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';

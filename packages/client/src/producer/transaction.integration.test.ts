@@ -1,5 +1,5 @@
-import { coordinatorPartition, createNodeWorld, must, silentLogger } from '@tidelog/core';
-import { pause } from '@tidelog/core/testing';
+import { coordinatorPartition, createNodeWorld, must, silentLogger } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import {
   DescribeTransactions,
   EndTxn,

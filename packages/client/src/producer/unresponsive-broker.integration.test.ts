@@ -1,5 +1,5 @@
 /** A broker stops responding during a transaction without resetting its connections, as in a machine failure. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { createCluster } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';
 import { Kafka } from '../kafka.ts';

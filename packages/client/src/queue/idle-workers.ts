@@ -1,5 +1,5 @@
 /** Waits for jobs on behalf of all idle workers of a client, with one long poll per broker. */
-import { sleep, type Millis } from '@tidelog/core';
+import { sleep, type Millis } from '@tidelog/base';
 import { AwaitJobs, ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';

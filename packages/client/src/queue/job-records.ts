@@ -1,5 +1,5 @@
 /** Converts between jobs and the records that carry them. */
-import { must, type Chunks } from '@tidelog/core';
+import { must, type Chunks } from '@tidelog/base';
 import {
   BatchRecord,
   encodeJobHeader,

@@ -1,6 +1,6 @@
 /** Runs the jobs that a worker has acquired, and decides the outcome of each run. */
 import { AsyncResource } from 'node:async_hooks';
-import { Deadlines } from '@tidelog/core';
+import { Deadlines } from '@tidelog/base';
 import { jobHeaderOf, JobOutcome, maxProgressBytes, type BatchRecord, type JobReport } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Interrupted } from '../consumer/handler-calls.ts';

@@ -1,5 +1,5 @@
 /** The state that all queues of one client share, so that a `Queue` object is cheap and needs no closing. */
-import { randomUuid } from '@tidelog/core';
+import { randomUuid } from '@tidelog/base';
 import type { Admin } from '../admin/admin.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { IdleWorkers } from './idle-workers.ts';

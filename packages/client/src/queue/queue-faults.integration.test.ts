@@ -1,5 +1,5 @@
 /** Tests job queues across leader changes and the limits of a broker. */
-import { Chunks, must, SeededRandom, silentLogger } from '@tidelog/core';
+import { Chunks, must, SeededRandom, silentLogger } from '@tidelog/base';
 import { AwaitJobs, ProtocolError, type Api } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { must, silentLogger } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/base';
 import { FetchJobs, maxJobsPerRequest } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';

@@ -2,7 +2,7 @@
  * The one rule that decides whether a failure to deserialize is the record's fault. Only then may the client skip,
  * reject or dead-letter the record. Every other failure is temporary, and the record is retried.
  */
-import { brandErrorClasses, errorMessage } from '@tidelog/core';
+import { brandErrorClasses, errorMessage } from '@tidelog/base';
 
 /**
  * Thrown by a deserializer to state that the bytes are invalid, so that no retry can succeed. An asynchronous

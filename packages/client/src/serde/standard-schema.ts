@@ -1,5 +1,5 @@
 /** Adapts validators that implement Standard Schema version 1 (https://standardschema.dev). */
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import { adoptThenable } from '../thenable.ts';
 import { invalidRecord, InvalidRecordError, isInvalidRecord } from './invalid-record.ts';
 

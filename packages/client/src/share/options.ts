@@ -1,5 +1,5 @@
 /** Share consumer options. Each comment names the equivalent Kafka setting where one exists. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { checkAtLeast, checkChoice, checkInteger, checkOptions, type OptionNames } from '../check-options.ts';
 import type { Assignment } from '../consumer/core/assignment.ts';
 import type { PlainName } from '../consumer/options.ts';

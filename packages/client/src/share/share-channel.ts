@@ -1,5 +1,5 @@
 /** Runs the `ShareSession` with one broker on a dedicated connection, and performs its effects. */
-import { TransferSize, type Millis, type Uuid } from '@tidelog/core';
+import { TransferSize, type Millis, type Uuid } from '@tidelog/base';
 import { ShareAcknowledge, ShareFetch } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';

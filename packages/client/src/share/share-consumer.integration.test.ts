@@ -1,6 +1,6 @@
 import { PassThrough, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { must, silentLogger } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/base';
 import { Metadata } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { json, Kafka, routeTo, topic, type KafkaError, type RequestEvent, type ShareMessage } from '../index.ts';

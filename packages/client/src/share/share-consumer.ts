@@ -1,5 +1,5 @@
 /** The public share consumer API (KIP-932). */
-import { RateLimitedLog, type Timer } from '@tidelog/core';
+import { RateLimitedLog, type Timer } from '@tidelog/base';
 import { bindCallbacks } from '../async-context.ts';
 import { checkInteger, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';

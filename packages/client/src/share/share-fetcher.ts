@@ -1,5 +1,5 @@
 /** Routes a share group member's assigned partitions to their leaders, and keeps a share session with each leader. */
-import { RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
+import { RateLimitedLog, type Millis, type Timer } from '@tidelog/base';
 import { emptyAssignment, pairsOf, type Assignment } from '../consumer/core/assignment.ts';
 import { RetryBackoff } from '../cluster/core/backoff.ts';
 import { unresponsiveAfterMs } from '../consumer/health.ts';

@@ -4,7 +4,7 @@
  * ShareGroupHeartbeat is a subset of ConsumerGroupHeartbeat with the same epoch rules, so the member runs the consumer
  * protocol's state machine. A revocation completes immediately, because partitions have no exclusive owner.
  */
-import { randomUuid, type Millis, type Uuid } from '@tidelog/core';
+import { randomUuid, type Millis, type Uuid } from '@tidelog/base';
 import { ShareGroupHeartbeat } from '@tidelog/protocol';
 import { within } from '../cluster/retry-deadline.ts';
 import { ConsumerSession } from '../consumer/consumer-session.ts';

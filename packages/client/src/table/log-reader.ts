@@ -3,7 +3,7 @@
  * offset reset. A reader instead ends with `Discontinuity` as soon as the records that it has applied may no longer add
  * up to the topic's contents, and its owner starts again with a new reader and an empty map.
  */
-import { must, PeriodicTask, type Millis, type Uuid } from '@tidelog/core';
+import { must, PeriodicTask, type Millis, type Uuid } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import { ItemsFailedError } from '../admin/items.ts';
 import { listOffsets } from '../admin/offsets.ts';

@@ -1,5 +1,5 @@
 /** The options and results of a table. */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import { callOptionNames, type CallOptions } from '../call-options.ts';
 import type { OptionNames } from '../check-options.ts';
 import type { InvalidMessageHandler } from '../consumer/message.ts';

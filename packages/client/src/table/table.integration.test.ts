@@ -1,5 +1,5 @@
-import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { createLoopWorld } from '@tidelog/core/testing';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
+import { createLoopWorld } from '@tidelog/base/testing';
 import { Produce, type RequestInputOf } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { describe, expect, test, vi } from 'vitest';

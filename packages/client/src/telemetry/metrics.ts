@@ -3,7 +3,7 @@
  * Java client also has use Micrometer's names and labels, so existing dashboards work. Records sent with `acks: 0` are
  * not counted, because they are never acknowledged.
  */
-import type { Chunks, Uuid } from '@tidelog/core';
+import type { Chunks, Uuid } from '@tidelog/base';
 import {
   batchesOf,
   ConsumerGroupHeartbeat,

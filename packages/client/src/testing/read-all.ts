@@ -1,6 +1,6 @@
 /** Test helpers that read a topic with raw Fetch requests, so that producer tests do not depend on the consumer. */
 import { batchesOf, Fetch, ListOffsets, recordsOf, type Record } from '@tidelog/protocol';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { routeTo, type Cluster } from '../index.ts';
 
 /** Returns a partition's records from offset 0 up to the high watermark. */

@@ -1,5 +1,5 @@
 /** Test helpers for share consumers and queues. */
-import { createNodeWorld, Deadlines, silentLogger, type Timers } from '@tidelog/core';
+import { createNodeWorld, Deadlines, silentLogger, type Timers } from '@tidelog/base';
 import { vi } from 'vitest';
 import { Kafka, type KafkaOptions } from '../index.ts';
 import type { SharedCluster } from './shared-cluster.ts';

@@ -8,7 +8,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import { parse } from 'dot-properties';
 import { ConfigError } from '../config-value.ts';
 

@@ -5,7 +5,7 @@
  * An unknown key is not an error, because other Kafka distributions and Kubernetes set variables of their own. It
  * causes a warning that suggests the closest known key.
  */
-import { getOrCreate } from '@tidelog/core';
+import { getOrCreate } from '@tidelog/base';
 import type { ConfigValue } from '../config-definition.ts';
 import { brokerDefinition, configDefinitions, type BrokerKey, type BrokerSettings } from '../config-tables.ts';
 import { ConfigError } from '../config-value.ts';

@@ -1,5 +1,5 @@
 /** Parses Kafka's listener lists (`PLAINTEXT://:9092,CONTROLLER://localhost:9093`) and voter lists (`1@host:9093`). */
-import { isUuid, zeroUuid, type Uuid } from '@tidelog/core';
+import { isUuid, zeroUuid, type Uuid } from '@tidelog/base';
 import { ConfigError } from '../config-value.ts';
 
 export interface Endpoint {

@@ -1,5 +1,5 @@
 /** Checks the origin and the credentials of every admin API request, and logs rejected requests. */
-import { must, PerClientLog, type Logger, type World } from '@tidelog/core';
+import { must, PerClientLog, type Logger, type World } from '@tidelog/base';
 import {
   canonicalHost,
   checkOrigin,

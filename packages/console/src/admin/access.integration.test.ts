@@ -3,7 +3,7 @@
  * the token's principal and for anonymous requests. A route that is missing from the table fails the test.
  */
 import { Kafka } from '@tidelog/client';
-import { randomUuid, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
+import { randomUuid, SeededRandom, silentLogger, type Uuid } from '@tidelog/base';
 import { emptyMetadataImage, MetadataDelta } from '@tidelog/metadata';
 import type { TrafficView, TransactionsView } from '@tidelog/operations/views';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';

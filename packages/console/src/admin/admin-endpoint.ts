@@ -6,7 +6,7 @@
  * The broker's thread only accepts connections, serves the static files and authenticates requests. The routes of the
  * API run in a worker thread (../worker).
  */
-import { addressText, isLoopback } from '@tidelog/core';
+import { addressText, isLoopback } from '@tidelog/base';
 import {
   Authenticator,
   httpsOptions,

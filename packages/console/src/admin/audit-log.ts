@@ -1,5 +1,5 @@
 /** Logs the write requests of the admin API. */
-import { logEvent, type Logger } from '@tidelog/core';
+import { logEvent, type Logger } from '@tidelog/base';
 import { canonicalHost } from '@tidelog/security';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 

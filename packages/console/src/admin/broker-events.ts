@@ -1,6 +1,6 @@
 /** Collects the events of all brokers, because only one broker logs a rebalance or an administrative change. */
 import { routeTo, type Cluster } from '@tidelog/client';
-import { sleep, type Millis } from '@tidelog/core';
+import { sleep, type Millis } from '@tidelog/base';
 import { DescribeCluster, DescribeNode } from '@tidelog/protocol';
 import type { ClusterEvent } from '../api/events.ts';
 import { EventHistory } from '../events/event-history.ts';

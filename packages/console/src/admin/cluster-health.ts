@@ -1,6 +1,6 @@
 /** Runs the health model for the console. It examines every broker as `tidelog doctor` does. */
 import { Kafka, parseBrokers } from '@tidelog/client';
-import { addressText, getOrCreate, silentLogger, type Millis, type World } from '@tidelog/core';
+import { addressText, getOrCreate, silentLogger, type Millis, type World } from '@tidelog/base';
 import type { ConnectionSecurity } from '@tidelog/net';
 import {
   diagnose,

@@ -11,7 +11,7 @@
  */
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Scheduler } from '@tidelog/core';
+import { Scheduler } from '@tidelog/base';
 import { KafkaError, partitionName, type Consumer, type Kafka } from '@tidelog/client';
 import { fetchTopic, readOffsets } from '@tidelog/operations';
 import type { FastifyReply } from 'fastify';

@@ -1,6 +1,6 @@
 /** Tests the routes for transactions, reassignments, ACLs, users and quotas on a cluster with an authorizer. */
 import { Kafka, routeTo } from '@tidelog/client';
-import { Chunks, silentLogger, type LogFields } from '@tidelog/core';
+import { Chunks, silentLogger, type LogFields } from '@tidelog/base';
 import { buildBatch, Produce } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';

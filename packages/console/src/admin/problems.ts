@@ -1,6 +1,6 @@
 /** Converts errors to problem details responses (RFC 9457). */
 import { KafkaError, type KafkaErrorCode } from '@tidelog/client';
-import type { Logger } from '@tidelog/core';
+import type { Logger } from '@tidelog/base';
 import type { FastifyError } from 'fastify';
 import type { Problem } from '../api/problem.ts';
 import { RequestError } from '../api/request-error.ts';

@@ -1,6 +1,6 @@
 /** Tests the routes for job queues, and the group routes with a share group. */
 import { Kafka, UnrecoverableError, type Job } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import type { AclImage } from '@tidelog/metadata';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';

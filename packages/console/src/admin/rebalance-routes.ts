@@ -3,7 +3,7 @@
  * the console's worker, so it ends when this broker stops. Starting it again on any broker resumes it.
  */
 import { KafkaError, type Kafka } from '@tidelog/client';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import {
   previewPlan,
   readClusterSnapshot,

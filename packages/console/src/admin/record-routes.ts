@@ -1,5 +1,5 @@
 /** Admin API routes that read, stream, download, produce and resend records. */
-import { Scheduler } from '@tidelog/core';
+import { Scheduler } from '@tidelog/base';
 import { fetchTopic } from '@tidelog/operations';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';

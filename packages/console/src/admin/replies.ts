@@ -1,5 +1,5 @@
 /** The HTTP conventions that the listener and the worker share. */
-import type { Logger } from '@tidelog/core';
+import type { Logger } from '@tidelog/base';
 import type { FastifyError, FastifyInstance, FastifyReply } from 'fastify';
 import type { Problem } from '../api/problem.ts';
 

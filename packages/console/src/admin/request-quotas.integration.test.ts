@@ -1,4 +1,4 @@
-import { noMetrics, must } from '@tidelog/core';
+import { noMetrics, must } from '@tidelog/base';
 import { emptyMetadataImage, MetadataDelta } from '@tidelog/metadata';
 import { ClientQuotas } from '@tidelog/security';
 import { createCluster, type TestCluster } from '@tidelog/testing';

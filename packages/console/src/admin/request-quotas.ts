@@ -5,8 +5,8 @@
 import { performance } from 'node:perf_hooks';
 import { Readable } from 'node:stream';
 import type { Kafka } from '@tidelog/client';
-import { sleep, type World } from '@tidelog/core';
-import type { Remote } from '@tidelog/core/worker';
+import { sleep, type World } from '@tidelog/base';
+import type { Remote } from '@tidelog/base/worker';
 import { fetchTopic } from '@tidelog/operations';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { BrokerFunctions, QuotaKey } from '../worker/messages.ts';

@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { SchemaRegistry } from '@tidelog/schemas';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';

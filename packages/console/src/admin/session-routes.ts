@@ -1,5 +1,5 @@
 /** Admin API routes that sign in and out. The broker's thread keeps the sessions, so they outlive the worker. */
-import type { Remote } from '@tidelog/core/worker';
+import type { Remote } from '@tidelog/base/worker';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { NewSession, SessionView } from '../api/session.ts';
 import type { BrokerFunctions, ForwardedRequest } from '../worker/messages.ts';

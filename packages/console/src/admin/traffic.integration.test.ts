@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import { allVisible } from '@tidelog/operations';
 import { createCluster } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';

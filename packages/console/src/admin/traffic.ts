@@ -3,7 +3,7 @@
  * While the console is not in use, samples are taken less often, so that the charts have a history when it is opened.
  */
 import { partitionName, type Cluster, type Kafka } from '@tidelog/client';
-import { getOrCreate, PeriodicTask, type NextRun, type TopicPartition } from '@tidelog/core';
+import { getOrCreate, PeriodicTask, type NextRun, type TopicPartition } from '@tidelog/base';
 import {
   allVisible,
   partitionsOfTopic,

@@ -1,5 +1,5 @@
 /** The admin API's schemas for cluster events. */
-import { eventDefinitions } from '@tidelog/core/events';
+import { eventDefinitions } from '@tidelog/base/events';
 import { count, oneOf, time, type Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
 

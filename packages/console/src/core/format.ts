@@ -52,7 +52,7 @@ export function clockText(time: Date, now: Date): string {
   return time.toDateString() === now.toDateString() ? text : `${time.toLocaleDateString('sv')} ${text}`;
 }
 
-/** Formats an address as `host:port`, with an IPv6 host in brackets. The page cannot import `@tidelog/core`. */
+/** Formats an address as `host:port`, with an IPv6 host in brackets. The page cannot import `@tidelog/base`. */
 export function addressText({ host, port }: { readonly host: string; readonly port: number }): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

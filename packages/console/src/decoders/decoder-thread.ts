@@ -2,8 +2,8 @@
  * Runs the schema worker. Parsing an untrusted schema can take any amount of time and memory, so it has its own
  * bounded worker, whose failure does not interrupt the console's other requests. The worker stops when idle.
  */
-import { silentLogger } from '@tidelog/core';
-import { BoundedWorker, workerFile } from '@tidelog/core/worker';
+import { silentLogger } from '@tidelog/base';
+import { BoundedWorker, workerFile } from '@tidelog/base/worker';
 import { messageOf, type Decoding, type Schema } from './core/decoding.ts';
 import type { EncodeJob, Encoding } from './core/encoding.ts';
 import type { DecodeJob, SchemaWorker } from './schema-worker.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import { createNodeWorld, Scheduler } from '@tidelog/core';
+import { createNodeWorld, Scheduler } from '@tidelog/base';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { DecoderThread } from './decoder-thread.ts';
 import { RecordDecoder } from './record-decoder.ts';

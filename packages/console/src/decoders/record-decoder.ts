@@ -2,7 +2,7 @@
  * Decodes the records of the internal topics, and keys and values in Confluent's wire format: a zero byte, a 4-byte
  * schema ID and the payload.
  */
-import type { Scheduler } from '@tidelog/core';
+import type { Scheduler } from '@tidelog/base';
 import type { Record as LogRecord } from '@tidelog/protocol';
 import { maxDecodedBytes, type DecodedRecord, type Decoding } from './core/decoding.ts';
 import { decodeInternal, isDecodedInternally } from './core/internal-topics.ts';

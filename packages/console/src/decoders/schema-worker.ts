@@ -1,5 +1,5 @@
 /** The worker thread that parses schemas, and decodes and encodes payloads with them. */
-import { serveParent } from '@tidelog/core/worker';
+import { serveParent } from '@tidelog/base/worker';
 import { avroDecoder } from './core/avro.ts';
 import { messageOf, type Decoding, type PayloadDecoder, type Schema } from './core/decoding.ts';
 import type { EncodeJob, Encoding } from './core/encoding.ts';

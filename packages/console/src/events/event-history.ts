@@ -1,5 +1,5 @@
 /** Keeps a few thousand recent events in memory, in the form in which the console shows them. */
-import { eventDefinitions, must, type LogEvent, type Millis } from '@tidelog/core';
+import { eventDefinitions, must, type LogEvent, type Millis } from '@tidelog/base';
 import type { MetadataChange } from '@tidelog/metadata';
 import type { ClusterEvent } from '../api/events.ts';
 

@@ -3,7 +3,7 @@
  * backward read fetches a window that ends at the end of the range, and adapts the window to the size of the records.
  */
 import { KafkaError, routeTo, throwIfError, type Cluster } from '@tidelog/client';
-import { Scheduler, type TopicPartition } from '@tidelog/core';
+import { Scheduler, type TopicPartition } from '@tidelog/base';
 import {
   batchesOf,
   batchHeaderLength,

@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { createNodeWorld, Scheduler, SeededRandom } from '@tidelog/core';
+import { createNodeWorld, Scheduler, SeededRandom } from '@tidelog/base';
 import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { produceBatches } from '@tidelog/testing/internal';

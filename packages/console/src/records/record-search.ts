@@ -3,7 +3,7 @@
  * The caller continues a long search with further requests, and cancels it by sending no more.
  */
 import { KafkaError, murmur2, type Kafka } from '@tidelog/client';
-import { Scheduler, type TopicPartition } from '@tidelog/core';
+import { Scheduler, type TopicPartition } from '@tidelog/base';
 import { ProtocolError, type BatchRecord } from '@tidelog/protocol';
 import type { RecordPage } from '../api/records.ts';
 import { RequestError } from '../api/request-error.ts';

@@ -1,5 +1,5 @@
 /** Decodes records, applies the filters of a query to them, and converts the matches for display. */
-import type { Scheduler } from '@tidelog/core';
+import type { Scheduler } from '@tidelog/base';
 import type { Record as LogRecord } from '@tidelog/protocol';
 import type { LiveQuery, RecordView } from '../api/records.ts';
 import { maxDecodedBytes, type DecodedRecord } from '../decoders/core/decoding.ts';

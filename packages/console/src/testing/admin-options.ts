@@ -1,5 +1,5 @@
 /** Admin API options for tests: a free loopback port, no token and no ACLs. */
-import { createNodeWorld, noMetrics, silentLogger } from '@tidelog/core';
+import { createNodeWorld, noMetrics, silentLogger } from '@tidelog/base';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { ClientQuotas, UnreadResponses } from '@tidelog/security';
 import type { AdminOptions } from '../admin/admin-endpoint.ts';

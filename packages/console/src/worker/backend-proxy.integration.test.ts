@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Kafka } from '@tidelog/client';
-import { must, silentLogger } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/base';
 import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { openAdmin } from '../admin/admin-endpoint.ts';

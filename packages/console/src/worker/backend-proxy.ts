@@ -4,8 +4,8 @@
  */
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { MessageChannel } from 'node:worker_threads';
-import { must, PerClientLog, type Logger, type Millis, type Uuid, type World } from '@tidelog/core';
-import { BoundedWorker, WorkerError, workerFile } from '@tidelog/core/worker';
+import { must, PerClientLog, type Logger, type Millis, type Uuid, type World } from '@tidelog/base';
+import { BoundedWorker, WorkerError, workerFile } from '@tidelog/base/worker';
 import type { AclImage } from '@tidelog/metadata';
 import type { ConnectionSecurity } from '@tidelog/net';
 import type { RemoteLog } from '@tidelog/operations';

@@ -1,6 +1,6 @@
 /** The worker's view of its broker: a `World`, a logger, credentials and ACLs that the broker's thread supplies. */
-import { createNodeWorld, type Logger, type LogLevel, type Uuid, type World } from '@tidelog/core';
-import type { Remote } from '@tidelog/core/worker';
+import { createNodeWorld, type Logger, type LogLevel, type Uuid, type World } from '@tidelog/base';
+import type { Remote } from '@tidelog/base/worker';
 import type { AclImage } from '@tidelog/metadata';
 import type { ConnectionSecurity } from '@tidelog/net';
 import { allowAll, StandardAuthorizer, type Authorizer } from '@tidelog/security';

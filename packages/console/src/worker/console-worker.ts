@@ -1,7 +1,7 @@
 /** The entry point of the console's worker thread, which runs all routes of the admin API. */
 import { Kafka } from '@tidelog/client';
-import { isolateAllLookups, must, silentLogger } from '@tidelog/core';
-import { serveParent, type Remote } from '@tidelog/core/worker';
+import { isolateAllLookups, must, silentLogger } from '@tidelog/base';
+import { serveParent, type Remote } from '@tidelog/base/worker';
 import library, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { logWrites } from '../admin/audit-log.ts';
 import { ClusterHealth } from '../admin/cluster-health.ts';

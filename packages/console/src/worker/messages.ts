@@ -1,6 +1,6 @@
 /** The interface between the broker's thread (backend-proxy.ts) and the console's worker (console-worker.ts). */
 import type { MessagePort } from 'node:worker_threads';
-import type { ConnectOptions, LogFields, LogLevel, Millis } from '@tidelog/core';
+import type { ConnectOptions, LogFields, LogLevel, Millis } from '@tidelog/base';
 import type { RemoteLog } from '@tidelog/operations';
 import type { RegistryResponse } from '@tidelog/registry';
 import type { AuthorizationContext, AuthorizerSettings, ClientQuotas } from '@tidelog/security';

@@ -4,7 +4,7 @@
  * limits its requests in flight and the size of their responses.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { ConnectOptions, Network, Socket, SocketHandlers } from '@tidelog/core';
+import type { ConnectOptions, Network, Socket, SocketHandlers } from '@tidelog/base';
 import { postBytes } from './port-stream.ts';
 
 type Command = Uint8Array | 'pause' | 'resume' | 'end';

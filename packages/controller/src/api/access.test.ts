@@ -3,7 +3,7 @@
  * and prefixed ACLs, by both an authenticated and an anonymous client. A test fails if an API is missing from the
  * table.
  */
-import { Chunks, randomUuid, SeededRandom, silentLogger, zeroUuid } from '@tidelog/core';
+import { Chunks, randomUuid, SeededRandom, silentLogger, zeroUuid } from '@tidelog/base';
 import { emptyMetadataImage, MetadataDelta } from '@tidelog/metadata';
 import {
   AclOperationCode,

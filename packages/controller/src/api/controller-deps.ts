@@ -2,7 +2,7 @@
  * The dependencies of the controller's request handlers, and `writeFor`, which most handlers use to authorize a request
  * and run its write operation.
  */
-import type { Logger, RateLimitedLog } from '@tidelog/core';
+import type { Logger, RateLimitedLog } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';

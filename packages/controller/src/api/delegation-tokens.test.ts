@@ -1,4 +1,4 @@
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { CreateDelegationToken, ErrorCode, RenewDelegationToken } from '@tidelog/protocol';
 import { StandardAuthorizer } from '@tidelog/security';

@@ -4,7 +4,7 @@
  *
  * Rejects envelopes that are not from a broker, APIs that cannot be forwarded, and malformed principals.
  */
-import { Chunks, type Clock, type RateLimitedLog } from '@tidelog/core';
+import { Chunks, type Clock, type RateLimitedLog } from '@tidelog/base';
 import { bind, handler, type BoundHandler, type Dispatcher, type RequestContext } from '@tidelog/net';
 import { apiByKey, DefaultPrincipalData, Envelope, ErrorCode, ProtocolError, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';

@@ -4,7 +4,7 @@
  * the first heartbeats, and starts each hold time again.
  */
 import type { Settings } from '@tidelog/config';
-import { Backlog, backoffMs, type Millis, type SampleTime } from '@tidelog/core';
+import { Backlog, backoffMs, type Millis, type SampleTime } from '@tidelog/base';
 import { Demotion, type BrokerImage } from '@tidelog/metadata';
 import type { ProgressReport } from '@tidelog/protocol';
 

@@ -14,7 +14,7 @@
  * process is alive, and the full session timeout applies again (see `BrokerProbes`).
  */
 import type { Settings } from '@tidelog/config';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { BrokerHealth } from './broker-health.ts';
 import { OfflineBrokers } from './offline-brokers.ts';
 

@@ -8,7 +8,7 @@
  * Images share structure, so each uncommitted batch costs only the memory of its changes. The indexes track the latest
  * image and are rebuilt after a revert, which happens only when leadership is lost.
  */
-import { assert, must, type Stepped } from '@tidelog/core';
+import { assert, must, type Stepped } from '@tidelog/base';
 import {
   emptyMetadataImage,
   MetadataDelta,

@@ -3,7 +3,7 @@
  * `ControllerResult`. Later decisions see the records immediately, but the response is sent only after they commit.
  */
 import type { Settings } from '@tidelog/config';
-import type { Millis, Random, Stepped } from '@tidelog/core';
+import type { Millis, Random, Stepped } from '@tidelog/base';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import type { BrokerSessions } from './broker-sessions.ts';
 import type { MetadataBudget } from './metadata-limits.ts';

@@ -3,7 +3,7 @@
  */
 import { ConfigResourceType } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
-import { limitWarningRatio } from '@tidelog/core';
+import { limitWarningRatio } from '@tidelog/base';
 import { resourceKey } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { aclBytes, credentialBytes, MetadataUsage, quotaBytes } from './metadata-limits.ts';

@@ -1,5 +1,5 @@
 /** Set operations on short lists, such as lists of broker IDs, and stepped operations on the lists of a request. */
-import type { Stepped } from '@tidelog/core';
+import type { Stepped } from '@tidelog/base';
 
 /** Returns the elements of `list` that are not in `excluded`, in their original order. */
 export function without<T>(list: readonly T[], excluded: readonly T[]): readonly T[] {

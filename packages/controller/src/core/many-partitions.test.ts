@@ -3,7 +3,7 @@
  * `push(...records)`.
  */
 import { ConfigResourceType } from '@tidelog/config';
-import { must, randomUuid, runSteps } from '@tidelog/core';
+import { must, randomUuid, runSteps } from '@tidelog/base';
 import { beforeAll, expect, test } from 'vitest';
 import { CoreHarness, noFaults } from '../testing/core-harness.ts';
 import { decideAlterConfigs } from './decisions/alter-configs.ts';

@@ -5,7 +5,7 @@
  * The limits reject only growth by client requests. Replay and deletion always succeed.
  */
 import { ConfigResourceType, type ConfigTexts, type Settings } from '@tidelog/config';
-import { textBytes } from '@tidelog/core';
+import { textBytes } from '@tidelog/base';
 import {
   resourceKey,
   resourceOfKey,

@@ -2,7 +2,7 @@
  * Builds the record of a new partition. All active replicas start in the ISR, and the first of them that is not demoted
  * is the leader.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import { newPartition, type PartitionRecord } from '@tidelog/metadata';
 import { isBrokerCordoned, takesReplicas } from './cordoned-directories.ts';
 import type { DecisionContext } from './decision.ts';

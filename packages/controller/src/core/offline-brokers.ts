@@ -3,7 +3,7 @@
  * is not persisted. A new active controller measures the offline time from zero again, and treats its predecessor's
  * replacements as ordinary reassignments.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** A reassignment that replaces a partition's replica on the offline broker `lost`. */
 export interface Replacement {

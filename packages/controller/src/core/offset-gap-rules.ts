@@ -1,6 +1,6 @@
 /** Keeps skipped offsets away from brokers that would take them for a loss (docs/design/offset-gaps.md). */
 import { overrideOf, type ConfigTexts } from '@tidelog/config';
-import { isInternalTopic } from '@tidelog/core';
+import { isInternalTopic } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, offsetGapsFeature } from '@tidelog/protocol';
 import { rejection, type MaybeRejection } from './rejection.ts';

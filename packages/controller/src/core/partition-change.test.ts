@@ -1,4 +1,4 @@
-import { zeroUuid, type Uuid } from '@tidelog/core';
+import { zeroUuid, type Uuid } from '@tidelog/base';
 import { changedPartition, type PartitionImage } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { planPartitionChange, type PartitionChangeOptions } from './partition-change.ts';

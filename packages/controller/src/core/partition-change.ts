@@ -7,7 +7,7 @@
  *
  * The leader epoch is bumped when the leader changes or a replica is removed. Every record bumps the partition epoch.
  */
-import { assert, sameList, type Uuid } from '@tidelog/core';
+import { assert, sameList, type Uuid } from '@tidelog/base';
 import { DirectoryId, LeaderRecoveryState, type PartitionChangeRecord, type PartitionImage } from '@tidelog/metadata';
 import { sameMembers, without } from './lists.ts';
 

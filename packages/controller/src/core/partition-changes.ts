@@ -2,7 +2,7 @@
  * Plans partition changes by applying the rules of partition-change.ts to the cluster's state: broker liveness, topic
  * configs and log directories.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import {
   DirectoryId,
   isElrEnabled,

@@ -6,7 +6,7 @@
  * The indexes store topics rather than partitions, because it is cheap to scan one topic's partitions in the metadata
  * image.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { MetadataChanges, MetadataImage, PartitionImage } from '@tidelog/metadata';
 import { noLeader } from './partition-change.ts';
 

@@ -6,7 +6,7 @@
  * because their heartbeats may still be waiting unread in the socket buffers.
  */
 import type { Settings } from '@tidelog/config';
-import type { Core, Millis } from '@tidelog/core';
+import type { Core, Millis } from '@tidelog/base';
 import type { BrokerSessions } from './broker-sessions.ts';
 
 export type PeriodicInput =

@@ -1,4 +1,4 @@
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { describe, expect, it } from 'vitest';
 import { Placement, PlacementError, type UsableBroker } from './placement.ts';
 

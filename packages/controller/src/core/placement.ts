@@ -7,7 +7,7 @@
  * A fenced broker gets a replica only if its rack has no other candidate, and never leads. After each round over the
  * brokers, the order is shuffled so that the same brokers are not always paired.
  */
-import type { Random } from '@tidelog/core';
+import type { Random } from '@tidelog/base';
 
 export interface UsableBroker {
   readonly id: number;

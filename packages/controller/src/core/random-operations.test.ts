@@ -2,7 +2,7 @@
  * Runs thousands of random operations on a small cluster and checks the partition invariants after each one. The
  * operations include commits and reverts. At the end, replaying the log must reproduce the state.
  */
-import { randomUuid, runSteps, SeededRandom } from '@tidelog/core';
+import { randomUuid, runSteps, SeededRandom } from '@tidelog/base';
 import { decodeRecord, imageToRecords, type MetadataImage } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../testing/core-harness.ts';

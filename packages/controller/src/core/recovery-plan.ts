@@ -6,7 +6,7 @@
  * any leader epochs, producer IDs and schema IDs that may have been allocated since, because surviving replicas or
  * clients may already have them.
  */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import {
   isElrEnabled,
   RemoteOwnerState,

@@ -3,7 +3,7 @@
  * a registration triggers this, so an operator can downgrade the feature and then restart the nodes without the URL.
  */
 import { ConfigResourceType } from '@tidelog/config';
-import { internalTopics, isProtectedTopic } from '@tidelog/core';
+import { internalTopics, isProtectedTopic } from '@tidelog/base';
 import {
   isRemoteStorageEnabled,
   remoteStorageFeature,

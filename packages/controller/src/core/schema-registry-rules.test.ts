@@ -1,4 +1,4 @@
-import { schemaRegistryTopic } from '@tidelog/core';
+import { schemaRegistryTopic } from '@tidelog/base';
 import { emptyMetadataImage, schemaRegistryTopicConfigs } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

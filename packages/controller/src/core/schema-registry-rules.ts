@@ -1,6 +1,6 @@
 /** Protects the schema registry's topic, and keeps schema IDs unique when that topic may have lost records. */
 import { overrideOf, type ConfigTexts } from '@tidelog/config';
-import { must, schemaRegistryTopic } from '@tidelog/core';
+import { must, schemaRegistryTopic } from '@tidelog/base';
 import {
   changedPartition,
   LeaderRecoveryState,

@@ -2,7 +2,7 @@
  * Validates topic names and detects collisions. Metric names replace '.' with '_', so two topics whose names differ
  * only in those characters would share their metrics.
  */
-import { getOrCreate, internalTopics, metadataTopic, topicNameProblem } from '@tidelog/core';
+import { getOrCreate, internalTopics, metadataTopic, topicNameProblem } from '@tidelog/base';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { rejection, type MaybeRejection } from './rejection.ts';

@@ -4,7 +4,7 @@
  */
 import type { Settings } from '@tidelog/config';
 import { testSettings, type TestSettings } from '@tidelog/config/testing';
-import { randomUuid, runSteps, SeededRandom, type Millis, type Uuid } from '@tidelog/core';
+import { randomUuid, runSteps, SeededRandom, type Millis, type Uuid } from '@tidelog/base';
 import { decodeRecord, encodeRecord, type MetadataRecord, type PartitionImage } from '@tidelog/metadata';
 import { BrokerSessions } from '../core/broker-sessions.ts';
 import { ControllerState } from '../core/controller-state.ts';

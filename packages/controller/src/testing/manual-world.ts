@@ -11,7 +11,7 @@ import {
   type SocketHandlers,
   type Timer,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 
 interface Scheduled {
   readonly at: Millis;

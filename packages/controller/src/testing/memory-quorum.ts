@@ -3,7 +3,7 @@
  * keeps the ordering guarantees of `RaftNode`: listeners receive whole batches in order, and learn of a leader change
  * only after all committed batches.
  */
-import { metadataTopicId } from '@tidelog/core';
+import { metadataTopicId } from '@tidelog/base';
 import {
   NotLeaderError,
   type CommittedBatch,

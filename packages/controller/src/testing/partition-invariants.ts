@@ -1,5 +1,5 @@
 /** Asserts the invariants of every partition in the image. `checkStep` asserts those of a state transition. */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import { isElrEnabled, type MetadataImage, type PartitionImage, type TopicImage } from '@tidelog/metadata';
 import { hasDuplicates } from '../core/lists.ts';
 import { noLeader } from '../core/partition-change.ts';

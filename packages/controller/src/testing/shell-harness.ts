@@ -1,6 +1,6 @@
 /** Runs a `Controller` on a `MemoryQuorum` and a `ManualWorld`, and calls its request handlers directly. */
 import { testSettings, type TestSettings } from '@tidelog/config/testing';
-import { noMetrics, randomUuid, Scheduler, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
+import { noMetrics, randomUuid, Scheduler, SeededRandom, silentLogger, type Uuid } from '@tidelog/base';
 import { baseFeatures } from '@tidelog/metadata';
 import type { BoundHandler, RequestContext } from '@tidelog/net';
 import {

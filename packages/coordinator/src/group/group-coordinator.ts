@@ -5,7 +5,7 @@
  * COORDINATOR_LOAD_IN_PROGRESS.
  */
 import type { Settings } from '@tidelog/config';
-import { offsetsTopic, type Labels, type Logger, type Metrics, type World } from '@tidelog/core';
+import { offsetsTopic, type Labels, type Logger, type Metrics, type World } from '@tidelog/base';
 import type { ExpiryClock } from '@tidelog/log';
 import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';

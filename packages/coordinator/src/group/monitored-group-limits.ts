@@ -1,6 +1,6 @@
 /** Creates the limits that the group coordinator's shards share, with their metrics and log messages. */
 import type { Settings, StateKind } from '@tidelog/config';
-import { monitoredLimit, sumOf, type StateLimit } from '@tidelog/core';
+import { monitoredLimit, sumOf, type StateLimit } from '@tidelog/base';
 import type { GroupCore } from './core/group-core.ts';
 import { groupBytes, type GroupLimits } from './core/group-limits.ts';
 import type { Group } from './core/group-host.ts';

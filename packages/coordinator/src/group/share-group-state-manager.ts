@@ -3,7 +3,7 @@
  * coordinator (see share-state-changes.ts). It runs one change per group at a time, so that an initialization cannot
  * overwrite altered offsets, and a deletion cannot overtake an initialization.
  */
-import { must, type Logger, type Uuid } from '@tidelog/core';
+import { must, type Logger, type Uuid } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { SharePartitionKey } from '../share/core/share-partition-key.ts';
 import type { ShareStateCall } from '../share/core/share-state-calls.ts';

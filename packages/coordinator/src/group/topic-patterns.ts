@@ -5,7 +5,7 @@
  *
  * One heartbeat may spend up to 20 ms on matching. If that is not enough, the next heartbeat resumes the work.
  */
-import type { Clock, Millis } from '@tidelog/core';
+import type { Clock, Millis } from '@tidelog/base';
 import { compilePattern, type Pattern } from '../pattern.ts';
 import type { TopicNames, TopicPatterns } from './core/group-host.ts';
 

@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import type { ReadOutcome } from '@tidelog/log';
 import { TestWorld } from '@tidelog/log/testing';
 import { buildBatch } from '@tidelog/protocol';

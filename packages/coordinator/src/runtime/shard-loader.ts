@@ -4,7 +4,7 @@
  * The last loaded records can be above the high watermark, so `ShardWriter` delays responses until those records are
  * committed.
  */
-import { Scheduler, sleep, type World } from '@tidelog/core';
+import { Scheduler, sleep, type World } from '@tidelog/base';
 import type { ReadOutcome } from '@tidelog/log';
 import { batchesOf, readControlRecord, recordCursor, recordsOf, type BatchSlice } from '@tidelog/protocol';
 import type { LocalReplica } from './local-replicas.ts';

@@ -12,7 +12,7 @@ import {
   type Millis,
   type Timer,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { MetadataDelta } from '@tidelog/metadata';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { CoordinatorRuntime, type ShardCall } from '../runtime/coordinator-runtime.ts';

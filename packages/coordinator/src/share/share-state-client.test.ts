@@ -1,4 +1,4 @@
-import { createNodeWorld, shareStateTopic, silentLogger } from '@tidelog/core';
+import { createNodeWorld, shareStateTopic, silentLogger } from '@tidelog/base';
 import { MetadataDelta, emptyMetadataImage, newPartition } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, type RequestOf, type WriteShareGroupState } from '@tidelog/protocol';

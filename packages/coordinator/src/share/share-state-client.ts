@@ -12,7 +12,7 @@ import {
   type Logger,
   type Millis,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { BatchSender, type Batch, type PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, type Api } from '@tidelog/protocol';

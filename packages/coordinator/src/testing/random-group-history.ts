@@ -5,7 +5,7 @@
  * Each consumer starts at the committed offset and commits only higher offsets. So if the coordinator accepts a commit
  * that does not advance the offset, two consumers must have been allowed to commit to the same partition.
  */
-import { assert, SeededRandom } from '@tidelog/core';
+import { assert, SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { GroupCore } from '../group/core/group-core.ts';
 import { commitOffset, fetchOffset, type CommitSpec } from './classic-members.ts';

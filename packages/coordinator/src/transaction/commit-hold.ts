@@ -1,4 +1,4 @@
-import type { Millis, Timer, Timers } from '@tidelog/core';
+import type { Millis, Timer, Timers } from '@tidelog/base';
 
 /** Defers commits of transactions and jobs while the backup reads the high watermarks (docs/design/backup.md). */
 export class CommitHold {

@@ -4,7 +4,7 @@
  * markers queued for it. A marker is retried until it is written, its topic is deleted or another coordinator takes
  * over.
  */
-import type { Logger, Millis, Timers, TopicPartition, World } from '@tidelog/core';
+import type { Logger, Millis, Timers, TopicPartition, World } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { BatchSender, type PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, WriteTxnMarkers, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';

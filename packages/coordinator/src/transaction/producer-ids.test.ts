@@ -1,4 +1,4 @@
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { AllocateProducerIds, ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { ProducerIds } from './producer-ids.ts';

@@ -3,7 +3,7 @@
  * when 10% of the current one remains, so callers normally do not wait. An ID is never issued twice: if a response is
  * lost, its block stays unused.
  */
-import type { Logger, Millis, World } from '@tidelog/core';
+import type { Logger, Millis, World } from '@tidelog/base';
 import type { ControllerChannel } from '@tidelog/net';
 import { AllocateProducerIds, ErrorCode, errorName } from '@tidelog/protocol';
 

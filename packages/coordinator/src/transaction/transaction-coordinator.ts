@@ -14,7 +14,7 @@ import {
   type Millis,
   type StateLimit,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { ExpiryClock } from '@tidelog/log';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, type RequestOf, type ResolveTransactions, type ResponseInputOf } from '@tidelog/protocol';

@@ -3,7 +3,7 @@
  * `producer_id` label so that they can be joined, because a partition does not know its producers' transactional IDs.
  * Only the oldest few transactions are reported individually.
  */
-import type { Clock, Labels, Metrics, Millis } from '@tidelog/core';
+import type { Clock, Labels, Metrics, Millis } from '@tidelog/base';
 import type { LocalReplica } from '../runtime/local-replicas.ts';
 import type { TransactionsCore } from './core/transactions-core.ts';
 

@@ -4,7 +4,7 @@
  * adds the partition. Without this check, a delayed batch could start a hanging transaction.
  */
 import type { Settings } from '@tidelog/config';
-import { sleep, transactionTopic, type Uuid, type World } from '@tidelog/core';
+import { sleep, transactionTopic, type Uuid, type World } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { AddPartitionsToTxn, ErrorCode, Metadata } from '@tidelog/protocol';

@@ -1,5 +1,5 @@
 /** Compresses and decompresses batch payloads without blocking the event loop. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import {
   batchHeaderLength,
   compress,

@@ -3,7 +3,7 @@
  * must never be too high, or the cleaner would remove a tombstone but keep the older record that the tombstone deletes.
  * The file is therefore written immediately whenever an offset decreases, a log is deleted or a compaction ends.
  */
-import { DiskError, type Disk } from '@tidelog/core';
+import { DiskError, type Disk } from '@tidelog/base';
 import { encodeOffsets, type CheckpointEntry } from '../core/checkpoint-text.ts';
 import { directoryFiles } from '../core/segment-names.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';

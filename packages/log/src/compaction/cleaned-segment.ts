@@ -2,7 +2,7 @@
  * The cleaner's output segment: `<base>.log.cleaned` and its indexes, which are invisible to readers until the swap.
  * Batches are buffered and written asynchronously. The indexes stay in memory until the end (5 MB for a 1 GiB segment).
  */
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { readBatchHeader } from '@tidelog/protocol';
 import type { AbortedEntry } from '../core/transaction-index.ts';
 import { suffixes } from '../core/segment-names.ts';

@@ -1,5 +1,5 @@
 /** The log cleaner's metrics, named after Kafka's MBeans in their Prometheus form. */
-import type { Counter, Labels, Metrics } from '@tidelog/core';
+import type { Counter, Labels, Metrics } from '@tidelog/base';
 import type { CleaningResult } from './log-cleaning.ts';
 
 export interface CleanerMetricSources {

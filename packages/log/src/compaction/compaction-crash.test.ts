@@ -2,7 +2,7 @@
  * Injects a process crash or power failure at every file operation of a compaction. After the restart, every key must
  * have its latest value, the log end offset must be unchanged, and the next compaction must complete.
  */
-import { DiskError, SeededRandom } from '@tidelog/core';
+import { DiskError, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';
 import { CompactionModel, latestOf, readBack } from '../testing/compaction-model.ts';

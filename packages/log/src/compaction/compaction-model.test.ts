@@ -2,7 +2,7 @@
  * Compares random topics with a model. After any sequence of compactions and crashes, the last committed value of every
  * key must be at its original offset, and the uncleanable section must be unchanged.
  */
-import { modelSeeds, SeededRandom } from '@tidelog/core';
+import { modelSeeds, SeededRandom } from '@tidelog/base';
 import { expect, test, vi } from 'vitest';
 import { FreeSpaceMonitor } from '../shared/free-space-monitor.ts';
 import { CompactionModel, latestOf, readBack, type Entry } from '../testing/compaction-model.ts';

@@ -1,5 +1,5 @@
 /** Tests recovery when compacted segments are newer than the checkpoints and snapshots. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch, buildEndTxnMarker, type BatchInput } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { LogFixture, readAll } from '../testing/log-fixture.ts';

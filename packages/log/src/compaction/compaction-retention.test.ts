@@ -1,5 +1,5 @@
 /** Tests a cleaning while segments are deleted from the start of the log. */
-import { Chunks, must, SeededRandom } from '@tidelog/core';
+import { Chunks, must, SeededRandom } from '@tidelog/base';
 import { buildEndTxnMarker } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { CompactionModel, latestOf, readBack } from '../testing/compaction-model.ts';

@@ -1,5 +1,5 @@
 /** Tests when the cleaner runs, when it aborts, and what it checkpoints. */
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { decodeOffsets } from '../core/checkpoint-text.ts';

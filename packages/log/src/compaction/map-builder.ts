@@ -2,7 +2,7 @@
  * The first pass of a cleaning: reads the dirty section and records the last offset of every key. It ignores
  * transaction markers and the records of aborted transactions.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { readMarker } from '../core/admission.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';

@@ -8,7 +8,7 @@
  *   3  .swap -> final name, .log file first   so that startup after a crash still finds the indexes
  *   4  remove the old files, and sync         reads in flight keep their open file, or retry on the new segment
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { suffixes } from '../core/segment-names.ts';
 import type { LogState } from '../partition/log-state.ts';
 import { removeLater, removeSnapshots, renameSegment } from '../partition/segment-files.ts';

@@ -5,7 +5,7 @@
  * Every CRC is verified, for two reasons. First, a corrupt record must not cause other records to be dropped. Second,
  * the cleaner's output counts as verified, so neither reads nor the background scrub check it again.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
 import type { Segment } from '../segment/segment.ts';
 import { corruptionAt, type CorruptLogError } from '../shared/log-offline-error.ts';

@@ -1,5 +1,5 @@
 /** Limits the disk I/O of the log cleaner or of a log move, like Kafka's Throttler. */
-import { sleep, TokenBucket, type Millis, type World } from '@tidelog/core';
+import { sleep, TokenBucket, type Millis, type World } from '@tidelog/base';
 
 /** A shorter delay is carried over to the next call, so that a generous limit needs few timers. */
 const minSleepMs: Millis = 20;

@@ -3,7 +3,7 @@
  * offset and a leader epoch, and the broker's timestamp or codec if the topic requires it. Replicated batches are
  * accepted unchanged after a CRC check. These functions modify nothing except the bytes of the batch.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import {
   batchHeaderLength,
   codecId,

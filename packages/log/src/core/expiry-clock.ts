@@ -2,7 +2,7 @@
  * Measures the age of data for every decision that deletes it: retention, compaction, and the expiration of producers,
  * transactional IDs and committed offsets.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** One reading of the time. It does not advance, so read a new one for each run. */
 export interface ExpiryClock {

@@ -9,7 +9,7 @@
  *
  * Everything below recoveryPoint is synced to disk, and recoveryPoint ≤ end.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 
 export interface FoundOffsets {
   readonly start: number;

@@ -1,4 +1,4 @@
-import { AssertionError } from '@tidelog/core';
+import { AssertionError } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { LogSegments, type ListedSegment } from './log-segments.ts';
 

@@ -1,5 +1,5 @@
 /** The segment list of a log. It does no I/O: callers create and delete the segments' files. */
-import { assert, must } from '@tidelog/core';
+import { assert, must } from '@tidelog/base';
 
 /** The properties of a segment that the list needs. */
 export interface ListedSegment {

@@ -2,7 +2,7 @@
  * Decides what a replica does about the losses of its log. This is the table in
  * docs/design/storage.md#outcomes-of-recovery. Fetches, followers, uploads and downloads act on the result.
  */
-import { unreachable } from '@tidelog/core';
+import { unreachable } from '@tidelog/base';
 import { coveringRange, type Loss, type LostRange } from './loss.ts';
 
 /** The places that may have the lost records. */

@@ -1,5 +1,5 @@
 /** The outcomes of recovery. loss-plan.ts decides what a replica does about each. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch, maxOffsetDelta } from '@tidelog/protocol';
 
 /** The offsets [from, to). */

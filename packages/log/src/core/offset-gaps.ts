@@ -2,7 +2,7 @@
  * Distinguishes offsets that a producer has skipped from records that compaction or a loss has removed. The rule does
  * not depend on message.offset.gaps.enable, because the batches outlive that setting. See docs/design/offset-gaps.md.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import { batchesOf, isGapBatch, unusedOffsetsOf, type BatchHeader } from '@tidelog/protocol';
 
 /**

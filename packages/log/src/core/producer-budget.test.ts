@@ -1,5 +1,5 @@
 /** Tests the paths on which producers arrive without a leader's admission. */
-import { Chunks, sumOf } from '@tidelog/core';
+import { Chunks, sumOf } from '@tidelog/base';
 import { buildEndTxnMarker } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';

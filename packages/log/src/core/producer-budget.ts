@@ -12,7 +12,7 @@
  * If recent producers need the space, the first share shrinks to the size of an uncrowded log.
  * Clients choose the timestamps, so an old timestamp alone never causes an eviction.
  */
-import { sumOf, type Millis } from '@tidelog/core';
+import { sumOf, type Millis } from '@tidelog/base';
 import type { ExpiryClock } from './expiry-clock.ts';
 import type { ProducerEntry } from './producer-entry.ts';
 import { crowdedProducers, crowdedShare } from './producer-limit.ts';

@@ -1,4 +1,4 @@
-import { Chunks, must, StateLimit } from '@tidelog/core';
+import { Chunks, must, StateLimit } from '@tidelog/base';
 import { buildBatch, errorName, ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';

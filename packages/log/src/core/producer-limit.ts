@@ -9,7 +9,7 @@
  * rejected with a retriable error (KAFKA-15591). This class prevents that, both for the limit and for the broker's
  * other errors.
  */
-import type { Millis, StateLimit, Uuid } from '@tidelog/core';
+import type { Millis, StateLimit, Uuid } from '@tidelog/base';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import { reject } from './admission.ts';
 import type { Rejected } from './outcomes.ts';

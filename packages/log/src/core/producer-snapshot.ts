@@ -9,7 +9,7 @@
  * one entry per producer and uses the last one it reads, so the files are compatible in both directions. An invalid
  * file decodes as undefined, and the state is rebuilt from the log.
  */
-import { crc32c } from '@tidelog/core';
+import { crc32c } from '@tidelog/base';
 import { readInt64, writeInt64 } from './index-entries.ts';
 import {
   appendBatch,

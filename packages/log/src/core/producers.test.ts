@@ -1,4 +1,4 @@
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { buildBatch, buildEndTxnMarker, ErrorCode, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { expiryClockAt } from './expiry-clock.ts';

@@ -8,7 +8,7 @@
  * A batch updates the state when it is accepted, before it is written. `revertTo` undoes batches after a failed write
  * or a truncation. If it cannot, the state is marked as lost and must be rebuilt from the log.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import type { ExpiryClock } from './expiry-clock.ts';
 import type { AppendOrigin, ProducerState, VerificationGuard } from './outcomes.ts';

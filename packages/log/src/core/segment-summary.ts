@@ -6,7 +6,7 @@
  *
  *   line 1: CRC-32C of line 2, in decimal      line 2: SegmentSummary and a version, as JSON
  */
-import { crc32c, unknownFormat } from '@tidelog/core';
+import { crc32c, unknownFormat } from '@tidelog/base';
 import { suffixes } from './segment-names.ts';
 
 const version = 0;

@@ -7,7 +7,7 @@
  * An entry without bytes revokes the earlier entries of its segment, like a revoke record in ext4's journal.
  * The CRC covers the rest of the group. Its seed is the file's number, so that blocks of a removed file do not pass.
  */
-import { crc32c, DiskError, unknownFormat, type Disk } from '@tidelog/core';
+import { crc32c, DiskError, unknownFormat, type Disk } from '@tidelog/base';
 import { hasBlankSector } from '../segment/torn-write.ts';
 
 const version = 1;

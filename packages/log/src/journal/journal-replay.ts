@@ -2,7 +2,7 @@
  * Writes the journal's entries back to their segments before the logs are loaded. The journal is removed only after
  * the segments are synced, so a crash during replay is harmless.
  */
-import { DiskError, getOrCreate, mapConcurrently, type Disk, type DiskFile, type Logger } from '@tidelog/core';
+import { DiskError, getOrCreate, mapConcurrently, type Disk, type DiskFile, type Logger } from '@tidelog/base';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { removeSyncedEpoch } from '../shared/small-files.ts';
 import { concurrentSyncs, useSegment } from './journal.ts';

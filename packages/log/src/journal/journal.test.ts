@@ -1,4 +1,4 @@
-import { must, type DiskErrorCode, type DiskOperation } from '@tidelog/core';
+import { must, type DiskErrorCode, type DiskOperation } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { batch, LogFixture, readAll, type FixtureOptions } from '../testing/log-fixture.ts';
 import { listJournalFiles } from './journal-format.ts';

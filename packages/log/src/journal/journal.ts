@@ -4,7 +4,7 @@
  *
  * The journal is only an optimization: whenever it cannot take a sync, the segment is synced in place.
  */
-import { DiskError, mapConcurrently, type Disk, type DiskFile, type Logger, type World } from '@tidelog/core';
+import { DiskError, mapConcurrently, type Disk, type DiskFile, type Logger, type World } from '@tidelog/base';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext, LogStoreStats } from '../shared/log-context.ts';
 import { Semaphore } from '../shared/semaphore.ts';

@@ -1,5 +1,5 @@
 /** A segment file that syncs small appends through the journal. */
-import { assert, type DiskFile, type DiskPriority } from '@tidelog/core';
+import { assert, type DiskFile, type DiskPriority } from '@tidelog/base';
 import type { Journal } from './journal.ts';
 import { overlapBytes } from './journal-format.ts';
 

@@ -3,7 +3,7 @@
  * segment or its directory is renamed, replaced or removed, the journal revokes the segment's entries. Replay
  * therefore never restores deleted records, and never writes to a later file of the same name.
  */
-import { metadataTopic, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
+import { metadataTopic, type Disk, type DiskFile, type OpenMode } from '@tidelog/base';
 import type { Journal } from './journal.ts';
 import { changeSegments, endRun, JournaledFile, type JournaledSegment } from './journaled-file.ts';
 

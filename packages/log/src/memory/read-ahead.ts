@@ -8,7 +8,7 @@
  * A consumer with several fetches in flight requests the next chunk before the previous one is sent. That chunk is then
  * not prefetched.
  */
-import { PeriodicTask, type Millis, type NextRun, type World } from '@tidelog/core';
+import { PeriodicTask, type Millis, type NextRun, type World } from '@tidelog/base';
 import type { Segment } from '../segment/segment.ts';
 
 /** How long an unclaimed chunk is kept. */

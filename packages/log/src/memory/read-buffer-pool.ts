@@ -2,7 +2,7 @@
  * The buffers for file reads. Allocating one for every read would cause page faults and garbage collections. Releasing
  * a buffer is optional: the garbage collector frees any buffer that is not released.
  */
-import { PeriodicTask, type Millis, type NextRun, type World } from '@tidelog/core';
+import { PeriodicTask, type Millis, type NextRun, type World } from '@tidelog/base';
 import { BufferPool } from './buffer-pool.ts';
 
 /** The pool is emptied after it has been unused for this long. */

@@ -9,7 +9,7 @@
  *
  * A block is reused only if all its readers have released it. Otherwise the garbage collector frees it.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { BufferPool } from './buffer-pool.ts';
 
 /** Appends below this size share blocks. */

@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { batchesOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { ReadData } from '../core/outcomes.ts';

@@ -4,7 +4,7 @@
  * for all logs, which evicts the least recently used log first. A log without readers, such as most follower replicas,
  * is not cached until it is read.
  */
-import { Chunks, PeriodicTask, type Millis, type World } from '@tidelog/core';
+import { Chunks, PeriodicTask, type Millis, type World } from '@tidelog/base';
 import type { AdmittedBatch } from '../core/admission.ts';
 import { LruList, type LruNode } from '../core/lru-list.ts';
 import { largeBytes, TailCacheMemory, type Block } from './tail-cache-memory.ts';

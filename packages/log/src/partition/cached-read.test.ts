@@ -1,4 +1,4 @@
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { readBatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { ReadData, ReadOptions, ReadOutcome } from '../core/outcomes.ts';

@@ -2,7 +2,7 @@
  * Tests files that are derived from a log's batches, such as indexes. If one is lost, truncated, stale or corrupt, the
  * log must detect and report that, and still return the same results.
  */
-import { Chunks, SeededRandom, type MemoryDisk } from '@tidelog/core';
+import { Chunks, SeededRandom, type MemoryDisk } from '@tidelog/base';
 import { buildBatch, buildEndTxnMarker } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { CompactionModel, readBack } from '../testing/compaction-model.ts';

@@ -2,7 +2,7 @@
  * The `leader-epoch-checkpoint` file. It is replaced when the log is synced. Recovery restores later entries from the
  * batches above the recovery point, so appends do not wait for it.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError } from '@tidelog/base';
 import { encodeEpochs } from '../core/checkpoint-text.ts';
 import type { LeaderEpochs } from '../core/leader-epochs.ts';
 import { epochFileName } from '../core/segment-names.ts';

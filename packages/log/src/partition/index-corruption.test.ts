@@ -1,5 +1,5 @@
 /** Tests that a bit flip in an offset index only slows down lookups and never affects their results. */
-import { DiskError } from '@tidelog/core';
+import { DiskError } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from './partition-log.ts';
 import { batch, LogFixture, readAll } from '../testing/log-fixture.ts';

@@ -2,7 +2,7 @@
  * Rebuilds a segment's offset index and time index from its batches. If an index turns out to be corrupt while the log
  * is open, the rebuild runs in the background, and lookups scan the segment until it finishes.
  */
-import { DiskError, sleep } from '@tidelog/core';
+import { DiskError, sleep } from '@tidelog/base';
 import type { BatchHeader } from '@tidelog/protocol';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogSegments } from '../core/log-segments.ts';

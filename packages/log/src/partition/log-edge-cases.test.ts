@@ -1,5 +1,5 @@
 /** Regression tests for edge cases in the lifecycle of a log. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildEndTxnMarker, ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { decodeSnapshot } from '../core/producer-snapshot.ts';

@@ -3,7 +3,7 @@
  * disk stays full across operations and restarts, the process can die at any disk operation, and nothing is flushed
  * after a truncation or a crash. A failure reports its seed and its last operations.
  */
-import { Chunks, DiskError, modelSeeds, must, SeededRandom, zeroUuid } from '@tidelog/core';
+import { Chunks, DiskError, modelSeeds, must, SeededRandom, zeroUuid } from '@tidelog/base';
 import { batchesOf, buildBatch, buildEndTxnMarker, type BatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { LogOfflineError } from '../shared/log-offline-error.ts';

@@ -2,7 +2,7 @@
  * Changes a log during each disk operation of each background task. The task must neither undo the change nor mistake
  * it for corruption, and the files must describe the changed log.
  */
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { batchesOf, buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { decodeSnapshot } from '../core/producer-snapshot.ts';

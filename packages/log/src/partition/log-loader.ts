@@ -2,7 +2,7 @@
  * Opens a log from its directory. After a clean shutdown no batch is read, unless a derived file must be rebuilt; see
  * derived-files.ts. An unclean shutdown requires recovery; see log-recovery.ts.
  */
-import { DiskError, must, type Disk } from '@tidelog/core';
+import { DiskError, must, type Disk } from '@tidelog/base';
 import type { LostRange } from '../core/loss.ts';
 import { offsetName, parseFileName, suffixes } from '../core/segment-names.ts';
 import { BatchScan } from '../segment/batch-scan.ts';

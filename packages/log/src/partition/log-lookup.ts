@@ -2,7 +2,7 @@
  * Finds records by timestamp, using the time indexes and a scan of the batches. If a segment is unreadable before the
  * match, the lookup fails: returning a later offset, or none, would make the consumer skip records.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError } from '@tidelog/base';
 import { recordCursor, type Record } from '@tidelog/protocol';
 import { maxStoredPayloadBytes } from '../core/log-config.ts';
 import type { TimestampedOffset } from '../core/outcomes.ts';

@@ -2,7 +2,7 @@
  * Owns a log's losses, and the marker files that tell a lost segment from a deleted one after a restart.
  * `local-start.<offset>` states where the first segment must begin, and `lost-segment.<from>-<to>` records a hole.
  */
-import { DiskError, type LogOptions } from '@tidelog/core';
+import { DiskError, type LogOptions } from '@tidelog/base';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { LogSegments } from '../core/log-segments.ts';

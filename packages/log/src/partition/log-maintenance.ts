@@ -9,7 +9,7 @@
  * A cleaning replaces segments, whereas a move to another log directory and an upload that replaces the whole remote
  * log need the segments of a single cleaning.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 
 export type Activity = 'clean' | 'move' | 'upload';
 

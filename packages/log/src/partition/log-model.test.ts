@@ -2,7 +2,7 @@
  * Applies random operations to a log and to a simple model. The log must always match the model, and after a crash it
  * must contain at least the durable records. A failure reports its seed.
  */
-import { Chunks, modelSeeds, SeededRandom } from '@tidelog/core';
+import { Chunks, modelSeeds, SeededRandom } from '@tidelog/base';
 import { batchesOf, recordsOf, verifyCrc } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from './partition-log.ts';

@@ -1,5 +1,5 @@
 /** Tests replicated batches that do not start at the log end offset. */
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { batch, LogFixture, readAll } from '../testing/log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';

@@ -1,6 +1,6 @@
 /** Tests file operations that overlap with each other, or that wait for a slow or full disk. */
-import { DiskError, silentLogger } from '@tidelog/core';
-import { delayNext } from '@tidelog/core/testing';
+import { DiskError, silentLogger } from '@tidelog/base';
+import { delayNext } from '@tidelog/base/testing';
 import { expect, test } from 'vitest';
 import { FileHandles } from '../segment/file-handles.ts';
 import { Segment } from '../segment/segment.ts';

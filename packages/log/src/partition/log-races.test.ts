@@ -1,6 +1,6 @@
 /** Changes a log while it saves its snapshots and summaries, or while one of its disk operations fails. */
-import { assert, Chunks, metadataTopic, metadataTopicId, must } from '@tidelog/core';
-import { delayNext } from '@tidelog/core/testing';
+import { assert, Chunks, metadataTopic, metadataTopicId, must } from '@tidelog/base';
+import { delayNext } from '@tidelog/base/testing';
 import { expect, test, vi } from 'vitest';
 import type { LogConfig } from '../core/log-config.ts';
 import { decodeSnapshot } from '../core/producer-snapshot.ts';

@@ -4,7 +4,7 @@
  * below `upTo`. A read verifies the CRCs of data that predates this process, and `scrubNext` does the same for data
  * that is never read.
  */
-import { Chunks, DiskError, must, type DiskFile } from '@tidelog/core';
+import { Chunks, DiskError, must, type DiskFile } from '@tidelog/base';
 import { batchHeaderLength, ErrorCode } from '@tidelog/protocol';
 import type { ReadData, ReadOptions, ReadOutcome } from '../core/outcomes.ts';
 import type { AheadRead, FileBytes } from '../memory/read-ahead.ts';

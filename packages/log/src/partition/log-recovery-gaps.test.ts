@@ -1,5 +1,5 @@
 /** Tests recovery when a segment file is missing above the recovery point. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
 

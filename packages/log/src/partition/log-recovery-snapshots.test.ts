@@ -1,5 +1,5 @@
 /** Tests how recovery uses the producer snapshot after the segment with the recovery point. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
 

@@ -1,5 +1,5 @@
 /** Tests recovery after an unclean shutdown. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from './partition-log.ts';

@@ -1,5 +1,5 @@
 /** Tests retention on a disk that is temporarily full. */
-import { DiskError } from '@tidelog/core';
+import { DiskError } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 

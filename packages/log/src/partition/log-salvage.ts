@@ -7,7 +7,7 @@
  * tombstone has expired in the other. Lost offsets may have had transaction markers, so they get an abort marker for
  * each open transaction that is not known to commit later. If the markers do not fit, they replace the next batches.
  */
-import { Chunks, must, randomUuid, Scheduler, type DiskFile } from '@tidelog/core';
+import { Chunks, must, randomUuid, Scheduler, type DiskFile } from '@tidelog/base';
 import {
   batchesOf,
   batchHeaderLength,

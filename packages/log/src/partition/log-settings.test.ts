@@ -1,5 +1,5 @@
 /** Tests how topic configs and append origins affect a log. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { batchesOf, buildBatch, ErrorCode, readBatchHeader, recordsOf, verifyCrc } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { LogConfig } from '../core/log-config.ts';

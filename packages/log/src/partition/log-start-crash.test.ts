@@ -1,5 +1,5 @@
 /** Tests crashes and power failures after the log start offset changes but before all files reflect the change. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildEndTxnMarker } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';

@@ -7,7 +7,7 @@
  * Corruption in data that was valid when it was written does not take the log offline. Reading that data fails, but the
  * files are unchanged and the rest of the log stays available.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import type { CorruptLogError, LogOfflineError } from '../shared/log-offline-error.ts';

@@ -3,7 +3,7 @@
  * time, and later writes join the next one (group commit). A failed fsync is never retried, because the state of the
  * disk is then unknown. The directory goes offline instead.
  */
-import { assert, DiskError, type DiskFile } from '@tidelog/core';
+import { assert, DiskError, type DiskFile } from '@tidelog/base';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import { partitionMetadataFileName } from '../core/segment-names.ts';
 import type { Segment } from '../segment/segment.ts';

@@ -1,4 +1,4 @@
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { appendBatch, noBatches } from '../core/producer-entry.ts';
 import type { RemoteLog } from '../core/remote-log.ts';

@@ -2,7 +2,7 @@
  * A follower truncates its log and replicates from a new leader, with a failure injected at every file operation. After
  * the restart, the log must be a prefix of the old or the new log, and its leader epochs must match its records.
  */
-import { Chunks, DiskError } from '@tidelog/core';
+import { Chunks, DiskError } from '@tidelog/base';
 import { batchesOf, buildBatch, recordsOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { LogOfflineError } from '../shared/log-offline-error.ts';

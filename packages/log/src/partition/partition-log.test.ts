@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildEndTxnMarker, ErrorCode, recordsOf, batchesOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from './partition-log.ts';

@@ -1,5 +1,5 @@
 /** Saves producer state snapshots, and rebuilds the state from the latest valid snapshot and the batches after it. */
-import { Scheduler } from '@tidelog/core';
+import { Scheduler } from '@tidelog/base';
 import { readMarker } from '../core/admission.ts';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import { SnapshotEncoder, snapshotEntries } from '../core/producer-snapshot.ts';

@@ -1,5 +1,5 @@
 /** Reads an inactive segment for its upload to remote storage. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { emptyBatches } from '../core/loss.ts';
 import { isValidSnapshot } from '../core/producer-snapshot.ts';
 import type { AbortedEntry } from '../core/transaction-index.ts';

@@ -1,5 +1,5 @@
 /** Tests that recovery reads only what was written after the last segment checkpoint, and needs no free space. */
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { buildEndTxnMarker } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';

@@ -8,7 +8,7 @@
  * Recovery uses a summary only if it ends at or below the recovery point, because a truncation invalidates the summary
  * by lowering the recovery point. The summary is written last, so that the previous one stays usable until then.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError } from '@tidelog/base';
 import { suffixes } from '../core/segment-names.ts';
 import { encodeSummary, indexFilesOf } from '../core/segment-summary.ts';
 import { isMissing } from '../segment/segment.ts';

@@ -3,7 +3,7 @@
  * removed after `delayMs` (file.delete.delay.ms), so that reads in flight can finish. The functions that return nothing
  * commit their changes to the log's FileQueue.
  */
-import { DiskError, randomUuid, type TopicPartition } from '@tidelog/core';
+import { DiskError, randomUuid, type TopicPartition } from '@tidelog/base';
 import { parseFileName, strayDirectoryName, suffixes } from '../core/segment-names.ts';
 import type { FileQueue } from '../segment/file-queue.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';

@@ -1,4 +1,4 @@
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import {
   batchesOf,
   buildBatch,

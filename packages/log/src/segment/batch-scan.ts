@@ -2,7 +2,7 @@
  * Iterates over the batches in a buffer that was read from a segment. It parses only the header fields needed to locate
  * batches, and allocates nothing per batch.
  */
-import { crc32c } from '@tidelog/core';
+import { crc32c } from '@tidelog/base';
 
 const headerBytes = 61;
 const lengthOverhead = 12;

@@ -3,7 +3,7 @@
  * files. The functions return data, which the caller formats.
  */
 import { basename } from 'node:path';
-import { Chunks, type Disk } from '@tidelog/core';
+import { Chunks, type Disk } from '@tidelog/base';
 import { readBatchHeader, recordsOf, verifyCrc, type BatchHeader, type Record } from '@tidelog/protocol';
 import { decodeEpochs, decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { EpochStart } from '../core/leader-epochs.ts';

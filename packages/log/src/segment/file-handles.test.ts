@@ -1,4 +1,4 @@
-import { MemoryDisk } from '@tidelog/core';
+import { MemoryDisk } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { FileHandles } from './file-handles.ts';
 

@@ -6,7 +6,7 @@
  * Eviction is random, because producers and followers visit partitions in a cycle. An LRU cache would miss on every
  * access as soon as the cycle had one file more than the cache.
  */
-import { DiskError, must, SeededRandom, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
+import { DiskError, must, SeededRandom, type Disk, type DiskFile, type OpenMode } from '@tidelog/base';
 
 interface Handle {
   readonly path: string;

@@ -8,7 +8,7 @@
  *   equivalent to a power failure that loses unsynced directory changes, which recovery handles.
  * - Reads, writes and syncs of an open file do not occupy the queue, so an append waits only if its file is not open.
  */
-import { DiskError, type DiskFile, type Logger, type OpenMode, type World } from '@tidelog/core';
+import { DiskError, type DiskFile, type Logger, type OpenMode, type World } from '@tidelog/base';
 import { suffixes } from '../core/segment-names.ts';
 import type { PendingReads } from './pending-reads.ts';
 import type { FileHandles } from './file-handles.ts';

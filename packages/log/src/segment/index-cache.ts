@@ -1,4 +1,4 @@
-import { unpooledCopy } from '@tidelog/core';
+import { unpooledCopy } from '@tidelog/base';
 import { LruList, type LruNode } from '../core/lru-list.ts';
 
 /** The estimated heap size of a page's objects, so that the pages of tiny indexes count too. */

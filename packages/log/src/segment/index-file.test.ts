@@ -1,5 +1,5 @@
 /** Changes an index while its file is being read or written. */
-import { crc32c, silentLogger } from '@tidelog/core';
+import { crc32c, silentLogger } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { Semaphore } from '../shared/semaphore.ts';
 import { TestWorld } from '../testing/test-world.ts';

@@ -13,7 +13,7 @@
  * Both indexes are sparse, so any subset of their entries is valid. A corrupt index therefore becomes empty, which
  * makes lookups slower until it is rebuilt but does not change their results.
  */
-import { crc32c, DiskError } from '@tidelog/core';
+import { crc32c, DiskError } from '@tidelog/base';
 import { countWhile, readInt64, writeInt64 } from '../core/index-entries.ts';
 import type { FileChecksum } from '../core/segment-summary.ts';
 import type { FileQueue } from './file-queue.ts';

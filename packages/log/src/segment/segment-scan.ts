@@ -2,7 +2,7 @@
  * Scans a segment sequentially in asynchronous reads and passes each batch to a callback. It stops at the first
  * incomplete or invalid batch and returns the position and the reason.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { maxOffsetDelta, readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
 import type { Segment } from './segment.ts';
 

@@ -2,9 +2,9 @@
  * One log segment: the batches in `<base>.log` and their indexes. It tracks the accepted size and the written size
  * separately. A batch is indexed when it is written.
  */
-import { DiskError, type DiskFile, type DiskPriority, type OpenMode } from '@tidelog/core';
+import { DiskError, type DiskFile, type DiskPriority, type OpenMode } from '@tidelog/base';
 import { batchHeaderLength, isGapBatch, readBatchHeader } from '@tidelog/protocol';
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { BatchScan } from './batch-scan.ts';
 import { CheckedBytes } from '../core/checked-bytes.ts';
 import { offsetName, suffixes } from '../core/segment-names.ts';

@@ -3,7 +3,7 @@
  * form, so a fetch never reads the file. A new entry is visible immediately and is written to the file by the next
  * `spill` call.
  */
-import { crc32c } from '@tidelog/core';
+import { crc32c } from '@tidelog/base';
 import type { FileChecksum } from '../core/segment-summary.ts';
 import {
   collectAborted,

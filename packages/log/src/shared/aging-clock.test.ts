@@ -1,5 +1,5 @@
 /** Tests that a jump of the wall clock does not make retention delete recent data. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { readBack } from '../testing/compaction-model.ts';

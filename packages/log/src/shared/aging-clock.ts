@@ -2,7 +2,7 @@
  * Remembers the latest forward jump of the wall clock that this process has seen. A machine without a hardware clock
  * boots with an old date, and the records that it has just written must not expire when NTP corrects that date.
  */
-import type { Clock, Logger, Millis, World } from '@tidelog/core';
+import type { Clock, Logger, Millis, World } from '@tidelog/base';
 import { expiryClockAt, type ExpiryClock, type SkippedTime } from '../core/expiry-clock.ts';
 
 /** The smallest change of the wall clock that counts as a jump. */

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { DeferredTaskQueue, type DeferredTask } from './deferred-task-queue.ts';
 

@@ -3,7 +3,7 @@
  * run in later iterations, ahead of newer tasks. This keeps the event loop responsive after a broker fails, when a
  * thousand logs may each write a leader epoch checkpoint with their first batch.
  */
-import type { Millis, World } from '@tidelog/core';
+import type { Millis, World } from '@tidelog/base';
 
 export interface DeferredTask {
   runDeferred(): void;

@@ -3,7 +3,7 @@
  * includes each heartbeat. It is also refreshed when enough bytes were written to reach the next threshold, so a
  * burst of writes cannot fill the disk unnoticed. The owners of the logs decide whether to reject writes.
  */
-import { DiskError, type Logger, type Millis, type World } from '@tidelog/core';
+import { DiskError, type Logger, type Millis, type World } from '@tidelog/base';
 import {
   bytesUntilNextLevel,
   copyableBytes,

@@ -1,5 +1,5 @@
 /** Limits the amount of synchronous work that all logs together do in one event loop iteration. */
-import type { World } from '@tidelog/core';
+import type { World } from '@tidelog/base';
 
 export class IterationBudget {
   readonly #timers: World['timers'];

@@ -1,5 +1,5 @@
 /** The resources and settings that all logs of a store share. */
-import type { Logger, StateLimit, World } from '@tidelog/core';
+import type { Logger, StateLimit, World } from '@tidelog/base';
 import type { ProducerBudget } from '../core/producer-budget.ts';
 import type { ProducerLimit } from '../core/producer-limit.ts';
 import type { ReadAhead } from '../memory/read-ahead.ts';

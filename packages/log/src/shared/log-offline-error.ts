@@ -1,4 +1,4 @@
-import { metadataTopic } from '@tidelog/core';
+import { metadataTopic } from '@tidelog/base';
 
 /** A log or its directory is corrupt or inaccessible. Requests for the log fail with KAFKA_STORAGE_ERROR. */
 export class LogOfflineError extends Error {

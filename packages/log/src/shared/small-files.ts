@@ -1,5 +1,5 @@
 /** Durable changes of a log directory's own files. They reject with DiskError. */
-import type { Disk } from '@tidelog/core';
+import type { Disk } from '@tidelog/base';
 import { directoryFiles } from '../core/segment-names.ts';
 
 /** Writes and syncs a file in place, so that it needs no free space on most file systems unless it grows. */

@@ -1,5 +1,5 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
-import { monitoredLimit, noMetrics, Scheduler, type StateLimit } from '@tidelog/core';
+import { monitoredLimit, noMetrics, Scheduler, type StateLimit } from '@tidelog/base';
 import { ProducerBudget } from '../core/producer-budget.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBufferPool } from '../memory/read-buffer-pool.ts';

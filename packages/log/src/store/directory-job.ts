@@ -1,5 +1,5 @@
 /** Runs one kind of periodic work in each log directory separately, so that a hung disk does not stop it elsewhere. */
-import type { Millis, Timers } from '@tidelog/core';
+import type { Millis, Timers } from '@tidelog/base';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import { CoalescingRunner } from './checkpoints.ts';
 

@@ -3,7 +3,7 @@
  * each pass copies only the new bytes. Any other file is copied again whenever it was written. The cleaner must not
  * work on the log in the meantime.
  */
-import { DiskError, type DiskFile } from '@tidelog/core';
+import { DiskError, type DiskFile } from '@tidelog/base';
 import {
   isDownloadMarker,
   epochFileName,

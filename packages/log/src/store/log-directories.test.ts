@@ -1,5 +1,5 @@
 /** Tests the placement of new logs in log directories. */
-import { DiskError, must } from '@tidelog/core';
+import { DiskError, must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 

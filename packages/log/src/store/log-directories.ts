@@ -2,7 +2,7 @@
  * The log directories of a store (`log.dirs`). Tracks their status and assigns each new log to the directory with the
  * fewest logs. It does not manage their files.
  */
-import { isSamePath, zeroUuid, type Logger, type TopicPartition, type Uuid } from '@tidelog/core';
+import { isSamePath, zeroUuid, type Logger, type TopicPartition, type Uuid } from '@tidelog/base';
 import type { CheckpointEntry } from '../core/checkpoint-text.ts';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
 import { partitionDirectoryName } from '../core/segment-names.ts';

@@ -10,7 +10,7 @@
  * Each rename is durable before the next step, and writes resume only after the last one. There are thus never two
  * directories with the log's name, and the one that a restart chooses has every record that was written.
  */
-import { DiskError, sleep } from '@tidelog/core';
+import { DiskError, sleep } from '@tidelog/base';
 import { Throttler } from '../compaction/throttler.ts';
 import { moveDirectoryName, type MoveDirectory } from '../core/segment-names.ts';
 import type { LogState } from '../partition/log-state.ts';

@@ -1,4 +1,4 @@
-import { DiskError, type DiskErrorCode, type MemoryDisk } from '@tidelog/core';
+import { DiskError, type DiskErrorCode, type MemoryDisk } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';

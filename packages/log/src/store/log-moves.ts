@@ -13,7 +13,7 @@ import {
   type Metrics,
   type TopicPartition,
   type Uuid,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import {
   moveDirectoryName,

@@ -3,7 +3,7 @@
  * rename that fails for lack of disk space or file descriptors is retried. Until it succeeds, a new log with the same
  * name cannot create its files there, but the other logs in the directory keep working.
  */
-import { DiskError, must, sleep } from '@tidelog/core';
+import { DiskError, must, sleep } from '@tidelog/base';
 import type { CleanPoints } from '../compaction/clean-points.ts';
 import type { LogContext } from '../shared/log-context.ts';
 import { asOffline } from './directory-files.ts';

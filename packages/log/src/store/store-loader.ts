@@ -2,7 +2,7 @@
  * Finds and opens the logs in a directory, yielding to the event loop regularly. After a clean shutdown each log is
  * cheap to open, so they are opened sequentially. Logs that need recovery are opened concurrently.
  */
-import { Scheduler, zeroUuid, type TopicPartition, type Uuid } from '@tidelog/core';
+import { Scheduler, zeroUuid, type TopicPartition, type Uuid } from '@tidelog/base';
 import { decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import {

@@ -1,5 +1,5 @@
 /** The options for opening a store and for creating a log. */
-import type { Logger, Metrics, Uuid, World } from '@tidelog/core';
+import type { Logger, Metrics, Uuid, World } from '@tidelog/base';
 import type { CleanerConfig } from '../compaction/cleaner-config.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogDirectory } from '../shared/directory-health.ts';

@@ -2,7 +2,7 @@
  * Generates a compacted topic from a seed, with tombstones, idempotent producers, committed and aborted transactions
  * and every codec. It also computes the records that a read_committed consumer must see after any compaction.
  */
-import { Chunks, type SeededRandom } from '@tidelog/core';
+import { Chunks, type SeededRandom } from '@tidelog/base';
 import {
   batchesOf,
   buildBatch,

@@ -1,5 +1,5 @@
 /** Test helpers that open a LogStore on a TestWorld and build batches. */
-import { Chunks, randomUuid, SeededRandom, silentLogger, type Logger } from '@tidelog/core';
+import { Chunks, randomUuid, SeededRandom, silentLogger, type Logger } from '@tidelog/base';
 import { buildBatch, type BatchInput, type RecordInput } from '@tidelog/protocol';
 import { defaultLogConfig, type LogConfig } from '../core/log-config.ts';
 import type { AppendOptions, AppendOutcome, LogObserver, ReadOutcome } from '../core/outcomes.ts';

@@ -12,7 +12,7 @@ import {
   type Timer,
   type Timers,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 
 const noNetwork: Network = {
   listen: () => {

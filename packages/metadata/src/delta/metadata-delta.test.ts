@@ -1,4 +1,4 @@
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { deltaFromEmpty, imageToRecords, snapshotValues } from '../image-records.ts';
 import { emptyMetadataImage, type MetadataImage } from '../image/metadata-image.ts';

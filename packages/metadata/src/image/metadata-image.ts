@@ -2,7 +2,7 @@
  * The metadata of the cluster at one offset of the metadata log. An image is immutable. The next image shares all
  * unchanged parts with it, so keeping or comparing images is cheap.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type {
   AcceptedLossRecord,
   ContentOf,

@@ -1,5 +1,5 @@
 /** The committed state of a partition's remote log. See docs/design/tiered-storage.md. */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import type { ContentOf, RemotePointerRecord, RemoteTopicRecord } from '../metadata-record.ts';
 
 export type RemotePointer = Omit<ContentOf<RemotePointerRecord>, 'topicId' | 'partitionId'>;

@@ -1,5 +1,5 @@
 /** Writes record batches for the target. It copies each record's bytes without decoding its key, value or headers. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import {
   batchHeaderLength,
   buildGapBatch,

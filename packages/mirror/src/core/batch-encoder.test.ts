@@ -1,4 +1,4 @@
-import { Chunks, SeededRandom } from '@tidelog/core';
+import { Chunks, SeededRandom } from '@tidelog/base';
 import { buildBatch, maxOffsetsPerBatch, recordsOf, type BatchInput, type RecordInput } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { seal } from './batch-builder.ts';

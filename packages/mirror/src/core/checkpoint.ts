@@ -1,5 +1,5 @@
 /** The progress of one partition, as the journal stores it. */
-import type { TopicPartition, Uuid } from '@tidelog/core';
+import type { TopicPartition, Uuid } from '@tidelog/base';
 
 export interface TopicIdPartition extends TopicPartition {
   readonly topicId: Uuid;

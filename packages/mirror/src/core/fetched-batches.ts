@@ -1,5 +1,5 @@
 /** Splits the records of a Fetch response into batches, and checks each one. */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import { batchesOf, verifyCrc, VisibleBatches, type BatchSlice } from '@tidelog/protocol';
 import { remedies } from './problems.ts';
 

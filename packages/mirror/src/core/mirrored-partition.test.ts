@@ -1,4 +1,4 @@
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { BatchHeader, buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { gapBatch } from './batch-builder.ts';

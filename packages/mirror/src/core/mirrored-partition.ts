@@ -15,7 +15,7 @@
  * An input throws if the copy cannot continue. The caller passes that error to `onFailure`.
  */
 import { KafkaError, partitionName, type KafkaErrorCode } from '@tidelog/client';
-import { assert, backoffMs, errorMessage, sumOf, type Millis, type Uuid } from '@tidelog/core';
+import { assert, backoffMs, errorMessage, sumOf, type Millis, type Uuid } from '@tidelog/base';
 import type { BatchHeader } from '@tidelog/protocol';
 import { seal, type Batch } from './batch-builder.ts';
 import type { Encoded, OffsetRange } from './batch-encoder.ts';

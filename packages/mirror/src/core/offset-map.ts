@@ -5,7 +5,7 @@
  * A page of runs stays in the form that the journal stores, which takes about five bytes per run: a list of number and
  * offset pairs, each relative to the previous pair. For example, `0,100,5,6` maps 0 to 100 and 5 to 106.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 
 /** The first of several records whose offsets are consecutive. */
 interface Run {

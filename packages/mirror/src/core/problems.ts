@@ -1,6 +1,6 @@
 /** The reasons why a partition, topic or group is not being copied. */
 import { isRetriableError } from '@tidelog/client';
-import { errorMessage, type Millis } from '@tidelog/core';
+import { errorMessage, type Millis } from '@tidelog/base';
 
 export interface Problem {
   readonly subject: string;

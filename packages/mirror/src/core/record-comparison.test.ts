@@ -1,4 +1,4 @@
-import { Chunks, must, zeroUuid } from '@tidelog/core';
+import { Chunks, must, zeroUuid } from '@tidelog/base';
 import { buildBatch, recordsOf, type Record } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { firstCheckpoint } from './checkpoint.ts';

@@ -2,7 +2,7 @@
  * Judges the records of one partition, which `verify` reads from both sides in step. Each side applies retention and
  * compaction at its own pace, so a record that only one side has is not always a difference.
  */
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/base';
 import type { Record } from '@tidelog/protocol';
 import type { MirroredPartition } from './mirrored-partition.ts';
 import { hasCleanupPolicy, type Settings } from './topic-settings.ts';

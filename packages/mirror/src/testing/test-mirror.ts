@@ -1,6 +1,6 @@
 /** A test fixture: two clusters in this process, and the mirror's commands between them. */
 import { Kafka } from '@tidelog/client';
-import { createNodeWorld, silentLogger, type Millis, type World } from '@tidelog/core';
+import { createNodeWorld, silentLogger, type Millis, type World } from '@tidelog/base';
 import { createCluster, type TestCluster, type TopicOptions } from '@tidelog/testing';
 import { expect, vi } from 'vitest';
 import { cutOver, mirrorStatus, runMirror, verifyMirror, type MirrorOptions } from '../index.ts';

@@ -1,7 +1,7 @@
 /**
  * The client side of SASL: authenticates a new connection, or re-authenticates before the session expires (KIP-368).
  */
-import { addressText, errorMessage, type Millis } from '@tidelog/core';
+import { addressText, errorMessage, type Millis } from '@tidelog/base';
 import {
   ErrorCode,
   ProtocolError,

@@ -1,7 +1,7 @@
-import { Deadlines } from '@tidelog/core';
-import { VirtualTime } from '@tidelog/core/testing';
+import { Deadlines } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import { expect, test } from 'vitest';
-import { defaultNetworkLimits } from '../limits.ts';
+import { defaultNetworkLimits } from '../limits/limits.ts';
 import { PendingAuthentications } from './pending-authentications.ts';
 
 /** Adds the given number of connections from each address in turn, and returns the addresses that lost one. */

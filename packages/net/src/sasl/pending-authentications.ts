@@ -3,7 +3,7 @@
  * age. When a count is exceeded, the oldest connection is closed. A legitimate client authenticates within
  * milliseconds, so this mainly affects clients that connect and then stay silent.
  */
-import type { Deadline, Deadlines, Millis } from '@tidelog/core';
+import type { Deadline, Deadlines, Millis } from '@tidelog/base';
 
 export interface PendingAuthentication {
   readonly remoteAddress: string;

@@ -2,7 +2,7 @@
  * Supports clients that use SaslHandshake v0. They exchange raw, length-prefixed SASL tokens without Kafka request
  * headers, and get no response if authentication fails. This module converts between raw tokens and SaslAuthenticate.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { ErrorCode, RequestHeader, SaslAuthenticate } from '@tidelog/protocol';
 
 export const rawTokenMinBytes = 1;

@@ -4,7 +4,7 @@
  * connection.failed.authentication.delay.ms to slow down password guessing, and the connection is then closed. Until it
  * has authenticated, a client is limited to one small request at a time.
  */
-import type { Chunks, Deadlines, Millis, RateLimitedLog, World } from '@tidelog/core';
+import type { Chunks, Deadlines, Millis, RateLimitedLog, World } from '@tidelog/base';
 import { ErrorCode, SaslAuthenticate, type ResponseInputOf, type SaslHandshake } from '@tidelog/protocol';
 import type { NetworkMetrics } from '../network-metrics.ts';
 import type { Peer } from '../peer.ts';

@@ -3,8 +3,8 @@
  * handlers use real APIs with simple messages. Heartbeat responds immediately or when the test releases it, and Produce
  * is pipelined.
  */
-import { noMetrics, type LogFields, type Logger, type Metrics, type Socket } from '@tidelog/core';
-import { createLoopWorld, pause } from '@tidelog/core/testing';
+import { noMetrics, type LogFields, type Logger, type Metrics, type Socket } from '@tidelog/base';
+import { createLoopWorld, pause } from '@tidelog/base/testing';
 import {
   ApiVersions,
   Heartbeat,
@@ -14,12 +14,12 @@ import {
   type Api,
   type RequestInputOf,
 } from '@tidelog/protocol';
-import type { NodeIdentity } from '../api-versions.ts';
-import { Dispatcher, type DispatcherOptions } from '../dispatcher.ts';
-import { FrameReader } from '../frame.ts';
-import { bind, handler, noResponse, type BoundHandler } from '../handler.ts';
-import { KafkaListener, type KafkaListenerOptions } from '../kafka-listener.ts';
-import type { RequestContext } from '../request-context.ts';
+import type { NodeIdentity } from '../handlers/api-versions.ts';
+import { Dispatcher, type DispatcherOptions } from '../inbound/dispatcher.ts';
+import { FrameReader } from '../socket/frame.ts';
+import { bind, handler, noResponse, type BoundHandler } from '../handlers/handler.ts';
+import { KafkaListener, type KafkaListenerOptions } from '../inbound/kafka-listener.ts';
+import type { RequestContext } from '../handlers/request-context.ts';
 
 export const world = createLoopWorld();
 

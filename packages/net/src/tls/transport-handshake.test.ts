@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { connect as connectTls, type ConnectionOptions, type TlsOptions } from 'node:tls';
-import { silentLogger, testCa, testClient, testNode } from '@tidelog/core';
+import { silentLogger, testCa, testClient, testNode } from '@tidelog/base';
 import { Heartbeat } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { Connection } from '../connection.ts';
-import type { KafkaListenerOptions } from '../kafka-listener.ts';
+import { Connection } from '../outbound/connection.ts';
+import type { KafkaListenerOptions } from '../inbound/kafka-listener.ts';
 import { startListener, until, world } from '../testing/wire.ts';
 
 const server: TlsOptions = { ...testNode, ca: testCa, requestCert: true, handshakeTimeout: 60_000 };

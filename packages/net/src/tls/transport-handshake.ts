@@ -3,7 +3,7 @@
  * the peer. Pending handshakes are limited in number and duration, like pending SASL authentications. A failed
  * handshake closes the connection and logs the likely cause.
  */
-import type { ListenOptions, RateLimitedLog, Socket, TlsPeer } from '@tidelog/core';
+import type { ListenOptions, RateLimitedLog, Socket, TlsPeer } from '@tidelog/base';
 import type { PendingAuthentications } from '../sasl/pending-authentications.ts';
 import { handshakeAdvice, type HandshakeAdvice } from './core/handshake-advice.ts';
 

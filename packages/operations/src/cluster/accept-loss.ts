@@ -1,6 +1,6 @@
 /** Lets a partition continue without the records that its last copy has lost. */
 import { brokerError, routeTo, throwIfError, type Cluster } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { AcceptLoss, ErrorCode, type RequestOf, type ResponseOf } from '@tidelog/protocol';
 import { readCurrentMetadata } from './current-metadata.ts';
 

@@ -12,7 +12,7 @@ import {
   type OffsetAndMetadata,
   type SharePartitionOffset,
 } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { kindOf, type GroupKind } from './group-kinds.ts';
 import { readOffsets } from './offsets.ts';
 import { allVisible, type Visibility } from './visibility.ts';

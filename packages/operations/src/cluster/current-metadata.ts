@@ -14,7 +14,7 @@ import {
   type RequestTarget,
   type Topic,
 } from '@tidelog/client';
-import { counted, metadataTopic } from '@tidelog/core';
+import { counted, metadataTopic } from '@tidelog/base';
 import { DescribeQuorum, ErrorCode, Metadata } from '@tidelog/protocol';
 import { readReport } from '../health/examine.ts';
 

@@ -1,6 +1,6 @@
 /** Builds the views of consumer groups and share groups, with their lag in records and in time. */
 import type { Admin, Kafka, MemberDescription } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { GroupOffset, GroupSummary, GroupView } from '../views/groups.ts';
 import { readConsumerLag, readListedLag, readShareLag, type PartitionLag } from './consumer-lag.ts';
 import { kindOf, readGroupKind, type GroupKind } from './group-kinds.ts';

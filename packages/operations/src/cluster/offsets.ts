@@ -1,6 +1,6 @@
 /** Best-effort offset lookups for monitoring, which must not wait for a leader election. */
 import { flattenPartitions, nestPartitions, partitionName, settle, type Admin, type OffsetSpec } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 
 const maxDateMs = 8.64e15;
 

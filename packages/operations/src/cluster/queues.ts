@@ -1,6 +1,6 @@
 /** Builds the views of job queues (`kafka.queue()`). Reading them never creates a topic or changes a setting. */
 import { bytes, KafkaError, type Kafka, type Queue } from '@tidelog/client';
-import { mapConcurrently } from '@tidelog/core';
+import { mapConcurrently } from '@tidelog/base';
 import type { QueueSummary } from '../views/queues.ts';
 
 /** Monitoring must not wait for a leader election, so a status that takes longer than this is unknown. */

@@ -8,7 +8,7 @@ import {
   type RequestTarget,
   type Topic,
 } from '@tidelog/client';
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/base';
 import { DescribeCluster, DescribeConfigs } from '@tidelog/protocol';
 import { readReport } from '../health/examine.ts';
 import type { Redundancy, ReplicaSet } from './core/stop-safety.ts';

@@ -7,7 +7,7 @@ import {
   type Admin,
   type OffsetSpec,
 } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import type { OffsetChange } from '../views/groups.ts';
 import { offsetAfter, type ResetTarget } from './core/reset-offset.ts';
 import { groupRequests, type GroupKind } from './group-kinds.ts';

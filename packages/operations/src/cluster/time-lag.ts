@@ -1,6 +1,6 @@
 /** Reads consumer lag in time, which the partition leaders compute, and combines the lag of several partitions. */
 import { KafkaError, routeTo, type Cluster } from '@tidelog/client';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { DescribeRecordAges, maxRecordAgesPerRequest } from '@tidelog/protocol';
 import type { PartitionLag } from './consumer-lag.ts';
 

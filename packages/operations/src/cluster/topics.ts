@@ -1,6 +1,6 @@
 /** Builds the views of topics, with their partition health, offsets and sizes. */
 import { brokerError, partitionName, type Cluster, type Kafka, type Partition, type Topic } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { TopicSummary, TopicView } from '../views/topics.ts';
 import { readLogDirs, type BrokerDisk } from './log-dirs.ts';

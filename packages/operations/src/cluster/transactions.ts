@@ -1,6 +1,6 @@
 /** Finds the open transactions, by comparing the state of the coordinators with that of the partitions (KIP-664). */
 import { flattenPartitions, partitionName, partitionsByTopic, settle, type Admin, type Kafka } from '@tidelog/client';
-import { transactionTopic, type TopicPartition } from '@tidelog/core';
+import { transactionTopic, type TopicPartition } from '@tidelog/base';
 import type { OpenTransaction, TransactionPartition, TransactionsView } from '../views/transactions.ts';
 import { hangingAmong, type KnownTransactions, type PartitionProducer } from './core/hanging-transactions.ts';
 import { readOffsets } from './offsets.ts';

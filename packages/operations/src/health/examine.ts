@@ -1,6 +1,6 @@
 /** Examines a cluster as a client does: the bootstrap servers first, and then every broker's advertised address. */
 import { KafkaError, routeTo, type Cluster, type RequestTarget } from '@tidelog/client';
-import { addressText } from '@tidelog/core';
+import { addressText } from '@tidelog/base';
 import { DescribeCluster, DescribeNode, ErrorCode, errorName } from '@tidelog/protocol';
 import type { Examination, ExaminedBroker } from './core/examination.ts';
 import type { NodeReport } from './core/node-report.ts';

@@ -1,6 +1,6 @@
 /** Describes the effect of a reassignment plan before it runs. */
 import { partitionName, settle, type Admin } from '@tidelog/client';
-import { counted, must } from '@tidelog/core';
+import { counted, must } from '@tidelog/base';
 import type { PlanPreview } from '../views/reassignments.ts';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
 import type { Assignment, PartitionState, ReassignmentPlan } from './core/reassignment-plan.ts';

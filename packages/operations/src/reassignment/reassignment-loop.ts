@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { readClusterSnapshot, type ClusterSnapshot } from './cluster-snapshot.ts';
 import { Cancellations } from './core/cancellations.ts';
 import { PlanProgress, stallThresholdMs, type PlanStatus } from './core/plan-progress.ts';

@@ -8,7 +8,7 @@ import {
   type KafkaError,
   type PartitionReassignment,
 } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 
 /** Returns the reassignments in progress by partition name, such as `orders-3`. */
 export async function listReassignments(admin: Admin): Promise<Map<string, PartitionReassignment>> {

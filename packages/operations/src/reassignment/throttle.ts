@@ -6,7 +6,7 @@
  * the entries that an interrupted drain left behind.
  */
 import { partitionName, settle, type Admin, type ConfigUpdate } from '@tidelog/client';
-import { must, type TopicPartition } from '@tidelog/core';
+import { must, type TopicPartition } from '@tidelog/base';
 import type { Assignment, PartitionState, ReassignmentGoal } from './core/reassignment-plan.ts';
 
 const leaderReplicasKey = 'leader.replication.throttled.replicas';

@@ -1,5 +1,5 @@
 /** The lists of all APIs, and the lookup by API key. */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import * as messages from '../messages.ts';
 import type { Api } from '../schema/api.ts';
 import type { Message } from '../schema/message.ts';

@@ -5,7 +5,7 @@
  * Offsets are consecutive from `baseOffset` by default. Compaction sets explicit record offsets and `lastOffset`, and
  * can build a batch with no records.
  */
-import { assert, Chunks, must } from '@tidelog/core';
+import { assert, Chunks, must } from '@tidelog/base';
 import { attributeBits, batchHeaderLength, readBatchHeader, type TimestampType } from './batch-header.ts';
 import { codecId, type Codec } from './codec.ts';
 import { compress, compressAsync } from './compression.ts';

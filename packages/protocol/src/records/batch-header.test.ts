@@ -1,4 +1,4 @@
-import { Chunks, crc32c, must, SeededRandom } from '@tidelog/core';
+import { Chunks, crc32c, must, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { buildBatch } from './batch-builder.ts';
 import { readBatchHeader } from './batch-header.ts';

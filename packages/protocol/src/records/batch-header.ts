@@ -10,7 +10,7 @@
  * Parsing does no validation; see validate-header.ts. An int64 above 2^53 is read as the nearest double, which
  * validation rejects.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import { codecOf, type Codec } from './codec.ts';
 
 export const batchHeaderLength = 61;

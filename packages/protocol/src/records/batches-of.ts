@@ -2,7 +2,7 @@
  * Iterates over the record batches in a byte range without copying them. It stops at a partial batch (the end of a
  * Fetch response, or a torn write) or an invalid length. The caller can use `position` to find where it stopped.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import { BatchHeader, batchHeaderLength } from './batch-header.ts';
 import { PieceCursor } from './piece-cursor.ts';
 

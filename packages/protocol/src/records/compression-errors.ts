@@ -1,5 +1,5 @@
 /** The errors that compression codecs throw for corrupt, unsupported or oversized input. */
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 
 class TooLargeError extends ProtocolError {}

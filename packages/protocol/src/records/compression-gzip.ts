@@ -3,7 +3,7 @@
  * one member: librdkafka skips the records of later members, and Go's decoder fails on other trailing bytes.
  */
 import { promisify } from 'node:util';
-import type { Stepped } from '@tidelog/core';
+import type { Stepped } from '@tidelog/base';
 import { codecError, corrupt, unsupported } from './compression-errors.ts';
 import { compressionChunkSize, decompressionChunkSize, maxChunk } from './output-chunks.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';

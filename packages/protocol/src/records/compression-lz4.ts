@@ -5,7 +5,7 @@
  * Decompression always uses lz4-frame.ts, because lz4-napi cannot limit its output size. It therefore runs on the
  * calling thread, even in the async variant.
  */
-import { nativeLibrary } from '@tidelog/core';
+import { nativeLibrary } from '@tidelog/base';
 import type * as lz4 from 'lz4-napi';
 import { writeLz4Frame } from './lz4-frame-writer.ts';
 

@@ -10,7 +10,7 @@
  * A stream of many tiny blocks is rejected too, because each block costs a call to the decompressor. This does not
  * affect real clients, which write a block under 1 KiB only at the end of a flush.
  */
-import { nativeLibrary, type Stepped } from '@tidelog/core';
+import { nativeLibrary, type Stepped } from '@tidelog/base';
 import type * as snappy from 'snappy';
 import { codecError, corrupt, tooLarge } from './compression-errors.ts';
 import { readSnappyBlock, writeSnappyBlock } from './snappy-block.ts';

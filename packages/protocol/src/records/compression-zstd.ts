@@ -4,7 +4,7 @@
  * is limited.
  */
 import { promisify } from 'node:util';
-import type { Chunks, Stepped } from '@tidelog/core';
+import type { Chunks, Stepped } from '@tidelog/base';
 import type { ProtocolError } from '../errors.ts';
 import { codecError, corrupt, tooLarge, unsupported } from './compression-errors.ts';
 import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import zlib from 'node:zlib';
-import { Chunks, SeededRandom } from '@tidelog/core';
+import { Chunks, SeededRandom } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { compress, compressAsync, decompress, decompressAsync } from './compression.ts';

@@ -1,4 +1,4 @@
-import { Chunks, runSteps } from '@tidelog/core';
+import { Chunks, runSteps } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { compress, decompress, decompressInSteps } from './compression.ts';
 

@@ -3,8 +3,8 @@
  * declares its decompressed size, that size is checked against the limit before any allocation. Malformed input throws
  * CORRUPT_MESSAGE, and output over the limit throws INVALID_RECORD. Native libraries are loaded on first use.
  */
-import type { Chunks, Stepped } from '@tidelog/core';
-import { unreachable } from '@tidelog/core';
+import type { Chunks, Stepped } from '@tidelog/base';
+import { unreachable } from '@tidelog/base';
 import type { Codec } from './codec.ts';
 import { gunzip, gunzipAsync, gunzipInSteps, gunzipMemberInSteps, gzip, gzipAsync } from './compression-gzip.ts';
 import { lz4Compress, lz4CompressAsync } from './compression-lz4.ts';

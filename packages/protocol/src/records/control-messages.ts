@@ -2,7 +2,7 @@
  * Decodes the values of KRaft control records: leader changes, snapshot headers and footers, kraft.version and voter
  * sets (KIP-595, KIP-630, KIP-853). The first field of each message is the version in which it is encoded.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import {
   KRaftVersionRecord,
   LeaderChangeMessage,

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '../errors.ts';
 import type { Message } from '../schema/message.ts';

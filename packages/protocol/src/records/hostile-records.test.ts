@@ -1,6 +1,6 @@
 /** Tests the validation of malformed batches that have a valid length and CRC, as a malicious client could send. */
 import zlib from 'node:zlib';
-import { Chunks, must, runSteps, SeededRandom } from '@tidelog/core';
+import { Chunks, must, runSteps, SeededRandom } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { ErrorCode, errorName, ProtocolError } from '../errors.ts';
 import { buildBatch, type BatchInput } from './batch-builder.ts';

@@ -9,7 +9,7 @@
  *   magic | FLG BD [content size u64] [dictionary id u32] HC | { size u32 | block | [checksum] }* | 0 u32 | [checksum]
  *   block  { token: literals 4 bits, match 4 bits | [more literals] | literals | offset u16 | [more match] }*
  */
-import { runSteps, type Stepped } from '@tidelog/core';
+import { runSteps, type Stepped } from '@tidelog/base';
 import { corrupt, tooLarge, unsupported } from './compression-errors.ts';
 import { xxhash32 } from './xxhash32.ts';
 

@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { gapBatches, sparseBatch } from '../testing/skipping-batches.ts';
 import { hasEmptyBatch } from './offset-gaps.ts';

@@ -5,7 +5,7 @@
  *   sparse batch   has fewer records than offsets, and ends with a record
  *   gap batch      has no records
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import { batchHeaderLength, batchLengthOverhead, int32, type BatchHeader } from './batch-header.ts';
 import { writeBatchHeader } from './write-header.ts';
 

@@ -3,7 +3,7 @@
  * leader epoch, but must be recomputed when the timestamp fields change. The bytes are modified in place, even across
  * chunk boundaries. A previously parsed `BatchHeader` keeps its old values.
  */
-import { assert, crc32cOf, type Chunks } from '@tidelog/core';
+import { assert, crc32cOf, type Chunks } from '@tidelog/base';
 import { attributeBits, batchHeaderLength, crcStart, type BatchHeader, type TimestampType } from './batch-header.ts';
 
 export interface BatchAssignment {

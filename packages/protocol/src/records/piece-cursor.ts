@@ -4,7 +4,7 @@
  * Because the cursor keeps its position, slicing n batches or records from p pieces costs O(n + p) instead of O(n * p).
  * A peer that sends one byte per packet therefore cannot cause quadratic work.
  */
-import { assert, Chunks } from '@tidelog/core';
+import { assert, Chunks } from '@tidelog/base';
 
 const nothing = Buffer.alloc(0);
 

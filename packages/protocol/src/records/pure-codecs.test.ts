@@ -1,5 +1,5 @@
 /** Tests that the pure JavaScript LZ4 and snappy codecs interoperate with the native libraries. */
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import * as lz4 from 'lz4-napi';
 import * as snappy from 'snappy';
 import { expect, test } from 'vitest';

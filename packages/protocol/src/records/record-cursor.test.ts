@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { buildBatch } from './batch-builder.ts';
 import { recordsOf } from './records-of.ts';

@@ -7,7 +7,7 @@
  *
  * Only a record that spans a chunk boundary is copied.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import type { BatchHeader } from './batch-header.ts';
 import { unusedOffsetsOf } from './offset-gaps.ts';
 import { PieceCursor } from './piece-cursor.ts';

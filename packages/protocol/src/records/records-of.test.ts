@@ -1,4 +1,4 @@
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { buildBatch } from './batch-builder.ts';
 import { recordsOf } from './records-of.ts';

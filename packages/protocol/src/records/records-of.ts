@@ -3,7 +3,7 @@
  * metadata log. Keys, values and headers are sliced lazily and share the batch's memory. Use `recordCursor` in hot
  * loops to avoid one object per record.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { lazyArray } from '../schema/lazy-list.ts';
 import { batchHeaderLength, readBatchHeader, type BatchHeader } from './batch-header.ts';

@@ -1,5 +1,5 @@
 import zlib from 'node:zlib';
-import { Chunks, runSteps, SeededRandom } from '@tidelog/core';
+import { Chunks, runSteps, SeededRandom } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { decompress, decompressInSteps } from './compression.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';

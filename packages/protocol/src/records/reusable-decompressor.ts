@@ -6,7 +6,7 @@
  * The handle is an undocumented internal of node:zlib streams, so callers need a fallback for runtimes without it.
  */
 import type { Zlib } from 'node:zlib';
-import { runSteps, type Stepped } from '@tidelog/core';
+import { runSteps, type Stepped } from '@tidelog/base';
 import { corrupt, tooLarge } from './compression-errors.ts';
 import { maxChunk } from './output-chunks.ts';
 

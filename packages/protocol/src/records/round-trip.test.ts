@@ -1,4 +1,4 @@
-import { Chunks, must, SeededRandom } from '@tidelog/core';
+import { Chunks, must, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { buildBatch, maxSizeOfRecord } from './batch-builder.ts';

@@ -5,7 +5,7 @@
  * One invalid record rejects the whole batch. Up to 1,000 invalid records are reported by index (KIP-467).
  * INVALID_TIMESTAMP takes precedence over INVALID_RECORD.
  */
-import { Chunks, must, runSteps } from '@tidelog/core';
+import { Chunks, must, runSteps } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { isTooLarge } from './compression-errors.ts';

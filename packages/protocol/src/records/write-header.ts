@@ -1,5 +1,5 @@
 /** Writes the 61-byte header of a batch whose records are already in place, and computes the CRC. */
-import { crc32c } from '@tidelog/core';
+import { crc32c } from '@tidelog/base';
 import { batchLengthOverhead, crcStart, type BatchHeader } from './batch-header.ts';
 
 export type BatchHeaderInput = Pick<

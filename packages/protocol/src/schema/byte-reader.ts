@@ -8,7 +8,7 @@
  * them, for example Long.MAX_VALUE for "no limit" or nanoseconds in place of milliseconds. Offsets, epochs and producer
  * IDs never get that large. The writer converts the clamped values back to Long.MAX_VALUE and Long.MIN_VALUE.
  */
-import { Chunks, uuidFromBytes, zeroUuid, type Uuid } from '@tidelog/core';
+import { Chunks, uuidFromBytes, zeroUuid, type Uuid } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 
 const twoTo32 = 0x1_0000_0000;

@@ -9,7 +9,7 @@
  * value. The reader clamps an int64 to ±(2^53 - 1), so these two values are written as Long.MAX_VALUE and
  * Long.MIN_VALUE.
  */
-import { Chunks, writeUuid, type Uuid } from '@tidelog/core';
+import { Chunks, writeUuid, type Uuid } from '@tidelog/base';
 import { EncodeError, ErrorCode } from '../errors.ts';
 import { maxStringBytes } from './reader.ts';
 

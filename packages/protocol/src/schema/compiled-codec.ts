@@ -9,7 +9,7 @@
  * The plan is the only input to code generation. Its names are validated as identifiers, and its defaults are either
  * JSON literals or passed as constants in `k`.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { methodOf, reject, rejectStruct, type Codec } from './codec.ts';
 import type { FieldPlan, MessagePlan, StructPlan, ValuePlan } from './plan.ts';
 

@@ -9,7 +9,7 @@
  * whether the input is optional (`Omittable`, true if the field has a default, a tag or a version range). The mapped
  * types only read these properties, so they need no inference.
  */
-import type { Chunks, Uuid } from '@tidelog/core';
+import type { Chunks, Uuid } from '@tidelog/base';
 
 export type Kind =
   | 'int8'

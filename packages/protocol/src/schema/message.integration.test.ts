@@ -1,6 +1,6 @@
 /** Tests Message behavior other than the wire format: errors, memory sharing, int64 saturation and types. */
 import { spawnSync } from 'node:child_process';
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { expect, expectTypeOf, test } from 'vitest';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { api, type RequestInputOf, type RequestOf, type ResponseOf } from './api.ts';

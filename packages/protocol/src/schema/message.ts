@@ -5,7 +5,7 @@
  * Decoding is lenient in the same cases as Kafka: unknown tagged fields are skipped, and bytes after the last field are
  * ignored. `decodePrefix` returns where those bytes start.
  */
-import type { Chunks, Stepped } from '@tidelog/core';
+import type { Chunks, Stepped } from '@tidelog/base';
 import { EncodeError, ErrorCode, ProtocolError } from '../errors.ts';
 import { closureCodec } from './closure-codec.ts';
 import type { Codec } from './codec.ts';

@@ -5,7 +5,7 @@
  * Planning also rejects invalid schemas: a name that is not an identifier, a duplicate tag, or a tagged field in a
  * non-flexible version.
  */
-import { assert, Chunks, sumOf, zeroUuid } from '@tidelog/core';
+import { assert, Chunks, sumOf, zeroUuid } from '@tidelog/base';
 import type { Field, Fields, Kind } from './field.ts';
 
 export interface ValuePlan {

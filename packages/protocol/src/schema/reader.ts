@@ -9,7 +9,7 @@
  * The reader counts the elements of all arrays in a message against one limit, before it decodes them. A long string or
  * byte array counts as several elements, so the limit bounds the work that a message causes, whatever its shape.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { ByteReader, malformed } from './byte-reader.ts';
 

@@ -2,7 +2,7 @@
  * An incremental decoder for messages that are too large to decode without blocking the event loop. It yields after
  * each element of a top-level array of structs. The regular codec reads each element at once.
  */
-import type { Stepped } from '@tidelog/core';
+import type { Stepped } from '@tidelog/base';
 import { fieldReader, tagsReader } from './closure-codec.ts';
 import { methodOf, type Struct } from './codec.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';

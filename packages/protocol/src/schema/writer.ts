@@ -2,7 +2,7 @@
  * Writes the composite protocol types: nullable strings, byte arrays, records, arrays and nullable structs. One writer
  * and its buffer are reused across messages. An encode that starts while another is in progress gets a new writer.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { ByteWriter, cannotEncode } from './byte-writer.ts';
 
 export class Writer extends ByteWriter {

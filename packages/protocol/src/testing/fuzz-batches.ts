@@ -6,7 +6,7 @@
  * - reading throws nothing but ProtocolError;
  * - a valid batch yields as many records as its header declares.
  */
-import { Chunks, crc32c, must, type SeededRandom } from '@tidelog/core';
+import { Chunks, crc32c, must, type SeededRandom } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { buildBatch } from '../records/batch-builder.ts';
 import { BatchHeader, batchHeaderLength, crcStart, readBatchHeader } from '../records/batch-header.ts';

@@ -2,7 +2,7 @@
  * Fuzzes the decoders. Rounds cycle through all message versions, and every fourth round fuzzes a
  * record batch. Rounds are independent, so `fuzzDecoders({ seed, rounds: 1, first })` reproduces a failing one.
  */
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { fuzzBatch } from './fuzz-batches.ts';
 import { fuzzMessage } from './fuzz-messages.ts';
 

@@ -2,7 +2,7 @@
  * Fuzzes message decoding. A decoder must either throw a ProtocolError or return a value that is unchanged by encoding
  * and decoding it again.
  */
-import { Chunks, must, type SeededRandom } from '@tidelog/core';
+import { Chunks, must, type SeededRandom } from '@tidelog/base';
 import { ProtocolError } from '../errors.ts';
 import type { Message } from '../schema/message.ts';
 import { allMessages, plain, sampleValue, versionsOf } from './sample-value.ts';

@@ -2,7 +2,7 @@
  * Byte mutations for fuzzing: bit flips, integer boundary values, off-by-one changes, and removed, duplicated or
  * inserted ranges. The mutations are deterministic for a given random source.
  */
-import { Chunks, must, type SeededRandom } from '@tidelog/core';
+import { Chunks, must, type SeededRandom } from '@tidelog/base';
 
 const edges: readonly bigint[] = [
   0n,

@@ -2,7 +2,7 @@
  * Generates seeded sample values for any message and version, for golden, round-trip and fuzz tests. A sample sets only
  * the fields that exist in its version.
  */
-import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/core';
+import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/base';
 import { apis } from '../apis/all.ts';
 import { ConditionalAppend } from '../apis/conditional-append.ts';
 import { jobQueueApis } from '../apis/job-queues.ts';

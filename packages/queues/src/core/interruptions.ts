@@ -1,5 +1,5 @@
 /** The retry policy for a job whose worker has lost its lock. */
-import type { Millis, Random } from '@tidelog/core';
+import type { Millis, Random } from '@tidelog/base';
 
 export interface Interruption {
   readonly isDead: boolean;

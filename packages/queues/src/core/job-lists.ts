@@ -1,5 +1,5 @@
 /** Maps the states of jobs to the lists of a `JobTable`, and queries those lists. Nothing here changes a job. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { jobStates, type finishedJobStates } from '@tidelog/protocol';
 import type { JobTable } from './job-table.ts';
 import { keyPrefixes } from './queue-records.ts';

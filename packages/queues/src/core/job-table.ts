@@ -3,7 +3,7 @@
  * a hash table, and is in one list, which is a binary heap by time and offset. Everything grows in small steps, so that
  * no insertion blocks the event loop.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import { HashIndex } from './hash-index.ts';
 
 const pageBits = 10;

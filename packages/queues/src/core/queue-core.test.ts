@@ -1,5 +1,5 @@
 import { DeliveryPolicy } from '@tidelog/broker';
-import { Chunks, must, SeededRandom } from '@tidelog/core';
+import { Chunks, must, SeededRandom } from '@tidelog/base';
 import { buildBatch, JobOutcome, maxSizeOfRecord, recordCursor } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { QueueCore, type AcquiredJob, type AcquireRequest, type QueueStatus } from './queue-core.ts';

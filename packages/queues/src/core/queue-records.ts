@@ -1,5 +1,5 @@
 /** The records in the log of a queue (docs/design/queues.md), and the validation of those that clients send. */
-import { Chunks, type Millis } from '@tidelog/core';
+import { Chunks, type Millis } from '@tidelog/base';
 import {
   array,
   batchHeaderLength,

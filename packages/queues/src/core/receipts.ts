@@ -2,7 +2,7 @@
  * Remembers the latest requests of one kind, so that a retry is not applied again. The receipts form a ring whose
  * positions are their keys, so compaction bounds them in the log too.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { EncodeOf } from '@tidelog/protocol';
 import { decodeValue, ReceiptValue, type Decision } from './queue-records.ts';
 

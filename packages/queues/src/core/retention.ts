@@ -1,5 +1,5 @@
 /** The bounds on the completed and dead jobs of one queue. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { finishedJobStates, type ValueOf } from '@tidelog/protocol';
 import { countOf, firstOf, isFinished, listsOf, type FinishedState } from './job-lists.ts';
 import type { JobTable } from './job-table.ts';

@@ -1,4 +1,4 @@
-import { WindowedRate, type Millis } from '@tidelog/core';
+import { WindowedRate, type Millis } from '@tidelog/base';
 
 /** Counts a queue's runs with one outcome since the leader loaded the queue. */
 export class RunCounter {

@@ -1,5 +1,5 @@
 /** Handles DescribeQuorum, which reports the leader's view of the replication progress of voters and observers. */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Member } from './member.ts';
 import type { DescribedReplica, DescribeQuorumResponse } from './messages.ts';

@@ -7,7 +7,7 @@
  * `baseEpoch` is the epoch of the record before the log start offset: the snapshot's epoch if the log starts at a
  * snapshot, or 0 for an empty log. The cache has no information about earlier epochs.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 
 export interface EpochEntry {
   readonly epoch: number;

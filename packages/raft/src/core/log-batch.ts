@@ -2,7 +2,7 @@
  * The Raft state machine's view of a record batch: its offsets, its epoch and the control records that Raft itself
  * reads. The state machine passes the payload on to the log without inspecting it.
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import type { ReplicaKey } from './replica-key.ts';
 import type { VoterSet } from './voter-set.ts';
 

@@ -5,7 +5,7 @@
  *   startOffset ◀──── epochs ────▶ highWatermark ≤ syncedOffset ≤ readableOffset ≤ endOffset
  *                                  (on a leader)    (synced)       (written)        (accepted)
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import { EpochCache, type EpochEntry, type OffsetAndEpoch } from './epoch-cache.ts';
 import type { LogBatch } from './log-batch.ts';
 import { History, VoterSet, type At } from './voter-set.ts';

@@ -2,7 +2,7 @@
  * The state of one quorum member, shared by all handlers in this directory, with the methods that change it and emit
  * effects. It guarantees that a changed quorum state is persisted before any effect that depends on it.
  */
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { LogEffectFields, QuorumState, RaftEffect } from './events.ts';
 import { InFlightRequests } from './in-flight-requests.ts';

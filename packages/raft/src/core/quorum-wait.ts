@@ -2,7 +2,7 @@
  * Warns the operator when a member has had no working leader for several seconds. The warning names each peer with the
  * result of the last request to it, and says what the member is waiting for.
  */
-import { addressText } from '@tidelog/core';
+import { addressText } from '@tidelog/base';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { provisionalVoteError } from './fresh-voter.ts';
 import type { Member, PeerStatus } from './member.ts';

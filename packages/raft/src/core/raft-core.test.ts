@@ -1,4 +1,4 @@
-import { modelSeeds } from '@tidelog/core';
+import { modelSeeds } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { defaultRaftConfig } from '../raft-config.ts';
 import { runSeed } from '../testing/sim-run.ts';

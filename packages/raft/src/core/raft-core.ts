@@ -6,7 +6,7 @@
  * Timeouts are checked before each input is handled. A leader that was paused past its check-quorum deadline therefore
  * resigns before it serves any request.
  */
-import { assert, unreachable, zeroUuid, type Core } from '@tidelog/core';
+import { assert, unreachable, zeroUuid, type Core } from '@tidelog/base';
 import { handleDescribeQuorum } from './describe.ts';
 import { onDiskStalled, onQuorumStatePersisted } from './disk-stall.ts';
 import { handleVote, onVoteResponse, pollElection } from './election.ts';

@@ -3,7 +3,7 @@
  * has no field for the reason, so Tidelog reports it in the server log and in DescribeQuorum to help operators diagnose
  * elections.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 export interface RejectedVote {
   readonly candidate: number;

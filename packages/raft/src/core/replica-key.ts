@@ -2,7 +2,7 @@
  * Identifies a replica by its node ID and the ID of its log directory (KIP-853), so a node with a replaced disk is a
  * different replica. The zero UUID means that the directory is unknown, as for statically configured voters.
  */
-import { zeroUuid, type Uuid } from '@tidelog/core';
+import { zeroUuid, type Uuid } from '@tidelog/base';
 
 export interface ReplicaKey {
   readonly id: number;

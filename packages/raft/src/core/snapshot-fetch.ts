@@ -3,7 +3,7 @@
  * stopped. The snapshot takes effect only after the whole file has been verified, and the log then restarts at the
  * snapshot's end offset.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { learnLeader } from './election.ts';
 import type { OffsetAndEpoch } from './epoch-cache.ts';

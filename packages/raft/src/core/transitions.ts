@@ -15,7 +15,7 @@
  * An observer is normally Unattached or Follower. A leader that becomes an observer by being removed from the voter set
  * passes through Resigned first.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { canRunForElection } from './eligibility.ts';
 import { addProgress } from './leader-progress.ts';

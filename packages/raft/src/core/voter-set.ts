@@ -5,7 +5,7 @@
  * truncated. Voters are added or removed one at a time so that the old and new majorities overlap (Raft dissertation
  * 4.1).
  */
-import { assert, zeroUuid, type Uuid } from '@tidelog/core';
+import { assert, zeroUuid, type Uuid } from '@tidelog/base';
 import {
   addressOn,
   mayBeReplica,

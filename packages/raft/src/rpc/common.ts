@@ -1,5 +1,5 @@
 /** Helpers shared by the Raft RPC converters: the single metadata partition, error codes and leader information. */
-import { metadataTopic, metadataTopicId } from '@tidelog/core';
+import { metadataTopic, metadataTopicId } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { LeaderInfo } from '../core/messages.ts';
 import type { Endpoint } from '../core/replica-key.ts';

@@ -1,5 +1,5 @@
 /** Converts DescribeQuorum v0-2 between the core and the wire format. Monotonic ages become wall-clock timestamps. */
-import { metadataTopic } from '@tidelog/core';
+import { metadataTopic } from '@tidelog/base';
 import { ErrorCode, errorName, type DescribeQuorum, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { RejectedVote, RejectedVotes } from '../core/rejected-votes.ts';
 import type { DescribedReplica, DescribeQuorumResponse } from '../core/messages.ts';

@@ -1,5 +1,5 @@
 /** Converts FetchSnapshot v0-1 between the wire format and the core. */
-import { Chunks, metadataTopic } from '@tidelog/core';
+import { Chunks, metadataTopic } from '@tidelog/base';
 import {
   ErrorCode,
   type FetchSnapshot,

@@ -1,5 +1,5 @@
 /** Converts Fetch v4-18 for the metadata partition between the wire format and the core. v13+ uses the topic ID. */
-import { Chunks, metadataTopic, metadataTopicId, zeroUuid } from '@tidelog/core';
+import { Chunks, metadataTopic, metadataTopicId, zeroUuid } from '@tidelog/base';
 import {
   ErrorCode,
   type Fetch,

@@ -1,5 +1,5 @@
 /** Converts BeginQuorumEpoch v0-1 and EndQuorumEpoch v0-1 between the wire format and the core. */
-import { metadataTopic, zeroUuid } from '@tidelog/core';
+import { metadataTopic, zeroUuid } from '@tidelog/base';
 import {
   ErrorCode,
   type BeginQuorumEpoch,

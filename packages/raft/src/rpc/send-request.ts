@@ -1,7 +1,7 @@
 /**
  * Sends a core request to a peer and converts the response. Rejects if the request fails or the response is invalid.
  */
-import { unreachable, tidelogVersion } from '@tidelog/core';
+import { unreachable, tidelogVersion } from '@tidelog/base';
 import {
   AddRaftVoter,
   ApiVersions,

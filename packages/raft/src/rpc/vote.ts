@@ -1,5 +1,5 @@
 /** Converts Vote v0-2 between the wire format and the core. */
-import { metadataTopic, zeroUuid } from '@tidelog/core';
+import { metadataTopic, zeroUuid } from '@tidelog/base';
 import {
   ErrorCode,
   type RequestInputOf,

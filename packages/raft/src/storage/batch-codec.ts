@@ -2,7 +2,7 @@
  * Encodes and decodes the record batches of the metadata log. Batches from a peer are validated (length, magic and CRC)
  * before they are used.
  */
-import { Chunks, unreachable } from '@tidelog/core';
+import { Chunks, unreachable } from '@tidelog/base';
 import {
   batchesOf,
   buildBatch,

@@ -5,7 +5,7 @@
  * The file is overwritten in place in the background and is never synced. Any earlier value is a valid lower bound, so
  * a stale, missing or torn file only weakens the check.
  */
-import { crc32c, DiskError, type Disk } from '@tidelog/core';
+import { crc32c, DiskError, type Disk } from '@tidelog/base';
 import { withFile } from './with-file.ts';
 
 export class CommittedOffsetFile {

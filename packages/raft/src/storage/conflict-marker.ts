@@ -3,7 +3,7 @@
  * then the controller has adopted the leader's epoch. If it restarted, it and other conflicting voters could elect one
  * of themselves and depose the leader.
  */
-import type { Disk } from '@tidelog/core';
+import type { Disk } from '@tidelog/base';
 
 /** Thrown if this node's committed metadata conflicts with the leader's log. The message explains the options. */
 export class LogConflictError extends Error {

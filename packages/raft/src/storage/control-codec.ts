@@ -1,5 +1,5 @@
 /** Converts the metadata log's control records between the core's types and Kafka's record formats. */
-import { Chunks, unknownFormat, unreachable, type Uuid } from '@tidelog/core';
+import { Chunks, unknownFormat, unreachable, type Uuid } from '@tidelog/base';
 import {
   buildControlBatch,
   KRaftVersionRecord,

@@ -3,7 +3,7 @@
  * transferred between nodes. It holds the initial metadata records and, for a dynamic quorum, kraft.version 1 and the
  * initial voters (KIP-853: `--standalone`, `--initial-controllers`).
  */
-import type { World } from '@tidelog/core';
+import type { World } from '@tidelog/base';
 import { bootstrapSnapshot } from '../core/log-view.ts';
 import type { Endpoint, ReplicaKey } from '../core/replica-key.ts';
 import { supportedKraftVersions, VoterSet } from '../core/voter-set.ts';

@@ -1,5 +1,5 @@
 /** Summarizes a node's metadata log without locking or changing it, so the node may be running. */
-import { Chunks, must, type World } from '@tidelog/core';
+import { Chunks, must, type World } from '@tidelog/base';
 import { dumpSegment } from '@tidelog/log';
 import type { ControlRecord } from '../core/log-batch.ts';
 import type { Voter } from '../core/voter-set.ts';

@@ -1,5 +1,5 @@
-import { metadataTopicId, must, silentLogger, zeroUuid } from '@tidelog/core';
-import { pause } from '@tidelog/core/testing';
+import { metadataTopicId, must, silentLogger, zeroUuid } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import { defaultLogConfig, LogStore, type PartitionLog } from '@tidelog/log';
 import { expect, test } from 'vitest';
 import { VoterSet } from '../core/voter-set.ts';

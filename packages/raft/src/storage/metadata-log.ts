@@ -3,7 +3,7 @@
  * After a write failure, it drops the appends that were already queued, because their offsets no longer follow the log
  * end offset.
  */
-import { assert, type World } from '@tidelog/core';
+import { assert, type World } from '@tidelog/base';
 import type { PartitionLog, ReadOptions, ReadOutcome } from '@tidelog/log';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { RaftInput } from '../core/events.ts';

@@ -6,7 +6,7 @@
  * authoritative voter (see fresh-voter.ts) lists only itself, as the sole voter of a quorum does. A fresh voter adds
  * the field `fresh`, which Kafka does not have.
  */
-import { DiskError, isUuid, zeroUuid, unknownFormat, type Disk } from '@tidelog/core';
+import { DiskError, isUuid, zeroUuid, unknownFormat, type Disk } from '@tidelog/base';
 import type { QuorumState } from '../core/events.ts';
 import { corruptMetadataError } from './corrupt-metadata.ts';
 

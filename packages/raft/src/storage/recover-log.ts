@@ -5,7 +5,7 @@
  * up-to-date than theirs, so it never follows or votes for one of them. A former voter that returns follows this node,
  * or stops if it has committed records that this node lacks (core/log-conflict.ts).
  */
-import type { World } from '@tidelog/core';
+import type { World } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
 import type { BatchPayload, ControlRecord } from '../core/log-batch.ts';
 import { recoveryEpochGap } from '../core/log-conflict.ts';

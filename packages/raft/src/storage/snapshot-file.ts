@@ -3,7 +3,7 @@
  * whole file is rejected if it is truncated, has an invalid CRC, lacks the header or footer, or has data after the
  * footer.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { batchHeaderLength, readBatchHeader, recordsOf, verifyCrc, type BatchSlice } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { VoterSet } from '../core/voter-set.ts';

@@ -7,7 +7,7 @@
  *
  * The synchronous methods block the event loop. Only startup and tools use them.
  */
-import { DiskError, type Disk, type FileStat, type World } from '@tidelog/core';
+import { DiskError, type Disk, type FileStat, type World } from '@tidelog/base';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { SnapshotReader } from '../raft-listener.ts';
 import { SnapshotError, snapshotReader, verifySnapshot, type SnapshotContent } from './snapshot-file.ts';

@@ -3,7 +3,7 @@
  * batches of limited size, and a footer batch. The data goes to a `.part` file that is synced and then renamed. The
  * writer yields to the event loop between batches, so that a large metadata image does not delay elections.
  */
-import type { Disk } from '@tidelog/core';
+import type { Disk } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { ControlRecord } from '../core/log-batch.ts';

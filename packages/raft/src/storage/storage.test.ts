@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { TestWorld } from '@tidelog/log/testing';
 import { memoryWorld } from '../testing/node-fixture.ts';
 import { VoterSet } from '../core/voter-set.ts';

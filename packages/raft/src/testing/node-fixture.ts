@@ -8,7 +8,7 @@ import {
   silentLogger,
   type Logger,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Endpoint } from '../core/replica-key.ts';

@@ -3,7 +3,7 @@
  * delayed, reordered and duplicated, syncs take time, and crashed members lose unsynced data. The invariants are
  * checked after every step, and the seed determines the whole run.
  */
-import { assert, DeadlineQueue, must, SeededRandom } from '@tidelog/core';
+import { assert, DeadlineQueue, must, SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { RaftEffect, RaftInput } from '../core/events.ts';
 import type { LogBatch } from '../core/log-batch.ts';

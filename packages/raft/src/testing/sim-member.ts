@@ -1,5 +1,5 @@
 /** A simulated quorum member: a pure Raft core and the contents of its disk. A crash can lose any unsynced data. */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import type { EpochEntry, OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { QuorumState } from '../core/events.ts';
 import type { LogBatch } from '../core/log-batch.ts';

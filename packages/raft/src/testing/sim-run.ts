@@ -1,7 +1,7 @@
 /**
  * One seeded simulation run: a safety phase with random faults, then a liveness phase in which all faults are healed.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import { raftInvariants, type Invariant } from './invariants.ts';
 import type { CoreConfig } from '../core/member.ts';
 import { SimCluster, type SimMutation } from './sim-cluster.ts';

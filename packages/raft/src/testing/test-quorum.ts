@@ -3,8 +3,8 @@
  * advances only while the test waits for it. The load of the machine therefore cannot change an election, and a member
  * that is still open after its test does nothing and needs no cleanup.
  */
-import { assert, MemoryDisk, must, SeededRandom } from '@tidelog/core';
-import { VirtualTime } from '@tidelog/core/testing';
+import { assert, MemoryDisk, must, SeededRandom } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import type { QuorumSource } from '../raft-options.ts';
 import type { Transport } from '../transport.ts';
 import { DirectTransport, memoryWorld, openNode, Recorder, type Fixture, type FixtureOptions } from './node-fixture.ts';

@@ -1,4 +1,4 @@
-import type { LogEvent } from '@tidelog/core';
+import type { LogEvent } from '@tidelog/base';
 import { excerpt, isObject, measureJson, type JsonObject } from '@tidelog/schemas/untrusted-json';
 import type { SchemaType } from '../formats/format.ts';
 import type { RegistryOperation, RegistryRequest } from '../messages.ts';

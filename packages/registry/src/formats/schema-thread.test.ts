@@ -1,5 +1,5 @@
-import { silentLogger } from '@tidelog/core';
-import { WorkerError } from '@tidelog/core/worker';
+import { silentLogger } from '@tidelog/base';
+import { WorkerError } from '@tidelog/base/worker';
 import { expect, test } from 'vitest';
 import { inlineWorker, record, startRegistry, tenant } from '../testing/test-registry.ts';
 import { createSchemaWorker, type SchemaWorker } from './schema-thread.ts';

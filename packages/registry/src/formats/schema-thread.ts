@@ -1,5 +1,5 @@
-import { errorMessage, type Logger, type Millis, type Timer, type Timers } from '@tidelog/core';
-import { BoundedWorker, WorkerError, workerFile } from '@tidelog/core/worker';
+import { errorMessage, type Logger, type Millis, type Timer, type Timers } from '@tidelog/base';
+import { BoundedWorker, WorkerError, workerFile } from '@tidelog/base/worker';
 import { mebibyte } from '../core/limits.ts';
 import { fail } from '../core/registry-error.ts';
 import { FairQueue, type Ticket } from '../fair-queue.ts';

@@ -1,5 +1,5 @@
 /** Registries on a shared in-memory topic and in virtual time. */
-import { NodeTimers, SeededRandom, silentLogger, type Timers } from '@tidelog/core';
+import { NodeTimers, SeededRandom, silentLogger, type Timers } from '@tidelog/base';
 import { onTestFinished } from 'vitest';
 import { schemaJobs } from '../formats/schema-jobs.ts';
 import type { SchemaWorker } from '../formats/schema-thread.ts';

@@ -1,6 +1,6 @@
 /** Runs the rounds of the backup on the active controller, and writes their checkpoints. See docs/design/backup.md. */
 import { createHash } from 'node:crypto';
-import { BucketError, must, Scheduler, type Millis, type PeriodicTask } from '@tidelog/core';
+import { BucketError, must, Scheduler, type Millis, type PeriodicTask } from '@tidelog/base';
 import {
   initialRemotePointer,
   samePartition,

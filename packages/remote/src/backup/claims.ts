@@ -2,7 +2,7 @@
  * Claims a generation without conditional writes: write a claim under a unique key, then list the claims. Of two
  * clusters that do so at the same time, at least one sees the other's claim and withdraws its own.
  */
-import { Chunks, tidelogVersion, type Bucket, type Random } from '@tidelog/core';
+import { Chunks, tidelogVersion, type Bucket, type Random } from '@tidelog/base';
 import { listAll } from '../bucket/list-all.ts';
 import { generationKey, generationsPrefix, parseKey, type Claim } from '../format/keys.ts';
 import { latestGeneration, rivalsOf } from './core/ownership.ts';

@@ -5,7 +5,7 @@
  * A pass lists the whole prefix, so it also finds objects that nothing ever referred to: those of stale leaders and of
  * requests that arrived after their timeout.
  */
-import { BucketError, Scheduler, type Counter, type Millis, type PeriodicTask } from '@tidelog/core';
+import { BucketError, Scheduler, type Counter, type Millis, type PeriodicTask } from '@tidelog/base';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';
 import { readCheckpoint, type Checkpoint } from '../format/checkpoint.ts';

@@ -5,7 +5,7 @@
  *
  * The owner ID is committed before the first claim is written, so that the next controller recognizes the claim.
  */
-import { BucketError, randomUuid, sleep, type Millis, type PeriodicTask } from '@tidelog/core';
+import { BucketError, randomUuid, sleep, type Millis, type PeriodicTask } from '@tidelog/base';
 import { isRemoteStorageEnabled, RemoteOwnerState, type MetadataImage, type RemoteOwnerImage } from '@tidelog/metadata';
 import { objectFault } from '../format/copies.ts';
 import { parseCheckpointKey } from '../format/keys.ts';

@@ -2,7 +2,7 @@
  * Tracks whether this node may write to the prefix. Every node lists the claims itself, so that a single node with a
  * wrong URL cannot damage another cluster's prefix either.
  */
-import { BucketError, Scheduler, type LogLevel, type PeriodicTask } from '@tidelog/core';
+import { BucketError, Scheduler, type LogLevel, type PeriodicTask } from '@tidelog/base';
 import { emptyMetadataImage, RemoteOwnerState, type MetadataImage } from '@tidelog/metadata';
 import { readFault } from '../format/copies.ts';
 import { checkpointsPrefix, parseCheckpointKey, type Claim } from '../format/keys.ts';

@@ -1,5 +1,5 @@
 /** Holds the brokers' BackupRound requests on the active controller until all of them have finished a step. */
-import type { Millis, Timers } from '@tidelog/core';
+import type { Millis, Timers } from '@tidelog/base';
 import { ErrorCode, type BackupRound, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { RoundStep } from './core/round.ts';
 

@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { MemoryBucket } from '../testing/memory-bucket.ts';
 import { readBackup, readHistory } from './stored-backup.ts';

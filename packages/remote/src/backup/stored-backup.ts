@@ -8,7 +8,7 @@ import {
   type Scheduler,
   type Uuid,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { TopicImage } from '@tidelog/metadata';
 import { listAll } from '../bucket/list-all.ts';
 import { loadAhead } from '../bucket/load-ahead.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Chunks, createNodeWorld, MemoryDisk } from '@tidelog/core';
+import { Chunks, createNodeWorld, MemoryDisk } from '@tidelog/base';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { testBucketContract } from '../testing/bucket-contract.ts';
 import { MemoryBucket } from '../testing/memory-bucket.ts';

@@ -1,4 +1,4 @@
-import { Chunks, crc32c, must, type Timers } from '@tidelog/core';
+import { Chunks, crc32c, must, type Timers } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { MemoryBucket } from '../testing/memory-bucket.ts';
 import { CopyQuota } from './copy-quota.ts';

@@ -1,5 +1,5 @@
 /** Enforces remote.log.manager.copy.max.bytes.per.second across the concurrent uploads of a broker. */
-import { Chunks, crc32cOf, sleep, TokenBucket, type Millis, type ObjectBody, type World } from '@tidelog/core';
+import { Chunks, crc32cOf, sleep, TokenBucket, type Millis, type ObjectBody, type World } from '@tidelog/base';
 import { partsOf } from './object-body.ts';
 
 /** Uploads may get this far ahead of the rate, so that a generous quota needs no timers. */

@@ -17,7 +17,7 @@ import {
   type ObjectBody,
   type ObjectPage,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { partsOf } from './object-body.ts';
 
 const uploadsDirectory = '.uploads';

@@ -1,4 +1,4 @@
-import type { Bucket, ListedObject } from '@tidelog/core';
+import type { Bucket, ListedObject } from '@tidelog/base';
 
 /** Yields all objects whose keys start with `prefix` in ascending order, and requests one page at a time. */
 export async function* listAll(bucket: Bucket, prefix: string, startAfter?: string): AsyncGenerator<ListedObject> {

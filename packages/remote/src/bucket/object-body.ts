@@ -1,5 +1,5 @@
 /** Gives uniform access to the body of an upload, which is either in memory or streamed. */
-import { Chunks, type ObjectBody } from '@tidelog/core';
+import { Chunks, type ObjectBody } from '@tidelog/base';
 
 /** A body in memory is split into parts of this size, so that hashing one part does not block the event loop. */
 const partBytes = 1024 * 1024;

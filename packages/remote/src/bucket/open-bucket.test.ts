@@ -1,4 +1,4 @@
-import { BucketError, Chunks, silentLogger, sleep } from '@tidelog/core';
+import { BucketError, Chunks, silentLogger, sleep } from '@tidelog/base';
 import { expect, test, vi } from 'vitest';
 import { TestWorld } from '@tidelog/log/testing';
 import { MemoryBucket } from '../testing/memory-bucket.ts';

@@ -1,7 +1,7 @@
 /** Opens the object store that `remote.storage.url` names, and checks it at startup. */
 import { fileURLToPath } from 'node:url';
 import type { Settings } from '@tidelog/config';
-import { BucketError, type Bucket, type Logger, type Millis, type World } from '@tidelog/core';
+import { BucketError, type Bucket, type Logger, type Millis, type World } from '@tidelog/base';
 import { generationsPrefix } from '../format/keys.ts';
 import { ReliableBucket, type ReliableBucketOptions } from './reliable-bucket.ts';
 import { FileBucket } from './file-bucket.ts';

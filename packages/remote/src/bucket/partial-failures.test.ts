@@ -1,4 +1,4 @@
-import { BucketError, Chunks } from '@tidelog/core';
+import { BucketError, Chunks } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { TestWorld } from '@tidelog/log/testing';
 import { MemoryBucket } from '../testing/memory-bucket.ts';

@@ -2,7 +2,7 @@
  * Detects that one kind of request keeps failing while others succeed, for example because the bucket policy lacks
  * s3:ListBucket. A kind is an operation on a top-level prefix, such as a PUT under `topics/`.
  */
-import type { BucketError, BucketErrorKind, Clock, Millis } from '@tidelog/core';
+import type { BucketError, BucketErrorKind, Clock, Millis } from '@tidelog/base';
 
 /** The latest of several consecutive failures. */
 export interface BucketFailure {

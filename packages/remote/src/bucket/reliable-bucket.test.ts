@@ -1,4 +1,4 @@
-import { Chunks, sleep, type ObjectBody, type ObjectSource } from '@tidelog/core';
+import { Chunks, sleep, type ObjectBody, type ObjectSource } from '@tidelog/base';
 import { TestWorld } from '@tidelog/log/testing';
 import { expect, test } from 'vitest';
 import { MemoryBucket } from '../testing/memory-bucket.ts';

@@ -22,7 +22,7 @@ import {
   type PutOptions,
   type Timer,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
 import { CopyQuota } from './copy-quota.ts';
 import { kindOf, PartialFailures, type BucketFailure, type BucketRequest } from './partial-failures.ts';

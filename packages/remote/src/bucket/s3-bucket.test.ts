@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
+import { Chunks, createNodeWorld, silentLogger } from '@tidelog/base';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { checkBucket, openBucket, type BucketSettings } from './open-bucket.ts';
 

@@ -29,7 +29,7 @@ import {
   type ListOptions,
   type ObjectBody,
   type ObjectPage,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { partsOf } from './object-body.ts';
 
 export interface S3Settings {

@@ -3,7 +3,7 @@
  * request, and only a longer timeout distinguishes the two. Each size class learns separately, because a small object
  * is fast on any link.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** With a factor of 1, an upload may be as slow as 1 MiB/s, on top of the request timeout. */
 const bytesPerMs = (1024 * 1024) / 1000;

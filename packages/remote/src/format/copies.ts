@@ -1,5 +1,5 @@
 /** Stores an object twice if its loss would make the records of other objects unreadable. */
-import { BucketError, type Bucket, type Chunks } from '@tidelog/core';
+import { BucketError, type Bucket, type Chunks } from '@tidelog/base';
 import { copyKey } from './keys.ts';
 
 export async function putWithCopy(bucket: Bucket, key: string, body: Chunks): Promise<void> {

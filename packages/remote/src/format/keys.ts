@@ -12,7 +12,7 @@
  * Each metadata image, page and manifest also exists as `<key>.copy`. The copies of the checkpoints are under
  * `checkpoint-copies/`, so that they do not lengthen the listings of the history.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import { formatStamp, padded, parseStamp, type Stamp } from './stamp.ts';
 
 /** Objects are filed under the topic ID, so a recreated topic shares nothing with the deleted one. */

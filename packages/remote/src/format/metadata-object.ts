@@ -1,5 +1,5 @@
 /** A metadata object holds a committed metadata image, as the records of a snapshot. It includes SCRAM credentials. */
-import { BucketError, Scheduler, type Bucket, type Chunks, type World } from '@tidelog/core';
+import { BucketError, Scheduler, type Bucket, type Chunks, type World } from '@tidelog/base';
 import {
   decodeRecord,
   MetadataDelta,

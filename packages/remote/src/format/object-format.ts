@@ -4,7 +4,7 @@
  *
  *   0 magic, 4 ASCII characters | 4 crc32c u32 of all that follows | 8 version i16 | 10 length u32 | 14 payload
  */
-import { assert, BucketError, Chunks, crc32c, crc32cOf, unknownFormat } from '@tidelog/core';
+import { assert, BucketError, Chunks, crc32c, crc32cOf, unknownFormat } from '@tidelog/base';
 import { ProtocolError, type Message } from '@tidelog/protocol';
 
 const headerBytes = 14;

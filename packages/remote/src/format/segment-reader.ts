@@ -1,5 +1,5 @@
 /** Downloads and verifies the parts of a segment object. All functions reject with a BucketError. */
-import { BucketError, Chunks, crc32c, must, type Bucket } from '@tidelog/core';
+import { BucketError, Chunks, crc32c, must, type Bucket } from '@tidelog/base';
 import {
   footerFormat,
   snapshotFormat,

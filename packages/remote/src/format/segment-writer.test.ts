@@ -1,4 +1,4 @@
-import { Chunks, crc32c, must } from '@tidelog/core';
+import { Chunks, crc32c, must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { MemoryBucket } from '../testing/memory-bucket.ts';
 import { batchAt, batchesBetween, collect, uploadSegment } from '../testing/segments.ts';

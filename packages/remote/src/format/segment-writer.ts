@@ -2,7 +2,7 @@
  * Uploads a segment object without holding it in memory. A PUT must state its size and checksum first, so the batches
  * are read twice: once to build the footer, and once to send them.
  */
-import { BucketError, Chunks, crc32c, type Bucket, type ObjectSource } from '@tidelog/core';
+import { BucketError, Chunks, crc32c, type Bucket, type ObjectSource } from '@tidelog/base';
 import { BatchScan } from '@tidelog/log';
 import {
   footerFormat,

@@ -2,7 +2,7 @@
  * A stamp makes an object's key unique and records the metadata offset that its writer had applied. The garbage
  * collector compares stamps with the metadata to decide whether an unreferenced object can still be committed.
  */
-import type { Random } from '@tidelog/core';
+import type { Random } from '@tidelog/base';
 
 export interface Stamp {
   /** The cluster's generation. Each restore starts a new one. */

@@ -5,7 +5,7 @@
  * seconds. If only protected data is left, further readers queue. Without this rule, many readers would evict each
  * other's chunks before any of them is served.
  */
-import type { Clock, Deadline, Deadlines, Millis } from '@tidelog/core';
+import type { Clock, Deadline, Deadlines, Millis } from '@tidelog/base';
 import type { LoadState } from './pending-loads.ts';
 
 /** Consecutive chunks that share one buffer, and are therefore evicted together. */

@@ -3,7 +3,7 @@
  * it has expired, and all readers of the same data share it. A failure is remembered briefly, which both reports it to
  * the readers and spaces out the retries.
  */
-import { BucketError, type Clock, type Deadlines, type Millis } from '@tidelog/core';
+import { BucketError, type Clock, type Deadlines, type Millis } from '@tidelog/base';
 
 /** The remote part of one partition. */
 export interface ReadSource {

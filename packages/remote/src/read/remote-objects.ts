@@ -11,7 +11,7 @@ import {
   type Deadlines,
   type Millis,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
 import { LRUCache } from 'lru-cache';
 import type { Manifest, ManifestPage } from '../format/manifest.ts';

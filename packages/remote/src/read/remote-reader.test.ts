@@ -1,4 +1,4 @@
-import { BucketError, Deadlines, must, sleep } from '@tidelog/core';
+import { BucketError, Deadlines, must, sleep } from '@tidelog/base';
 import type { ReadOptions } from '@tidelog/log';
 import { TestWorld } from '@tidelog/log/testing';
 import { batchesOf, RecordCursor } from '@tidelog/protocol';

@@ -2,7 +2,7 @@
  * Reads records and looks up timestamps in the remote part of a partition. Every method returns at once, so a slow
  * bucket never delays the other partitions of a fetch. After a Miss, the waiter is woken and repeats the call.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { BatchScan, type AbortedTransaction, type ReadOptions, type TimestampedOffset } from '@tidelog/log';
 import { batchesOf, recordCursor } from '@tidelog/protocol';
 import { isSkipped, Miss, type ReadContext } from './pending-loads.ts';

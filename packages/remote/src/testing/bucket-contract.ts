@@ -1,5 +1,5 @@
 /** The behavior that every Bucket has. `open` returns an empty bucket that lists three keys per page. */
-import { Chunks, crc32cOf, SeededRandom, type Bucket, type ObjectSource } from '@tidelog/core';
+import { Chunks, crc32cOf, SeededRandom, type Bucket, type ObjectSource } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { listAll } from '../bucket/list-all.ts';
 import { collect } from './segments.ts';

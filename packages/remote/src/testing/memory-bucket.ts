@@ -7,7 +7,7 @@ import {
   type ListOptions,
   type ObjectBody,
   type ObjectPage,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import { readBody } from '../bucket/object-body.ts';
 
 export interface BucketRequest {

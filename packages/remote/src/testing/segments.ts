@@ -1,5 +1,5 @@
 /** Builds segment objects for tests. */
-import { Chunks, metadataTopicId, SeededRandom, type Bucket } from '@tidelog/core';
+import { Chunks, metadataTopicId, SeededRandom, type Bucket } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import { segmentKey, type RemotePartition } from '../format/keys.ts';
 import type { RemoteSegment } from '../format/segment-format.ts';

@@ -1,4 +1,4 @@
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { Authenticator } from './authenticator.ts';
 import { UserAuthenticator } from './user-authenticator.ts';

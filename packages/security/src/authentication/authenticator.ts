@@ -7,7 +7,7 @@
  * The web console exchanges the password for a session token, so that the browser does not store the password.
  */
 import { hash } from 'node:crypto';
-import { sleep, type Millis, type World } from '@tidelog/core';
+import { sleep, type Millis, type World } from '@tidelog/base';
 import { isSameSecret } from '../secret-comparison.ts';
 import type { AuthenticatedUser, UserAuthenticator, UserVerdict } from './user-authenticator.ts';
 

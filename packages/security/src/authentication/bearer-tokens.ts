@@ -7,7 +7,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { ConfigError, type BrokerKey, type ConfigReader } from '@tidelog/config';
-import { errorMessage, must, sleep, type Disk, type Logger, type World } from '@tidelog/core';
+import { errorMessage, must, sleep, type Disk, type Logger, type World } from '@tidelog/base';
 import type { JSONWebKeySet, JWTVerifyGetKey, JWTVerifyOptions } from 'jose';
 import type { CheckToken } from '../sasl/server-mechanisms.ts';
 

@@ -3,7 +3,7 @@
  * through the admin API. Formatting stores them in a file next to the metadata log, and the first active controller
  * appends them to that log.
  */
-import type { Disk } from '@tidelog/core';
+import type { Disk } from '@tidelog/base';
 import type { UserScramCredentialRecord } from '@tidelog/metadata';
 import { scramNumbers, storedIterations, type ScramMechanism } from '../sasl/core/scram-messages.ts';
 import { scramCredential } from '../sasl/scram-hashes.ts';

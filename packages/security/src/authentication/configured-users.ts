@@ -6,7 +6,7 @@
  * `name=password` entry per line and serves both PLAIN and SCRAM. `sasl.users` holds such entries inline.
  */
 import { ConfigError, hasPlaceholder, type BrokerKey, type ConfigReader } from '@tidelog/config';
-import { errorMessage, type Disk } from '@tidelog/core';
+import { errorMessage, type Disk } from '@tidelog/base';
 import { parse } from 'dot-properties';
 import type { ClientCredentials } from '../sasl/client-credentials.ts';
 import { parseJaasFile, parseJaasConfig, type JaasLoginModule } from '../sasl/core/jaas.ts';

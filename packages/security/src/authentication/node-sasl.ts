@@ -7,7 +7,7 @@
  * quorum.
  */
 import type { ConfigReader } from '@tidelog/config';
-import type { Logger, World } from '@tidelog/core';
+import type { Logger, World } from '@tidelog/base';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import type { ClientMechanism, ListenerSasl, ServerExchange, ServerMechanism } from '@tidelog/net';
 import { clientCredentials } from '../sasl/client-credentials.ts';

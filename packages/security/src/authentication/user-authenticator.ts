@@ -3,7 +3,7 @@
  * password or the OAuth token itself, so the broker derives the SCRAM credential and compares it with the stored one.
  */
 import { timingSafeEqual } from 'node:crypto';
-import type { Clock } from '@tidelog/core';
+import type { Clock } from '@tidelog/base';
 import { storedIterations, type ScramCredential, type ScramMechanism } from '../sasl/core/scram-messages.ts';
 import { scramCredential } from '../sasl/scram-hashes.ts';
 import type { CheckToken } from '../sasl/server-mechanisms.ts';

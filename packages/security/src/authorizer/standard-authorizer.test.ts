@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from '@tidelog/core';
+import type { LogFields, Logger } from '@tidelog/base';
 import { MetadataDelta } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { StandardAuthorizer, superUsersOf } from './standard-authorizer.ts';

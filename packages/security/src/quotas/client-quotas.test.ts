@@ -1,4 +1,4 @@
-import { noMetrics, type MetricOptions, type Metrics, type Millis, type Reading } from '@tidelog/core';
+import { noMetrics, type MetricOptions, type Metrics, type Millis, type Reading } from '@tidelog/base';
 import { emptyMetadataImage, MetadataDelta, type MetadataImage, type QuotaEntity } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { ClientQuotas } from './client-quotas.ts';

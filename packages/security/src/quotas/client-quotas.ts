@@ -5,7 +5,7 @@
  * A request handler records a client's usage and receives the throttle time. This class never closes a connection.
  * Calls for a quota type that is not configured cost almost nothing.
  */
-import { WindowedRate, type Clock, type Labels, type Metrics, type Millis, type Windows } from '@tidelog/core';
+import { WindowedRate, type Clock, type Labels, type Metrics, type Millis, type Windows } from '@tidelog/base';
 import { entityOfKey, type MetadataDelta, type MetadataImage, type MetadataPublisher } from '@tidelog/metadata';
 import { canonicalHost } from '../authorizer/core/hosts.ts';
 import { QuotaMeters, type ClientUsage } from './core/quota-meters.ts';

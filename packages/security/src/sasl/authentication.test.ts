@@ -1,7 +1,7 @@
 /**
  * Tests SASL authentication over real sockets, with conforming clients and with raw clients that break the protocol.
  */
-import { Chunks, silentLogger } from '@tidelog/core';
+import { Chunks, silentLogger } from '@tidelog/base';
 import {
   authenticated,
   Connection,

@@ -2,7 +2,7 @@
  * Obtains access tokens from an identity provider with the OAuth client credentials grant (RFC 6749), as Kafka's
  * clients do for `sasl.oauthbearer.token.endpoint.url`.
  */
-import { createNodeWorld, type Clock, type Millis } from '@tidelog/core';
+import { createNodeWorld, type Clock, type Millis } from '@tidelog/base';
 
 export interface ClientCredentials {
   /** The token endpoint, for example `https://issuer.example/oauth2/token`. */

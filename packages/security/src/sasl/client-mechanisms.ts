@@ -3,7 +3,7 @@
  * server's responses. It returns if authentication succeeds and throws if a response is invalid. Custom mechanisms can
  * be written the same way.
  */
-import { addressText, errorMessage, type Random } from '@tidelog/core';
+import { addressText, errorMessage, type Random } from '@tidelog/base';
 import { NetworkError, type ClientMechanism, type ServerAddress } from '@tidelog/net';
 import { bearerMessage, bearerErrorAck } from './core/oauthbearer.ts';
 import { plainMessage } from './core/plain.ts';

@@ -1,4 +1,4 @@
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { clientFinal, clientFirst, readServerFirst } from './core/scram-client.ts';
 import type { ScramCredential } from './core/scram-messages.ts';

@@ -1,5 +1,5 @@
 /** Server-side SASL mechanisms: PLAIN, SCRAM and OAUTHBEARER. Each authentication attempt has its own exchange. */
-import type { Random } from '@tidelog/core';
+import type { Random } from '@tidelog/base';
 import {
   authenticated,
   challenge,

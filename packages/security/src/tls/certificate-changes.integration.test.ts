@@ -1,5 +1,5 @@
 import { Kafka, routeTo } from '@tidelog/client';
-import { testCa, testNode, testRenewedNode } from '@tidelog/core';
+import { testCa, testNode, testRenewedNode } from '@tidelog/base';
 import { AlterConfigs, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { X509Certificate } from 'node:crypto';

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { createNodeWorld, noMetrics, silentLogger, testNode, type Millis, type World } from '@tidelog/core';
+import { createNodeWorld, noMetrics, silentLogger, testNode, type Millis, type World } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { createCertificateAuthority, issueCertificate, type Identity } from './certificate-authority.ts';
 import { expiringCertificates, watchCertificates } from './certificate-watch.ts';

@@ -1,5 +1,5 @@
 /** Periodically reloads changed certificates and warns about certificates that are about to expire. */
-import { PeriodicTask, type Logger, type Metrics, type Millis, type World } from '@tidelog/core';
+import { PeriodicTask, type Logger, type Metrics, type Millis, type World } from '@tidelog/base';
 import type { ListenerCertificates } from './listener-certificates.ts';
 
 const checkIntervalMs: Millis = 10_000;

@@ -6,7 +6,7 @@
 import type { Server as HttpServer } from 'node:http';
 import type { Server, ServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
-import { addIpv6Loopback, bindHostOf, errorMessage, must } from '@tidelog/core';
+import { addIpv6Loopback, bindHostOf, errorMessage, must } from '@tidelog/base';
 import type { ListenerTls } from '@tidelog/net';
 
 export interface HttpListener {

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { testCa, testNode } from '@tidelog/core';
+import { testCa, testNode } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { readStores } from './key-stores.ts';
 import { sslSettings } from './ssl-settings.ts';

@@ -4,7 +4,7 @@
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { ConfigError, type BrokerKey } from '@tidelog/config';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import { pemBlocks } from './pem.ts';
 import { readPkcs12, type KeyStoreContent } from './pkcs12.ts';
 import type { SslSettings } from './ssl-settings.ts';

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { MemoryDisk, testCa, testClient, testNode, testRenewedNode } from '@tidelog/core';
+import { MemoryDisk, testCa, testClient, testNode, testRenewedNode } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { ListenerCertificates } from './listener-certificates.ts';
 

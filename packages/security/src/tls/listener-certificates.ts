@@ -5,7 +5,7 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import type { ConnectionOptions, TlsOptions } from 'node:tls';
 import { configDefinitions, ConfigError, type BrokerKey, type Properties } from '@tidelog/config';
-import { nodeTls, type Disk } from '@tidelog/core';
+import { nodeTls, type Disk } from '@tidelog/base';
 import type { ListenerTls } from '@tidelog/net';
 import { subjectName } from './core/distinguished-name.ts';
 import { principalMapping } from './core/principal-mapping.ts';

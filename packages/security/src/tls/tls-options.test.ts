@@ -1,5 +1,5 @@
 import { connect, createServer } from 'node:tls';
-import { testCa, testNode } from '@tidelog/core';
+import { testCa, testNode } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { sslSettings } from './ssl-settings.ts';
 import { clientTlsOptions, serverTlsOptions } from './tls-options.ts';

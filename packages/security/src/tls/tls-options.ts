@@ -1,7 +1,7 @@
 /** Converts the `ssl.*` settings to Node's TLS options for servers and clients. */
 import type { ConnectionOptions, SecureVersion, TlsOptions } from 'node:tls';
 import { ConfigError, splitList, type BrokerKey } from '@tidelog/config';
-import { nodeTls } from '@tidelog/core';
+import { nodeTls } from '@tidelog/base';
 import type { Stores } from './key-stores.ts';
 import type { SslSettings } from './ssl-settings.ts';
 

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { createNodeWorld, noMetrics, silentLogger, type Reading } from '@tidelog/core';
+import { createNodeWorld, noMetrics, silentLogger, type Reading } from '@tidelog/base';
 import { fastify } from 'fastify';
 import { expect, onTestFinished, test } from 'vitest';
 import { listen } from './https.ts';

@@ -5,7 +5,7 @@
  */
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { RateLimitedLog, type Logger, type Metrics, type World } from '@tidelog/core';
+import { RateLimitedLog, type Logger, type Metrics, type World } from '@tidelog/base';
 import type { FastifyInstance } from 'fastify';
 
 export interface UnreadResponsesOptions {

@@ -1,4 +1,4 @@
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { copyKey, MemoryBucket, parseCheckpointKey, readBackup, verifyBackup } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';

@@ -1,8 +1,8 @@
 /** Tests compacted logs whose cleaner has passed the end of the backup. */
 import { dirname } from 'node:path';
 import type { NodeSettings } from '@tidelog/config';
-import { BucketError, Chunks, must, StateLimit } from '@tidelog/core';
-import { pause } from '@tidelog/core/testing';
+import { BucketError, Chunks, must, StateLimit } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import { batchesOf, buildBatch, ErrorCode, Fetch } from '@tidelog/protocol';
 import { sparseBatch } from '@tidelog/protocol/testing';
 import { MemoryBucket } from '@tidelog/remote';

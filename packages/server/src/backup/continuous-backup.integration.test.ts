@@ -1,4 +1,4 @@
-import { BucketError, must } from '@tidelog/core';
+import { BucketError, must } from '@tidelog/base';
 import { MemoryBucket, parseKey, ReliableBucket, segmentKey, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, clock, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';

@@ -1,4 +1,4 @@
-import { BucketError, must } from '@tidelog/core';
+import { BucketError, must } from '@tidelog/base';
 import { DescribeNode } from '@tidelog/protocol';
 import { copyKey, MemoryBucket, readBackup, readHistory } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';

@@ -1,6 +1,6 @@
 /** Tests what a replica does about each outcome of recovery (docs/design/storage.md#outcomes-of-recovery). */
 import { dirname } from 'node:path';
-import { BucketError, Chunks, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/core';
+import { BucketError, Chunks, createNodeWorld, must, Scheduler, type Disk } from '@tidelog/base';
 import { DirectoryId } from '@tidelog/metadata';
 import { batchesOf, buildBatch, ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';

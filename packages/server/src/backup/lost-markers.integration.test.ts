@@ -1,5 +1,5 @@
 /** Tests restores that skip a lost object with a transaction marker. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { MemoryBucket, partitionId, readCheckpoint } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';

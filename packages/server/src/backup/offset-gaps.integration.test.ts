@@ -1,5 +1,5 @@
 /** Tests that replication, tiering and the backup tell skipped offsets from removed records. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { produceBatches } from '@tidelog/testing/internal';

@@ -1,4 +1,4 @@
-import { BucketError } from '@tidelog/core';
+import { BucketError } from '@tidelog/base';
 import type { NodeReport } from '@tidelog/operations';
 import { DescribeNode } from '@tidelog/protocol';
 import { generationKey, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';

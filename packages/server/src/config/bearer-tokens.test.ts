@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { createTokenValidator } from '@tidelog/security';
 import type { TokenVerdict } from '@tidelog/security/sasl';
 import { exportJWK, SignJWT, UnsecuredJWT } from 'jose';

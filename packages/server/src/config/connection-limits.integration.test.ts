@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { Kafka } from '@tidelog/client';
 import { SettingsError } from '@tidelog/config';
-import { pause } from '@tidelog/core/testing';
+import { pause } from '@tidelog/base/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { connectionLimits, interBrokerConnectionLimits, listenerConnectionLimits } from './connection-limits.ts';

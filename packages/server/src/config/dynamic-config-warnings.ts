@@ -1,6 +1,6 @@
 /** Logs a warning for each dynamic setting that has no effect on this node, at startup and when the setting changes. */
 import { ConfigResourceType, unprefixedKey, whyIneffective } from '@tidelog/config';
-import { RateLimitedLog, type Logger, type World } from '@tidelog/core';
+import { RateLimitedLog, type Logger, type World } from '@tidelog/base';
 import { emptyMetadataImage, resourceOfKey, type MetadataPublisher } from '@tidelog/metadata';
 import type { NodeConfig } from './node-config.ts';
 

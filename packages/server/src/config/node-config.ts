@@ -24,7 +24,7 @@ import {
   type Voter,
 } from '@tidelog/config';
 import type { SchemaRegistryOptions } from '@tidelog/console';
-import { isSamePath } from '@tidelog/core';
+import { isSamePath } from '@tidelog/base';
 import {
   authorizerSettingsOf,
   authorizerWarnings,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError, SettingsError } from '@tidelog/config';
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import type { ClientMechanism, ServerMechanism } from '@tidelog/net';
 import { NodeSasl } from '@tidelog/security';
 import { expect, onTestFinished, test } from 'vitest';

@@ -17,7 +17,7 @@ import {
   whyIneffective,
   type ConfigDefinition,
 } from '@tidelog/config';
-import { createNodeWorld, MemoryDisk, silentLogger, testNode } from '@tidelog/core';
+import { createNodeWorld, MemoryDisk, silentLogger, testNode } from '@tidelog/base';
 import { NodeSecurity } from '@tidelog/security';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 /** Logs each administrative request with its principal and outcome, on the node that the client is connected to. */
-import { logEvent, type LogFields, type Millis } from '@tidelog/core';
+import { logEvent, type LogFields, type Millis } from '@tidelog/base';
 import type { BoundHandler, RequestContext } from '@tidelog/net';
 import { OffsetCommit } from '@tidelog/protocol';
 import { canonicalHost } from '@tidelog/security';

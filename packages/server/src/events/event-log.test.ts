@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { ManualTime } from '@tidelog/broker/testing';
-import { eventDefinitions, logEvent, noMetrics, silentLogger } from '@tidelog/core';
+import { eventDefinitions, logEvent, noMetrics, silentLogger } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { EventLog } from './event-log.ts';
 

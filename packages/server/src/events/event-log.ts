@@ -8,12 +8,12 @@ import {
   type Millis,
   type Timer,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { MetadataChange } from '@tidelog/metadata';
 import { maxReportedItems, type SkippedReport } from '@tidelog/operations';
 import type { LeaderChange } from '@tidelog/raft';
 import { LRUCache } from 'lru-cache';
-import type { ServerLogger } from '../logging.ts';
+import type { ServerLogger } from '../logging/logging.ts';
 import { crashedBrokers, metadataEvents } from './core/metadata-events.ts';
 
 interface EventLogOptions {

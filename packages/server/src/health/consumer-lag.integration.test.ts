@@ -1,5 +1,5 @@
 import { Kafka, routeTo } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import type { NodeReport } from '@tidelog/operations';
 import { DescribeNode } from '@tidelog/protocol';
 import { createCluster, freePorts } from '@tidelog/testing';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { Kafka } from '@tidelog/client';
 import { EventHistory } from '@tidelog/console';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { bind, Connection, handler, type BoundHandler } from '@tidelog/net';
 import { startListener, world } from '@tidelog/net/testing';
 import { queryBroker, type Address, type NodeReport } from '@tidelog/operations';

@@ -3,7 +3,7 @@
  * the console send it to read the health report and the events.
  */
 import type { EventHistory } from '@tidelog/console';
-import type { Clock } from '@tidelog/core';
+import type { Clock } from '@tidelog/base';
 import { handler } from '@tidelog/net';
 import type { DiskReport, NodeReport } from '@tidelog/operations';
 import { DescribeNode, ErrorCode } from '@tidelog/protocol';

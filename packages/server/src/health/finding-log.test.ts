@@ -1,4 +1,4 @@
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { finding } from '@tidelog/operations';
 import { expect, test } from 'vitest';
 import { FindingLog } from './finding-log.ts';

@@ -1,5 +1,5 @@
 /** Logs when each finding appears and clears, so that the log explains an alert after it has resolved. */
-import type { Logger } from '@tidelog/core';
+import type { Logger } from '@tidelog/base';
 import type { Finding } from '@tidelog/operations';
 
 /** Limits a burst, such as all groups stalling at once. The other changes are logged by later updates. */

@@ -7,7 +7,7 @@ import {
   type Metrics,
   type Millis,
   type StepsTo,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { LimitReport } from '@tidelog/operations';
 
 /** A measurement can visit every group or transactional ID, so frequent health requests share one. */

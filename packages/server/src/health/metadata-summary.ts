@@ -1,7 +1,7 @@
 /** Derives the parts of a health report that come from the cluster metadata. */
 import { schemaRegistryMinIsr } from '@tidelog/broker';
 import { overrideOf, type BrokerSettings } from '@tidelog/config';
-import { offsetsTopic, schemaRegistryTopic, shareStateTopic, transactionTopic, type Stepped } from '@tidelog/core';
+import { offsetsTopic, schemaRegistryTopic, shareStateTopic, transactionTopic, type Stepped } from '@tidelog/base';
 import { addressFindings, type AdvertisedAddress, type ClusterImage, type MetadataImage } from '@tidelog/metadata';
 import {
   checkedSettings,

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { ManualTime } from '@tidelog/broker/testing';
-import { createNodeWorld } from '@tidelog/core';
+import { createNodeWorld } from '@tidelog/base';
 import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { PeerProbes } from './peer-probes.ts';

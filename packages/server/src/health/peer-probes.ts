@@ -1,5 +1,5 @@
 /** Probes other nodes over dedicated connections, so that a probe never waits behind another request. */
-import { addressText, silentLogger, type Millis, type World } from '@tidelog/core';
+import { addressText, silentLogger, type Millis, type World } from '@tidelog/base';
 import { Connection, type ConnectionSecurity } from '@tidelog/net';
 import { probeResultOf, type Address, type BrokerPeer, type DiskReport } from '@tidelog/operations';
 import { ApiVersions, DescribeNode, ErrorCode } from '@tidelog/protocol';

@@ -1,6 +1,6 @@
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import type { ServerLogger } from '../logging.ts';
+import type { ServerLogger } from '../logging/logging.ts';
 import { RecentLog } from './recent-log.ts';
 
 test('a warning about a job queue keeps the names of the queue and the schedule', () => {

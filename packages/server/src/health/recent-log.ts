@@ -2,9 +2,9 @@
  * Keeps the node's recent warnings, errors and authorization denials for its health report. Many failures, such as a
  * client with a wrong password, leave no state behind and appear only in the log.
  */
-import { getOrCreate, must, type Clock, type LogFields, type Millis } from '@tidelog/core';
+import { getOrCreate, must, type Clock, type LogFields, type Millis } from '@tidelog/base';
 import { isRejection, logEntryKey, type LogEntry } from '@tidelog/operations';
-import type { ServerLogger } from '../logging.ts';
+import type { ServerLogger } from '../logging/logging.ts';
 
 const keptMs: Millis = 120_000;
 /** The limits are separate, so that denied or rejected clients cannot displace errors. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { Kafka } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { createCluster, freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 

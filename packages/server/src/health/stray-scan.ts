@@ -1,5 +1,5 @@
 /** Summarizes the stray logs of one log directory. It reads the disk each time, because operators remove them. */
-import { DiskError, type Millis, type World } from '@tidelog/core';
+import { DiskError, type Millis, type World } from '@tidelog/base';
 import type { StrayReport } from '@tidelog/operations';
 import { findStrays } from '../recovery/stray-logs.ts';
 

@@ -1,4 +1,4 @@
-import { createNodeWorld, MemoryDisk } from '@tidelog/core';
+import { createNodeWorld, MemoryDisk } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { WriteTest } from './write-test.ts';
 

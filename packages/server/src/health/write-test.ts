@@ -2,7 +2,7 @@
  * Tests whether a directory accepts writes by creating and syncing a small file. An idle disk gives no other sign that
  * it is hung, read-only or out of inodes. Each test wears flash storage, so an idle disk is tested rarely.
  */
-import { DiskError, type Millis, type World } from '@tidelog/core';
+import { DiskError, type Millis, type World } from '@tidelog/base';
 import type { WriteTestReport } from '@tidelog/operations';
 
 const content = Buffer.from('Tidelog rewrites this file to test the disk.\n');

@@ -1,5 +1,5 @@
 import { Kafka, routeTo } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { CreateTopics, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';

@@ -3,7 +3,7 @@
  * unknown and the caller retries. Requests in flight to a former controller are failed shortly after an election,
  * because a crashed machine does not reset its connections.
  */
-import { sleep, type Millis, type Timer, type World } from '@tidelog/core';
+import { sleep, type Millis, type Timer, type World } from '@tidelog/base';
 import {
   NetworkError,
   type ChannelSendOptions,

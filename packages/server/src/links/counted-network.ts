@@ -1,5 +1,5 @@
 /** Counts bytes and requests on outbound quorum connections, for Kafka's Raft channel metrics. */
-import type { Metrics, Network, Socket } from '@tidelog/core';
+import type { Metrics, Network, Socket } from '@tidelog/base';
 
 export interface Traffic {
   incomingBytes: number;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
-import { createNodeWorld, silentLogger, testCa, testNode } from '@tidelog/core';
+import { createNodeWorld, silentLogger, testCa, testNode } from '@tidelog/base';
 import { Connection } from '@tidelog/net';
 import { ListOffsets } from '@tidelog/protocol';
 import { freePorts } from '@tidelog/testing';

@@ -1,6 +1,6 @@
 /** Connects this broker to the other brokers and to itself, on the inter-broker listener. */
 import { Peers } from '@tidelog/broker';
-import type { Network } from '@tidelog/core';
+import type { Network } from '@tidelog/base';
 import { Connection, type ConnectionSecurity, type Endpoint } from '@tidelog/net';
 import type { NodeParts } from '../node-parts.ts';
 

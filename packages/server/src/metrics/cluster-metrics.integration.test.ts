@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { createCluster, freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 

@@ -4,7 +4,7 @@
  */
 import type { Broker, GroupLag, PartitionLag, Replica } from '@tidelog/broker';
 import { overrideOf, type BrokerSettings, type Settings } from '@tidelog/config';
-import type { World } from '@tidelog/core';
+import type { World } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
 import type { BrokerImage, MetadataImage } from '@tidelog/metadata';
 import {

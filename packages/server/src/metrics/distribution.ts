@@ -7,7 +7,7 @@
  *                                        older          newer   (snapshots)
  *    quantile window                       └──────────────────────┘   one to two minutes with frequent scrapes
  */
-import type { Histogram, Millis } from '@tidelog/core';
+import type { Histogram, Millis } from '@tidelog/base';
 
 const bucketsPerOctave = 4;
 /** The upper bound of the first bucket. */

@@ -1,5 +1,5 @@
 /** Exports Kafka's broker-metadata-metrics, which show how far this node has applied the metadata log. */
-import type { Metrics } from '@tidelog/core';
+import type { Metrics } from '@tidelog/base';
 import type { MetadataLoader } from '@tidelog/metadata';
 
 export function exposeMetadata(metrics: Metrics, loader: MetadataLoader): void {

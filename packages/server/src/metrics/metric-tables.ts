@@ -2,7 +2,7 @@
  * Metrics with one series per topic, partition or group. The same value can be exported under the names and labels of
  * several well-known Kafka exporters, so that existing dashboards keep working.
  */
-import type { Labels } from '@tidelog/core';
+import type { Labels } from '@tidelog/base';
 import type { Collection, Sample } from './metrics-registry.ts';
 
 /** A naming convention. `prometheus.names` selects which ones are exported; `tidelog` is always exported. */

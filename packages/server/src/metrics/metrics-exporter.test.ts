@@ -1,4 +1,4 @@
-import { createNodeWorld, silentLogger, type World } from '@tidelog/core';
+import { createNodeWorld, silentLogger, type World } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { MetricsExporter } from './metrics-exporter.ts';
 import { MetricsRegistry, type Sample } from './metrics-registry.ts';

@@ -13,7 +13,7 @@ import {
   type Counter,
   type Logger,
   type World,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { Metric, Registry } from 'prom-client';
 import type { MetricFamily, MetricsRegistry, Sample } from './metrics-registry.ts';
 

@@ -3,7 +3,7 @@
  * classes, because those validate and hash the labels on every call and would have to be loaded before startup.
  * `MetricsExporter` passes the collected values to prom-client for rendering.
  */
-import type { Counter, Gauge, Histogram, Labels, MetricOptions, Metrics, Millis, Reading } from '@tidelog/core';
+import type { Counter, Gauge, Histogram, Labels, MetricOptions, Metrics, Millis, Reading } from '@tidelog/base';
 import { Distribution, quantiles } from './distribution.ts';
 
 /** The value of one series of a metric family. */

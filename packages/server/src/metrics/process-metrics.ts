@@ -4,7 +4,7 @@
  */
 import { openSync, readSync } from 'node:fs';
 import { performance, type EventLoopUtilization } from 'node:perf_hooks';
-import type { Metrics } from '@tidelog/core';
+import type { Metrics } from '@tidelog/base';
 
 /** The minimum measurement window. A shorter one would make the idle ratio noisy. */
 const windowMs = 5000;

@@ -1,6 +1,6 @@
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties } from '@tidelog/config';
-import { createNodeWorld, MemoryDisk, silentLogger } from '@tidelog/core';
+import { createNodeWorld, MemoryDisk, silentLogger } from '@tidelog/base';
 import { freePorts } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';
 import { TidelogNode } from '../tidelog-node.ts';

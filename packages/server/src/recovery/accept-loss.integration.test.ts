@@ -1,5 +1,5 @@
 /** Follows docs/operate/troubleshooting.md#accepting-a-loss for each way in which the last copy can lose records. */
-import { BucketError, Chunks, DiskError, must } from '@tidelog/core';
+import { BucketError, Chunks, DiskError, must } from '@tidelog/base';
 import { batchesOf, DescribeNode } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';
 import { describe, expect, test } from 'vitest';

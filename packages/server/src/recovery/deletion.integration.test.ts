@@ -1,6 +1,6 @@
 /** Deletions on full disks, across crashes and in several log directories. */
 import { dirname } from 'node:path';
-import { DiskError, must, type MemoryDisk } from '@tidelog/core';
+import { DiskError, must, type MemoryDisk } from '@tidelog/base';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test } from 'vitest';
 import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';

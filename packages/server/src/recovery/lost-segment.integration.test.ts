@@ -2,7 +2,7 @@
  * Follows docs/operate/troubleshooting.md#lost-segment in a cluster without a backup whose follower lacks the lost
  * records.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { MemoryBucket } from '@tidelog/remote';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { BackedUpCluster, eventually, numbers } from '../testing/backed-up-cluster.ts';

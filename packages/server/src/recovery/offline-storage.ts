@@ -1,9 +1,9 @@
 /** Opens the logs of a stopped node for a recovery tool. */
-import { metadataTopic, silentLogger, type World } from '@tidelog/core';
+import { metadataTopic, silentLogger, type World } from '@tidelog/base';
 import { LogStore } from '@tidelog/log';
 import type { NodeConfig } from '../config/node-config.ts';
 import { logStoreConfig } from '../config/settings.ts';
-import { openStorage, StorageError } from '../storage.ts';
+import { openStorage, StorageError } from '../storage/storage.ts';
 
 export interface OfflineNode {
   readonly world: World;

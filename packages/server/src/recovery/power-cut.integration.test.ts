@@ -1,5 +1,5 @@
 /** These nodes skip fsync, so the tests keep their page cache. The simulator also discards unsynced data. */
-import { must, type MemoryDisk } from '@tidelog/core';
+import { must, type MemoryDisk } from '@tidelog/base';
 import { diagnoseNode, type NodeReport } from '@tidelog/operations';
 import { DescribeNode } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';

@@ -1,6 +1,6 @@
 /** Recovers a quorum that has lost its majority from one node's metadata log (docs/operate/disaster-recovery.md). */
 import { planRecovery, type RecoveryPlan } from '@tidelog/controller';
-import { metadataTopic, must, silentLogger, zeroUuid } from '@tidelog/core';
+import { metadataTopic, must, silentLogger, zeroUuid } from '@tidelog/base';
 import { encodeRecord } from '@tidelog/metadata';
 import {
   inspectMetadataLog,
@@ -10,8 +10,8 @@ import {
   type QuorumVoter,
 } from '@tidelog/raft';
 import { controllerEndpoints } from '../controller-endpoints.ts';
-import { readImage } from '../read-image.ts';
-import { readIdentity, StorageError } from '../storage.ts';
+import { readImage } from '../storage/read-image.ts';
+import { readIdentity, StorageError } from '../storage/storage.ts';
 import { metadataDirOf, withOfflineLogs, type OfflineNode } from './offline-storage.ts';
 
 /** A voter that still has its disks. */

@@ -1,6 +1,6 @@
 /** Follows "Corrupt schema registry" in docs/operate/troubleshooting.md, for an only replica without a backup. */
 import { replicationSettings } from '@tidelog/config';
-import { Chunks, must, schemaRegistryTopic } from '@tidelog/core';
+import { Chunks, must, schemaRegistryTopic } from '@tidelog/base';
 import { ConditionalAppend, ErrorCode, Fetch } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';

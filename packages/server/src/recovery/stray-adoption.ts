@@ -7,11 +7,11 @@
  * duplicates.
  */
 import { dirname } from 'node:path';
-import { Chunks, silentLogger, type Disk, type TopicPartition, type World } from '@tidelog/core';
+import { Chunks, silentLogger, type Disk, type TopicPartition, type World } from '@tidelog/base';
 import { dumpSegment, listJournalFiles, type PartitionLog } from '@tidelog/log';
 import { buildEndTxnMarker, patchBatch, patchProducerId, type BatchHeader } from '@tidelog/protocol';
-import { readImage } from '../read-image.ts';
-import { StorageError } from '../storage.ts';
+import { readImage } from '../storage/read-image.ts';
+import { StorageError } from '../storage/storage.ts';
 import { metadataDirOf, withOfflineLogs, type OfflineNode } from './offline-storage.ts';
 
 const adoptedProducerIds = 2 ** 52;

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { Producers } from '@tidelog/log';
 import { diagnoseNode, type Finding, type NodeReport } from '@tidelog/operations';
 import { buildBatch, buildEndTxnMarker, DescribeNode } from '@tidelog/protocol';

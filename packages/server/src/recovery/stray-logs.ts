@@ -1,5 +1,5 @@
 /** Finds the `-stray` directories, for `tidelog storage strays` and the health report. */
-import type { Disk, TopicPartition } from '@tidelog/core';
+import type { Disk, TopicPartition } from '@tidelog/base';
 import { parseStrayDirectory } from '@tidelog/log';
 
 export interface StrayLog extends TopicPartition {

@@ -1,6 +1,6 @@
 /** Reads the consumer groups' offsets in one topic from a checkpoint, by replaying its `__consumer_offsets`. */
 import { loadBatch, OffsetRewind } from '@tidelog/coordinator';
-import { BucketError, must, offsetsTopic, Scheduler, sleep, type Bucket, type Chunks, type World } from '@tidelog/core';
+import { BucketError, must, offsetsTopic, Scheduler, sleep, type Bucket, type Chunks, type World } from '@tidelog/base';
 import { hasRemoteData, type TopicImage } from '@tidelog/metadata';
 import { batchesOf, type ResponseOf, type RestoreTopic } from '@tidelog/protocol';
 import { loadAhead, Manifests, readSegment, readTails, type StoredBackup } from '@tidelog/remote';

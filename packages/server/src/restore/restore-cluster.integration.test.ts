@@ -1,5 +1,5 @@
 import { OffsetRewind } from '@tidelog/coordinator';
-import { BucketError, must } from '@tidelog/core';
+import { BucketError, must } from '@tidelog/base';
 import { batchesOf, ErrorCode } from '@tidelog/protocol';
 import { CheckpointDraft, isBackupLive, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';

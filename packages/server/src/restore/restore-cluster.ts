@@ -2,7 +2,7 @@
  * Rebuilds a cluster from its bucket (docs/operate/backup.md). One controller chooses and verifies a checkpoint, and
  * writes the metadata log. The other nodes start empty, and each leader downloads its partition from that checkpoint.
  */
-import { MultilineError, randomUuid, transactionTopic, type Bucket, type Logger } from '@tidelog/core';
+import { MultilineError, randomUuid, transactionTopic, type Bucket, type Logger } from '@tidelog/base';
 import { RemoteOwnerState } from '@tidelog/metadata';
 import {
   findUnsafeSetting,
@@ -22,8 +22,8 @@ import {
 } from '@tidelog/remote';
 import { featuresOf } from '../features.ts';
 import { withOfflineLogs, type OfflineNode } from '../recovery/offline-storage.ts';
-import { openConfiguredBucket } from '../remote-storage.ts';
-import { StorageError } from '../storage.ts';
+import { openConfiguredBucket } from '../storage/remote-storage.ts';
+import { StorageError } from '../storage/storage.ts';
 import { readRestoreMarker, writeRestoreMarker } from './restore-marker.ts';
 import { checkTopicNames, checkUnused, directoriesOf, formatForRestore, writeMetadataLog } from './restore-storage.ts';
 import { keptSettingsOf, restoredMetadata } from './restored-metadata.ts';

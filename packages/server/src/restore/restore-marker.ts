@@ -1,7 +1,7 @@
 /** The `restore-state` file in metadata.log.dir, which makes a restore safe to interrupt. */
-import { DiskError, type Disk } from '@tidelog/core';
+import { DiskError, type Disk } from '@tidelog/base';
 import type { NodeConfig } from '../config/node-config.ts';
-import { StorageError } from '../storage.ts';
+import { StorageError } from '../storage/storage.ts';
 
 export interface RestoreMarker {
   /**

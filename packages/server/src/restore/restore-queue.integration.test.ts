@@ -1,6 +1,6 @@
 /** Tests job queues whose logs are restored from a backup or replaced after corruption. */
 import type { Kafka } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { MemoryBucket } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { BackedUpCluster, eventually } from '../testing/backed-up-cluster.ts';

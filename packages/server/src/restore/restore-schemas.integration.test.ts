@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { BucketError, must, schemaRegistryTopic } from '@tidelog/core';
+import { BucketError, must, schemaRegistryTopic } from '@tidelog/base';
 import { MemoryBucket } from '@tidelog/remote';
 import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';

@@ -1,13 +1,13 @@
 /** Prepares the log directories of the node on which `tidelog restore` runs. */
-import { metadataTopic, metadataTopicId, type Disk } from '@tidelog/core';
+import { metadataTopic, metadataTopicId, type Disk } from '@tidelog/base';
 import { defaultLogConfig, ignoresCase, listJournalFiles, type LogStore } from '@tidelog/log';
 import { encodeRecord, type MetadataImage, type MetadataRecord } from '@tidelog/metadata';
 import { recoverMetadataLog, supportedKraftVersions } from '@tidelog/raft';
 import type { NodeConfig } from '../config/node-config.ts';
 import { controllerEndpoints } from '../controller-endpoints.ts';
-import { formatNode } from '../initial-voters.ts';
+import { formatNode } from '../storage/initial-voters.ts';
 import { metadataDirOf, type OfflineNode } from '../recovery/offline-storage.ts';
-import { readIdentity, StorageError } from '../storage.ts';
+import { readIdentity, StorageError } from '../storage/storage.ts';
 
 export function directoriesOf({ logDirs, metadataLogDir }: NodeConfig): string[] {
   return [...new Set([...logDirs, metadataLogDir])];

@@ -1,4 +1,4 @@
-import { BucketError, must, offsetsTopic } from '@tidelog/core';
+import { BucketError, must, offsetsTopic } from '@tidelog/base';
 import { ErrorCode, RestoreTopic } from '@tidelog/protocol';
 import { CheckpointDraft, MemoryBucket, readHistory, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';

@@ -1,7 +1,7 @@
 /** Handles RestoreTopic on the active controller: finds the topic in a checkpoint, and creates a topic from it. */
 import type { Settings } from '@tidelog/config';
 import { decideRestoreTopic, type Controller } from '@tidelog/controller';
-import { Scheduler, type Bucket, type World } from '@tidelog/core';
+import { Scheduler, type Bucket, type World } from '@tidelog/base';
 import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type RequestOf, type ResponseInputOf, type RestoreTopic } from '@tidelog/protocol';
 import {

@@ -1,7 +1,7 @@
 /** Converts a checkpoint into the first metadata records of the restored cluster. */
 import { ConfigResourceType } from '@tidelog/config';
 import { planRestore, raiseSchemaIdFloor, type RestorePlan } from '@tidelog/controller';
-import { transactionTopic, type Random } from '@tidelog/core';
+import { transactionTopic, type Random } from '@tidelog/base';
 import type { MetadataRecord, RemoteOwnerImage, SupportedFeature, TopicImage } from '@tidelog/metadata';
 import {
   historySettingNames,

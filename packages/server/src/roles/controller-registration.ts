@@ -2,7 +2,7 @@
  * Registers this controller with the active controller (KIP-919). The registration lets operators configure the node,
  * and lets the active controller check its supported features before an upgrade.
  */
-import { PeriodicTask, RateLimitedLog } from '@tidelog/core';
+import { PeriodicTask, RateLimitedLog } from '@tidelog/base';
 import { ControllerRegistration, ErrorCode } from '@tidelog/protocol';
 import { controllerEndpoints } from '../controller-endpoints.ts';
 import { featuresOf } from '../features.ts';

@@ -1,5 +1,5 @@
 import { Controller } from '@tidelog/controller';
-import { createNodeWorld, MemoryDisk, must, silentLogger } from '@tidelog/core';
+import { createNodeWorld, MemoryDisk, must, silentLogger } from '@tidelog/base';
 import { Connection } from '@tidelog/net';
 import {
   DescribeCluster,

@@ -1,5 +1,5 @@
 /** Keeps the connection and request limits of a node's listeners up to date with its dynamic configuration. */
-import { PeakUsage, registerLimit } from '@tidelog/core';
+import { PeakUsage, registerLimit } from '@tidelog/base';
 import { ConnectionLimiter, NetworkBudgets, type ConnectionLimits } from '@tidelog/net';
 import {
   connectionLimits,

@@ -1,5 +1,5 @@
 /** Creates this node's Raft replica of the metadata log, with its storage and network transport. */
-import { DiskError, metadataTopic, metadataTopicId, sleep } from '@tidelog/core';
+import { DiskError, metadataTopic, metadataTopicId, sleep } from '@tidelog/base';
 import { defaultLogConfig, LogOfflineError, type LogStore } from '@tidelog/log';
 import type { Connections } from '@tidelog/net';
 import { Fetch, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { Kafka, routeTo } from '@tidelog/client';
-import { Chunks, createNodeWorld, must, Scheduler, schemaRegistryTopic, silentLogger } from '@tidelog/core';
+import { Chunks, createNodeWorld, must, Scheduler, schemaRegistryTopic, silentLogger } from '@tidelog/base';
 import { buildBatch, ConditionalAppend, ErrorCode, type RequestInputOf } from '@tidelog/protocol';
 import { TopicStore } from '@tidelog/registry';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';

@@ -2,7 +2,7 @@
  * Hosts the schema registry on a broker. The registry's code is loaded with the first request, or as soon as its topic
  * exists, so that the broker knows the schema IDs before an outage.
  */
-import { addressText, must, RateLimitedLog, registerLimit, schemaRegistryTopic } from '@tidelog/core';
+import { addressText, must, RateLimitedLog, registerLimit, schemaRegistryTopic } from '@tidelog/base';
 import type { RegistryRequest, RegistryResponse, SchemaRegistryApi, TopicStore } from '@tidelog/registry';
 import { canonicalHost, clusterResource, type AuthorizationContext } from '@tidelog/security';
 import { viaOwnListener } from '../links/peers.ts';

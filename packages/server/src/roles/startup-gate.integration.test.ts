@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { must, silentLogger } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/base';
 import { diagnose, examineCluster, queryBroker } from '@tidelog/operations';
 import { Metadata } from '@tidelog/protocol';
 import { MemoryBucket } from '@tidelog/remote';

@@ -6,7 +6,7 @@
  * Before its registration, the broker would report existing topics as unknown. Before its first unfencing, the metadata
  * describes the cluster as it was before the restart, and may list only dead brokers. Kafka waits for both too.
  */
-import type { Millis, Timer, Timers, Uuid } from '@tidelog/core';
+import type { Millis, Timer, Timers, Uuid } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { RejectedRequestError, type BoundHandler } from '@tidelog/net';
 import { DescribeCluster, DescribeNode, type Api } from '@tidelog/protocol';

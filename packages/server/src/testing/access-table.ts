@@ -4,7 +4,7 @@
  */
 import { batchOf } from '@tidelog/broker/testing';
 import { shareStateApis } from '@tidelog/coordinator';
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import {
   AcceptLoss,
   AddJobs,

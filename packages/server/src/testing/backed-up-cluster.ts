@@ -1,7 +1,7 @@
 /** A test fixture: combined nodes in this process, with in-memory disks and a bucket that other clusters can share. */
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
-import { Chunks, createNodeWorld, MemoryDisk, must, silentLogger, type Disk, type World } from '@tidelog/core';
+import { Chunks, createNodeWorld, MemoryDisk, must, silentLogger, type Disk, type World } from '@tidelog/base';
 import { LeaderRecoveryState, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { Connection } from '@tidelog/net';
 import { acceptLoss, type AcceptedLoss, type AcceptLossOptions } from '@tidelog/operations';

@@ -1,4 +1,4 @@
-import { DeadlineQueue, NodeClock, NodeTimers, type Clock, type Millis, type Timer, type Timers } from '@tidelog/core';
+import { DeadlineQueue, NodeClock, NodeTimers, type Clock, type Millis, type Timer, type Timers } from '@tidelog/base';
 
 /** Far below every timeout, because an idle event loop may still be waiting for another thread. */
 const jumpMs = 20;

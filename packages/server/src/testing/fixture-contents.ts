@@ -4,7 +4,7 @@
  * Skip the check of a new feature for the fixtures that are older than it.
  */
 import { double, string, topic, type Kafka } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { offsetGapsFeature } from '@tidelog/protocol';
 import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
 import { produceBatches } from '@tidelog/testing/internal';

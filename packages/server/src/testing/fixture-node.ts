@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { Kafka, type KafkaOptions } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type Properties } from '@tidelog/config';
-import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type Clock, type World } from '@tidelog/core';
+import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type Clock, type World } from '@tidelog/base';
 import { MemoryBucket, parseKey } from '@tidelog/remote';
 import { freePorts, type LogLine } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';

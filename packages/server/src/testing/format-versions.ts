@@ -1,5 +1,5 @@
 /** The inventory of persistent formats. It reads each version from the stored bytes, not through a decoder. */
-import { Chunks, metadataTopic, schemaRegistryTopic } from '@tidelog/core';
+import { Chunks, metadataTopic, schemaRegistryTopic } from '@tidelog/base';
 import { decodeRecord } from '@tidelog/metadata';
 import { batchesOf, recordsOf } from '@tidelog/protocol';
 import type { Files } from './fixture-node.ts';

@@ -2,7 +2,7 @@
  * Counts lost and duplicated records, by comparing what the producer sent with what is read back from the leaders'
  * logs. A consumer could not do this: it never notices the loss of a record that it has already read.
  */
-import { sumOf } from '@tidelog/core';
+import { sumOf } from '@tidelog/base';
 import type { Counters, LogView } from './view.ts';
 
 interface Entry {

@@ -1,5 +1,5 @@
 /** Explains the cluster in plain words: its health in one sentence, and the changes between two views. */
-import { counted, sameList } from '@tidelog/core';
+import { counted, sameList } from '@tidelog/base';
 import { maxVisibleRecords } from './settings.ts';
 import { isDown, leaderLog, replicaOn, type PartitionView, type StoredRecord, type View } from './view.ts';
 

@@ -7,7 +7,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { ProcessCluster, tidelogCommand } from '@tidelog/harness';
 import { runProgram } from '../support/run-program.ts';
 import { faults } from './faults.ts';

@@ -1,6 +1,6 @@
 /** The faults of a chaos run. Each function injects one fault into the three-node cluster and then repairs it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { SeededRandom } from '@tidelog/core';
+import type { SeededRandom } from '@tidelog/base';
 import type { ProcessCluster } from '@tidelog/harness';
 import { nodeIds, type Links } from './links.ts';
 

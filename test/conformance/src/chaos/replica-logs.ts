@@ -1,7 +1,7 @@
 /** Reads a topic's records directly from the segment files of a stopped broker. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { batchesOf, recordsOf } from '@tidelog/protocol';
 import type { Observed } from './history.ts';
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Chunks, must, type Millis } from '@tidelog/core';
+import { Chunks, must, type Millis } from '@tidelog/base';
 import { apiByKey, type Api } from '@tidelog/protocol';
 
 export interface ProxiedRequest {

@@ -9,7 +9,7 @@ import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { Kafka, KafkaError, type Admin } from '@tidelog/client';
-import { must, offsetsTopic, SeededRandom, silentLogger } from '@tidelog/core';
+import { must, offsetsTopic, SeededRandom, silentLogger } from '@tidelog/base';
 import { toolPath, type ProcessCluster } from '@tidelog/harness';
 import { OffsetCommit, type RequestOf } from '@tidelog/protocol';
 import { expect } from 'vitest';

@@ -1,5 +1,5 @@
 /** Chooses the fault for each request. A real broker or network can cause each of them. */
-import type { Random } from '@tidelog/core';
+import type { Random } from '@tidelog/base';
 import { ErrorCode, Produce, type RequestOf, type ResponseOf } from '@tidelog/protocol';
 import type { ProxiedRequest, ProxyAction } from './fault-proxy.ts';
 

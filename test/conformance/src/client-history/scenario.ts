@@ -1,6 +1,6 @@
 /** What the producers and consumers of a run share. */
 import { Kafka } from '@tidelog/client';
-import { silentLogger, type Random } from '@tidelog/core';
+import { silentLogger, type Random } from '@tidelog/base';
 import { Kafka as DropIn, logLevel } from '@tidelog/kafkajs';
 
 export const dataTopic = 'data';

@@ -3,7 +3,7 @@
  * names, maximum-length strings, boundary numbers, expensive regexes or compression bombs. Each request is determined
  * by the seed and its sequence number, so it can be replayed.
  */
-import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/core';
+import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/base';
 import {
   batchHeaderLength,
   buildBatch,

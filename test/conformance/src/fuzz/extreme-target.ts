@@ -3,7 +3,7 @@
  * authenticated user can make a broker spend.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { NodeProcess, ProcessCluster } from '@tidelog/harness';
 import {
   AclOperationCode,

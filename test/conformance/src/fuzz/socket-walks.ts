@@ -5,7 +5,7 @@
  * its number, so it can be replayed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Chunks, must, SeededRandom } from '@tidelog/core';
+import { Chunks, must, SeededRandom } from '@tidelog/base';
 import {
   apis,
   jobQueueApis,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
 import { formatProperties, replicationSettings, type NodeSettings } from '@tidelog/config';
-import { silentLogger } from '@tidelog/core';
+import { silentLogger } from '@tidelog/base';
 import { ProcessCluster, tidelogInstalled } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { expect } from 'vitest';

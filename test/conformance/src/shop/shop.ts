@@ -5,7 +5,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect } from 'vitest';
 import { packAll } from '../../../../scripts/release/pack.ts';
 import { install, root } from '../support/installed-packages.ts';

@@ -7,7 +7,7 @@
  * and failures.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
+import { Chunks, createNodeWorld, silentLogger } from '@tidelog/base';
 import { Connection } from '@tidelog/net';
 import {
   batchesOf,

@@ -3,7 +3,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
-import { testCa, testClient, testNode } from '@tidelog/core';
+import { testCa, testClient, testNode } from '@tidelog/base';
 import { createCluster } from '@tidelog/testing';
 import type { Clusters } from '../programs/client-features.ts';
 import { runFile, type Runtime } from './runtimes.ts';

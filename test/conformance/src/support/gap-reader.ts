@@ -1,7 +1,7 @@
 /** Checks that a client reads a topic with skipped offsets exactly, with few fetches, and then waits quietly. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
-import { must, silentLogger } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/base';
 import type { ProcessCluster } from '@tidelog/harness';
 import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
 import { produceBatches } from '@tidelog/testing/internal';

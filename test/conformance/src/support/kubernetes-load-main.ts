@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import { Kafka } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { numbersBy, numbersIn, SteadyWriter } from './steady-writer.ts';
 
 const [topic, partitions] = ['load', 15];

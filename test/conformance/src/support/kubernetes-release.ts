@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { repositoryRoot, toolPath } from '@tidelog/harness';
 import type { TestOptions } from 'vitest';
 import { codeBlocks, runShell } from './documented-commands.ts';

@@ -1,6 +1,6 @@
 /** A client that sends arbitrary bytes, valid or not, and records the response frames. */
 import { connect, type Socket } from 'node:net';
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { RequestHeader, ResponseHeader, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { waitTimeoutMs } from './timeouts.ts';
 

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 
 const words = ['tide', 'harbour', 'salt', 'anchor', 'lighthouse', 'current', 'gull', 'keel', 'drift', 'mooring'];
 

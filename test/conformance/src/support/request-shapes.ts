@@ -1,5 +1,5 @@
 /** Builds requests of any API from its schema, with one chosen array filled to a given size. */
-import { Chunks, must, zeroUuid } from '@tidelog/core';
+import { Chunks, must, zeroUuid } from '@tidelog/base';
 import { apiByKey, ApiVersions, type Api, type Field, type Fields } from '@tidelog/protocol';
 import type { RawClient } from './raw-client.ts';
 

@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Kafka } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, onTestFailed } from 'vitest';
 import { BackgroundProcess } from './background-process.ts';
 import { JavaProgram } from './java-program.ts';

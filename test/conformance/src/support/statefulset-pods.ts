@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { tidelogCommand } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 

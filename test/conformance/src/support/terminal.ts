@@ -1,7 +1,7 @@
 /** Runs shell commands in the background until Ctrl-C, as a user does in a terminal. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, vi } from 'vitest';
 import type { ShellOptions } from './documented-commands.ts';
 import { pollOptions } from './timeouts.ts';

@@ -1,7 +1,7 @@
 /** Turns the recipes in the test kit's README into test files, for each client and test runner. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { buildSync } from 'esbuild';
 
 export type Runner = 'vitest' | 'jest' | 'node:test';

@@ -1,6 +1,6 @@
 /** A group member with random options. Its deliveries and commits are checked against an `AssignmentModel`. */
 import { cooperativeSticky, KafkaError, range, type Assignment, type Consumer, type Message } from '@tidelog/client';
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/base';
 import { ErrorCode, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
 import { heartbeatMs, rebalanceTimeoutMs, sessionTimeoutMs } from '../groups/group-settings.ts';
 import { oneOf } from '../random-choice.ts';

@@ -1,7 +1,7 @@
 /** Bugs that are injected on purpose (mutations) into the client's producer and consumer. */
 import { Batch, FetchSession, PartitionBuffer, PartitionQueue } from '@tidelog/client/testing';
 import type { ClusterSettings } from '../cluster/settings.ts';
-import { redefine, together, wrap, type Mutation } from '../mutating.ts';
+import { redefine, together, wrap, type Mutation } from '../mutations/mutating.ts';
 
 /** Settings that spend most of a run's time in the client: one broker, frequent bursts and no other load. */
 export const clientFocus = {

@@ -1,7 +1,7 @@
 /** The topics of the client workload, and the records that were sent to them. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Message } from '@tidelog/client';
-import { must, type TopicPartition } from '@tidelog/core';
+import { must, type TopicPartition } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { PartitionHistory, type Sent } from '../oracle/partition-history.ts';
 import { Violation } from '../violation.ts';

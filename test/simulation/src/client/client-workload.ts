@@ -2,7 +2,7 @@
  * Tests `@tidelog/client` itself: a series of producers with full windows and failing batches, and a consumer group
  * whose members pause, seek, fail and are replaced.
  */
-import type { Millis, SeededRandom } from '@tidelog/core';
+import type { Millis, SeededRandom } from '@tidelog/base';
 import { Fetch, Produce } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { checkLogs } from '../oracle/final-check.ts';

@@ -2,7 +2,7 @@
 import { PartitionQueue } from '@tidelog/client/testing';
 import { expect, test } from 'vitest';
 import { defaultReplication, withoutOptionalFeatures } from '../cluster/settings.ts';
-import { faultsNamed, together, wrap } from '../mutating.ts';
+import { faultsNamed, together, wrap } from '../mutations/mutating.ts';
 import { runSeed, type RunOptions } from '../run-seed.ts';
 import { clientFocus } from './client-mutations.ts';
 

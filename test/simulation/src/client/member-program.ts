@@ -3,7 +3,7 @@
  * fail. It also pauses, seeks, commits and closes, both in its handlers and at random times.
  */
 import type { ConsumerBatch, FailureOptions, Message } from '@tidelog/client';
-import { errorMessage } from '@tidelog/core';
+import { errorMessage } from '@tidelog/base';
 import { oneOf } from '../random-choice.ts';
 import type { Application } from '../workload/application.ts';
 import { SimulatedCrash } from '../workload/slot.ts';

@@ -3,7 +3,7 @@
  * and `close`. Checks each outcome that the producer reports.
  */
 import { bytes, hasCode, murmur2, topic as typedTopic, type Producer, type ProducerOptions } from '@tidelog/client';
-import { errorMessage, must, type Millis, type SeededRandom } from '@tidelog/core';
+import { errorMessage, must, type Millis, type SeededRandom } from '@tidelog/base';
 import { oneOf } from '../random-choice.ts';
 import { clientTimeouts, type Application } from '../workload/application.ts';
 import {

@@ -3,7 +3,7 @@
  * first one ends the run.
  */
 import { shardFailureMessage } from '@tidelog/coordinator';
-import { randomUuid, type LogFields, type SeededRandom } from '@tidelog/core';
+import { randomUuid, type LogFields, type SeededRandom } from '@tidelog/base';
 import type { MemoryBucket } from '@tidelog/remote';
 import { LossBudget } from '../faults/loss-budget.ts';
 import { ClockWatch } from '../oracle/clock-watch.ts';

@@ -1,4 +1,4 @@
-import { must, SeededRandom } from '@tidelog/core';
+import { must, SeededRandom } from '@tidelog/base';
 import { TidelogNode } from '@tidelog/server';
 import { expect, test, vi } from 'vitest';
 import { pickSettings } from './settings.ts';

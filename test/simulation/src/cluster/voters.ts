@@ -2,7 +2,7 @@
  * Checks whether the metadata quorum has the expected voters. Every controller should be a voter, under its current
  * directory ID.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { ClusterState } from './cluster-state.ts';
 import type { SimNode } from './sim-node.ts';
 

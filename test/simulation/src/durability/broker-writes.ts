@@ -1,5 +1,5 @@
 /** The durable writes to topics, queues, the coordinators' logs and the schema registry. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import {
   AddJobs,
   AddOffsetsToTxn,

@@ -1,5 +1,5 @@
 /** The durable writes to the metadata log. */
-import { Chunks, must, randomUuid, SeededRandom, zeroUuid } from '@tidelog/core';
+import { Chunks, must, randomUuid, SeededRandom, zeroUuid } from '@tidelog/base';
 import {
   AddRaftVoter,
   AllocateProducerIds,

@@ -1,5 +1,5 @@
 /** The type of a row in the tables of durable writes, and the helpers that the tables share. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch, Produce, type Api, type BatchInput, type RequestInputOf } from '@tidelog/protocol';
 import type { Log, WriteCluster } from './write-cluster.ts';
 

@@ -1,5 +1,5 @@
 /** A cluster in virtual time, in which a test can stop the replication of one log at a time. */
-import { must, SeededRandom, silentLogger, type Millis } from '@tidelog/core';
+import { must, SeededRandom, silentLogger, type Millis } from '@tidelog/base';
 import { Connection } from '@tidelog/net';
 import {
   AlterPartitionReassignments,

@@ -1,7 +1,7 @@
 /** Tests that share consumers and queue workers download each record once, and before its lock expires. */
 import { hash } from 'node:crypto';
 import type { Kafka } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { LinkedCluster, type LinkShape } from './linked-cluster.ts';
 

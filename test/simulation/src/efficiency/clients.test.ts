@@ -1,6 +1,6 @@
 /** Tests that clients use the capacity of distant and slow links, and send each byte once. */
 import type { Kafka, KafkaOptions } from '@tidelog/client';
-import { must, silentLogger } from '@tidelog/core';
+import { must, silentLogger } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { LinkedCluster, type LinkShape } from './linked-cluster.ts';
 

@@ -1,6 +1,6 @@
 /** A fixture for efficiency tests: nodes and clients with default settings, on links with delay and a limited rate. */
 import { Kafka, type KafkaOptions } from '@tidelog/client';
-import { SeededRandom, silentLogger, sleep, type Millis, type World } from '@tidelog/core';
+import { SeededRandom, silentLogger, sleep, type Millis, type World } from '@tidelog/base';
 import { expect } from 'vitest';
 import { pickSettings, withoutOptionalFeatures } from '../cluster/settings.ts';
 import { SimCluster } from '../cluster/sim-cluster.ts';

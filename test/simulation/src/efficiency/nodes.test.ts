@@ -1,5 +1,5 @@
 /** Tests that a node keeps making progress when its disk, or its link to the metadata quorum, is the bottleneck. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { LinkedCluster } from './linked-cluster.ts';
 

@@ -1,5 +1,5 @@
 /** Tests that a follower that catches up uses its link, downloads each byte once, and does not stall other writes. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { LinkedCluster, type LinkShape } from './linked-cluster.ts';
 

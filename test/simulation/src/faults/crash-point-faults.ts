@@ -3,7 +3,7 @@
  * synchronous sequence of writes, renames and syncs. Other faults cannot, because they strike only between simulator
  * events.
  */
-import { DiskError, type DiskOperation, type Millis } from '@tidelog/core';
+import { DiskError, type DiskOperation, type Millis } from '@tidelog/base';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { healthyNode, pick, restartLater, type Fault, type FaultContext } from './fault.ts';
 import { keepProbability } from './process-faults.ts';

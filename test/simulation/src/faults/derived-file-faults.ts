@@ -2,7 +2,7 @@
  * Faults that delete, truncate, corrupt or roll back a stopped broker's indexes, producer snapshots and checkpoints.
  * The broker must be able to rebuild these derived files, so the faults do not count as data loss.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Volume } from '../world/sim-disk.ts';
 import { duration, healthyNode, pick, restartLater, type Fault, type FaultContext } from './fault.ts';

@@ -2,7 +2,7 @@
  * Scripted faults around a leader change. In each script, a second failure occurs while a replica is still handling the
  * first. Unless stated otherwise, the scripts require two replicas, one log directory and a separate metadata volume.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { dataVolume, loadTopic } from '../cluster/settings.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Volume } from '../world/sim-disk.ts';

@@ -1,5 +1,5 @@
 /** The interface that every fault implements, and helpers for choosing targets and durations. */
-import type { SeededRandom } from '@tidelog/core';
+import type { SeededRandom } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Admin } from '../workload/admin.ts';

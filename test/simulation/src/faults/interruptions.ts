@@ -2,7 +2,7 @@
  * Faults that end a process between any two steps of its start or shutdown. A step is one simulator event, such as a
  * timer, a packet or a completed disk operation. crash-point-faults.ts covers the disk operations within one event.
  */
-import { must, type Millis, type SeededRandom } from '@tidelog/core';
+import { must, type Millis, type SeededRandom } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { healthyNode, pick, restartLater, type Fault, type FaultContext } from './fault.ts';

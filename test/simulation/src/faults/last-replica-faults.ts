@@ -5,7 +5,7 @@
  * These faults run only when data loss is limited per partition (partition-losses.ts), because only that mode tracks
  * the eligible replicas.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { loadTopic } from '../cluster/settings.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { someDataVolume } from './disk-faults.ts';

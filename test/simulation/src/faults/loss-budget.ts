@@ -25,7 +25,7 @@
  *    voters would remain, and one of them would have no data.
  */
 import type { Replica } from '@tidelog/broker';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { ObservedCluster } from '../oracle/partition-views.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { allControllersAreVoters } from '../cluster/voters.ts';

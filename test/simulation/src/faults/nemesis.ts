@@ -3,7 +3,7 @@
  * subset of the faults and chooses its own fault rate (swarm testing). Combinations of faults that would otherwise be
  * rare are therefore frequent in some seeds.
  */
-import type { SeededRandom } from '@tidelog/core';
+import type { SeededRandom } from '@tidelog/base';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { bucketFaults } from '../tiering/bucket-faults.ts';

@@ -4,7 +4,7 @@
  * only fault in its run. Random seeds never choose staged faults.
  */
 import type { Replica } from '@tidelog/broker';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { controllerPort, loadTopic } from '../cluster/settings.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Fault, FaultContext } from './fault.ts';

@@ -2,7 +2,7 @@
  * Faults that strike at a critical moment. They kill a leader that is the only ISR member, kill a newly elected leader,
  * or power off a voter during an election. Each fault polls the cluster for a limited time until its moment comes.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Fault, FaultContext } from './fault.ts';
 

@@ -6,7 +6,7 @@
  * An eager consumer revokes all partitions before it joins. A cooperative consumer keeps them, lists them in its
  * subscription, and rejoins after it has revoked any.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ErrorCode, Heartbeat, JoinGroup, LeaveGroup, SyncGroup, type ResponseOf } from '@tidelog/protocol';
 import { assignCooperatively, assignRoundRobin, type Assignments } from './classic-assignor.ts';
 import type { Reply } from './coordinator-link.ts';

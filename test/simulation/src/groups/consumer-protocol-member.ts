@@ -2,7 +2,7 @@
  * A consumer that uses the consumer group protocol (KIP-848). After a lost heartbeat response it sends a full
  * heartbeat, because the response may have contained a new assignment.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ConsumerGroupHeartbeat, ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import type { Reply } from './coordinator-link.ts';
 import { GroupConsumer } from './group-consumer.ts';

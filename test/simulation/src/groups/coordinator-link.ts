@@ -1,5 +1,5 @@
 /** Sends a consumer's requests to its group coordinator, and rediscovers the coordinator after errors. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ErrorCode, FindCoordinator, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { onlyNetworkErrors, type SimClient } from '../workload/sim-client.ts';
 import type { Coordinators } from './coordinators.ts';

@@ -3,7 +3,7 @@
  * need this to ignore responses from a former coordinator. As in Kafka, a former coordinator behind a network partition
  * still serves heartbeats and offset fetches from its stale state.
  */
-import { coordinatorPartition, offsetsTopic } from '@tidelog/core';
+import { coordinatorPartition, offsetsTopic } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 
 export class Coordinators {

@@ -1,5 +1,5 @@
 /** Encodes and decodes the subscriptions and assignments of the classic consumer protocol, version 3. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from '@tidelog/protocol';
 import { sharedTopic } from './group-settings.ts';
 

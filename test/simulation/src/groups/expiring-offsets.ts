@@ -3,7 +3,7 @@
  * retention time, and then keeps fetching the offsets. An offset must remain until its retention time has passed, must
  * expire eventually, and must never reappear.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ErrorCode, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { pick } from '../faults/fault.ts';

@@ -1,5 +1,5 @@
 /** The base class for a group's consumer processes. Holds the logic that both group protocols share. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { PartitionHistory } from '../oracle/partition-history.ts';
 import type { SimClient } from '../workload/sim-client.ts';
 import { CoordinatorLink, type Reply } from './coordinator-link.ts';

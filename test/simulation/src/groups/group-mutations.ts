@@ -4,7 +4,7 @@
  */
 import { GroupCore, StepContext, type GroupInput } from '@tidelog/coordinator';
 import { ErrorCode } from '@tidelog/protocol';
-import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
+import { faultsNamed, wrap, type Mutation } from '../mutations/mutating.ts';
 import type { GroupKind } from './group-settings.ts';
 
 interface GroupBug extends Pick<Mutation, 'name' | 'breaks' | 'despite' | 'apply'> {

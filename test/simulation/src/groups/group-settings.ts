@@ -5,7 +5,7 @@
  * The rebalance timeout is longer than the session timeout. A member therefore keeps its partitions for as long as its
  * session is alive, unless it takes too long to revoke partitions.
  */
-import type { Millis, SeededRandom } from '@tidelog/core';
+import type { Millis, SeededRandom } from '@tidelog/base';
 
 /** A member's rebalance protocol: classic with eager or cooperative rebalancing, or the consumer protocol (KIP-848). */
 export type MemberKind = 'eager' | 'cooperative' | 'consumer';

@@ -2,7 +2,7 @@
  * Runs the consumer groups, the producers of their topic, and an operator that adds partitions and moves the
  * coordinators.
  */
-import { offsetsTopic, type SeededRandom } from '@tidelog/core';
+import { offsetsTopic, type SeededRandom } from '@tidelog/base';
 import { CreatePartitions, CreateTopics, ErrorCode } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { PartitionHistory } from '../oracle/partition-history.ts';

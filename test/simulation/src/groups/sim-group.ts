@@ -6,7 +6,7 @@
  * instance ID. A crashed process may return as a zombie that commits with its old member ID. A mixed group also does
  * rolling migrations between the two protocols, and some of those migrations stop halfway.
  */
-import type { Millis, SeededRandom } from '@tidelog/core';
+import type { Millis, SeededRandom } from '@tidelog/base';
 import { OffsetCommit } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { PartitionHistory } from '../oracle/partition-history.ts';

@@ -6,7 +6,7 @@
  *                                                         ├─▶ the others restart, with interruptions ─▶ they serve
  *   the cluster recovers ─▶ the node dies ────────────────┘
  */
-import { must as defined, type SeededRandom } from '@tidelog/core';
+import { must as defined, type SeededRandom } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { derivedFileFaults } from '../faults/derived-file-faults.ts';

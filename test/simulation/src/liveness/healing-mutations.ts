@@ -3,7 +3,7 @@ import { Controller } from '@tidelog/controller';
 import type { ProgressReport } from '@tidelog/protocol';
 import { RaftCore } from '@tidelog/raft';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
-import { onceSeen, redefine, together, wrap, type Mutation } from '../mutating.ts';
+import { onceSeen, redefine, together, wrap, type Mutation } from '../mutations/mutating.ts';
 import { directedRun, scenarioNamed } from './partial-faults.ts';
 
 const unavailable = ['unavailable during a fault'];

@@ -4,7 +4,7 @@
  *
  *   all replicas in sync ─▶ inject ─▶ limit downtime and leader changes ─▶ repair ─▶ leadership returns
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { loadTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';

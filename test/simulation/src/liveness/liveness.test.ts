@@ -1,5 +1,5 @@
 /** Runs a sample of the liveness scenarios. `npm run explore -- simulate --liveness all` runs all of them. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import { runSeed } from '../run-seed.ts';

@@ -1,5 +1,5 @@
 /** Interrupts two of three nodes at each step of a start and a shutdown. CI takes a sample of the steps. */
-import { must as defined, SeededRandom } from '@tidelog/core';
+import { must as defined, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { pickSettings, withoutOptionalFeatures } from '../cluster/settings.ts';
 import { SimCluster } from '../cluster/sim-cluster.ts';

@@ -1,5 +1,5 @@
 /** The nodes that remain while one is dead. Restarts them together, and checks that they lose and strand nothing. */
-import { must as defined, offsetsTopic, shareStateTopic, transactionTopic, type SeededRandom } from '@tidelog/core';
+import { must as defined, offsetsTopic, shareStateTopic, transactionTopic, type SeededRandom } from '@tidelog/base';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 import { ErrorCode, Metadata } from '@tidelog/protocol';
 import { minInsyncReplicasOf } from '../cluster/settings.ts';

@@ -2,7 +2,7 @@
  * Faults that leave a node half working, and the liveness scenarios that apply them. Network faults affect only the
  * links between nodes, so clients still reach the faulty node.
  */
-import { assert, type Millis } from '@tidelog/core';
+import { assert, type Millis } from '@tidelog/base';
 import { AlterPartition, BrokerHeartbeat, Fetch } from '@tidelog/protocol';
 import { brokerPort, controllerPort, withoutOptionalFeatures, type ClusterSettings } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

@@ -3,7 +3,7 @@ import { MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 import { Metadata, type ResponseOf } from '@tidelog/protocol';
 import { StartupGate } from '@tidelog/server';
 import type { ClusterSettings } from '../cluster/settings.ts';
-import { onceSeen, redefine, together, wrap, type Mutation } from '../mutating.ts';
+import { onceSeen, redefine, together, wrap, type Mutation } from '../mutations/mutating.ts';
 
 function withDeadNode(settings: Partial<ClusterSettings>): Pick<Mutation, 'faults' | 'faultMs' | 'settings'> {
   return { faults: [], faultMs: 1000, settings: (picked) => ({ ...picked, brokers: 3, deadNode: true, ...settings }) };

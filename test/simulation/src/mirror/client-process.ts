@@ -1,6 +1,6 @@
 /** A simulated process that can have clients of several clusters. */
 import { Kafka, type KafkaOptions } from '@tidelog/client';
-import { silentLogger, sleep, type Millis, type SeededRandom, type World } from '@tidelog/core';
+import { silentLogger, sleep, type Millis, type SeededRandom, type World } from '@tidelog/base';
 import { brokerPort } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { createOwner, type Owner } from '../scheduler.ts';

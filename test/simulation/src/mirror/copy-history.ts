@@ -9,7 +9,7 @@ import {
   type Kafka,
   type OffsetAndMetadata,
 } from '@tidelog/client';
-import { getOrCreate, type TopicPartition } from '@tidelog/core';
+import { getOrCreate, type TopicPartition } from '@tidelog/base';
 import { Violation } from '../violation.ts';
 import type { Scenario } from './scenario.ts';
 

@@ -3,7 +3,7 @@
  * nearly always find the mirror idle, and a run would have to be much longer.
  */
 import type { RequestEvent } from '@tidelog/client';
-import { must, type Millis, type SeededRandom } from '@tidelog/core';
+import { must, type Millis, type SeededRandom } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { duration } from '../faults/fault.ts';

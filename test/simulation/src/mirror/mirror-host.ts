@@ -1,6 +1,6 @@
 /** The machine that runs the processes of one mirror. It checks what they log and why they exit. */
 import type { Kafka, RequestEvent } from '@tidelog/client';
-import { silentLogger, type SeededRandom } from '@tidelog/core';
+import { silentLogger, type SeededRandom } from '@tidelog/base';
 import { runMirror, TakenOverError, type MirrorOptions } from '@tidelog/mirror';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';

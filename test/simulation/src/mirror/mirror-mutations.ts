@@ -1,7 +1,7 @@
 /** The bugs that the mirror's oracle must detect, each with the kind of run that exposes it. */
 import { BatchBuilder, Journal, MirroredPartition } from '@tidelog/mirror/testing';
-import { wrap } from '../mutating.ts';
-import type { SearchedMutation } from '../mutation-search.ts';
+import { wrap } from '../mutations/mutating.ts';
+import type { SearchedMutation } from '../mutations/mutation-search.ts';
 import { mirrorFaultMs, runMirrorSeed } from './run-mirror-seed.ts';
 import type { Scenario } from './scenario.ts';
 

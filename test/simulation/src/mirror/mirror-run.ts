@@ -1,7 +1,7 @@
 /** One direction of a mirror, as its operator sees it. Whenever a command reports success, the oracle must agree. */
 import { isDeepStrictEqual } from 'node:util';
 import { flattenPartitions, nestPartitions, type Kafka } from '@tidelog/client';
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/base';
 import { cutOver, mirrorStatus, verifyMirror, type MirrorOptions } from '@tidelog/mirror';
 import { Violation } from '../violation.ts';
 import { ClientProcess } from './client-process.ts';

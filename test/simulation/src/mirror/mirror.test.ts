@@ -1,6 +1,6 @@
 /** Runs fixed seeds of the mirror, and checks that its oracle detects the mutations. */
 import { expect, test } from 'vitest';
-import { detect } from '../mutation-search.ts';
+import { detect } from '../mutations/mutation-search.ts';
 import { mirrorMutations } from './mirror-mutations.ts';
 import { runMirrorSeed } from './run-mirror-seed.ts';
 

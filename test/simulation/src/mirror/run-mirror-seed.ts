@@ -4,7 +4,7 @@
  *   migration: copy under faults ─▶ heal ─▶ check ─▶ cutover ─▶ check, verify ─▶ sometimes the same on the way back
  *   merge:     one or two sites copy under faults, while the target has its own writer ─▶ heal ─▶ check
  */
-import { must, SeededRandom, sumOf, type Millis } from '@tidelog/core';
+import { must, SeededRandom, sumOf, type Millis } from '@tidelog/base';
 import { offsetGapsFeature } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { RunOptions, RunResult } from '../run-seed.ts';

@@ -1,5 +1,5 @@
 /** The choices that a seed makes for a mirror run, and the clusters that follow from them. */
-import { must, type Millis, type SeededRandom } from '@tidelog/core';
+import { must, type Millis, type SeededRandom } from '@tidelog/base';
 import { pickSettings, withoutOptionalFeatures } from '../cluster/settings.ts';
 import { SimCluster, type LogLine } from '../cluster/sim-cluster.ts';
 import { pick } from '../faults/fault.ts';

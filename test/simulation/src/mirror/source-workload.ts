@@ -1,7 +1,7 @@
 /** The applications and the operator of a mirror's source. Their links never fail, but their brokers do. */
 import { hasCode, KafkaError, nestPartitions, partitionName } from '@tidelog/client';
 import type { Kafka, Producer, Transaction } from '@tidelog/client';
-import { must, sleep, type Millis, type SeededRandom, type TopicPartition } from '@tidelog/core';
+import { must, sleep, type Millis, type SeededRandom, type TopicPartition } from '@tidelog/base';
 import { compactedTopic, type CopyHistory, type StoredRecord } from './copy-history.ts';
 import { oneOf, type Scenario } from './scenario.ts';
 

@@ -2,7 +2,7 @@
  * Tracks how far the nodes' wall clocks have been from the correct time. The invariant checks use this error as their
  * tolerance for expiry times.
  */
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/base';
 import type { ClusterState } from '../cluster/cluster-state.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { epochMs } from '../world/sim-timers.ts';

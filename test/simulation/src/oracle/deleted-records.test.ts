@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { withoutOptionalFeatures } from '../cluster/settings.ts';
-import { wrap, type Mutation } from '../mutating.ts';
+import { wrap, type Mutation } from '../mutations/mutating.ts';
 import { runSeed } from '../run-seed.ts';
 import { MountedDisk } from '../world/sim-disk.ts';
 import { retentionBoundary } from './deleted-records.ts';

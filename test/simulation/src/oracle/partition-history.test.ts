@@ -1,11 +1,11 @@
 /**
  * Tests when `PartitionHistory` accepts that a record may have been deleted. The mutation tests cover its other checks.
  */
-import { must, SeededRandom } from '@tidelog/core';
+import { must, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { pickSettings } from '../cluster/settings.ts';
 import { SimCluster } from '../cluster/sim-cluster.ts';
-import { wrap } from '../mutating.ts';
+import { wrap } from '../mutations/mutating.ts';
 import { PartitionHistory } from './partition-history.ts';
 
 interface Past {

@@ -2,7 +2,7 @@
  * The clients' view of one partition: the records that were sent, acknowledged and consumed. Throws a violation as soon
  * as two observations conflict, for example if a record is duplicated, moved or lost.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
 import type { Exempt } from './exemptions.ts';

@@ -16,7 +16,7 @@
  * its previous process exited.
  */
 import type { Replica } from '@tidelog/broker';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { minInsyncReplicasOf } from '../cluster/settings.ts';
 import { headersOf } from './deleted-records.ts';
 import type { ObservedCluster } from './partition-views.ts';

@@ -3,9 +3,9 @@
  * way that no client can observe.
  */
 import type { Replica } from '@tidelog/broker';
-import { offsetsTopic } from '@tidelog/core';
+import { offsetsTopic } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import { onceSeen, redefine, wrap, type Mutation } from '../mutating.ts';
+import { onceSeen, redefine, wrap, type Mutation } from '../mutations/mutating.ts';
 import { runSeed } from '../run-seed.ts';
 import { stateTopic } from '../transactions/state-topic.ts';
 import { ledgerTopic } from '../transactions/transaction-settings.ts';

@@ -7,7 +7,7 @@
  * be on all replicas.
  */
 import type { Replica } from '@tidelog/broker';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { readControlRecord, recordsOf } from '@tidelog/protocol';
 import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

@@ -1,5 +1,5 @@
 /** The topics, groups and broker settings of the share group workload. Locks are short, so that they often expire. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** The topic that the share consumers read. */
 export const tasksTopic = 'tasks';

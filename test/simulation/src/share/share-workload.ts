@@ -3,7 +3,7 @@
  * jobs of a queue. All applications crash, pause and lose their connections like those of the transactional workload.
  */
 import { KafkaError } from '@tidelog/client';
-import { must, type SeededRandom } from '@tidelog/core';
+import { must, type SeededRandom } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
 import { Admin } from '../workload/admin.ts';

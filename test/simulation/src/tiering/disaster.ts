@@ -4,7 +4,7 @@
  * newest or an earlier checkpoint, and its logs are compared with the original ones.
  */
 import type { Replica } from '@tidelog/broker';
-import { must as defined, offsetsTopic, silentLogger, type Millis, type SeededRandom } from '@tidelog/core';
+import { must as defined, offsetsTopic, silentLogger, type Millis, type SeededRandom } from '@tidelog/base';
 import { ErrorCode, OffsetFetch } from '@tidelog/protocol';
 import { parseCheckpointKey, type Checkpoint, type CheckpointChoice } from '@tidelog/remote';
 import { restoreCluster, type RestoredCluster } from '@tidelog/server';

@@ -2,7 +2,7 @@
  * A simulated object store. A request travels to the store, takes effect there atomically, and the response travels
  * back. A request that has been sent takes effect even if its sender has timed out or died in the meantime.
  */
-import { BucketError, type Bucket, type Millis, type Random } from '@tidelog/core';
+import { BucketError, type Bucket, type Millis, type Random } from '@tidelog/base';
 import { MemoryBucket, readBody } from '@tidelog/remote';
 import type { Owner, Scheduler } from '../scheduler.ts';
 

@@ -1,6 +1,6 @@
 /** Checks the tiered storage invariants during a simulation run, and liveness and log contents at its end. */
 import type { Replica } from '@tidelog/broker';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { recordsOf, type BatchSlice } from '@tidelog/protocol';
 import { generationsPrefix, metadataPrefix, type Checkpoint } from '@tidelog/remote';
 import { isCompactedTopic } from '../cluster/settings.ts';

@@ -1,10 +1,10 @@
 /** Bugs that are injected on purpose (mutations) into runs with tiering. tiering.test.ts runs them. */
-import { BucketError, Chunks } from '@tidelog/core';
+import { BucketError, Chunks } from '@tidelog/base';
 import { PartitionLog, type SealedSegment } from '@tidelog/log';
 import { ReliableBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import type { Fault } from '../faults/fault.ts';
-import { onceSeen, wrap, type Mutation } from '../mutating.ts';
+import { onceSeen, wrap, type Mutation } from '../mutations/mutating.ts';
 
 type LogTier = PartitionLog['tier'];
 

@@ -1,5 +1,5 @@
 /** The node settings of a run with tiering. Intervals that default to an hour take seconds. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 export const tailIntervalMs: Millis = 2000;
 export const historyMs: Millis = 10_000;

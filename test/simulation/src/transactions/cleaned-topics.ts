@@ -3,7 +3,7 @@
  * markers, and the other has a small retention.bytes. The writers add records for both to their transactions, so the
  * ledger topic reveals the outcome of each. A scanner keeps reading both topics from random replicas.
  */
-import type { Millis, SeededRandom } from '@tidelog/core';
+import type { Millis, SeededRandom } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { pick } from '../faults/fault.ts';
 import type { SimClient } from '../workload/sim-client.ts';

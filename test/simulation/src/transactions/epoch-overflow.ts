@@ -6,7 +6,7 @@
 import { routeTo } from '@tidelog/client';
 import { testSettings } from '@tidelog/config/testing';
 import { TransactionsCore } from '@tidelog/coordinator';
-import { coordinatorPartition, type SeededRandom } from '@tidelog/core';
+import { coordinatorPartition, type SeededRandom } from '@tidelog/base';
 import { expiryClockAt } from '@tidelog/log';
 import { InitProducerId } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

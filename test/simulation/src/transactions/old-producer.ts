@@ -3,7 +3,7 @@
  * producer epoch for many transactions. After a failure it bumps the epoch, so that late requests cannot affect the
  * next transaction (KIP-360).
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { throwIfError, KafkaError, brokerError, routeTo, type Cluster } from '@tidelog/client';
 import {
   AddPartitionsToTxn,

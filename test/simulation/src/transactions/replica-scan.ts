@@ -1,5 +1,5 @@
 /** Reads partition 0 of a topic from one replica with read_committed, and filters aborted records as a client does. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import {
   batchesOf,
   ErrorCode,

@@ -6,7 +6,7 @@ import { Replicas } from '@tidelog/broker';
 import { Consumer } from '@tidelog/client';
 import { TransactionsCore } from '@tidelog/coordinator';
 import { ErrorCode } from '@tidelog/protocol';
-import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
+import { faultsNamed, wrap, type Mutation } from '../mutations/mutating.ts';
 
 interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'despite' | 'apply' | 'manualOnly'> {
   /** The names of the faults to inject. */

@@ -1,5 +1,5 @@
 /** Chooses a seed's transactional workload and the brokers' transaction settings. */
-import type { Millis, SeededRandom } from '@tidelog/core';
+import type { Millis, SeededRandom } from '@tidelog/base';
 
 /**
  * The protocol that transactional producers use. `new` bumps the epoch with every transaction (transaction.version 2,

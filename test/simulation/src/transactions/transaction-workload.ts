@@ -7,7 +7,7 @@
  *  - Readers consume all committed records.
  */
 import type { Consumer } from '@tidelog/client';
-import type { SeededRandom } from '@tidelog/core';
+import type { SeededRandom } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Admin } from '../workload/admin.ts';
 import { Application } from '../workload/application.ts';

@@ -12,7 +12,7 @@ import {
   type RequestEvent,
   type RequestListener,
 } from '@tidelog/client';
-import type { Logger, Millis, SeededRandom } from '@tidelog/core';
+import type { Logger, Millis, SeededRandom } from '@tidelog/base';
 import { requestFor } from '@tidelog/net';
 import { InitProducerId, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

@@ -3,7 +3,7 @@
  * every broker and abandons a write as soon as the partition has a new leader, so it measures the cluster and not the
  * timeouts of a client.
  */
-import { Chunks, type Millis } from '@tidelog/core';
+import { Chunks, type Millis } from '@tidelog/base';
 import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
 import { loadTopic as topic } from '../cluster/settings.ts';
 import type { PartitionHistory } from '../oracle/partition-history.ts';

@@ -3,7 +3,7 @@
  * acknowledged, it must stay at its offset until that topic is deleted. As in Kafka, a record produced by topic name
  * may end up in either the old or the recreated topic.
  */
-import { Chunks, type Millis } from '@tidelog/core';
+import { Chunks, type Millis } from '@tidelog/base';
 import { buildBatch, CreatePartitions, ErrorCode, errorName, isRetriable, Produce } from '@tidelog/protocol';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

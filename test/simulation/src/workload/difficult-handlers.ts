@@ -14,7 +14,7 @@ import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { callbackify } from 'node:util';
 import type { Assignment, Consumer, Message, StreamMessage } from '@tidelog/client';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { TransactionHistory } from '../transactions/oracle/transaction-history.ts';
 import { auditGroup, ledgerTopic } from '../transactions/transaction-settings.ts';

@@ -6,7 +6,7 @@
  * therefore also checks each Fetch response.
  */
 import type { Consumer, Message, MessageBatch } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { batchesOf, ErrorCode, errorName, Fetch, isRetriable, verifyCrc, type ResponseOf } from '@tidelog/protocol';
 import { loadTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

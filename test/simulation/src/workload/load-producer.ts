@@ -6,7 +6,7 @@
  * another connection, to test deduplication.
  */
 import { hasCode, routeTo, type Producer, type ProducerOptions } from '@tidelog/client';
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/base';
 import { ErrorCode, errorName, isRetriable, Produce, recordsOf } from '@tidelog/protocol';
 import type { PartitionHistory } from '../oracle/partition-history.ts';
 import { onlyTransientErrors, type Application } from './application.ts';

@@ -2,7 +2,7 @@
  * Writes each record with a new producer ID and an old timestamp, so that brokers keep evicting producers. It checks
  * that they stay within max.producer.ids. The other workloads get no exemption: their retries must still be detected.
  */
-import { Chunks, sumOf, type Millis } from '@tidelog/core';
+import { Chunks, sumOf, type Millis } from '@tidelog/base';
 import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
 import { maxProducerIdsOf } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

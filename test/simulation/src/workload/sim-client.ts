@@ -2,7 +2,7 @@
  * A minimal protocol client, for the workloads that need control over single requests. It manages connections and
  * caches partition leaders. It ignores metadata with an older leader epoch than the cached one (KIP-320).
  */
-import { silentLogger, type Millis, type SeededRandom, type World } from '@tidelog/core';
+import { silentLogger, type Millis, type SeededRandom, type World } from '@tidelog/base';
 import { Connection, NetworkError } from '@tidelog/net';
 import { ErrorCode, Metadata, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { brokerPort } from '../cluster/settings.ts';

@@ -3,7 +3,7 @@
  * processes. A process can crash, be paused or be partitioned from a broker. It can also be replaced while it is still
  * alive, which makes it a zombie.
  */
-import type { Millis, SeededRandom } from '@tidelog/core';
+import type { Millis, SeededRandom } from '@tidelog/base';
 import { KafkaError } from '@tidelog/client';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Application } from './application.ts';

@@ -4,7 +4,7 @@
  * that is not a voter. If necessary, it upgrades kraft.version first. It reads directory IDs from the nodes' disks, as
  * `tidelog storage info` does.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { AddRaftVoter, DescribeQuorum, ErrorCode, RemoveRaftVoter, UpdateFeatures } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { controllerListener, controllerPort } from '../cluster/settings.ts';

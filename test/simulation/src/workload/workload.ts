@@ -1,5 +1,5 @@
 /** The base workload of every run: producers and consumers on each partition of the load topic, and the operator. */
-import type { SeededRandom } from '@tidelog/core';
+import type { SeededRandom } from '@tidelog/base';
 import type { Codec } from '@tidelog/protocol';
 import { loadTopic as topic, rackOf } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';

@@ -1,5 +1,5 @@
 /** Detects disk calls that could block the event loop. */
-import type { Disk, DiskFile } from '@tidelog/core';
+import type { Disk, DiskFile } from '@tidelog/base';
 
 /** Besides the `Async` forms. `write` appends to the page cache, and the others return a promise or need no device. */
 const nonBlocking: ReadonlySet<string> = new Set<keyof Disk | keyof DiskFile>([

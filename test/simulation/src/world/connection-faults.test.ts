@@ -1,5 +1,5 @@
 /** Tests simulated connections that are half-open, delayed, fragmented or broken when a response arrives. */
-import { SeededRandom, type Socket } from '@tidelog/core';
+import { SeededRandom, type Socket } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { createOwner, Scheduler } from '../scheduler.ts';
 import { SimNetwork } from './sim-network.ts';

@@ -14,7 +14,7 @@ import {
   type OpenMode,
   type Random,
   type VolumeSpace,
-} from '@tidelog/core';
+} from '@tidelog/base';
 import type { Owner } from '../scheduler.ts';
 
 export interface VolumeHost {

@@ -2,7 +2,7 @@
  * One direction of the network link between two hosts. As in TCP, packets stay in order within a connection but not
  * across connections. Packets sent during a network partition arrive after it heals, which models TCP retransmission.
  */
-import type { Millis, Random } from '@tidelog/core';
+import type { Millis, Random } from '@tidelog/base';
 
 /** The properties of a packet that a firewall or a faulty middlebox can act on. */
 export interface Packet {

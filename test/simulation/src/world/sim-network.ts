@@ -5,8 +5,8 @@
  * Hosts behave like a real kernel. They accept connections even while the listening process is paused, and reject
  * connections to a port without a listener. A host that is powered off does not respond.
  */
-import { assert, type SeededRandom } from '@tidelog/core';
-import type { ConnectOptions, ListeningSocket, ListenOptions, Millis, Network, Socket } from '@tidelog/core';
+import { assert, type SeededRandom } from '@tidelog/base';
+import type { ConnectOptions, ListeningSocket, ListenOptions, Millis, Network, Socket } from '@tidelog/base';
 import type { Owner, Scheduler } from '../scheduler.ts';
 import { healthyLink, Link } from './sim-link.ts';
 import { SimSocket } from './sim-socket.ts';

@@ -5,7 +5,7 @@
  *
  * The window closes when the receiver does not read or when its acknowledgments cannot get back.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { Scheduler } from '../scheduler.ts';
 import type { Link, Packet } from './sim-link.ts';
 

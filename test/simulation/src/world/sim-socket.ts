@@ -5,7 +5,7 @@
  *
  *   connecting ─▶ open ─▶ (peer's FIN received) ─▶ closed
  */
-import { crc32c, type Millis, type Socket, type SocketHandlers } from '@tidelog/core';
+import { crc32c, type Millis, type Socket, type SocketHandlers } from '@tidelog/base';
 import type { Owner, Scheduler } from '../scheduler.ts';
 import { Pipe, type Segment } from './sim-pipe.ts';
 import type { Link, Packet } from './sim-link.ts';

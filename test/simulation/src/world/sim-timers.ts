@@ -7,8 +7,8 @@
  * does so from a promise continuation, the new callback runs in a later iteration, so other events may run first. This
  * last case differs from Node.js.
  */
-import { maxPassesPerTurn, TurnCallbacks } from '@tidelog/core';
-import type { Clock, Millis, Random, Timer, Timers } from '@tidelog/core';
+import { maxPassesPerTurn, TurnCallbacks } from '@tidelog/base';
+import type { Clock, Millis, Random, Timer, Timers } from '@tidelog/base';
 import type { Owner, Scheduler } from '../scheduler.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Runs the contract tests of the Node.js disk and network against the simulated ones. */
-import { SeededRandom, type ListeningSocket, type Network } from '@tidelog/core';
-import { testDiskContract, testNetworkContract, type NetworkUnderTest } from '@tidelog/core/testing';
+import { SeededRandom, type ListeningSocket, type Network } from '@tidelog/base';
+import { testDiskContract, testNetworkContract, type NetworkUnderTest } from '@tidelog/base/testing';
 import { createOwner, Scheduler } from '../scheduler.ts';
 import { MountedDisk, Volume } from './sim-disk.ts';
 import { SimNetwork } from './sim-network.ts';

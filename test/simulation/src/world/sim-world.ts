@@ -1,5 +1,5 @@
 /** Creates the `World` of one process incarnation, through which production code does all its I/O. */
-import type { Bucket, SeededRandom, World } from '@tidelog/core';
+import type { Bucket, SeededRandom, World } from '@tidelog/base';
 import type { Owner, Scheduler } from '../scheduler.ts';
 import { MountedDisk, type Volume } from './sim-disk.ts';
 import type { SimNetwork } from './sim-network.ts';

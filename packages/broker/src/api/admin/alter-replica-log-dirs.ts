@@ -2,7 +2,7 @@
  * Handles AlterReplicaLogDirs v1-2, which starts moving replicas to other log directories of this broker (KIP-113).
  * DescribeLogDirs shows the progress.
  */
-import { getOrCreate } from '@tidelog/core';
+import { getOrCreate } from '@tidelog/base';
 import type { LogStore } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { AlterReplicaLogDirs, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';

@@ -1,4 +1,4 @@
-import { silentLogger, type Logger } from '@tidelog/core';
+import { silentLogger, type Logger } from '@tidelog/base';
 import { bind, handler, type BoundHandler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, IncrementalAlterConfigs, type RequestOf, type ResponseOf } from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';

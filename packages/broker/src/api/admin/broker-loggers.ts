@@ -4,7 +4,7 @@
  * controller.
  */
 import { ConfigResourceType, ConfigSource, type ConfigDefinition, type EffectiveConfigs } from '@tidelog/config';
-import type { Logger, LogLevel } from '@tidelog/core';
+import type { Logger, LogLevel } from '@tidelog/base';
 import { bind, handler, type BoundHandler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, IncrementalAlterConfigs, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';

@@ -12,7 +12,7 @@ import {
   type ConfigType,
   type EffectiveConfig,
 } from '@tidelog/config';
-import { getOrCreate, isLegalTopicName } from '@tidelog/core';
+import { getOrCreate, isLegalTopicName } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeConfigs, ErrorCode, lazyList, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';

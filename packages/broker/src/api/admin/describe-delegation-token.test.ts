@@ -1,4 +1,4 @@
-import { createNodeWorld, randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
+import { createNodeWorld, randomUuid, SeededRandom, silentLogger } from '@tidelog/base';
 import { DescribeDelegationToken, ErrorCode } from '@tidelog/protocol';
 import { StandardAuthorizer } from '@tidelog/security';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 /** Handles DescribeLogDirs v1-5: the partitions, size and status of each log directory (KIP-113, KIP-827). */
-import { getOrCreate, metadataTopicId } from '@tidelog/core';
+import { getOrCreate, metadataTopicId } from '@tidelog/base';
 import type { DirectoryStatus, FutureLog, LogStore } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeLogDirs, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';

@@ -2,7 +2,7 @@
  * The APIs that a broker forwards to the active controller in an Envelope. If no controller responds in time, the
  * broker builds a response of the API's own type with REQUEST_TIMED_OUT.
  */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { bind, handler, type BoundHandler, type Reply, type VersionRange } from '@tidelog/net';
 import {
   AddRaftVoter,

@@ -4,7 +4,7 @@
  * error.
  */
 import type { FetchGroup, FetchInput, FetchResponseGroup } from '@tidelog/coordinator';
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, OffsetFetch, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { distinctItems, distinctPartitions } from '../../requests/duplicate-items.ts';

@@ -1,4 +1,4 @@
-import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { bind } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, type ResponseOf } from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';

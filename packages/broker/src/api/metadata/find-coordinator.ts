@@ -8,7 +8,7 @@
  * if they reach the coordinator and get COORDINATOR_LOAD_IN_PROGRESS.
  */
 import { isCoordinatorKey, shareVersionOf } from '@tidelog/coordinator';
-import { coordinatorPartition, getOrCreate, sleep, type Millis, type World } from '@tidelog/core';
+import { coordinatorPartition, getOrCreate, sleep, type Millis, type World } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';

@@ -1,5 +1,5 @@
 /** Tests that requests for a thousand nonexistent topics create no metric series and do not flood the log. */
-import { createNodeWorld, silentLogger, type Logger } from '@tidelog/core';
+import { createNodeWorld, silentLogger, type Logger } from '@tidelog/base';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { ErrorCode, Fetch, Produce } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,5 +1,5 @@
 /** Handles the requests that describe, alter and delete the offsets of share groups (KIP-932). */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import type { TopicImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import {

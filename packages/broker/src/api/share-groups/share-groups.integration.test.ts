@@ -1,7 +1,7 @@
 /** Tests share group membership and state on three brokers, so that most calls between coordinators are remote. */
 import { Kafka, routeTo } from '@tidelog/client';
 import { DeliveryState } from '@tidelog/coordinator';
-import { coordinatorPartition, must } from '@tidelog/core';
+import { coordinatorPartition, must } from '@tidelog/base';
 import {
   DeleteShareGroupState,
   ErrorCode,

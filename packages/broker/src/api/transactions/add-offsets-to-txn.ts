@@ -1,5 +1,5 @@
 /** Handles AddOffsetsToTxn v0-4, which adds the group's `__consumer_offsets` partition to the transaction. */
-import { offsetsTopic } from '@tidelog/core';
+import { offsetsTopic } from '@tidelog/base';
 import { handler } from '@tidelog/net';
 import { AddOffsetsToTxn, ErrorCode } from '@tidelog/protocol';
 import { authorizeGroup } from '../../groups/group-authorization.ts';

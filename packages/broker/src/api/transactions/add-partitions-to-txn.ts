@@ -3,7 +3,7 @@
  * v4, only brokers send it, and one request can cover several transactions. A broker uses it either to add partitions
  * or to verify that the client has added them (KIP-890).
  */
-import { isInternalTopic } from '@tidelog/core';
+import { isInternalTopic } from '@tidelog/base';
 import { handler, type RequestContext } from '@tidelog/net';
 import { AddPartitionsToTxn, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';

@@ -3,7 +3,7 @@
  * with a transactional ID is passed to the transaction coordinator.
  */
 import type { ProducerIds, TransactionCoordinator } from '@tidelog/coordinator';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, InitProducerId, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';

@@ -5,7 +5,7 @@ import type {
   TransactionCoordinator,
   TransactionVerifier,
 } from '@tidelog/coordinator';
-import type { World } from '@tidelog/core';
+import type { World } from '@tidelog/base';
 import type { Authorizer } from '@tidelog/security';
 import type { Replicas } from '../../replication/replicas.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';

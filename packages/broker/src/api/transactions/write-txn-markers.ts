@@ -1,5 +1,5 @@
 /** Handles WriteTxnMarkers v1-2 from remote coordinators: appends commit or abort markers to locally led partitions. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { handler } from '@tidelog/net';
 import { ErrorCode, WriteTxnMarkers, type RequestOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';

@@ -14,7 +14,7 @@
  * The unfencing invalidates the older epoch on the disks, so the first heartbeat waits until the new one is saved.
  * A hung disk delays it for one session timeout. Continuing is safe, because a crash then counts as a possible loss.
  */
-import { assert, type Core, type Millis } from '@tidelog/core';
+import { assert, type Core, type Millis } from '@tidelog/base';
 
 export type LifecycleState = 'starting' | 'registering' | 'fenced' | 'running' | 'leaving' | 'stopped' | 'failed';
 

@@ -6,7 +6,7 @@
  * An unreachable controller does not count as a stall, because no leader can be elected without one. All times are
  * monotonic.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 export class StallDetector {
   readonly #sessionTimeoutMs: Millis;

@@ -7,7 +7,7 @@
  *
  * The only follower in an ISR has no witness. It leaves early only if it has reported a stalled disk itself.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { FollowerProgress } from './follower-progress.ts';
 import type { ProgressCheck } from './partition-events.ts';
 

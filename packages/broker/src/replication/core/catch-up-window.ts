@@ -5,7 +5,7 @@
  * The window is what the link delivers in one round-trip time plus 50 ms. The rate is measured from the first to the
  * last byte of a response, which excludes the time that the leader waits for records or for its disk.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 const minBytes = 16 * 1024;
 const maxGrowth = 4;

@@ -2,7 +2,7 @@
  * The inputs and effects of the FetcherCore state machine. An input reports an event, and an effect is a command for
  * the caller, which performs the I/O. The caller must run effects in the order in which they are emitted.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { FollowedPartition, FollowedReplica } from './followed-partition.ts';
 
 /** The only part of a partition's fetch response that the core reads. */

@@ -5,7 +5,7 @@
  * its previous fetch when its fetch offset reaches the log end offset that the leader had at that fetch. An incremental
  * fetch omits idle partitions (KIP-227), so a fully replicated follower stays caught up until the leader's log grows.
  */
-import { Backlog, backoffMs, type Millis } from '@tidelog/core';
+import { Backlog, backoffMs, type Millis } from '@tidelog/base';
 import type { FollowerFetch, ProgressCheck } from './partition-events.ts';
 
 export class FollowerProgress {

@@ -7,7 +7,7 @@
  *    committed --propose--> pending --accepted--> committed'
  *                               \---rejected----> committed
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import type { IsrProposal } from './partition-events.ts';
 
 export class InSyncSet {

@@ -1,5 +1,5 @@
 /** Randomized invariant tests for replication. Each seed produces one execution, and a failure reports its seed. */
-import { modelSeeds } from '@tidelog/core';
+import { modelSeeds } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { PartitionModel, type ModelReplica } from '../../testing/partition-model.ts';
 

@@ -1,4 +1,4 @@
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { batchOf, valuesIn } from '../../testing/records.ts';
 import { PartialBatch, splitBatch } from './partial-batch.ts';

@@ -5,7 +5,7 @@
  * Each part starts with the batch's header. The header has the offsets and the CRC, so the follower notices if
  * compaction has replaced the batch between two parts.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { batchHeaderLength, readBatchHeader } from '@tidelog/protocol';
 
 /** Returns the next part of the first batch, or all records if they fit and the follower has none of their bytes. */

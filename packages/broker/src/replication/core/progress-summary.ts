@@ -3,7 +3,7 @@
  * self.healing.timeout.ms is a fault. A delay of half that time makes a broker slow for one timeout, which lets the
  * controller distinguish one faulty broker from an overloaded cluster.
  */
-import type { Millis, SampleTime } from '@tidelog/core';
+import type { Millis, SampleTime } from '@tidelog/base';
 import type { ProgressReport } from '@tidelog/protocol';
 
 export const emptyProgressReport: ProgressReport = {

@@ -8,7 +8,7 @@
  * a duplicate. To avoid this, the following batches get the same error as the rejected batch, and the producer retries
  * them in order.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 
 /** How long after a rejection the broker expects batches that the producer sent before it saw the error. */

@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { BatchRecord, buildBatch, readBatchHeader, recordCursor } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { DeadLetterBatch } from './dead-letter-batch.ts';

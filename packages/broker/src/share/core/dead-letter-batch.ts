@@ -1,5 +1,5 @@
 /** Builds one record batch of dead letters (KIP-1191) that fits into the dead-letter topic's max.message.bytes. */
-import type { Millis, TopicPartition } from '@tidelog/core';
+import type { Millis, TopicPartition } from '@tidelog/base';
 import {
   batchHeaderLength,
   buildBatch,

@@ -1,7 +1,7 @@
 /** The rules that decide when, how often and with which other records a record is delivered to a share group. */
 import type { GroupConfigValues } from '@tidelog/config';
 import { DeliveryState } from '@tidelog/coordinator';
-import type { Millis, Random } from '@tidelog/core';
+import type { Millis, Random } from '@tidelog/base';
 import { AcknowledgeType } from './acknowledgements.ts';
 import type { RecordRange } from './record-ranges.ts';
 

@@ -1,4 +1,4 @@
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { RangeList, type OffsetRange } from './range-list.ts';
 

@@ -2,7 +2,7 @@
  * An ascending list of offset ranges that do not overlap. It is stored in blocks, so that an insertion or removal moves
  * at most one block even if the list has 100,000 ranges.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 
 export interface OffsetRange {
   readonly firstOffset: number;

@@ -3,7 +3,7 @@
  * in no range is finished, so memory use depends only on the unfinished records.
  */
 import { DeliveryState } from '@tidelog/coordinator';
-import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/core';
+import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/base';
 import { RangeList, type OffsetRange } from './range-list.ts';
 
 /**

@@ -11,7 +11,7 @@
  * An acquisition is never persisted, so a new leader delivers acquired records again.
  */
 import { DeliveryState, type StateBatch } from '@tidelog/coordinator';
-import { assert, type Millis, type Random } from '@tidelog/core';
+import { assert, type Millis, type Random } from '@tidelog/base';
 import { AcknowledgeType, type Acknowledgement } from './acknowledgements.ts';
 import { DeliveryPolicy, type SharePartitionConfig } from './delivery-policy.ts';
 import { LogScan, type LogBatch, type WaitingCapacity } from './log-scan.ts';

@@ -2,7 +2,7 @@
  * Runs random operations and faults against SharePartitionCore, and checks every result against a model that keeps one
  * entry per record. At the end, all faults stop and every record must be finished.
  */
-import { modelSeeds, SeededRandom } from '@tidelog/core';
+import { modelSeeds, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { ShareCoreHarness, withDeadLetters } from '../../testing/share-core.ts';
 import { acknowledgement } from '../../testing/share-member.ts';

@@ -1,6 +1,6 @@
 /** Collects the state changes of a share-partition and turns them into writes, of which one is in flight at a time. */
 import { isFinished, mergeStateBatches, type ShareState, type StateBatch } from '@tidelog/coordinator';
-import { assert, must } from '@tidelog/core';
+import { assert, must } from '@tidelog/base';
 import type { RecordRange, RecordRanges } from './record-ranges.ts';
 
 export type StateUpdate = Omit<ShareState, 'stateEpoch'>;

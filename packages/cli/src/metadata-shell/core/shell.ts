@@ -1,5 +1,5 @@
 /** The commands of the metadata shell, modeled on kafka-metadata-shell. */
-import { escapeLine, MultilineError } from '@tidelog/core';
+import { escapeLine, MultilineError } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { find, childrenOf, nodeAt, plain, rootOf, type TreeNode } from './image-tree.ts';
 

@@ -1,5 +1,5 @@
 /** Formats results exactly as Kafka's performance tools do, because scripts and dashboards parse that output. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { Tally } from './tally.ts';
 
 /** Formats the producer's periodic progress line. */

@@ -1,5 +1,5 @@
 /** Accumulates the count, size and latency of records over a period of time. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 export interface Rate {
   readonly perSecond: number;

@@ -1,5 +1,5 @@
 /** Computes one frame of `tidelog top`: topic throughput and consumer group lag. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** The state of all topics and groups at one point in time. */
 export interface Snapshot {

@@ -1,5 +1,5 @@
 /** The client's retry backoff, which always has jitter. */
-import { backoffMs, type Backoff, type Millis, type Random } from '@tidelog/core';
+import { backoffMs, type Backoff, type Millis, type Random } from '@tidelog/base';
 
 /** The defaults of retry.backoff.ms and retry.backoff.max.ms. */
 export const defaultBackoff: Backoff = { baseMs: 100, maxMs: 1000 };

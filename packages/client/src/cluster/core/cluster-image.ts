@@ -1,5 +1,5 @@
 /** The client's view of the cluster: brokers, topics and partition leaders. */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 
 /** A broker as listed in the cluster metadata. */
 export interface Broker {

@@ -1,4 +1,4 @@
-import { getOrCreate, sumOf } from '@tidelog/core';
+import { getOrCreate, sumOf } from '@tidelog/base';
 
 /** Partition numbers by topic name, in ascending order. Topics without partitions are omitted. */
 export type Assignment = ReadonlyMap<string, readonly number[]>;

@@ -9,7 +9,7 @@
  * An eager member revokes all partitions before it rejoins. A cooperative member reports its owned partitions, revokes
  * those that the leader moves, and rejoins so that others can get them (KIP-429). At most one request is in flight.
  */
-import type { Backoff, Millis, Random } from '@tidelog/core';
+import type { Backoff, Millis, Random } from '@tidelog/base';
 import {
   ErrorCode,
   isRetriable,

@@ -1,5 +1,5 @@
 /** The committed offset of one partition, and how explicit commits and seeks affect the next commit. */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 
 /** The prefix of the commit metadata that ties an offset to the changelog of a `transform` with state. */
 export const changelogPrefix = 'changelog:';

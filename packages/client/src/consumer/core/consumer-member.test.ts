@@ -1,4 +1,4 @@
-import { SeededRandom, type Uuid } from '@tidelog/core';
+import { SeededRandom, type Uuid } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { defaultBackoff } from '../../cluster/core/backoff.ts';

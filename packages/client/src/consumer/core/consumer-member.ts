@@ -10,7 +10,7 @@
  * After a heartbeat gets no response, the member sends its full state, because the lost response may have contained a
  * new assignment.
  */
-import type { Backoff, Millis, Random, Uuid } from '@tidelog/core';
+import type { Backoff, Millis, Random, Uuid } from '@tidelog/base';
 import {
   ErrorCode,
   isRetriable,

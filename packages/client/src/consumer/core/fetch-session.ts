@@ -8,7 +8,7 @@
  * `failed`. If the broker's session cache is full, the broker returns session ID 0, so the next fetch is a full fetch
  * again.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import { ErrorCode, nextSessionEpoch, SessionEpoch } from '@tidelog/protocol';
 
 /**

@@ -1,5 +1,5 @@
 /** The fetch bookkeeping of one partition: which replica to read, when to retry, and where the log ends. */
-import { assert, type Millis } from '@tidelog/core';
+import { assert, type Millis } from '@tidelog/base';
 
 export class FetchState {
   #endOffset: number | undefined;

@@ -6,7 +6,7 @@
  *
  * Only the ranges with unprocessed records are kept, so one slow record does not retain the records after it.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 
 /** A range of records that were delivered together. Only `Progress` modifies it. */
 export interface OffsetRange {

@@ -2,7 +2,7 @@
  * Converts a member's subscription and assignment to and from the embedded consumer protocol, including the user data
  * of the sticky assignor.
  */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { array, data, embeddedAssignment, embeddedSubscription, int32, ProtocolError, string } from '@tidelog/protocol';
 import type { MemberSubscription } from './assignors/assignor.ts';
 import { assignmentOf, emptyAssignment, type Assignment } from './assignment.ts';

@@ -4,7 +4,7 @@
  *
  *   open ─close─▶ closed ─seal─▶ sealed (compressed or not) ─▶ sent, possibly retried ─▶ settled
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import {
   attributeBits,
   batchHeaderLength,

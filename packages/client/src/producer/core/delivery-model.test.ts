@@ -3,7 +3,7 @@
  * and responses and moving leaders. Like Kafka, the log checks sequence numbers and epochs and deduplicates the last
  * five batches. Every record must end up in the log exactly once, in the order in which it was accepted.
  */
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { Accumulator, type PlannedRequest, type Sendable } from './accumulator.ts';

@@ -16,7 +16,7 @@
  * The first batch is sent alone, because a broker with no state for the producer accepts any sequence number. If the
  * first batch were rejected, for example as too large, a second batch in flight would be appended ahead of it.
  */
-import { assert, type Millis } from '@tidelog/core';
+import { assert, type Millis } from '@tidelog/base';
 import type { Batch, ProducerIdAndEpoch } from './batch.ts';
 import { RetryClock } from './retry-clock.ts';
 

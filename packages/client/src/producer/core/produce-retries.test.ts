@@ -1,4 +1,4 @@
-import { SeededRandom, type Millis } from '@tidelog/core';
+import { SeededRandom, type Millis } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { Batch } from './batch.ts';
 import { RefreshBackoff, splitBatch } from './produce-retries.ts';

@@ -1,5 +1,5 @@
 /** Decides whether, when and in what form a failed batch is sent again. */
-import { Chunks, must, type Backoff, type Millis, type Random } from '@tidelog/core';
+import { Chunks, must, type Backoff, type Millis, type Random } from '@tidelog/base';
 import { ErrorCode, isRetriable, recordsOf } from '@tidelog/protocol';
 import { RetryBackoff } from '../../cluster/core/backoff.ts';
 import { Batch } from './batch.ts';

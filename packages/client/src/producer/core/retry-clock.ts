@@ -2,7 +2,7 @@
  * Measures how long a partition has been failing, for `retryTimeoutMs`. Waiting for earlier requests is not a failure,
  * and a request in flight may be a slow upload. While there is a leader, only another failure expires a batch.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** The period that the failures since the last progress cover. */
 class FailurePeriod {

@@ -1,5 +1,5 @@
 /** Validates a delay and converts it to its wire format. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { KafkaError } from '../../kafka-error.ts';
 
 /** When a job becomes due. Set at most one of the fields. */

@@ -1,5 +1,5 @@
 /** The errors with which a job handler overrides the queue's retry policy. */
-import { brandErrorClasses } from '@tidelog/core';
+import { brandErrorClasses } from '@tidelog/base';
 import { checkOptions } from '../../check-options.ts';
 import { checkDelay, type Delay } from './due-time.ts';
 

@@ -1,5 +1,5 @@
 /** Decides what happens to a job whose handler has thrown. */
-import { backoffMs, type Millis, type Random } from '@tidelog/core';
+import { backoffMs, type Millis, type Random } from '@tidelog/base';
 import { isDelay, type Delay } from './due-time.ts';
 import { RetryLater, UnrecoverableError } from './job-errors.ts';
 import { errorText } from './error-text.ts';

@@ -1,5 +1,5 @@
 /** Matches the record batches of a ShareFetch response with the offset ranges that the member has acquired. */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/base';
 import {
   batchesOf,
   BatchRecord,

@@ -7,7 +7,7 @@
  * The leader rejects all of a partition's acknowledgements if one of them names a record that the member does not
  * hold. The member therefore tracks expiry itself and never acknowledges a lost record.
  */
-import type { Millis, TopicPartition, Uuid } from '@tidelog/core';
+import type { Millis, TopicPartition, Uuid } from '@tidelog/base';
 import { ErrorCode, type BatchRecord } from '@tidelog/protocol';
 import { brokerError, KafkaError } from '../../kafka-error.ts';
 import { Acknowledgements, type AcknowledgeType } from './acknowledgements.ts';

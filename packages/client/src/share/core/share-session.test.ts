@@ -1,4 +1,4 @@
-import { Chunks, must, SeededRandom, type Uuid } from '@tidelog/core';
+import { Chunks, must, SeededRandom, type Uuid } from '@tidelog/base';
 import { buildBatch, buildEndTxnMarker, ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { defaultBackoff } from '../../cluster/core/backoff.ts';

@@ -8,7 +8,7 @@
  * The broker releases a member's records when its session ends. After any failure of a whole request, the member
  * therefore treats all its locks on that broker as lost and opens a new session.
  */
-import type { Backoff, Millis, Random } from '@tidelog/core';
+import type { Backoff, Millis, Random } from '@tidelog/base';
 import { ErrorCode, type ResponseOf, type ShareAcknowledge, type ShareFetch } from '@tidelog/protocol';
 import { RetryBackoff } from '../../cluster/core/backoff.ts';
 import { brokerError, KafkaError } from '../../kafka-error.ts';

@@ -2,7 +2,7 @@
  * Keeps recent samples of consumer group offsets and lag, for the lag charts and the consume rate. It drops the oldest
  * samples, and keeps fewer of them when there are many groups.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { totalLag, type Visibility } from '@tidelog/operations';
 import type { GroupHistory, GroupSummary } from '@tidelog/operations/views';
 

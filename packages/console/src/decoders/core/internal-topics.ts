@@ -3,7 +3,7 @@
  * schemas of the key and the value. A value starts with an int16 version.
  */
 import { transactionStatuses } from '@tidelog/coordinator';
-import { Chunks, offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/core';
+import { Chunks, offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/base';
 import * as protocol from '@tidelog/protocol';
 import { maxDecodedBytes, messageOf, type DecodedRecord, type Decoding } from './decoding.ts';
 

@@ -1,6 +1,6 @@
 import { ConfigResourceType } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
-import { must, schemaRegistryTopic } from '@tidelog/core';
+import { must, schemaRegistryTopic } from '@tidelog/base';
 import {
   baseFeatures,
   deltaFromEmpty,

@@ -7,7 +7,7 @@
  * A manifest also needs a stamp that is not older than the last change of the manifest. It then builds on the current
  * manifest, and the garbage collector can rely on an older object never becoming referenced.
  */
-import { assert, must } from '@tidelog/core';
+import { assert, must } from '@tidelog/base';
 import {
   initialRemotePointer,
   isNewDeletion,

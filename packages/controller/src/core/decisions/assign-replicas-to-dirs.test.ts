@@ -1,4 +1,4 @@
-import { randomUuid, SeededRandom, type Uuid } from '@tidelog/core';
+import { randomUuid, SeededRandom, type Uuid } from '@tidelog/base';
 import { DirectoryId } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';

@@ -9,7 +9,7 @@
  * - While a partition has no leader and another replica still has its data, an empty replica is recorded as EMPTY, so
  *   that no automatic election picks it. Its broker reports the real directory again after each partition change.
  */
-import { sameList, type Uuid } from '@tidelog/core';
+import { sameList, type Uuid } from '@tidelog/base';
 import {
   DirectoryId,
   hasDirectory,

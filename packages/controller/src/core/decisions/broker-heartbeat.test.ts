@@ -1,4 +1,4 @@
-import { must, randomUuid, SeededRandom } from '@tidelog/core';
+import { must, randomUuid, SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';

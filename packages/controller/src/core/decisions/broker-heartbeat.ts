@@ -16,7 +16,7 @@
  *
  * Rejects an unregistered broker and a stale broker epoch.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import { DirectoryId, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type BrokerHeartbeat, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';

@@ -2,7 +2,7 @@
  * Applies CommitLoss. A replica whose log is about to lose records wins an unclean election, even if it already leads.
  * Followers, consumers, the backup and the schema registry then treat the loss like that of any unclean election.
  */
-import { must, sameList, zeroUuid } from '@tidelog/core';
+import { must, sameList, zeroUuid } from '@tidelog/base';
 import { LeaderRecoveryState, localLossKey, type MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type CommitLoss, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';

@@ -1,7 +1,7 @@
 /**
  * Applies CreateAcls. Each entry is validated separately. An entry that already exists succeeds without a new record.
  */
-import { randomUuid } from '@tidelog/core';
+import { randomUuid } from '@tidelog/base';
 import type { AclImage, MetadataRecord } from '@tidelog/metadata';
 import {
   aclCodeName,

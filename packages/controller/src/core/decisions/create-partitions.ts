@@ -2,7 +2,7 @@
  * Applies CreatePartitions, with automatic placement or a manual assignment. The partition count cannot be reduced, and
  * it cannot be changed at all for the coordinators' internal topics.
  */
-import { isInternalTopic } from '@tidelog/core';
+import { isInternalTopic } from '@tidelog/base';
 import type { MetadataRecord, PartitionRecord, TopicImage } from '@tidelog/metadata';
 import {
   ErrorCode,

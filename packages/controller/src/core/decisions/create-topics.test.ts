@@ -1,4 +1,4 @@
-import { runSteps } from '@tidelog/core';
+import { runSteps } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type NewTopic } from '../../testing/core-harness.ts';

@@ -3,7 +3,7 @@
  * and its renewers, and is removed once it has expired. The metadata log contains no secret, because the HMAC is
  * derived from the token ID.
  */
-import { randomUuid } from '@tidelog/core';
+import { randomUuid } from '@tidelog/base';
 import type { DelegationTokenImage, MetadataRecord } from '@tidelog/metadata';
 import { checkNameLength, ErrorCode, type CreateDelegationToken, type RequestOf } from '@tidelog/protocol';
 import { principalOf, userType } from '@tidelog/security';

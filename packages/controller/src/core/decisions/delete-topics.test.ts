@@ -1,4 +1,4 @@
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';

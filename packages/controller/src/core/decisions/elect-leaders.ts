@@ -2,7 +2,7 @@
  * Applies ElectLeaders (KIP-183, KIP-460), which runs preferred or unclean leader elections. If the request covers all
  * partitions, the response lists only those that needed an election.
  */
-import { getOrCreate } from '@tidelog/core';
+import { getOrCreate } from '@tidelog/base';
 import {
   DirectoryId,
   type MetadataRecord,

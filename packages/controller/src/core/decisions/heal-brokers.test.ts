@@ -1,5 +1,5 @@
 import type { TestSettings } from '@tidelog/config/testing';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { Demotion } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';

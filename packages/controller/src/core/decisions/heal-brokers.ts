@@ -7,7 +7,7 @@
  *
  * Each decision does one of these steps, so that the next one is planned on the updated metadata image.
  */
-import { shareStateTopic, transactionTopic } from '@tidelog/core';
+import { shareStateTopic, transactionTopic } from '@tidelog/base';
 import { Demotion, demotionReasons, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext, PeriodicDecision } from '../decision.ts';
 import { planDemotedLeaders, topicsOf } from '../partition-changes.ts';

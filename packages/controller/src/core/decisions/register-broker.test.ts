@@ -1,4 +1,4 @@
-import { randomUuid, SeededRandom } from '@tidelog/core';
+import { randomUuid, SeededRandom } from '@tidelog/base';
 import { imageToRecords, initialRemotePointer } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';

@@ -12,7 +12,7 @@
  * - A partition never spans fewer racks than before.
  * - Concurrent reassignments, including manual ones, are limited to the number of active brokers.
  */
-import { runSteps } from '@tidelog/core';
+import { runSteps } from '@tidelog/base';
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
 import { isBrokerCordoned, takesReplicas } from '../cordoned-directories.ts';
 import type { DecisionContext } from '../decision.ts';

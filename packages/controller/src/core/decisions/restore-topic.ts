@@ -1,5 +1,5 @@
 /** Applies RestoreTopic. The new topic passes the checks of CreateTopics, and its leaders then download its records. */
-import { isInternalTopic, must, runSteps, type Uuid } from '@tidelog/core';
+import { isInternalTopic, must, runSteps, type Uuid } from '@tidelog/base';
 import { LeaderRecoveryState, type MetadataRecord, type TopicImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';

@@ -9,7 +9,7 @@
  * type of a group goes through `GroupType`.
  */
 import type { Settings } from '@tidelog/config';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';

@@ -1,5 +1,5 @@
 /** The events of a rebalance, which are the same for all group protocols. */
-import type { LogEvent } from '@tidelog/core';
+import type { LogEvent } from '@tidelog/base';
 
 interface NamedGroup {
   readonly groupId: string;

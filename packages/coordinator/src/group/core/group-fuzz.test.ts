@@ -2,7 +2,7 @@
  * Fuzz test of both group protocols. It sends requests with invalid IDs, epochs, timeouts and payloads while appends
  * fail and the coordinator fails over. The coordinator must not throw or loop, and must respond to every request.
  */
-import { modelSeeds, SeededRandom } from '@tidelog/core';
+import { modelSeeds, SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { Requester } from '../../runtime/core/step-context.ts';

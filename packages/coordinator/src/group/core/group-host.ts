@@ -3,7 +3,7 @@
  * `GroupCore` creates a `GroupHost`.
  */
 import type { Settings } from '@tidelog/config';
-import type { StateLimit } from '@tidelog/core';
+import type { StateLimit } from '@tidelog/base';
 import type { ExpiryClock } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { SoftDeadlines } from '../../runtime/core/soft-deadlines.ts';

@@ -3,7 +3,7 @@
  * members and offsets have separate limits, so that too many abandoned groups do not keep consumers out of existing
  * ones.
  */
-import { noStateLimit, textBytes, type Millis, type StateLimit } from '@tidelog/core';
+import { noStateLimit, textBytes, type Millis, type StateLimit } from '@tidelog/base';
 import { noCapacity } from '../../runtime/core/no-capacity.ts';
 import { joinError, syncError } from './classic/classic-responses.ts';
 import type { Group } from './group-host.ts';

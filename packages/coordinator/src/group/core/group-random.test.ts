@@ -6,7 +6,7 @@
  *                      fenced members cannot commit; replaying the log reproduces the current state
  *    at the end        the group is stable, and exactly one consumer believes that it owns each partition
  */
-import { modelSeeds } from '@tidelog/core';
+import { modelSeeds } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { commitOffset, type CommitSpec } from '../../testing/classic-members.ts';
 import { ConsumerMembers, type TestConsumer } from '../../testing/consumer-members.ts';

@@ -3,7 +3,7 @@
  * with an int16 version. Offset commits, which can number in the millions, have a faster decoder in
  * offset-record-codec.ts.
  */
-import { Chunks, unpooledCopy } from '@tidelog/core';
+import { Chunks, unpooledCopy } from '@tidelog/base';
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   ConsumerGroupCurrentMemberAssignmentValue,

@@ -2,7 +2,7 @@
  * The records that the group coordinator writes; group-record-codec.ts encodes them in Kafka's format. A null value is
  * a tombstone. Replaying a partition's records in order rebuilds the state of its groups.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { EncodeOf, GroupMetadataValue } from '@tidelog/protocol';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
 import type { AssignedPartitions, Assignment } from './modern/assignment.ts';

@@ -1,6 +1,6 @@
 /** Resolves the settings of a group that are more than the value of one broker key. */
 import { groupConfigValues, type Settings } from '@tidelog/config';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 
 /** The timeouts of a consumer or share group: the broker's settings with the group's dynamic overrides. */

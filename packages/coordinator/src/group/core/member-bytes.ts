@@ -1,5 +1,5 @@
 /** Estimates the memory of group members, for `group_members` in `max.state.bytes`. */
-import { sumOf, textBytes } from '@tidelog/core';
+import { sumOf, textBytes } from '@tidelog/base';
 import type { ClassicProtocol } from './classic/classic-group.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
 

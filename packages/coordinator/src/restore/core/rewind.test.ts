@@ -1,4 +1,4 @@
-import { metadataTopicId as topicId, zeroUuid } from '@tidelog/core';
+import { metadataTopicId as topicId, zeroUuid } from '@tidelog/base';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { encodeGroupRecord } from '../../group/core/group-record-codec.ts';

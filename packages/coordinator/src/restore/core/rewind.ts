@@ -2,7 +2,7 @@
  * Lowers the consumer positions in a restored coordinator log to the restored log ends. A position beyond the end would
  * make the group skip the new records that are written at the lost offsets.
  */
-import { zeroUuid, type Uuid } from '@tidelog/core';
+import { zeroUuid, type Uuid } from '@tidelog/base';
 import type { TopicImage, TopicsImage } from '@tidelog/metadata';
 import { encodeGroupRecord } from '../../group/core/group-record-codec.ts';
 import { OffsetRecordReader, offsetRecordTypes } from '../../group/core/offsets/offset-record-codec.ts';

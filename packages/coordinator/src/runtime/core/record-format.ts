@@ -1,5 +1,5 @@
 /** Kafka's framing of coordinator records: a key starts with its record type, and a value with its version. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import type { Message } from '@tidelog/protocol';
 
 /** Prepends an int16 to a coordinator record's key or value: the record type for a key, the version for a value. */

@@ -3,7 +3,7 @@
  * coordinator's internal topic. It handles inputs (`step`), is rebuilt from the log (`load`) and can be rolled back
  * (`timeline`). The group and transaction coordinators each implement it.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { ErrorCode } from '@tidelog/protocol';
 import type { StepContext } from './step-context.ts';
 import type { Timeline } from './timeline.ts';

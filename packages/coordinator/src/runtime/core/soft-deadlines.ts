@@ -2,7 +2,7 @@
  * Timers that are usually postponed before they fire, such as session timeouts. Postponing a timer only updates a
  * field. The timer stays queued under its earlier deadline and is requeued when that deadline passes.
  */
-import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/core';
+import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/base';
 
 export interface SoftTimer<T> {
   readonly payload: T;

@@ -6,7 +6,7 @@
  *
  *    position   0 ────── committed ────── a ────── b ────── now          revertTo(a) undoes [a, now)
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 
 export class Timeline {
   #undo: (() => void)[] = [];

@@ -1,5 +1,5 @@
 /** Identifies a share-partition: one share group's view of one topic partition. */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 
 export interface SharePartitionKey {
   readonly groupId: string;

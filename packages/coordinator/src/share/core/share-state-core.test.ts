@@ -1,4 +1,4 @@
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';

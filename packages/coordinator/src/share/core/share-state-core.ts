@@ -2,7 +2,7 @@
  * The share coordinator's state machine for one partition of `__share_group_state` (KIP-932). It stores the delivery
  * state that partition leaders write, and fences leaders whose leader epoch or state epoch is stale.
  */
-import { assert, unreachable, type Millis } from '@tidelog/core';
+import { assert, unreachable, type Millis } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';

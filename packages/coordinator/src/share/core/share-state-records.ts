@@ -1,5 +1,5 @@
 /** The records of `__share_group_state`, and their encoding in Kafka's format. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { ShareSnapshotKey, ShareSnapshotValue, ShareUpdateKey, ShareUpdateValue } from '@tidelog/protocol';
 import { decodeValue, keyOf, valueOf } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';

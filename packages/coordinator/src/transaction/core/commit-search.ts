@@ -1,5 +1,5 @@
 /** Searches the records of __transaction_state for the decisions to commit or abort some earlier transactions. */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import type { LoadedRecord } from '../../runtime/core/shard-core.ts';
 import { decodeTransaction } from './transaction-record-codec.ts';
 import { isIdle, type Transaction } from './transaction.ts';

@@ -1,5 +1,5 @@
 /** The inputs of the transaction coordinator's state machine: requests and marker completions. */
-import type { Millis, TopicPartition } from '@tidelog/core';
+import type { Millis, TopicPartition } from '@tidelog/base';
 import type { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../runtime/core/step-context.ts';
 import type { Transaction, TransactionPartitions } from './transaction.ts';

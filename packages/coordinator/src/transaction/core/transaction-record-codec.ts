@@ -1,5 +1,5 @@
 /** Encodes and decodes __transaction_state records in Kafka's format: the transactional ID and its full state. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { TransactionLogKey, TransactionLogValue } from '@tidelog/protocol';
 import { prefixed } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';

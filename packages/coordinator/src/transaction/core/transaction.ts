@@ -9,7 +9,7 @@
  * The highest producer epoch that a client can hold is 32766. Epoch 32767 is used only for fencing, and the next
  * producer gets a new producer ID.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** The transaction states. The index of each state is its code in the log. */
 export const transactionStatuses = [

@@ -7,7 +7,7 @@
  * mistaken for part of the next transaction.
  */
 import type { Settings } from '@tidelog/config';
-import { assert, type LogEvent, type Millis, type StateLimit, type TopicPartition } from '@tidelog/core';
+import { assert, type LogEvent, type Millis, type StateLimit, type TopicPartition } from '@tidelog/base';
 import type { ExpiryClock } from '@tidelog/log';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { noCapacity } from '../../runtime/core/no-capacity.ts';

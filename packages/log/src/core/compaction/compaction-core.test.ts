@@ -1,5 +1,5 @@
 /** Tests the pure compaction logic: the cleanable range, batch and record retention, and rebuilt batches. */
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import { buildBatch, readBatchHeader, recordsOf, recordsPayload, verifyCrc, type BatchHeader } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { defaultLogConfig } from '../log-config.ts';

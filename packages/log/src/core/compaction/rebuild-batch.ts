@@ -3,7 +3,7 @@
  * offsets, sequence, producer, epoch and codec are preserved. Records are copied unchanged unless the batch gets a
  * delete horizon, which replaces the base timestamp that their timestamps are relative to.
  */
-import { crc32c } from '@tidelog/core';
+import { crc32c } from '@tidelog/base';
 import {
   batchHeaderLength,
   readVarlong,

@@ -6,7 +6,7 @@
  *    initial ─handshake─▶ exchanging ─succeeded─▶ authenticated ─handshake─▶ exchanging ─▶ ...
  *                             └─────── failed ───▶ failed
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ApiVersions, ErrorCode, SaslAuthenticate, SaslHandshake } from '@tidelog/protocol';
 
 export interface SaslSessionOptions {

@@ -1,5 +1,5 @@
 import type { ProducerState, TransactionDescription } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 
 /** The transactions that the coordinators report, by transactional ID. */
 export type KnownTransactions = Readonly<Record<string, TransactionDescription>>;

@@ -1,5 +1,5 @@
 /** Decides whether a node can be stopped or removed without making a partition or the quorum unavailable. */
-import { counted } from '@tidelog/core';
+import { counted } from '@tidelog/base';
 
 /** The replicas of a partition, or the voters of the metadata quorum. */
 export interface ReplicaSet {

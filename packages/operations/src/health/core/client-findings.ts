@@ -1,5 +1,5 @@
 /** Diagnoses what delays clients in a working cluster: transactions, consumer groups and quotas. */
-import { counted, transactionTopic } from '@tidelog/core';
+import { counted, transactionTopic } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding } from './causes.ts';
 import { newestReport, type Examination } from './examination.ts';

@@ -1,5 +1,5 @@
 /** Explains why the observer cannot connect to a bootstrap server or use a broker. */
-import { addressText } from '@tidelog/core';
+import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding } from './causes.ts';
 import type { BootstrapServer, Examination } from './examination.ts';

@@ -1,5 +1,5 @@
 /** The ambiguous cases of the health model. The CLI's health-model.integration.test.ts covers real clusters. */
-import { runSteps } from '@tidelog/core';
+import { runSteps } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { finding, redacted } from './causes.ts';
 import { abridged, diagnose, diagnoseNode } from './diagnosis.ts';

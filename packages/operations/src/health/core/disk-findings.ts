@@ -1,5 +1,5 @@
 /** Diagnoses the disks of each node from its pending appends, its write tests and the state of its metadata log. */
-import { bytesText, shellWord } from '@tidelog/core';
+import { bytesText, shellWord } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding } from './causes.ts';
 import { hasQuorum, isClusterWide, newestReport, type Examination } from './examination.ts';

@@ -2,7 +2,7 @@
  * Diagnoses the links between running nodes. A failed link has two ends, so one failure does not show which node is
  * faulty. A node is named as the cause if its links with several other nodes fail, in either direction.
  */
-import { addressText } from '@tidelog/core';
+import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import type { NodeReport } from './node-report.ts';

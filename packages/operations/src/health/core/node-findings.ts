@@ -3,7 +3,7 @@
  * is ambiguous: a closed port can mean a dead broker or a wrong advertised address, and without an active
  * controller the metadata lists a dead broker as unfenced.
  */
-import { addressText } from '@tidelog/core';
+import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding, type Cause } from './causes.ts';
 import { connectRemedy } from './connection-findings.ts';

@@ -1,5 +1,5 @@
 /** Diagnoses partitions, reassignments and replication settings, and relates them to the problems of the nodes. */
-import { counted, offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/core';
+import { counted, offsetsTopic, shareStateTopic, transactionTopic } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding, type Cause } from './causes.ts';
 import { hasQuorum, newestReport, type Examination } from './examination.ts';

@@ -1,5 +1,5 @@
 /** Classifies partitions by the state of their leader and ISR, and by the placement of their replicas. */
-import type { Stepped } from '@tidelog/core';
+import type { Stepped } from '@tidelog/base';
 import type { PartitionSet, PartitionSummary } from './node-report.ts';
 
 interface PartitionReplicas {

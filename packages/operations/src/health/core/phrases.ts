@@ -1,5 +1,5 @@
 /** Formats the durations and lists in findings. */
-import { counted } from '@tidelog/core';
+import { counted } from '@tidelog/base';
 
 export function duration(ms: number): string {
   const seconds = Math.round(Math.abs(ms) / 1000);

@@ -1,5 +1,5 @@
 /** Diagnoses redundancy that is lower than the number of controllers or replicas suggests. */
-import { counted } from '@tidelog/core';
+import { counted } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import type { BrokerPeer, NodeReport } from './node-report.ts';

@@ -1,5 +1,5 @@
 /** Diagnoses share groups and job queues: records that no member consumes, and dead letters that cannot be written. */
-import { counted } from '@tidelog/core';
+import { counted } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import type { NodeReport, QueueReport, SharePartitionReport, UnattendedShareGroup } from './node-report.ts';

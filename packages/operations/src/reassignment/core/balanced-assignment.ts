@@ -1,5 +1,5 @@
 /** Computes the target assignments of a rebalance and of a replication factor change. */
-import { counted, must } from '@tidelog/core';
+import { counted, must } from '@tidelog/base';
 import { place, type Broker, type Demand } from './placement.ts';
 import type { Assignment, BrokerState, PartitionState } from './reassignment-plan.ts';
 

@@ -1,5 +1,5 @@
 /** Detects reassignments that an operator has canceled, so that a run does not start them again. */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import type { ClusterState, PartitionState, ReassignmentPlan } from './reassignment-plan.ts';
 
 export class Cancellations {

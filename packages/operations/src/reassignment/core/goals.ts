@@ -1,5 +1,5 @@
 /** The goals of `brokers rebalance` and `topics alter --replication-factor`. */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import { balancedAssignment, resizedAssignment, unavailableBrokers } from './balanced-assignment.ts';
 import type { Assignment, ClusterState, PartitionState, ReassignmentGoal } from './reassignment-plan.ts';
 

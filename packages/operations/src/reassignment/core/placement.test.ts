@@ -1,4 +1,4 @@
-import { SeededRandom } from '@tidelog/core';
+import { SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { place, type Broker, type Demand } from './placement.ts';
 

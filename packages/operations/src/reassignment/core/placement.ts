@@ -10,7 +10,7 @@
  * replaces one broker of a partition without changing the partition's spread over the racks. Among equally cheap
  * exchanges, a heuristic prefers the one that spreads a topic over more brokers.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 
 export interface Broker {
   readonly id: number;

@@ -1,7 +1,7 @@
 /**
  * Tracks the progress of a plan across snapshots of the cluster, and explains stalls. The caller supplies the time.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { ReassignmentPlan, PartitionState } from './reassignment-plan.ts';
 import { stallReasons, type StallContext } from './stall-reasons.ts';
 

@@ -1,5 +1,5 @@
 /** The types that the reassignment loop shares with its goals: a drain, a rebalance or a replication factor change. */
-import type { TopicPartition } from '@tidelog/core';
+import type { TopicPartition } from '@tidelog/base';
 import type { Broker } from './placement.ts';
 
 export interface Assignment extends TopicPartition {

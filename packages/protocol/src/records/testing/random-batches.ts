@@ -1,5 +1,5 @@
 /** Test helpers that generate seeded random batches, split them into chunks, and corrupt them. */
-import { Chunks, crc32c, type SeededRandom } from '@tidelog/core';
+import { Chunks, crc32c, type SeededRandom } from '@tidelog/base';
 import { type BatchInput, type RecordInput } from '../batch-builder.ts';
 import { crcStart } from '../batch-header.ts';
 

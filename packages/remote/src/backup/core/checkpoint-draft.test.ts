@@ -1,4 +1,4 @@
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { emptyMetadataImage, initialRemotePointer, MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { partitionId } from '../../format/keys.ts';

@@ -1,4 +1,4 @@
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import { initialRemotePointer } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import type { Checkpoint } from '../../format/checkpoint.ts';

@@ -2,7 +2,7 @@
  * Decides which checkpoints have left the history, and which objects no remaining checkpoint can refer to. An object
  * can be garbage only if it was already obsolete at the horizon, so a late deletion does no harm.
  */
-import { unreachable, type Millis } from '@tidelog/core';
+import { unreachable, type Millis } from '@tidelog/base';
 import type { Checkpoint, CheckpointEntry } from '../../format/checkpoint.ts';
 import { originalKey, parseKey, partitionId, type CheckpointName } from '../../format/keys.ts';
 import type { Stamp } from '../../format/stamp.ts';

@@ -1,5 +1,5 @@
 /** The steps, time limits and formats of a round, which the brokers and the active controller must agree on. */
-import { Chunks, transactionTopic, type Millis } from '@tidelog/core';
+import { Chunks, transactionTopic, type Millis } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { array, data, int32, int64 } from '@tidelog/protocol';
 import type { EntryTransaction } from '../../format/checkpoint.ts';

@@ -1,4 +1,4 @@
-import { modelSeeds, SeededRandom } from '@tidelog/core';
+import { modelSeeds, SeededRandom } from '@tidelog/base';
 import type { AclImage } from '@tidelog/metadata';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import { expect, test } from 'vitest';

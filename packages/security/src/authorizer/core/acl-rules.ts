@@ -9,7 +9,7 @@
  * - If no ACL applies, access is denied, unless the resource has no ACLs for any principal and
  *   `allow.everyone.if.no.acl.found` is true.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { AclImage } from '@tidelog/metadata';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import type { Operation, Resource, ResourceType } from '../authorizer.ts';

@@ -2,7 +2,7 @@
  * Tracks usage and computes throttle times for one quota type. Only clients that have a quota are tracked. Because
  * clients choose their own IDs, only the most recently used entries are kept.
  */
-import { TokenBucket, WindowedRate, type Millis, type TokenBucketOptions, type Windows } from '@tidelog/core';
+import { TokenBucket, WindowedRate, type Millis, type TokenBucketOptions, type Windows } from '@tidelog/base';
 import { QuotaResolver, type ClientEntity, type QuotaClient, type ResolvedQuota } from './quota-resolver.ts';
 
 /** The usage of a group of clients that share one quota. */

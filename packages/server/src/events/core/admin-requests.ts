@@ -1,6 +1,6 @@
 /** Decides which requests are administrative changes, and describes them without their secrets. */
 import { ConfigResourceType, isSecretKey } from '@tidelog/config';
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
 import {

@@ -1,4 +1,4 @@
-import { randomUuid, SeededRandom } from '@tidelog/core';
+import { randomUuid, SeededRandom } from '@tidelog/base';
 import {
   emptyMetadataImage,
   MetadataDelta,

@@ -3,7 +3,7 @@
  * includes the cause of the change if the metadata reveals it.
  */
 import { ConfigResourceType, isSecretKey, type ConfigTexts } from '@tidelog/config';
-import { isInternalTopic, type LogEvent } from '@tidelog/core';
+import { isInternalTopic, type LogEvent } from '@tidelog/base';
 import {
   Demotion,
   demotionReasons,

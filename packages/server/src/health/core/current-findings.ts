@@ -1,5 +1,5 @@
 /** Keeps a node whose health reports fail or hang from presenting its last findings as current. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { finding, type Finding } from '@tidelog/operations';
 
 /** A node builds a report at least every five seconds. */

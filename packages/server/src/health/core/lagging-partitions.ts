@@ -3,7 +3,7 @@
  * wait, so a waiting partition is stalled only if its member is not advancing through old records elsewhere.
  */
 import type { GroupLag } from '@tidelog/broker';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { GroupReport } from '@tidelog/operations';
 import type { UnchangedSince } from './unchanged-since.ts';
 

@@ -1,5 +1,5 @@
 /** Remembers which metadata offset a node had applied some time ago. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /** Offsets that are applied within this time share a sample. */
 const sampleMs: Millis = 500;

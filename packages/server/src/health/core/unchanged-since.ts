@@ -1,5 +1,5 @@
 /** Measures how long values have stayed the same across rounds of observations. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 interface Seen {
   readonly value: unknown;

@@ -5,7 +5,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import type { NodeProcess } from '@tidelog/harness';
 
 export class LoopVolume implements Disposable {

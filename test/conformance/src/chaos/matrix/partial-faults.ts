@@ -3,7 +3,7 @@
  * alike. Network faults affect only the links between nodes, so clients still reach the faulty node.
  */
 import { execFileSync } from 'node:child_process';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { NodeProcess } from '@tidelog/harness';
 import { brokerPort, controllerPort, type NamespaceLinks } from '../namespace-links.ts';
 import type { LoopVolume } from './loop-volume.ts';

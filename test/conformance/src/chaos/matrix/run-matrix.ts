@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { replicationSettings } from '@tidelog/config';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import {
   apacheKafka,
   kafkaVersion,

@@ -10,7 +10,7 @@
  * commit is still allowed, because the generation stays valid until the member rejoins or its rebalance timeout
  * expires.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { Violation } from '../../violation.ts';
 import { rebalanceTimeoutMs } from '../group-settings.ts';
 import { nameOfMember, type GroupMember } from './group-member.ts';

@@ -2,7 +2,7 @@
  * Records the requests and responses of one group's consumers and passes them to the invariant checks. Each check uses
  * the state at the time when the request was sent.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Exempt } from '../../oracle/exemptions.ts';
 import { CommittedOffsets, type CommitAttempt } from './committed-offsets.ts';

@@ -7,7 +7,7 @@
  * member epoch, the coordinator treats it as new. The check therefore counts any partition missing from such a
  * heartbeat as revoked.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { Exempt } from '../../oracle/exemptions.ts';
 import { Violation } from '../../violation.ts';
 import { rebalanceTimeoutMs, sessionTimeoutMs } from '../group-settings.ts';

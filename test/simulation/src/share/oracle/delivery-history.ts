@@ -5,7 +5,7 @@
  *  - The delivery count never exceeds the group's limit, and a confirmed release is counted.
  *  - Every record is eventually accepted or written to the dead-letter topic.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { Violation } from '../../violation.ts';
 import { taskDeliveryLimit } from '../share-settings.ts';

@@ -1,5 +1,5 @@
 /** The final check of the tasks topic: every committed record was accepted or has a dead letter with its value. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { readControlRecord, recordsOf, type Record } from '@tidelog/protocol';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { batchesIn } from '../../oracle/final-check.ts';

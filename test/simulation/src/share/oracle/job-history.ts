@@ -4,7 +4,7 @@
  * it is canceled. An unfinished ID and an occurrence of a schedule each have one job.
  */
 import type { Job } from '@tidelog/client';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { Violation } from '../../violation.ts';
 import { jobAttempts, scheduleId } from '../share-settings.ts';

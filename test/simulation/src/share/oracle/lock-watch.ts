@@ -5,7 +5,7 @@
  * however, that the session still existed when the request was sent. A lock was therefore certainly held from its
  * delivery until the last such request, unless it expired or was acknowledged earlier.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { Violation } from '../../violation.ts';
 import { lockDurationMs } from '../share-settings.ts';
 import { entryOf } from './entry-of.ts';

@@ -3,7 +3,7 @@
  * that the invariant checks use. The checks therefore depend only on the protocol, not on the leader's internal state.
  */
 import type { RequestListener } from '@tidelog/client';
-import { must, type Millis, type Uuid } from '@tidelog/core';
+import { must, type Millis, type Uuid } from '@tidelog/base';
 import {
   batchesOf,
   ErrorCode,

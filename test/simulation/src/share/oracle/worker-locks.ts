@@ -1,6 +1,6 @@
 /** Checks that a queue worker loses no job within `lockMs` of a confirmed renewal, whatever happens to the leader. */
 import type { RequestListener } from '@tidelog/client';
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { ErrorCode, FetchJobs, type RequestOf, type ResponseOf } from '@tidelog/protocol';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { Violation } from '../../violation.ts';

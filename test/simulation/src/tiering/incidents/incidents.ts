@@ -5,13 +5,13 @@
  */
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
 import { PartitionMarkers } from '@tidelog/coordinator';
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis } from '@tidelog/base';
 import { acceptLoss } from '@tidelog/operations';
 import { ErrorCode, RestoreTopic } from '@tidelog/protocol';
 import { CheckpointWriter, partitionId, verifyBackup } from '@tidelog/remote';
 import type { SimNode } from '../../cluster/sim-node.ts';
 import { pick } from '../../faults/fault.ts';
-import { wrap } from '../../mutating.ts';
+import { wrap } from '../../mutations/mutating.ts';
 import { Violation } from '../../violation.ts';
 import type { Volume } from '../../world/sim-disk.ts';
 import { epochMs } from '../../world/sim-timers.ts';

@@ -1,8 +1,8 @@
 /** A controller's upload of a checkpoint reaches the bucket after its successor has written the next one. */
-import { must, SeededRandom } from '@tidelog/core';
+import { must, SeededRandom } from '@tidelog/base';
 import { listCheckpoints, ReliableBucket, verifyBackup, type Verification } from '@tidelog/remote';
 import { expect, onTestFinished, test } from 'vitest';
-import { wrap } from '../../mutating.ts';
+import { wrap } from '../../mutations/mutating.ts';
 import { pickIncidentSettings, startSite } from './run-incidents.ts';
 import { Site } from './site.ts';
 

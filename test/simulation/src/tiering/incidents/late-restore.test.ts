@@ -1,6 +1,6 @@
 /** The operator restores long after the incident. */
 import { routeTo } from '@tidelog/client';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { MetadataDelta } from '@tidelog/metadata';
 import { RestoreTopic } from '@tidelog/protocol';
 import { deletedTopics, listCheckpoints } from '@tidelog/remote';

@@ -1,6 +1,6 @@
 /** Finds the decisions to commit that an incident destroys, by reading the disks before and after it. */
 import { decodeTransaction } from '@tidelog/coordinator';
-import { Chunks, must, transactionTopic } from '@tidelog/core';
+import { Chunks, must, transactionTopic } from '@tidelog/base';
 import { recordsOf, verifyCrc } from '@tidelog/protocol';
 import { partitionId } from '@tidelog/remote';
 import type { SimNode } from '../../cluster/sim-node.ts';

@@ -1,4 +1,4 @@
-import { must, SeededRandom } from '@tidelog/core';
+import { must, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { pickIncidentSettings, startSite } from './run-incidents.ts';
 import { Site } from './site.ts';

@@ -3,7 +3,7 @@
  * requires only those that were acknowledged before the backup checkpoint. It sees the cluster as a client does.
  */
 import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
-import { coordinatorPartition, must, type Millis } from '@tidelog/core';
+import { coordinatorPartition, must, type Millis } from '@tidelog/base';
 import { ErrorCode, OffsetCommit } from '@tidelog/protocol';
 import { Violation } from '../../violation.ts';
 import type { Application } from '../../workload/application.ts';

@@ -3,7 +3,7 @@
  *
  *   load ─▶ incident ─▶ recovery ─▶ compare the content with the guarantee ─▶ verify the backup ─▶ load ─▶ ...
  */
-import { must, SeededRandom } from '@tidelog/core';
+import { must, SeededRandom } from '@tidelog/base';
 import { verifyBackup } from '@tidelog/remote';
 import { pickSettings, withoutOptionalFeatures, type ClusterSettings } from '../../cluster/settings.ts';
 import { pick } from '../../faults/fault.ts';

@@ -1,6 +1,6 @@
 /** One bucket and the clusters that use it, with the actions of their operator. The clusters advance in lockstep. */
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
-import { must, silentLogger, transactionTopic, type Millis, type SeededRandom } from '@tidelog/core';
+import { must, silentLogger, transactionTopic, type Millis, type SeededRandom } from '@tidelog/base';
 import { PromoteCluster } from '@tidelog/protocol';
 import { MemoryBucket, type Checkpoint } from '@tidelog/remote';
 import { restoreCluster, type RestoredCluster } from '@tidelog/server';

@@ -1,8 +1,8 @@
 /** The copy quota or a hung request delays some uploads for longer than a round of the backup may take. */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { listCheckpoints, ReliableBucket, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test } from 'vitest';
-import { wrap } from '../../mutating.ts';
+import { wrap } from '../../mutations/mutating.ts';
 import { leadersOf } from '../disaster.ts';
 import { startSingleNode } from './run-incidents.ts';
 import type { Site } from './site.ts';

@@ -5,7 +5,7 @@
  * A checkpoint's time is a reading of one controller's wall clock, which may be wrong and may jump. This class converts
  * it to virtual time.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { parseKey } from '@tidelog/remote';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { partitionKey } from '../../oracle/partition-key.ts';

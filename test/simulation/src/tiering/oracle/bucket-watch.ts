@@ -8,7 +8,7 @@
  *
  * The checks that read the store are asynchronous, but they complete before the next simulated event.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { hasRemoteData, sameRemotePointer, type MetadataImage, type RemotePointer } from '@tidelog/metadata';
 import { parseKey, type RemotePartition, type RemoteSegment } from '@tidelog/remote';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';

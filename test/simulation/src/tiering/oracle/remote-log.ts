@@ -1,5 +1,5 @@
 /** Reads the remote part of a log straight from the object store, for the checks that compare whole logs. */
-import { BucketError, type Bucket } from '@tidelog/core';
+import { BucketError, type Bucket } from '@tidelog/base';
 import type { AbortedTransaction, PartitionLog } from '@tidelog/log';
 import { batchesOf, type BatchHeader, type BatchSlice } from '@tidelog/protocol';
 import { Manifests, readFooter, readSegment, type RemoteSegment } from '@tidelog/remote';

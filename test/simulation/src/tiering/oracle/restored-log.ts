@@ -5,7 +5,7 @@
  *  - It has no record that the original log does not have at the same offset, and no open transaction.
  */
 import type { Replica } from '@tidelog/broker';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { readControlRecord, recordsOf } from '@tidelog/protocol';
 import { partitionId, type Checkpoint } from '@tidelog/remote';
 import { isCompactedTopic } from '../../cluster/settings.ts';

@@ -7,7 +7,7 @@
  *  - A committed record is missing only if a later one has its key, or if it is a tombstone that has expired.
  *  - A key does not have a value again after its tombstone has been removed.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { Violation } from '../../violation.ts';
 
 export interface KeyedRecord {

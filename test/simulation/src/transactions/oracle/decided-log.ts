@@ -3,7 +3,7 @@
  * what the clients observed: each transaction is atomic, no committed transaction is lost, and the copies match their
  * sources.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { readControlRecord, recordsOf } from '@tidelog/protocol';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { batchesIn } from '../../oracle/final-check.ts';

@@ -3,7 +3,7 @@
  * longer than the transaction timeout plus the time needed to abort it.
  */
 import type { Replica } from '@tidelog/broker';
-import { offsetsTopic, type Millis } from '@tidelog/core';
+import { offsetsTopic, type Millis } from '@tidelog/base';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { Violation } from '../../violation.ts';
 import { copiesTopic, ledgerTopic, maxBlockedMs, tableTopic, windowTopic } from '../transaction-settings.ts';

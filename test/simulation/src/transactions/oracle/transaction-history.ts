@@ -3,7 +3,7 @@
  * open or aborted record is read, all consumers read the same records, each producer's records stay in order, and no
  * zombie producer commits.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { Violation } from '../../violation.ts';
 import { copiesTopic } from '../transaction-settings.ts';

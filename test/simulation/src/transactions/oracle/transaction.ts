@@ -1,5 +1,5 @@
 /** The state that the invariant checks keep for each transaction and for the process that runs it. */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 
 /**
  * A transaction's state as its application knows it. `ending` means that it requested a commit whose result is unknown,

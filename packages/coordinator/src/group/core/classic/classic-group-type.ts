@@ -1,5 +1,5 @@
 /** Classic groups as a `GroupType`. */
-import { textBytes } from '@tidelog/core';
+import { textBytes } from '@tidelog/base';
 import { assignmentIn } from '../consumer/embedded-protocol.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { GroupType } from '../group-type.ts';

@@ -11,7 +11,7 @@
  * This state is kept in memory. Only the result of a rebalance is written to the log (`ClassicGroupValue`). This class
  * keeps its fields consistent with each other, and classic-rebalance.ts decides when transitions happen.
  */
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { OnDue } from '../group-timers.ts';

@@ -1,5 +1,5 @@
 /** Creates, replays and deletes the classic groups of one `__consumer_offsets` partition. */
-import { unpooledCopy } from '@tidelog/core';
+import { unpooledCopy } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { GroupHost } from '../group-host.ts';

@@ -3,7 +3,7 @@
  * rejoins with its instance ID replaces the previous member, without a rebalance if nothing changed (KIP-345).
  * Responses are delayed until the join phase ends.
  */
-import { unpooledCopy } from '@tidelog/core';
+import { unpooledCopy } from '@tidelog/base';
 import { checkNameLength, ErrorCode, type JoinGroup, type Rejection, type RequestOf } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import { memberEvent } from '../group-events.ts';

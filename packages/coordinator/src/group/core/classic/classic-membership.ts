@@ -1,5 +1,5 @@
 /** Handles SyncGroup, Heartbeat and LeaveGroup for classic groups. */
-import { unpooledCopy } from '@tidelog/core';
+import { unpooledCopy } from '@tidelog/base';
 import {
   ErrorCode,
   type Heartbeat,

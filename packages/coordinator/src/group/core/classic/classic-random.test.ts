@@ -7,7 +7,7 @@
  *                      commit; replaying the log reproduces the current state
  *    at the end        the group is stable, and exactly one consumer believes that it owns each partition
  */
-import { modelSeeds } from '@tidelog/core';
+import { modelSeeds } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { ClassicMembers } from '../../../testing/classic-members.ts';

@@ -1,5 +1,5 @@
 /** The input and the result of a server-side partition assignor (KIP-848). */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { Assignment } from '../modern/assignment.ts';
 
 export interface AssignorMember {

@@ -3,7 +3,7 @@
  * change, computes the target assignment for that epoch, and reconciles members toward it. Every change is written as a
  * record.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import { memberEvent, rebalanceEvent } from '../group-events.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { TopicFilter } from '../group-inputs.ts';

@@ -5,7 +5,7 @@
  * Invariant: `owners` maps every partition that is assigned or pending revocation to its member, so a partition never
  * has two owners. All persistent fields change only by replaying records through the timeline.
  */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import type { CurrentAssignment, ResolvedRegex } from '../group-records.ts';

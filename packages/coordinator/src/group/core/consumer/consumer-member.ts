@@ -1,5 +1,5 @@
 /** The immutable state of a consumer group member (KIP-848): its subscription and its current assignment. */
-import { sameList } from '@tidelog/core';
+import { sameList } from '@tidelog/base';
 import { nothingAssigned, type AssignedPartitions } from '../modern/assignment.ts';
 import { joinEpoch, MemberState, type ModernMember } from '../modern/modern-member.ts';
 

@@ -1,4 +1,4 @@
-import { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/base';
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,

@@ -1,5 +1,5 @@
 /** The `range` assignor. For each topic, it assigns a contiguous range of partitions to every subscribed member. */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { AssignorInput, AssignorMember, TargetAssignment } from './assignor-types.ts';
 
 export function assignRange({ members, topics }: AssignorInput): TargetAssignment {

@@ -1,5 +1,5 @@
 /** Builds the assignor input from the metadata of a group's subscribed topics. */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { MetadataImage, TopicImage } from '@tidelog/metadata';
 import type { AssignorInput, AssignorMember, AssignorTopic } from './assignor-types.ts';
 import type { ConsumerGroup } from './consumer-group.ts';

@@ -6,7 +6,7 @@
  * shares may be impossible, so partitions move from the most to the least loaded members until no single move improves
  * the balance.
  */
-import { getOrCreate, type Uuid } from '@tidelog/core';
+import { getOrCreate, type Uuid } from '@tidelog/base';
 import type { AssignorInput, AssignorMember, AssignorTopic, TargetAssignment } from './assignor-types.ts';
 
 interface Load {

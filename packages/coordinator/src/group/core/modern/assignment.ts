@@ -2,7 +2,7 @@
  * Immutable partition assignments, keyed by topic ID. A member's current assignment also records the member epoch at
  * which each partition was assigned.
  */
-import { getOrCreate, type Uuid } from '@tidelog/core';
+import { getOrCreate, type Uuid } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 
 /** Partition indexes by topic ID. It never contains an empty set. */

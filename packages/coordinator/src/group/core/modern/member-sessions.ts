@@ -2,7 +2,7 @@
  * The session timers of the members of consumer groups and share groups. Invariant: outside a step, every member has a
  * running timer, so a member that stops sending heartbeats is always removed.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis } from '@tidelog/base';
 import { memberEvent } from '../group-events.ts';
 import type { GroupHost, ModernGroups } from '../group-host.ts';
 import type { GroupContext } from '../group-timers.ts';

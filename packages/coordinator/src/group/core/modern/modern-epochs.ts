@@ -2,7 +2,7 @@
  * Writes the records that advance the epochs of a consumer group or share group, and asserts the invariants that
  * `ModernGroup` states. The two types differ only in their record formats and assignors.
  */
-import { assert } from '@tidelog/core';
+import { assert } from '@tidelog/base';
 import { rebalancedEvent, rebalanceEvent } from '../group-events.ts';
 import type { GroupHost, ModernGroups } from '../group-host.ts';
 import type { GroupRecord } from '../group-records.ts';

@@ -12,7 +12,7 @@
  * Each pass over all groups is spread over several event loop iterations, so that a million offsets do not block the
  * event loop.
  */
-import { zeroUuid, type Millis } from '@tidelog/core';
+import { zeroUuid, type Millis } from '@tidelog/base';
 import { RemoteOwnerState } from '@tidelog/metadata';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { GroupHost } from '../group-host.ts';

@@ -7,7 +7,7 @@
  *    value  version i16 | offset i64 | leaderEpoch i32 (v3) | metadata | commitTimestamp i64 | expireTimestamp i64 (v1)
  *           metadata is i16+bytes, or uvarint(n+1)+bytes from v4. v4 ends in tagged fields; tag 0 is the topic ID
  */
-import { Chunks, zeroUuid } from '@tidelog/core';
+import { Chunks, zeroUuid } from '@tidelog/base';
 import { OffsetCommitKey, OffsetCommitValue } from '@tidelog/protocol';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
 

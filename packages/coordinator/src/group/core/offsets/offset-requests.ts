@@ -3,7 +3,7 @@
  * written. A fetch waits until earlier commits are replicated, so that a client never sees an offset that a failover
  * could lose.
  */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid } from '@tidelog/base';
 import {
   ErrorCode,
   maxStringBytes,

@@ -4,7 +4,7 @@
  *
  * All persistent fields change only by replaying records through the timeline.
  */
-import type { Millis, Uuid } from '@tidelog/core';
+import type { Millis, Uuid } from '@tidelog/base';
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import { assignmentOf, noAssignment, type Assignment } from '../modern/assignment.ts';
 import { ModernGroup } from '../modern/modern-group.ts';

@@ -1,5 +1,5 @@
 import { type TestSettings } from '@tidelog/config/testing';
-import { must } from '@tidelog/core';
+import { must } from '@tidelog/base';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { ClassicMembers, commitOffset } from '../../../testing/classic-members.ts';

@@ -1,5 +1,5 @@
 /** Creates, replays, describes and deletes the share groups of one `__consumer_offsets` partition. */
-import { assert, getOrCreate, must } from '@tidelog/core';
+import { assert, getOrCreate, must } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, type ResponseInputOf, type ShareGroupDescribe } from '@tidelog/protocol';
 import type { GroupHost } from '../group-host.ts';

@@ -2,7 +2,7 @@
  * Handles ShareGroupHeartbeat (KIP-932) and the members' sessions. A member joins with epoch 0 and leaves with -1.
  * A heartbeat that changes nothing writes no records.
  */
-import { must, sameList, type Millis } from '@tidelog/core';
+import { must, sameList, type Millis } from '@tidelog/base';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { memberEvent } from '../group-events.ts';
 import type { GroupHost } from '../group-host.ts';

@@ -1,5 +1,5 @@
 /** The inputs of the group coordinator that exist only for share groups. */
-import type { Uuid } from '@tidelog/core';
+import type { Uuid } from '@tidelog/base';
 import type { RequestOf, ShareGroupHeartbeat } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { ClientIdentity } from '../classic/classic-join.ts';

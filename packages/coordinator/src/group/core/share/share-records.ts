@@ -1,5 +1,5 @@
 /** The `__consumer_offsets` records of share groups, and their encoding in Kafka's format. Null is a tombstone. */
-import { Chunks, must } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/base';
 import {
   ShareGroupCurrentMemberAssignmentKey,
   ShareGroupCurrentMemberAssignmentValue,

@@ -8,7 +8,7 @@
  *
  * Every plan includes the deletions that earlier ones left unfinished, for example because of a failover.
  */
-import { unreachable, type Uuid } from '@tidelog/core';
+import { unreachable, type Uuid } from '@tidelog/base';
 import type { TopicImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { GroupHost } from '../group-host.ts';

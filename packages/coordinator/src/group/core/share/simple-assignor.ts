@@ -3,7 +3,7 @@
  * partition has a member, every member has a partition, and the members' partition counts differ by at most one.
  * Subject to that, members keep their previous partitions.
  */
-import { getOrCreate, type Uuid } from '@tidelog/core';
+import { getOrCreate, type Uuid } from '@tidelog/base';
 import { noAssignment, type Assignment } from '../modern/assignment.ts';
 
 export const simpleAssignorName = 'simple';

@@ -1,0 +1,100 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { DiskQueues } from './node-disk-queue.ts';
+import { realTime } from './node-real-time.ts';
+import type { DiskPriority } from '../world/world.ts';
+
+function poolOf(threads: number, directories: readonly string[]) {
+  const queues = new DiskQueues(threads);
+  const latencies: number[] = [];
+  const disks = directories.map((directory) => queues.isolate(directory, (ms) => latencies.push(ms)));
+  /** Submits 100 operations. Returns the `finish` callbacks of those that have started, which grows over time. */
+  const flood = (path: string, priority: DiskPriority = 'normal'): (() => void)[] => {
+    const started: (() => void)[] = [];
+    for (let i = 0; i < 100; i++) queues.submit(path, priority, (finish) => started.push(finish));
+    return started;
+  };
+  return { queues, disks, latencies, flood };
+}
+
+test('each hung disk leaves half of the free threads to the others and to the metadata log', () => {
+  const { flood } = poolOf(16, ['/a', '/a/metadata-0', '/ab/']);
+  expect(flood('/a/t-0/0.log')).toHaveLength(8);
+  expect(flood('/ab')).toHaveLength(4);
+  expect(flood('/a/metadata-0/0.log')).toHaveLength(2);
+  expect(flood('/elsewhere')).toHaveLength(1);
+});
+
+test.each([4, 16])("low-priority reads leave half of a disk's share of %i threads", (threads) => {
+  const { flood } = poolOf(threads, ['/a']);
+  expect(flood('/a/old.log', 'low')).toHaveLength(threads / 4);
+  expect(flood('/a/new.log')).toHaveLength(threads / 4);
+});
+
+test.each([1, 4, 16])('with %i threads, every operation runs and is measured, even after the close', (threads) => {
+  const { disks, latencies, flood } = poolOf(threads, ['/a', '/b']);
+  flood('/b');
+  const floods = [flood('/a', 'low'), flood('/a')];
+  expect(disks[0]?.pendingOperations()).toBe(200);
+  expect(disks[0]?.oldestOperationMs()).toBeGreaterThan(0);
+  disks[0]?.close();
+  while (floods.some((started) => started.length > 0)) for (const started of floods) started.shift()?.();
+  expect(latencies).toHaveLength(200);
+  expect([disks[0]?.pendingOperations(), disks[0]?.oldestOperationMs()]).toEqual([0, 0]);
+});
+
+/** Stops the clock. Returns a function that runs event loop iterations of the given duration, each with its timers. */
+function manualEventLoop(): (iterations: number, eachMs: number) => void {
+  let now = 0;
+  const due: (() => void)[] = [];
+  const clock = vi.spyOn(realTime, 'monotonic').mockImplementation(() => now);
+  const timers = vi.spyOn(realTime, 'after').mockImplementation((_, callback) => {
+    due.push(callback);
+    return { cancel: () => undefined, unref: () => undefined };
+  });
+  onTestFinished(() => [clock, timers].forEach((spy) => spy.mockRestore()));
+  return (iterations, eachMs) => {
+    for (let i = 0; i < iterations; i++) {
+      now += eachMs;
+      for (const callback of due.splice(0)) callback();
+    }
+  };
+}
+
+test('a congested disk runs one low-priority read at a time, but one pause is not congestion', () => {
+  const run = manualEventLoop();
+  const reads = poolOf(16, ['/a']).flood('/a/old.log', 'low');
+  for (const expected of [4, 1]) {
+    run(5, 50);
+    for (const finish of reads.splice(0)) finish();
+    expect(reads).toHaveLength(expected);
+  }
+});
+
+test.each([
+  { cause: 'a busy event loop', iterations: 1, eachMs: 1000, concurrency: 4, maxStallMs: 0 },
+  { cause: 'a throttled disk', iterations: 2, eachMs: 50, concurrency: 4, maxStallMs: Infinity },
+  { cause: 'a slow disk', iterations: 20, eachMs: 50, concurrency: 1, maxStallMs: Infinity },
+])('delayed operations are attributed to their cause: $cause', ({ iterations, eachMs, ...expected }) => {
+  const run = manualEventLoop();
+  const { queues, flood } = poolOf(16, ['/a']);
+  const reads = flood('/a/old.log', 'low');
+  for (let round = 0; round < 10; round++) {
+    run(iterations, eachMs);
+    for (const finish of reads.splice(0)) finish();
+  }
+  expect([reads.length, queues.maxStallMs('/a')]).toEqual([expected.concurrency, expected.maxStallMs]);
+});
+
+test('one hung operation is a stall even if a queue of others completes promptly', () => {
+  const run = manualEventLoop();
+  const { queues, flood } = poolOf(4, ['/a']);
+  const writes = flood('/a/new.log');
+  const stallAfterOneSecond = ({ hung }: { hung: number }): number => {
+    for (let round = 0; round < 20; round++) {
+      run(1, 50);
+      for (const finish of writes.splice(hung)) finish();
+    }
+    return queues.maxStallMs('/a');
+  };
+  expect([0, 1, 1].map((hung) => stallAfterOneSecond({ hung }))).toEqual([0, 900, 1900]);
+});

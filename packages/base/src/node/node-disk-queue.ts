@@ -1,0 +1,167 @@
+/**
+ * Shares the thread pool between disks, and measures each disk.
+ *
+ * An operation on a hung disk never returns its thread, so each disk has a queue in front of the pool. A disk starts an
+ * operation only if it holds fewer threads than are free. The first hung disk therefore takes half of the pool, the
+ * second a quarter, and so on. Low-priority operations get half of their disk's share.
+ *
+ * A congested disk runs one low-priority operation at a time. Appends can wait for the file system's journal, and the
+ * journal waits behind every read that is already in the device's queue.
+ *
+ * The clock cannot show that an operation is slow, because its completion also waits for the event loop. Each queue
+ * therefore counts the periodic checks that an operation outlasts. The event loop delivers completions between any two
+ * checks, however late they are. No checks run while the disk is idle.
+ */
+import { resolve, sep } from 'node:path';
+import { realTime } from './node-real-time.ts';
+import type { DiskPriority, IsolatedDisk, Millis } from '../world/world.ts';
+
+/** Starts an operation in the thread pool. It must call `finish` exactly once and must not throw. */
+type Start = (finish: () => void) => void;
+
+const checkIntervalMs: Millis = 50;
+/** An operation that outlasts this many checks is slow. */
+const slowChecks = 4;
+/** Two slow operations within this time mark their disk as congested for the same time. */
+const congestionMs: Millis = 10_000;
+
+interface Waiting {
+  readonly start: Start;
+  readonly ordinal: number;
+}
+
+interface Queue {
+  readonly prefix: string;
+  readonly onCompleted: (latencyMs: Millis) => void;
+  readonly waiting: Record<DiskPriority, Waiting[]>;
+  /** The operations that hold a thread, oldest first. */
+  readonly running: Set<{ readonly since: Millis; checks: number }>;
+  runningLow: number;
+  /** The consecutive checks that found the disk busy, but not delayed. Undefined while no checks run. */
+  promptChecks?: number | undefined;
+  /** The latest time at which `isKeepingUp` was true. */
+  keptUpAt: Millis;
+  slowAt: Millis;
+  congestedUntil: Millis;
+}
+
+export class DiskQueues {
+  readonly #threads: number;
+  /** Longest prefix first, so that a nested directory has its own queue. */
+  #queues: Queue[] = [];
+  /** For all other paths, such as a file bucket on a network volume. */
+  readonly #elsewhere = newQueue('', () => undefined);
+  #running = 0;
+  #nextOrdinal = 0;
+
+  constructor(threads: number) {
+    this.#threads = threads;
+  }
+
+  /** See `Disk.isolate`. */
+  isolate(directory: string, onCompleted: (latencyMs: Millis) => void): IsolatedDisk {
+    const queue = newQueue(prefixOf(directory), onCompleted);
+    const { waiting } = queue;
+    this.#queues = [queue, ...this.#queues].toSorted((a, b) => b.prefix.length - a.prefix.length);
+    return {
+      pendingOperations: () => queue.running.size + waiting.normal.length + waiting.low.length,
+      oldestOperationMs: () => {
+        const [oldest] = queue.running;
+        return oldest === undefined ? 0 : realTime.monotonic() - oldest.since;
+      },
+      close: () => void (this.#queues = this.#queues.filter((one) => one !== queue)),
+    };
+  }
+
+  /** See `Disk.maxStallMs`. */
+  maxStallMs(path: string): Millis {
+    const queue = this.#queueOf(path);
+    return isKeepingUp(queue) ? 0 : realTime.monotonic() - queue.keptUpAt;
+  }
+
+  /** Starts an operation when its disk may use a thread. */
+  submit(path: string, priority: DiskPriority, start: Start): void {
+    const queue = this.#queueOf(path);
+    queue.waiting[priority].push({ start, ordinal: this.#nextOrdinal++ });
+    if (queue.promptChecks === undefined) scheduleCheck(queue, 0);
+    this.#startWaiting(queue);
+  }
+
+  #queueOf(path: string): Queue {
+    const prefix = prefixOf(path);
+    return this.#queues.find((one) => prefix.startsWith(one.prefix)) ?? this.#elsewhere;
+  }
+
+  /** A disk may always run one operation, so the completions of its own operations suffice to drain its queue. */
+  #startWaiting(queue: Queue): void {
+    const { waiting, running } = queue;
+    while (running.size < Math.max(1, this.#threads - this.#running)) {
+      const mayStartLow =
+        queue.runningLow === 0 ||
+        (3 * queue.runningLow < this.#threads - this.#running && realTime.monotonic() >= queue.congestedUntil);
+      const low = mayStartLow ? waiting.low[0] : undefined;
+      const isLow = low !== undefined && low.ordinal < (waiting.normal[0]?.ordinal ?? Infinity);
+      const next = (isLow ? waiting.low : waiting.normal).shift();
+      if (next === undefined) return;
+      const operation = { since: realTime.monotonic(), checks: 0 };
+      running.add(operation);
+      queue.runningLow += Number(isLow);
+      this.#running++;
+      next.start(() => {
+        running.delete(operation);
+        queue.runningLow -= Number(isLow);
+        this.#running--;
+        const now = realTime.monotonic();
+        if (operation.checks >= slowChecks) onSlowOperation(queue, operation.since, now);
+        queue.onCompleted(now - operation.since);
+        this.#startWaiting(queue);
+      });
+    }
+  }
+}
+
+function scheduleCheck(queue: Queue, promptChecks: number): void {
+  queue.promptChecks = promptChecks;
+  realTime.after(checkIntervalMs, () => check(queue)).unref();
+}
+
+function check(queue: Queue): void {
+  const { running, promptChecks = 0 } = queue;
+  if (isKeepingUp(queue)) queue.keptUpAt = realTime.monotonic();
+  for (const operation of running) operation.checks++;
+  // A throttled disk delays most operations a little, instead of a few for long.
+  const isThrottled = 2 * [...running].filter(({ checks }) => checks > 1).length >= running.size;
+  const [oldest] = running;
+  if (oldest === undefined) queue.promptChecks = undefined;
+  else scheduleCheck(queue, oldest.checks < slowChecks && !isThrottled ? promptChecks + 1 : 0);
+}
+
+/** True if the disk has been busy for longer than a slow operation takes, without such a delay. */
+function isKeepingUp({ promptChecks = 0 }: Queue): boolean {
+  return promptChecks > slowChecks;
+}
+
+/** Overlapping operations count as one, because a single pause of the device delays all of them. */
+function onSlowOperation(queue: Queue, since: Millis, now: Millis): void {
+  if (since < queue.slowAt) return;
+  if (since - queue.slowAt < congestionMs) queue.congestedUntil = now + congestionMs;
+  queue.slowAt = now;
+}
+
+function newQueue(prefix: string, onCompleted: Queue['onCompleted']): Queue {
+  return {
+    prefix,
+    onCompleted,
+    waiting: { normal: [], low: [] },
+    running: new Set(),
+    runningLow: 0,
+    keptUpAt: -Infinity,
+    slowAt: -Infinity,
+    congestedUntil: 0,
+  };
+}
+
+function prefixOf(path: string): string {
+  const absolute = resolve(path);
+  return absolute.endsWith(sep) ? absolute : absolute + sep;
+}

@@ -1,0 +1,25 @@
+/** Checks that the invariants detect each deliberately injected bug (mutation). */
+import { exemptions } from '../oracle/exemptions.ts';
+import { expect, test } from 'vitest';
+import { selectedForTests } from './mutating.ts';
+import { detect } from './mutation-search.ts';
+import { testedMutations } from './mutations.ts';
+import { runSeed } from '../run-seed.ts';
+import { incidentMutations } from '../tiering/incidents/incident-mutations.ts';
+import { tieringMutations } from '../tiering/tiering-mutations.ts';
+
+const mutations = selectedForTests(testedMutations);
+
+test.each(mutations)('detects the mutation: $name', { timeout: 600_000 }, async (mutation) => {
+  const detection = await detect(mutation);
+  const without = { ...mutation, apply: () => () => undefined };
+  // Without the mutation, the same faults must cause no violation.
+  const { violation, state } = await runSeed({ ...detection, mutation: without });
+  expect(violation, state).toBeUndefined();
+});
+
+test.each(exemptions)('a mutation is detected despite the exemption: %s', (exemption) => {
+  expect([...mutations, ...tieringMutations, ...incidentMutations].flatMap(({ despite = [] }) => despite)).toContain(
+    exemption,
+  );
+});
