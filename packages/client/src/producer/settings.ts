@@ -15,6 +15,8 @@ export interface ProducerSettings extends AccumulatorSettings {
   readonly allowAutoTopicCreation: boolean;
   readonly transactionalId: string | null;
   readonly transactionTimeoutMs: Millis;
+  readonly deliveryTimeoutMs: Millis;
+  readonly retryTimeoutMs: Millis | undefined;
   readonly closeTimeoutMs: Millis;
   readonly partitioner: Partitioner | undefined;
   readonly headers: (() => HeadersInput) | undefined;

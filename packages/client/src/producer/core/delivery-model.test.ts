@@ -6,8 +6,9 @@
 import { SeededRandom } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { Accumulator, type PlannedRequest, type Sendable } from './accumulator.ts';
-import { PartitionQueue } from './partition-queue.ts';
+import { Accumulator, type PlannedRequest } from './accumulator.ts';
+import { deliveryTimeout } from './batch-timeout.ts';
+import { PartitionQueue, type Sendable } from './partition-queue.ts';
 import { produceOutcome, splitBatch } from './produce-retries.ts';
 
 interface Taken {
@@ -71,12 +72,10 @@ const textsOf = (records: Buffer): string[] => records.toString('latin1').match(
 function run(seed: number, { losesRecords = false, failsSingleBatches = false }): void {
   const random = new SeededRandom(seed);
   const settings = { codec: 'none', batchBytes: 300, lingerMs: 3, maxRequestBytes: 1000, maxInFlight: 5 } as const;
-  const accumulator = new Accumulator({
-    ...settings,
-    baseBatchBytes: settings.batchBytes,
-    maxBufferedBytes: 1e6,
-    deliveryTimeoutMs: 1e12,
-  });
+  const accumulator = new Accumulator(
+    { ...settings, baseBatchBytes: settings.batchBytes, maxBufferedBytes: 1e6 },
+    deliveryTimeout(1e12),
+  );
   const queues = [0, 1].map((partition) => new PartitionQueue('t', partition));
   const logs = queues.map(() => new Log());
   const accepted: string[][] = [[], []];

@@ -18,7 +18,11 @@
  */
 import { assert, type Millis } from '@tidelog/base';
 import type { Batch, ProducerIdAndEpoch } from './batch.ts';
-import { RetryClock } from './retry-clock.ts';
+
+export interface Sendable {
+  readonly queue: PartitionQueue;
+  readonly batch: Batch;
+}
 
 /** How to retry a failed batch. */
 export type RetryMode =
@@ -42,7 +46,6 @@ const maxQueueingMs: Millis = 200;
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
-  readonly retryClock = new RetryClock();
   /** The batches waiting to be sent, oldest first. Only the last may be open. */
   readonly #waiting: Batch[] = [];
   /** The batches in flight, oldest first. */
@@ -134,7 +137,6 @@ export class PartitionQueue {
   }
 
   add(batch: Batch): void {
-    if (this.isEmpty) this.retryClock.reset(batch.createdAt);
     this.open?.close();
     this.#waiting.push(batch);
   }

@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest';
-import { Batch } from './batch.ts';
-import { PartitionQueue } from './partition-queue.ts';
 import { RetryClock } from './retry-clock.ts';
 
 test('after progress of other partitions, only its own failure expires a batch', () => {
@@ -21,12 +19,4 @@ test('the time without a leader adds to that of earlier failures', () => {
   expect(clock.deadlineOf(0, 40)).toBe(45);
   clock.onLeaderLookup(35, 1);
   expect(clock.deadlineOf(0, 40)).toBe(Infinity);
-});
-
-test('an idle partition forgets its failures', () => {
-  const queue = new PartitionQueue('t', 0);
-  queue.retryClock.leader.onFailure(0, 40);
-  queue.add(new Batch(1000, 'none'));
-  queue.retryClock.leader.onFailure(1020, 1050);
-  expect(queue.retryClock.deadlineOf(1000, 40)).toBe(Infinity);
 });
