@@ -46,7 +46,7 @@ export class DegradedReplicas {
    */
   reportLostSegments(replica: Replica, { isr, leader }: PartitionImage): boolean {
     const { log, localId } = replica;
-    if (log?.losses.plan().replace === undefined) return false;
+    if (!log?.losses.has('hole')) return false;
     if (isr.every((id) => id === localId)) return false;
     log.losses.markCorrupt();
     // A leader may not have applied this ISR yet, and then `onDegraded` has taken it for the last member.
@@ -62,7 +62,7 @@ export class DegradedReplicas {
   onFollowerStuck(replica: Replica, followerId: number, { topics }: MetadataImage): void {
     const isEligible = topics.partition(replica.topicId, replica.partition)?.elr.includes(followerId) === true;
     if (!isEligible) return;
-    if (replica.log?.losses.plan().replace !== undefined) replica.log.losses.markCorrupt();
+    if (replica.log?.losses.has('hole')) replica.log.losses.markCorrupt();
     if (replica.log?.corruption !== undefined) this.#report(replica);
   }
 
@@ -93,7 +93,7 @@ export class DegradedReplicas {
     const { localId } = replica;
     const isReliedOn = isr.includes(localId) || directories[replicas.indexOf(localId)] !== DirectoryId.DEGRADED;
     if (!isReliedOn && isr.length > 0)
-      return replica.log.losses.plan().replace === undefined || this.#intactLeaderEpochs.get(replica) === leaderEpoch;
+      return !replica.log.losses.has('hole') || this.#intactLeaderEpochs.get(replica) === leaderEpoch;
     this.forget(replica);
     this.onDegraded(replica);
     return false;
@@ -155,7 +155,7 @@ export class DegradedReplicas {
  */
 export function needsNoStrayCopy({ log, topicId, partition }: Replica, { acceptedLosses }: MetadataImage): boolean {
   const accepted = acceptedLosses.get(topicId)?.objects.filter((loss) => loss.partition === partition) ?? [];
-  const hole = log?.losses.plan().replace;
+  const hole = log?.losses.range('hole');
   return (
     log !== undefined && hole !== undefined && [hole, ...accepted].every(({ to }) => to <= log.localLogStartOffset)
   );

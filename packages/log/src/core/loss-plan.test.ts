@@ -21,39 +21,41 @@ const copies = {
   'a required start in an older backup': backedUp(6, { earlierRecords: 'required' }),
 } satisfies Record<string, Copies>;
 
-const replaced = { replace: range, pausedUploads: 'all', keepsFiles: true } as const;
-const skipped = { skip: range, pausedUploads: 'tails', leaderOnly: [range] } as const;
+const intact: LossPlan = { reads: { kind: 'serve' }, uploads: 'continue', election: 'lead', oldFiles: 'delete' };
+const hole = { uploads: 'pauseAll', oldFiles: 'keep' } as const;
+const tieredHole = { ...hole, reads: { kind: 'leaderOnly', ranges: [range] } } as const;
+const skipped = { uploads: 'pauseTails', reads: { kind: 'leaderOnly', ranges: [range] } } as const;
 
-test.each<[Loss['kind'], keyof typeof copies, LossPlan]>([
-  ['hole', 'no other copy', { ...replaced, leadsIncomplete: true }],
-  ['hole', 'another replica', { ...replaced, leadsIncomplete: true, failReads: range }],
-  ['hole', 'another tiered replica', { ...replaced, leaderOnly: [range] }],
-  ['hole', 'an older backup', { ...replaced, leaderOnly: [range], download: 'stop' }],
-  ['hole', 'a complete backup', { ...replaced, leaderOnly: [range], download: 'restart' }],
-  ['hole', 'a newer backup', { ...replaced, leaderOnly: [range], download: 'restart' }],
+test.each<[Loss['kind'], keyof typeof copies, Partial<LossPlan>]>([
+  ['hole', 'no other copy', { ...hole, reads: { kind: 'skipHole' } }],
+  ['hole', 'another replica', { ...hole, reads: { kind: 'fail', hole: range } }],
+  ['hole', 'another tiered replica', tieredHole],
+  ['hole', 'an older backup', { ...tieredHole, election: 'stop' }],
+  ['hole', 'a complete backup', { ...tieredHole, election: 'restart' }],
+  ['hole', 'a newer backup', { ...tieredHole, election: 'restart' }],
   ['removed', 'another tiered replica', skipped],
   ['removed', 'its start in an older backup', skipped],
-  ['removed', 'its start in a complete backup', { ...skipped, download: 'restart' }],
-  ['removed', 'a required start in an older backup', { ...skipped, download: 'stop' }],
-  ['all', 'no other copy', { recreates: true }],
-  ['all', 'another replica', { recreates: true }],
-  ['all', 'its start in an older backup', { recreates: true, download: 'restart' }],
-  ['lastBatch', 'no other copy', { refetchFrom: 4 }],
-  ['lastBatch', 'another replica', { refetchFrom: 4 }],
-  ['lastBatch', 'an older backup', { refetchFrom: 4 }],
-  ['lastBatch', 'a complete backup', { refetchFrom: 4, download: 'restart' }],
-  ['successors', 'no other copy', { startsOver: true, keepsFiles: true }],
-  ['successors', 'another replica', { startsOver: true, keepsFiles: true }],
-  ['successors', 'an empty backup', { startsOver: true, keepsFiles: true }],
-  ['successors', 'an older backup', { startsOver: true, keepsFiles: true, download: 'restart' }],
+  ['removed', 'its start in a complete backup', { ...skipped, election: 'restart' }],
+  ['removed', 'a required start in an older backup', { ...skipped, election: 'stop' }],
+  ['all', 'no other copy', {}],
+  ['all', 'another replica', {}],
+  ['all', 'its start in an older backup', { election: 'restart' }],
+  ['lastBatch', 'no other copy', {}],
+  ['lastBatch', 'another replica', {}],
+  ['lastBatch', 'an older backup', {}],
+  ['lastBatch', 'a complete backup', { election: 'restart' }],
+  ['successors', 'no other copy', { oldFiles: 'keep' }],
+  ['successors', 'another replica', { oldFiles: 'keep' }],
+  ['successors', 'an empty backup', { oldFiles: 'keep' }],
+  ['successors', 'an older backup', { oldFiles: 'keep', election: 'restart' }],
 ])('the outcome of the loss "%s" with %s', (kind, available, expected) => {
-  expect(planLoss([{ kind, ...range }], copies[available])).toEqual(expected);
+  expect(planLoss([{ kind, ...range }], copies[available])).toMatchObject({ ...intact, ...expected });
 });
 
 test.each(['no other copy', 'another replica', 'an older backup'] as const)(
   'an intact log with %s has no action',
   (name) => {
-    expect(planLoss([], copies[name])).toEqual({});
+    expect(planLoss([], copies[name])).toEqual(intact);
   },
 );
 
@@ -64,6 +66,8 @@ test('several losses get the more cautious action in any order', () => {
     { kind: 'hole', from: 5, to: 6 },
     { kind: 'successors', from: 8, to: 9 },
   ];
-  const expected = { replace: { from: 2, to: 6 }, pausedUploads: 'all', download: 'stop' };
-  for (const order of [losses, losses.toReversed()]) expect(planLoss(order, backedUp(6))).toMatchObject(expected);
+  for (const order of [losses, losses.toReversed()]) {
+    expect(planLoss(order, backedUp(6))).toMatchObject({ uploads: 'pauseAll', election: 'stop' });
+    expect(planLoss(order, copies['another replica']).reads).toEqual({ kind: 'fail', hole: { from: 2, to: 6 } });
+  }
 });

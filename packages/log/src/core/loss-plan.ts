@@ -1,9 +1,8 @@
 /**
- * Decides what a replica does about the losses of its log. This is the table in
- * docs/design/storage.md#outcomes-of-recovery. Fetches, followers, uploads and downloads act on the result.
+ * Decides how the losses of a log affect its reads, uploads and downloads. See the table in
+ * docs/design/storage.md#outcomes-of-recovery. A follower's repair depends only on the kind of loss, and needs no plan.
  */
-import { unreachable } from '@tidelog/base';
-import { coveringRange, type Loss, type LostRange } from './loss.ts';
+import { coveringRange, hasLoss, type Loss, type LostRange } from './loss.ts';
 
 /** The places that may have the lost records. */
 export interface Copies {
@@ -24,74 +23,63 @@ export interface BackupComparison {
   readonly earlierRecords?: 'required' | 'optional' | undefined;
 }
 
-/** The actions of a replica. An intact log has none. */
+/** What a replica does in each situation. If its log has several losses, the most cautious outcome applies. */
 export interface LossPlan {
-  /** The replica hands over its leadership, and replaces its log once a leader has these offsets. */
-  readonly replace?: LostRange | undefined;
-  /** The log is not a copy of the partition. The replica reports that, and starts with a new log. */
-  readonly recreates?: boolean;
-  /** A follower does not acknowledge the records from this offset on, and fetches them again. */
-  readonly refetchFrom?: number;
-  /** A follower replicates the log again, unless its leader has promised the missing records. */
-  readonly startsOver?: boolean;
-  /** The last in-sync replica leads, although state that is derived from its log is incomplete. */
-  readonly leadsIncomplete?: boolean;
-  /** Reads below the end of these offsets fail, because they would skip records or miss an abort marker. */
-  readonly failReads?: LostRange | undefined;
-  /** A follower does not serve these offsets, because its leader may have them. */
-  readonly leaderOnly?: readonly LostRange[];
-  /** A leader continues without these offsets, and does not search the bucket for them. */
-  readonly skip?: LostRange;
-  /** The uploads that must wait, because nothing in the bucket would show the loss. */
-  readonly pausedUploads?: 'tails' | 'all';
-  /** Before it leads, the last in-sync replica replaces its log with the backup, or stops until `accept-loss`. */
-  readonly download?: 'restart' | 'stop' | undefined;
-  /** A download keeps the old files, which may have records that the backup lacks. */
-  readonly keepsFiles?: boolean;
+  readonly reads: ReadPlan;
+  /** An upload must wait if nothing in the bucket would show the loss. */
+  readonly uploads: 'continue' | 'pauseTails' | 'pauseAll';
+  /** Before it leads, the last in-sync replica may restart its log from the backup, or stop until `accept-loss`. */
+  readonly election: 'lead' | 'restart' | 'stop';
+  /** A download that replaces the log keeps the old files if they may have records that the backup lacks. */
+  readonly oldFiles: 'delete' | 'keep';
 }
 
-const intact: LossPlan = {};
+type ReadPlan =
+  | { readonly kind: 'serve' }
+  /** The follower of a tiered log does not serve these offsets, because its leader may have them. */
+  | { readonly kind: 'leaderOnly'; readonly ranges: readonly LostRange[] }
+  /** No other copy exists, so readers skip the hole, as in Kafka. */
+  | { readonly kind: 'skipHole' }
+  /** Another replica may have the records. Reads below their end fail, or they would miss records or abort markers. */
+  | { readonly kind: 'fail'; readonly hole: LostRange };
 
-/** Combines the actions for all losses of a log. If they differ, the more cautious one applies. */
-export function planLoss(losses: readonly Loss[], { isTiered, hasOtherReplica, backup }: Copies): LossPlan {
-  if (losses.length === 0 && backup === undefined) return intact;
-  const plan: { -readonly [Action in keyof LossPlan]: LossPlan[Action] } = {};
-  const emptyEnd = coveringRange(losses, 'all')?.to ?? 0;
-  const isNewer = backup?.isLogShort === false && backup.logEndOffset > Math.max(backup.endOffset, emptyEnd);
-  const download = isNewer ? 'stop' : 'restart';
-  if (backup?.earlierRecords === 'required' || (backup?.earlierRecords && !isNewer)) plan.download = download;
-  for (const { kind, ...range } of losses) {
-    switch (kind) {
-      case 'hole':
-        plan.replace = coveringRange(losses, kind);
-        plan.pausedUploads = 'all';
-        plan.keepsFiles = true;
-        if (isTiered) plan.leaderOnly = [...(plan.leaderOnly ?? []), range];
-        else plan.leadsIncomplete = true;
-        if (isTiered && backup) plan.download = download;
-        if (!isTiered && hasOtherReplica) plan.failReads = plan.replace;
-        break;
-      case 'removed':
-        plan.skip = range;
-        plan.pausedUploads ??= 'tails';
-        if (isTiered) plan.leaderOnly = [...(plan.leaderOnly ?? []), range];
-        break;
-      case 'all':
-        plan.recreates = true;
-        break;
-      case 'lastBatch':
-        plan.refetchFrom = range.from;
-        if (backup && backup.logEndOffset <= backup.endOffset) plan.download ??= 'restart';
-        break;
-      case 'successors':
-        plan.startsOver = true;
-        plan.keepsFiles = true;
-        // The backup may have the records that the lost ones had superseded.
-        if (backup && backup.startOffset < backup.endOffset) plan.download ??= 'restart';
-        break;
-      default:
-        unreachable(kind);
-    }
+const intact: LossPlan = { reads: { kind: 'serve' }, uploads: 'continue', election: 'lead', oldFiles: 'delete' };
+
+export function planLoss(losses: readonly Loss[], copies: Copies): LossPlan {
+  if (losses.length === 0 && copies.backup === undefined) return intact;
+  return {
+    reads: planReads(losses, copies),
+    uploads: planUploads(losses),
+    election: planElection(losses, copies),
+    oldFiles: hasLoss(losses, 'hole') || hasLoss(losses, 'successors') ? 'keep' : 'delete',
+  };
+}
+
+function planReads(losses: readonly Loss[], { isTiered, hasOtherReplica }: Copies): ReadPlan {
+  if (isTiered) {
+    const ranges = losses.filter(({ kind }) => kind === 'hole' || kind === 'removed');
+    return ranges.length > 0 ? { kind: 'leaderOnly', ranges } : { kind: 'serve' };
   }
-  return plan;
+  const hole = coveringRange(losses, 'hole');
+  if (hole === undefined) return { kind: 'serve' };
+  return hasOtherReplica ? { kind: 'fail', hole } : { kind: 'skipHole' };
+}
+
+function planUploads(losses: readonly Loss[]): LossPlan['uploads'] {
+  if (hasLoss(losses, 'hole')) return 'pauseAll';
+  return hasLoss(losses, 'removed') ? 'pauseTails' : 'continue';
+}
+
+function planElection(losses: readonly Loss[], { isTiered, backup }: Copies): LossPlan['election'] {
+  if (backup === undefined) return 'lead';
+  const { startOffset, endOffset, logEndOffset, isLogShort, earlierRecords } = backup;
+  const emptyEnd = coveringRange(losses, 'all')?.to ?? 0;
+  const isLogNewer = !isLogShort && logEndOffset > Math.max(endOffset, emptyEnd);
+  const needsBackup = earlierRecords === 'required' || (isTiered && hasLoss(losses, 'hole'));
+  if (needsBackup) return isLogNewer ? 'stop' : 'restart';
+  if (earlierRecords === 'optional' && !isLogNewer) return 'restart';
+  if (hasLoss(losses, 'lastBatch') && logEndOffset <= endOffset) return 'restart';
+  // The backup may have the records that the lost ones had superseded.
+  if (hasLoss(losses, 'successors') && startOffset < endOffset) return 'restart';
+  return 'lead';
 }

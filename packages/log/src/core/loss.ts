@@ -1,4 +1,4 @@
-/** The outcomes of recovery. loss-plan.ts decides what a replica does about each. */
+/** The outcomes of recovery. docs/design/storage.md#outcomes-of-recovery lists what a replica does about each. */
 import { Chunks } from '@tidelog/base';
 import { buildBatch, maxOffsetDelta } from '@tidelog/protocol';
 
@@ -18,6 +18,10 @@ export interface Loss extends LostRange {
    * - `successors`: compaction has removed records, and the log ends before the records that superseded them.
    */
   readonly kind: 'hole' | 'removed' | 'all' | 'lastBatch' | 'successors';
+}
+
+export function hasLoss(losses: readonly Loss[], kind: Loss['kind']): boolean {
+  return losses.some((loss) => loss.kind === kind);
 }
 
 /** Returns the smallest range that includes all losses of the kind, or undefined if there are none. */

@@ -7,7 +7,7 @@ import type { LogConfig } from '../core/log-config.ts';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { LogSegments } from '../core/log-segments.ts';
 import { planLoss, type Copies, type LossPlan } from '../core/loss-plan.ts';
-import { coveringRange, type Loss, type LostRange } from '../core/loss.ts';
+import { coveringRange, hasLoss, type Loss, type LostRange } from '../core/loss.ts';
 import { lostSegmentMarkerName, parseLostSegmentMarker, parseMarker, markerName } from '../core/segment-names.ts';
 import type { Segment } from '../segment/segment.ts';
 import { CorruptLogError } from '../shared/log-offline-error.ts';
@@ -57,6 +57,10 @@ export class LogLosses {
     if (confirmedEnd < next) losses.push({ kind: 'lastBatch', from: confirmedEnd, to: next });
     if (next < compactionEnd.offset) losses.push({ kind: 'successors', from: next, to: compactionEnd.offset });
     return losses;
+  }
+
+  has(kind: Loss['kind']): boolean {
+    return hasLoss(this.list(), kind);
   }
 
   /** Returns the range that covers the losses of one kind, if there are any. Intact segments can lie between holes. */

@@ -49,7 +49,8 @@ export async function loadLog({ log, snapshots, configuredVoters, committedOffse
         'Restore the missing .checkpoint file',
     );
   }
-  const { replace: lost, refetchFrom } = log.losses.plan();
+  const lost = log.losses.range('hole');
+  const refetchFrom = log.losses.range('lastBatch')?.from;
   if (lost !== undefined && lost.to > (latest?.offset ?? 0)) {
     throw corruptMetadataError(
       log.path,
