@@ -1,4 +1,5 @@
-import { effectiveTopicConfig, logConfigOf, topicConfigValues, type Settings } from '@tidelog/config';
+import { effectiveTopicConfig, topicConfigValues, type Settings } from '@tidelog/config';
+import { logConfigOf } from '@tidelog/log';
 import { isInternalTopic } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { TopicSettings } from './replication/replication-deps.ts';

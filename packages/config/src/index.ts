@@ -1,6 +1,7 @@
 /** Configuration key tables, parsing and validation. */
 export type { ConfigDefinition, ConfigType } from './config-definition.ts';
 export { ConfigResourceType, type ConfigTexts } from './config-resource.ts';
+export { arrayMax, longMax } from './config-spec.ts';
 export {
   brokerDefinition,
   configDefinitions,
@@ -35,8 +36,6 @@ export {
 export { ignoredKey } from './ignored-keys.ts';
 export { staticWarnings, whyIneffective, type NodeLayout } from './ineffective-settings.ts';
 export { limitsByAddress } from './limits-by-address.ts';
-export { logConfigOf } from './log-config.ts';
-export { cleanerConfigOf, producerRulesOf } from './log-store-config.ts';
 export { Checks, SettingsError } from './node/checks.ts';
 export { withImpliedSettings } from './node/implied-settings.ts';
 export { hasPlaceholder } from './node/config-providers.ts';
@@ -66,7 +65,7 @@ export { memoryLimitKey, memoryScale } from './node/memory-budgets.ts';
 export { collectProperties, type Properties } from './node/properties.ts';
 export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';
-export { Settings } from './settings.ts';
+export { defaultSettings, Settings, type OptionalSettings } from './settings.ts';
 export type { StateKind } from './state-limits.ts';
 export { parseOffsetReset } from './offset-reset.ts';
 export { allowedConfigsKey, parseTopicConfigRules, type TopicConfigRule } from './topic-config-rules.ts';

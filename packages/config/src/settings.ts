@@ -16,6 +16,14 @@ import {
   type StateLimitSetting,
 } from './state-limits.ts';
 
+/** The broker settings that have a default. */
+export type OptionalSettings = Omit<BrokerSettings, 'node.id' | 'process.roles' | 'controller.listener.names'>;
+
+/** The defaults of the key tables, for components that also run without a node. */
+export const defaultSettings: OptionalSettings = valuesOf('broker', (definition) =>
+  definition.default === undefined ? null : defaultValue(definition),
+);
+
 export class Settings {
   /** The unparsed settings from server.properties, the environment and the command line. */
   readonly staticConfig: ConfigTexts;

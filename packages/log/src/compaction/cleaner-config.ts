@@ -1,3 +1,5 @@
+import { defaultSettings, type OptionalSettings } from '@tidelog/config';
+
 /** The `log.cleaner.*` broker settings. Per-topic settings are in LogConfig. */
 export interface CleanerConfig {
   /** log.cleaner.enable */
@@ -14,11 +16,20 @@ export interface CleanerConfig {
   readonly ioMaxBytesPerSecond: number;
 }
 
+const ioBufferBytesMin = 64 * 1024;
+
+/** Returns the dynamic settings. A change of `log.cleaner.enable` requires a restart. */
+export function cleanerConfigOf(settings: OptionalSettings): Omit<CleanerConfig, 'enabled'> {
+  return {
+    backoffMs: settings['log.cleaner.backoff.ms'],
+    dedupeBufferBytes: settings['log.cleaner.dedupe.buffer.size'],
+    loadFactor: settings['log.cleaner.io.buffer.load.factor'],
+    ioBufferBytes: Math.max(ioBufferBytesMin, settings['log.cleaner.io.buffer.size']),
+    ioMaxBytesPerSecond: settings['log.cleaner.io.max.bytes.per.second'],
+  };
+}
+
 export const defaultCleanerConfig: CleanerConfig = {
-  enabled: true,
-  backoffMs: 15_000,
-  dedupeBufferBytes: 128 * 1024 * 1024,
-  loadFactor: 0.9,
-  ioBufferBytes: 512 * 1024,
-  ioMaxBytesPerSecond: Infinity,
+  enabled: defaultSettings['log.cleaner.enable'],
+  ...cleanerConfigOf(defaultSettings),
 };

@@ -2,6 +2,14 @@
  * The config of one partition's log: Kafka's topic config keys in camel case, already resolved against the broker
  * config and the defaults. Where Kafka allows an unlimited value, it is -1 or Infinity.
  */
+import {
+  arrayMax,
+  ConfigSource,
+  longMax,
+  topicConfigValues,
+  type EffectiveConfigs,
+  type TopicConfigValues,
+} from '@tidelog/config';
 import { defaultMaxRecordsBytes } from '@tidelog/protocol';
 
 type CleanupPolicy = 'delete' | 'compact';
@@ -56,40 +64,107 @@ export interface LogConfig {
   readonly compactsForSpace: boolean;
 }
 
-const dayMs = 86_400_000;
+/**
+ * Builds a log configuration from the result of `effectiveTopicConfig`. This takes tens of microseconds, so topics
+ * without overrides should share one log configuration.
+ */
+export function logConfigOf(effective: EffectiveConfigs): LogConfig {
+  const values = topicConfigValues(effective);
+  // A queue is created with small segments, which must not limit the size of a job (at most 16 MiB).
+  const minSegmentBytes = values['job.queue.enable'] ? Math.min(values['max.message.bytes'], 16_777_216) : 0;
+  const segmentBytes = values['internal.segment.bytes'] ?? Math.max(values['segment.bytes'], minSegmentBytes);
+  return {
+    segmentBytes: values['remote.storage.enable'] ? Math.min(segmentBytes, maxTieredSegmentBytes) : segmentBytes,
+    segmentMs: values['segment.ms'],
+    segmentJitterMs: values['segment.jitter.ms'],
+    indexIntervalBytes: values['index.interval.bytes'],
+    segmentIndexBytes: values['segment.index.bytes'],
+    retentionMs: values['retention.ms'],
+    retentionBytes: values['retention.bytes'],
+    cleanupPolicy: values['cleanup.policy'],
+    maxMessageBytes: values['max.message.bytes'],
+    ...decompressionLimits(effective, values),
+    allowsOffsetGaps: values['message.offset.gaps.enable'],
+    messageTimestampType: values['message.timestamp.type'],
+    messageTimestampBeforeMaxMs: unlimited(values['message.timestamp.before.max.ms']),
+    messageTimestampAfterMaxMs: unlimited(values['message.timestamp.after.max.ms']),
+    ...compressionOf(values),
+    deleteRetentionMs: values['delete.retention.ms'],
+    minCompactionLagMs: values['min.compaction.lag.ms'],
+    maxCompactionLagMs: unlimited(values['max.compaction.lag.ms']),
+    minCleanableDirtyRatio: values['min.cleanable.dirty.ratio'],
+    fileDeleteDelayMs: values['file.delete.delay.ms'],
+    flushMessages: unlimited(values['flush.messages']),
+    flushMs: unlimited(values['flush.ms']),
+    flushBeforeAck: values['flush.before.ack'],
+    remoteStorageEnable: values['remote.storage.enable'],
+    remoteLogCopyDisable: values['remote.log.copy.disable'],
+    localRetentionMs: localRetention(values['local.retention.ms'], values['retention.ms']),
+    localRetentionBytes: localRetention(values['local.retention.bytes'], values['retention.bytes']),
+    keepsWholeLog: values['cleanup.policy'].includes('compact'),
+    compactsForSpace: values['job.queue.enable'],
+  };
+}
 
-export const defaultLogConfig: LogConfig = {
-  segmentBytes: 1_073_741_824,
-  segmentMs: 7 * dayMs,
-  segmentJitterMs: 0,
-  indexIntervalBytes: 4096,
-  segmentIndexBytes: 10_485_760,
-  retentionMs: 7 * dayMs,
-  retentionBytes: -1,
-  cleanupPolicy: ['delete'],
-  maxMessageBytes: 1_048_588,
-  maxDecompressedMessageBytes: 33_554_432,
-  maxDecompressedBatchBytes: 33_554_432,
-  allowsOffsetGaps: false,
-  messageTimestampType: 'CreateTime',
-  messageTimestampBeforeMaxMs: Infinity,
-  messageTimestampAfterMaxMs: 3_600_000,
-  compressionType: 'producer',
-  deleteRetentionMs: dayMs,
-  minCompactionLagMs: 0,
-  maxCompactionLagMs: Infinity,
-  minCleanableDirtyRatio: 0.5,
-  fileDeleteDelayMs: 60_000,
-  flushMessages: Infinity,
-  flushMs: Infinity,
-  flushBeforeAck: false,
-  remoteStorageEnable: false,
-  remoteLogCopyDisable: false,
-  localRetentionMs: 7 * dayMs,
-  localRetentionBytes: -1,
-  keepsWholeLog: false,
-  compactsForSpace: false,
-};
+/** Bounds the size of an upload, and the data that a new replica of a tiered partition copies from the leader. */
+const maxTieredSegmentBytes = 128 * 1024 * 1024;
+
+/**
+ * Returns the effective local retention. The default, -2, means the total retention, and a larger value is capped at
+ * the total retention. A negative result means no limit.
+ */
+function localRetention(local: number, total: number): number {
+  if (local < 0) return total;
+  return total < 0 ? local : Math.min(local, total);
+}
+
+/**
+ * The limit that applies if max.decompressed.message.bytes is left at its default. In Kafka, that default means no
+ * limit.
+ */
+const defaultDecompressedBytes = 32 * 1024 * 1024;
+/** Decompression blocks the event loop, so only the broker's setting can allow more than this, not a topic's. */
+const largestRecordBytes = 64 * 1024 * 1024;
+
+/**
+ * The broker's max.decompressed.message.bytes is a ceiling: a topic can lower the limit but cannot raise it. If the
+ * broker sets none, a topic that accepts a large record uncompressed also accepts it compressed, within a bound.
+ */
+function decompressionLimits(effective: EffectiveConfigs, values: TopicConfigValues) {
+  const key = 'max.decompressed.message.bytes';
+  const ofBroker = effective.get(key)?.synonyms.find(({ source }) => source !== ConfigSource.DYNAMIC_TOPIC_CONFIG);
+  const configured = Number(ofBroker?.value ?? arrayMax);
+  const uncompressed = Math.min(values['max.message.bytes'], largestRecordBytes);
+  const ceiling = configured < arrayMax ? configured : Math.max(defaultDecompressedBytes, uncompressed);
+  return {
+    maxDecompressedMessageBytes: Math.min(values[key], ceiling),
+    maxDecompressedBatchBytes: Math.max(defaultDecompressedBytes, ceiling),
+  };
+}
+
+/** Converts Java's Long.MAX_VALUE, which Kafka uses for "no limit", to Infinity. */
+function unlimited(value: number): number {
+  return value === longMax ? Infinity : value;
+}
+
+function compressionOf(values: TopicConfigValues) {
+  const compressionType = values['compression.type'];
+  switch (compressionType) {
+    case 'gzip': {
+      const level = values['compression.gzip.level'];
+      return level === -1 ? { compressionType } : { compressionType, compressionLevel: level };
+    }
+    case 'lz4':
+      return { compressionType, compressionLevel: values['compression.lz4.level'] };
+    case 'zstd':
+      return { compressionType, compressionLevel: values['compression.zstd.level'] };
+    default:
+      return { compressionType };
+  }
+}
+
+/** The config of a topic if nothing is set. The defaults are declared in the key table of `@tidelog/config`. */
+export const defaultLogConfig: LogConfig = logConfigOf(new Map());
 
 /** Returns the decompression limit for stored batches, which may have been accepted under a higher limit. */
 export function maxStoredPayloadBytes(config: LogConfig): number {

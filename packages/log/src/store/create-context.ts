@@ -1,5 +1,6 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
 import { monitoredLimit, noMetrics, Scheduler, type StateLimit } from '@tidelog/base';
+import { defaultSettings } from '@tidelog/config';
 import { ProducerBudget } from '../core/producer-budget.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
@@ -55,8 +56,9 @@ export function createContext(
       runInBackground: (steps) => void runSteps(Scheduler.of(world), steps),
     }),
     producerRules: {
-      producerIdExpirationMs: config.producerIdExpirationMs ?? 86_400_000,
-      transactionVerification: config.transactionVerification ?? true,
+      producerIdExpirationMs: config.producerIdExpirationMs ?? defaultSettings['producer.id.expiration.ms'],
+      transactionVerification:
+        config.transactionVerification ?? defaultSettings['transaction.partition.verification.enable'],
     },
     limits: {
       pendingBytesTotalMax,

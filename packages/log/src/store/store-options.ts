@@ -1,11 +1,13 @@
 /** The options for opening a store and for creating a log. */
 import type { Logger, Metrics, Uuid, World } from '@tidelog/base';
+import { defaultSettings, type OptionalSettings } from '@tidelog/config';
 import type { CleanerConfig } from '../compaction/cleaner-config.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogDirectory } from '../shared/directory-health.ts';
 
 /** Half of the 8,192 files that a process can open on Windows. macOS allows at least 10,240 by default. */
 export const defaultMaxOpenFiles = 4096;
+export const defaultRecoveryConcurrency = defaultSettings['num.recovery.threads.per.data.dir'];
 
 export interface LogStoreConfig {
   /** The config of each log loaded at startup, until its owner calls `reconfigure`. */
@@ -26,18 +28,26 @@ export interface LogStoreConfig {
   readonly maxProducerIds?: number;
   /** producer.id.eviction.idle.ms. Unlimited by default. */
   readonly producerIdEvictionIdleMs?: number;
-  /** producer.id.expiration.ms. Default one day. */
+  /** producer.id.expiration.ms */
   readonly producerIdExpirationMs?: number;
-  /** num.recovery.threads.per.data.dir: the number of logs recovered concurrently per directory. Default 2. */
+  /** num.recovery.threads.per.data.dir: the number of logs recovered concurrently per directory. */
   readonly recoveryConcurrency?: number;
   /** The maximum accepted but unwritten bytes across all logs. Further appends are rejected. Default 512 MiB. */
   readonly pendingBytesTotalMax?: number;
-  /** transaction.partition.verification.enable. Default true. */
+  /** transaction.partition.verification.enable */
   readonly transactionVerification?: boolean;
   /** log.min.free.space: the space to keep free on each disk. By default no space is reserved. */
   readonly minFreeSpace?: readonly string[];
   /** Overrides for `defaultCleanerConfig`. */
   readonly cleaner?: Partial<CleanerConfig>;
+}
+
+/** Returns the dynamic settings of `LogStore.producerRules`. */
+export function producerRulesOf(settings: OptionalSettings) {
+  return {
+    producerIdExpirationMs: settings['producer.id.expiration.ms'],
+    transactionVerification: settings['transaction.partition.verification.enable'],
+  };
 }
 
 export interface LogStoreOptions {

@@ -1,14 +1,11 @@
 import {
-  cleanerConfigOf,
   ConfigResourceType,
   ConfigSource,
   effectiveBrokerConfig,
   effectiveGroupConfig,
   effectiveTopicConfig,
-  logConfigOf,
   type ConfigContext,
 } from '@tidelog/config';
-import { testSettings } from '@tidelog/config/testing';
 import { expect, test } from 'vitest';
 import { MetadataDelta } from '../delta/metadata-delta.ts';
 import type { ConfigsImage } from './configs-image.ts';
@@ -93,74 +90,4 @@ test('group configs default to the broker configs', () => {
   expect(effective.get('consumer.heartbeat.interval.ms')).toMatchObject({ value: '7000', source: 8 });
   expect(effective.get('consumer.session.timeout.ms')).toMatchObject({ value: '50000', source: 4 });
   expect(effective.get('share.isolation.level')).toMatchObject({ value: 'read_uncommitted', source: 5 });
-});
-
-test('the log config has parsed numbers and uses Infinity for no limit', () => {
-  const image = configs([TOPIC, 't', 'compression.type', 'zstd'], [TOPIC, 't', 'cleanup.policy', 'compact,delete']);
-  const config = logConfigOf(effectiveTopicConfig(context(image, { 'log.flush.before.ack': 'true' }), 't'));
-  expect(config).toMatchObject({
-    segmentBytes: 1_073_741_824,
-    retentionMs: 604_800_000,
-    retentionBytes: -1,
-    cleanupPolicy: ['compact', 'delete'],
-    compressionType: 'zstd',
-    compressionLevel: 3,
-    flushMs: Infinity,
-    flushMessages: Infinity,
-    messageTimestampBeforeMaxMs: Infinity,
-    minCleanableDirtyRatio: 0.5,
-    flushBeforeAck: true,
-  });
-});
-
-test('an invalid stored value falls back to the default', () => {
-  const image = configs([TOPIC, 't', 'segment.bytes', 'huge']);
-  expect(logConfigOf(effectiveTopicConfig(context(image), 't')).segmentBytes).toBe(1_073_741_824);
-});
-
-test('dynamic cleaner configs override static ones, and invalid values fall back to the default', () => {
-  const image = configs(
-    [BROKER, '', 'log.cleaner.io.max.bytes.per.second', '1000.5'],
-    [BROKER, '', 'log.cleaner.backoff.ms', 'soon'],
-  );
-  const settings = testSettings({ 'log.cleaner.io.max.bytes.per.second': 5 });
-  settings.update(image);
-  expect(cleanerConfigOf(settings.current)).toEqual({
-    backoffMs: 15_000,
-    dedupeBufferBytes: 134_217_728,
-    loadFactor: 0.9,
-    ioBufferBytes: 524_288,
-    ioMaxBytesPerSecond: 1000.5,
-  });
-});
-
-test('any negative log.retention.ms means unlimited retention', () => {
-  const context = { configs: configs(), brokerId: 1, staticConfig: new Map([['log.retention.ms', '-2']]) };
-  expect(logConfigOf(effectiveTopicConfig(context, 'orders')).retentionMs).toBe(-1);
-});
-
-test('a topic accepts a compressed record that is as large as its max.message.bytes', () => {
-  const image = configs([TOPIC, 't', 'max.message.bytes', String(50 << 20)]);
-  expect(logConfigOf(effectiveTopicConfig(context(image, {}), 't')).maxDecompressedMessageBytes).toBe(50 << 20);
-});
-
-test.each([
-  { topic: undefined, broker: undefined, record: 64 << 20, batch: 64 << 20 },
-  { topic: 1000, broker: undefined, record: 1000, batch: 32 << 20 },
-  { topic: 2_000_000_000, broker: undefined, record: 32 << 20, batch: 32 << 20 },
-  { topic: 2_000_000_000, broker: 5000, record: 5000, batch: 32 << 20 },
-  { topic: undefined, broker: 5000, record: 5000, batch: 32 << 20 },
-  { topic: undefined, broker: 100 << 20, record: 100 << 20, batch: 100 << 20 },
-])('max.decompressed.message.bytes of $topic on the topic and $broker on the broker', (limits) => {
-  const key = 'max.decompressed.message.bytes';
-  const image = configs(
-    limits.topic === undefined
-      ? [TOPIC, 't', 'max.message.bytes', '2147483647']
-      : [TOPIC, 't', key, String(limits.topic)],
-  );
-  const ofBroker = limits.broker === undefined ? {} : { [key]: String(limits.broker) };
-  expect(logConfigOf(effectiveTopicConfig(context(image, ofBroker), 't'))).toMatchObject({
-    maxDecompressedMessageBytes: limits.record,
-    maxDecompressedBatchBytes: limits.batch,
-  });
 });

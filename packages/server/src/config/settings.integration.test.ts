@@ -9,15 +9,14 @@ import { logStoreConfig, networkLimits, raftConfig } from './settings.ts';
 
 const limitsBy = (key: string, value: number) => networkLimits(nodeConfigOf(new Map([[key, String(value)]])));
 
-test('the defaults of the packages that cannot import the key tables match those tables', () => {
+test('a node without settings has the defaults of net, raft and log', () => {
   const config = nodeConfigOf(new Map());
   const { logDefaults, cleaner } = logStoreConfig(config);
   expect(networkLimits(config)).toEqual(defaultNetworkLimits);
   expect(raftConfig(config)).toEqual(defaultRaftConfig);
   // A node without settings is a single-node server, which syncs by default.
   expect(logDefaults).toEqual({ ...defaultLogConfig, flushBeforeAck: true });
-  // Kafka writes an unlimited rate as Double.MAX_VALUE.
-  expect(cleaner).toEqual({ ...defaultCleanerConfig, ioMaxBytesPerSecond: Number.MAX_VALUE });
+  expect(cleaner).toEqual(defaultCleanerConfig);
 });
 
 test('connections.max.idle.ms=-1 and queued.max.request.bytes=0 disable their limits', async () => {
