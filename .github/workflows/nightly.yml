@@ -24,3 +24,24 @@ jobs:
       # The long tests need the runner's Docker engine, and root to mount and freeze file systems.
       - run: sudo --preserve-env env "PATH=$PATH" npm run setup -- --all
       - run: sudo --preserve-env env "PATH=$PATH" npm run ${{ matrix.command }}
+
+  # The packages accept any later Node.js, and use some of its private parts. See docs/design/process.md.
+  newest-node:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v5
+        with: { node-version: latest, package-manager-cache: false }
+      - run: npm run release
+      # The repository's commands use its pinned Node.js. The following steps use the newest.
+      - name: Smoke test of the packages
+        working-directory: ${{ runner.temp }}
+        run: |
+          cp "$GITHUB_WORKSPACE/scripts/release/smoke-test.mjs" .
+          npm init --yes
+          npm install "$GITHUB_WORKSPACE"/release/*.tgz
+          node --test smoke-test.mjs
+      - name: Unit tests of the code that uses private parts
+        run: node node_modules/vitest/vitest.mjs run --project unit packages/base/src/node packages/protocol/src/records

@@ -93,6 +93,7 @@ export { realTime, type RealTimer } from './node/node-real-time.ts';
 export { isolateAllLookups, isolatedLookup } from './node/node-lookup.ts';
 export { NodeNetwork, type OpenStream } from './node/node-network.ts';
 export { createNodeWorld } from './node/node-world.ts';
+export { unsupportedNodeError } from './node/node-unsupported.ts';
 export { NodeDisk } from './node/node-disk.ts';
 export { nodeTls, writeLargeBuffersSeparately } from './node/node-tls.ts';
 export { MemoryDisk, type DiskOperation } from './testing/memory-disk.ts';

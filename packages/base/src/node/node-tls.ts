@@ -6,11 +6,12 @@
  * The TLS options are read for each connection. Changed options apply to new connections and do not affect open ones.
  */
 import { constants } from 'node:crypto';
-import type { Socket as Stream } from 'node:net';
+import { Socket as Stream } from 'node:net';
 import type * as Tls from 'node:tls';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import type { ConnectionTasks } from './node-connection-tasks.ts';
 import { realTime, type RealTimer } from './node-real-time.ts';
+import { unsupportedNodeError } from './node-unsupported.ts';
 
 /** Loads `node:tls` on first use, which lets plaintext clients and CLI commands start 20 ms faster. */
 export function nodeTls(): typeof Tls {
@@ -76,6 +77,7 @@ export class TlsAcceptor {
   #current: { readonly options: TlsOptions; readonly server: Server } | undefined;
 
   constructor(options: () => TlsOptions, tasks: ConnectionTasks) {
+    checkTcpStreamIsExposed();
     this.#options = options;
     this.#tasks = tasks;
   }
@@ -148,12 +150,26 @@ export class TlsAcceptor {
     return server;
   }
 
-  /**
-   * Finds the handshake of a TLS socket through the private `_parent` field, since Node.js has no public API for it.
-   */
-  #handshakeOf(stream: TLSSocket & { readonly _parent?: Stream }): Handshake | undefined {
-    return stream._parent && this.#handshakes.get(stream._parent);
+  #handshakeOf(stream: TLSSocket): Handshake | undefined {
+    const tcpStream = tcpStreamOf(stream);
+    return tcpStream && this.#handshakes.get(tcpStream);
   }
+}
+
+/** Reads the private `_parent` field, because Node.js has no public API for the stream below a TLS stream. */
+function tcpStreamOf(stream: TLSSocket & { readonly _parent?: Stream }): Stream | undefined {
+  return stream._parent;
+}
+
+/** Throws if `tcpStreamOf` does not work, because every connection would then hang after its handshake. */
+function checkTcpStreamIsExposed(): void {
+  const { TLSSocket: TlsStream, createSecureContext } = nodeTls();
+  const tcpStream = new Stream();
+  // The empty list keeps Node.js from loading its root certificates.
+  const stream = new TlsStream(tcpStream, { isServer: true, secureContext: createSecureContext({ ca: [] }) });
+  const isExposed = tcpStreamOf(stream) === tcpStream;
+  stream.destroy();
+  if (!isExposed) throw unsupportedNodeError('a TLS listener', 'the private field TLSSocket._parent');
 }
 
 /**

@@ -18,15 +18,25 @@ const trailerBytes = 8;
 /** Go's decoders reject a longer file name or comment. */
 const maxTextBytes = 511;
 const minMemberSize = fixedHeaderBytes + trailerBytes;
-const engine = new ReusableDecompressor({ codec, open: () => zlib.createGunzip(), finish: zlib.constants.Z_FINISH });
+const engine = new ReusableDecompressor({
+  codec,
+  open: () => zlib.createGunzip(),
+  compress: gzip,
+  finish: zlib.constants.Z_FINISH,
+});
 /** Decodes the deflate data of one member. A gunzip handle would continue with the next member without reporting it. */
 const memberEngine = new ReusableDecompressor({
   codec,
   open: () => zlib.createInflateRaw(),
+  compress: (bytes) => zlib.deflateRawSync(bytes),
   finish: zlib.constants.Z_FINISH,
   trailingBytesError: () =>
     unsupported(codec, 'a batch must consist of one member, because some consumers read only the first'),
 });
+
+export function hasGzipHandles(): boolean {
+  return engine.isSupported && memberEngine.isSupported;
+}
 
 export function gzip(bytes: Buffer, level?: number): Buffer {
   return zlib.gzipSync(bytes, compressOptions(bytes, level));
@@ -59,7 +69,7 @@ export function* gunzipInSteps(bytes: Buffer, maxOutputLength: number, isShared:
 export function* gunzipMemberInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Stepped<Buffer> {
   const deflated = bytes.subarray(headerLength(bytes), -trailerBytes);
   const size = declaredSize(bytes);
-  // The fallback cannot detect an empty first member, but every Node.js version that runs the broker has the handle.
+  // The fallback cannot detect an empty first member, so `tidelog server` requires the handle.
   const out =
     (yield* memberEngine.decompressInSteps(deflated, size, maxOutputLength, isShared)) ??
     gunzip(bytes, maxOutputLength);

@@ -35,11 +35,16 @@ const params = { [zlib.constants.ZSTD_d_windowLogMax]: maxWindowLog };
 const engine = new ReusableDecompressor({
   codec,
   open: () => zlib.createZstdDecompress({ params }),
+  compress: (bytes) => zstdCompress(bytes),
   finish: zlib.constants.ZSTD_e_end,
   trailingBytesError: () => corrupt(codec, 'unexpected bytes after the frame'),
   forcesStreaming: true,
   windowOf: (bytes) => readFrameHeader(bytes)?.windowDescriptor,
 });
+
+export function hasZstdHandle(): boolean {
+  return engine.isSupported;
+}
 
 export function zstdCompress(bytes: Buffer, level: number = defaultLevel): Buffer {
   return zlib.zstdCompressSync(bytes, compressOptions(bytes, level));

@@ -6,7 +6,15 @@
 import type { Chunks, Stepped } from '@tidelog/base';
 import { unreachable } from '@tidelog/base';
 import type { Codec } from './codec.ts';
-import { gunzip, gunzipAsync, gunzipInSteps, gunzipMemberInSteps, gzip, gzipAsync } from './compression-gzip.ts';
+import {
+  gunzip,
+  gunzipAsync,
+  gunzipInSteps,
+  gunzipMemberInSteps,
+  gzip,
+  gzipAsync,
+  hasGzipHandles,
+} from './compression-gzip.ts';
 import { lz4Compress, lz4CompressAsync } from './compression-lz4.ts';
 import {
   snappyCompress,
@@ -16,6 +24,7 @@ import {
   snappyDecompressInSteps,
 } from './compression-snappy.ts';
 import {
+  hasZstdHandle,
   zstdCompress,
   zstdCompressAsync,
   zstdDecompress,
@@ -126,6 +135,14 @@ export function* decompressInSteps(
     default:
       return unreachable(codec);
   }
+}
+
+/**
+ * Returns true if the private handles of node:zlib work. Without them, valid gzip and zstd batches decompress to the
+ * same bytes, but in one step, and a broker accepts some malformed batches that its consumers cannot read.
+ */
+export function hasZlibHandles(): boolean {
+  return hasGzipHandles() && hasZstdHandle();
 }
 
 function joined(input: Buffer | Chunks): Buffer {

@@ -1,6 +1,8 @@
 import zlib from 'node:zlib';
 import { Chunks, runSteps, SeededRandom } from '@tidelog/base';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { ProtocolError } from '../errors.ts';
+import { isTooLarge } from './compression-errors.ts';
 import { decompress, decompressInSteps } from './compression.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';
 
@@ -10,6 +12,7 @@ const engines = {
     engine: new ReusableDecompressor({
       codec: 'gzip',
       open: () => zlib.createGunzip(),
+      compress: zlib.gzipSync,
       finish: zlib.constants.Z_FINISH,
     }),
     compress: (bytes: Buffer) => zlib.gzipSync(bytes),
@@ -19,6 +22,7 @@ const engines = {
     engine: new ReusableDecompressor({
       codec: 'zstd',
       open: () => zlib.createZstdDecompress(),
+      compress: zlib.zstdCompressSync,
       finish: zlib.constants.ZSTD_e_end,
     }),
     compress: (bytes: Buffer) => zlib.zstdCompressSync(bytes),
@@ -47,6 +51,22 @@ describe.each(['gzip', 'zstd'] as const)('%s', (codec) => {
     expect([output.equals(plain), output.buffer.byteLength]).toEqual([true, plain.length + 1]);
   });
 
+  test('without a handle, the public functions of node:zlib decompress the input and enforce the limit', () => {
+    using _ = vi.spyOn(ReusableDecompressor.prototype, 'isSupported', 'get').mockReturnValue(false);
+    const plain = Buffer.alloc(50_000, 'the tide ');
+    const calls = [
+      (bytes: Buffer, limit: number) => decompress(codec, bytes, limit),
+      (bytes: Buffer, limit: number) => runSteps(decompressInSteps(codec, Chunks.of(bytes), limit)),
+      (bytes: Buffer, limit: number) =>
+        runSteps(decompressInSteps(codec, Chunks.of(bytes), limit, { isProduced: true })),
+    ];
+    for (const call of calls) {
+      expect(call(compress(plain), cap).equals(plain)).toBe(true);
+      expect(() => call(compress(plain), 49_999)).toThrow(expect.toSatisfy(isTooLarge));
+      expect(() => call(compress(plain).fill(0xff, 7), cap)).toThrow(ProtocolError);
+    }
+  });
+
   test('a buffer returned by decompress is not overwritten by the next call', () => {
     const first = decompress(codec, compress(Buffer.from('first')), cap);
     decompress(codec, compress(Buffer.from('other')), cap);
@@ -63,11 +83,26 @@ test('a zstd match beyond the window is rejected even after a frame with a large
   expect(() => decompress('zstd', frame, cap)).toThrow('the compressed data is corrupt');
 });
 
-test('decompress returns undefined if the runtime does not expose a zlib handle', () => {
-  const open = (): zlib.Zlib => ({}) as zlib.Zlib;
-  expect(
-    new ReusableDecompressor({ codec: 'gzip', open, finish: 0 }).decompress(Buffer.alloc(1), 1, 1),
-  ).toBeUndefined();
+const changesOfZlib: Record<string, (stream: zlib.Gunzip) => unknown> = {
+  'has no handle': (stream) => Reflect.deleteProperty(stream, '_handle'),
+  'has no write state': (stream) => Reflect.deleteProperty(stream, '_writeState'),
+  'keeps the write state elsewhere': (stream) => Reflect.set(stream, '_writeState', new Uint32Array(2)),
+  'cannot reset a handle': (stream) => Reflect.set(Reflect.get(stream, '_handle'), 'reset', undefined),
+  'reports errors only to the stream': (stream) => {
+    const handle = Reflect.get(stream, '_handle') as { onerror: unknown };
+    const { onerror } = handle;
+    Object.defineProperty(handle, 'onerror', { get: () => onerror, set: () => undefined });
+  },
+};
+
+test.each(Object.entries(changesOfZlib))('decompress returns undefined if node:zlib %s', (_, change) => {
+  const open = (): zlib.Zlib => {
+    const stream = zlib.createGunzip();
+    change(stream);
+    return stream;
+  };
+  const options = { codec: 'gzip', open, compress: zlib.gzipSync, finish: zlib.constants.Z_FINISH };
+  expect(new ReusableDecompressor(options).decompress(zlib.gzipSync('a'), 1, 1)).toBeUndefined();
 });
 
 function resultOf(run: () => Buffer | undefined): string {

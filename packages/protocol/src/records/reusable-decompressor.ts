@@ -3,7 +3,8 @@
  * allocate both on every call. Those allocations cost more than decompressing a batch of a few kilobytes, and they make
  * rejecting a decompression bomb ten times as expensive.
  *
- * The handle is an undocumented internal of node:zlib streams, so callers need a fallback for runtimes without it.
+ * The handle is an undocumented internal of node:zlib streams. It is used only after it has passed a self-test, so
+ * callers need a fallback.
  */
 import type { Zlib } from 'node:zlib';
 import { runSteps, type Stepped } from '@tidelog/base';
@@ -37,7 +38,7 @@ interface Engine {
   close(): void;
 }
 
-interface Stream {
+interface Stream extends Zlib {
   readonly _handle: Engine;
   readonly _writeState: Uint32Array;
 }
@@ -47,6 +48,8 @@ export interface ReusableDecompressorOptions {
   readonly codec: string;
   /** Creates the zlib stream whose handle is reused. */
   readonly open: () => Zlib;
+  /** Compresses the sample of the self-test. */
+  readonly compress: (bytes: Buffer) => Buffer;
   /** The flush flag that marks the end of the input. */
   readonly finish: number;
   /** Returns the error for trailing bytes that the zlib handle does not consume. By default, they are ignored. */
@@ -69,14 +72,20 @@ export class ReusableDecompressor {
   /** The handles that no decompression is using, by window size, least recently used first. */
   readonly #idle = new Map<number | undefined, Stream>();
   #failure: string | undefined;
+  #isSupported: boolean | undefined;
 
   constructor(options: ReusableDecompressorOptions) {
     this.#options = options;
   }
 
+  /** True if the runtime has a zlib handle that behaves as this class expects. */
+  get isSupported(): boolean {
+    return (this.#isSupported ??= passesSelfTest(this.#options));
+  }
+
   /**
    * Decompresses into a buffer that is shared by all instances and overwritten by the next call. `declared` is the
-   * expected output size. Returns undefined if the runtime has no zlib handle. Throws a ProtocolError if the input is
+   * expected output size. Returns undefined unless `isSupported` is true. Throws a ProtocolError if the input is
    * corrupt or the output is too large.
    */
   decompress(bytes: Buffer, declared: number, maxOutputLength: number): Buffer | undefined {
@@ -94,9 +103,9 @@ export class ReusableDecompressor {
   }
 
   *#run(bytes: Buffer, declared: number, maxOutputLength: number, allocate: Allocate): Stepped<Buffer | undefined> {
+    if (!this.isSupported) return undefined;
     const window = this.#options.windowOf?.(bytes);
     const stream = this.#idle.get(window) ?? this.#open();
-    if (stream === undefined) return undefined;
     this.#idle.delete(window);
     const { _handle: engine, _writeState: left } = stream;
     const { codec, finish, trailingBytesError, forcesStreaming = false } = this.#options;
@@ -136,9 +145,8 @@ export class ReusableDecompressor {
     }
   }
 
-  #open(): Stream | undefined {
-    const stream: unknown = this.#options.open();
-    if (!hasEngine(stream)) return undefined;
+  #open(): Stream {
+    const stream = this.#options.open() as Stream;
     stream._handle.onerror = (message) => (this.#failure = message);
     return stream;
   }
@@ -154,9 +162,29 @@ export class ReusableDecompressor {
   }
 }
 
-function hasEngine(stream: unknown): stream is Stream {
-  const { _handle: engine, _writeState: left } = stream as Partial<Stream>;
-  return typeof engine?.writeSync === 'function' && typeof engine.reset === 'function' && left instanceof Uint32Array;
+/** Returns true if a handle decompresses a sample and, after a reset, reports corrupt input before it returns. */
+function passesSelfTest({ open, compress, finish }: ReusableDecompressorOptions): boolean {
+  const sample = Buffer.from('self-test');
+  const output = Buffer.alloc(sample.length + 1);
+  try {
+    const stream = open() as Stream & NodeJS.EventEmitter;
+    const { _handle: engine, _writeState: left } = stream;
+    const write = (input: Buffer): void => engine.writeSync(finish, input, 0, input.length, output, 0, output.length);
+    let errors = 0;
+    engine.onerror = () => errors++;
+    // A handle that ignores `onerror` reports the corrupt input to its stream instead.
+    stream.on('error', () => undefined);
+
+    write(compress(sample));
+    const [spaceLeft, inputLeft] = left;
+    const isCorrect = spaceLeft === 1 && inputLeft === 0 && sample.equals(output.subarray(0, -1));
+    engine.reset();
+    write(Buffer.alloc(16, 0xff));
+    engine.close();
+    return isCorrect && errors === 1;
+  } catch {
+    return false;
+  }
 }
 
 function roundUpToStep(bytes: number): number {
