@@ -101,7 +101,7 @@ function runningIds(groups: readonly GroupListing[]): string[] {
 }
 
 /** Returns the assigned topics of each group that has members. */
-export async function assignedTopics({ admin }: Kafka, listed: readonly GroupListing[], problems: Problem[]) {
+async function assignedTopics({ admin }: Kafka, listed: readonly GroupListing[], problems: Problem[]) {
   const groupIds = runningIds(listed);
   const { results, failures } = await settle(admin.describeConsumerGroups(groupIds));
   for (const [groupId, error] of Object.entries(failures)) {

@@ -1,5 +1,5 @@
-import type { Kafka } from '@tidelog/client';
-import { offsetGapsFeature } from '@tidelog/protocol';
+import { routeTo, type Kafka } from '@tidelog/client';
+import { JoinGroup, offsetGapsFeature } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { planMirror } from './dry-run.ts';
 import { eventually, letters, lines, TestMirror } from './testing/test-mirror.ts';
@@ -110,6 +110,8 @@ test.concurrent.each<[string, number, unknown[], (mirror: TestMirror) => unknown
   ['a group that only the target has', 1, unread, ({ target }) => commit(target, 'audit', 1)],
   ['a moved member without a commit', 1, unread, ({ target }) => join(target, 'billing')],
   ['a new member without a commit', 0, unread, ({ target }) => join(target, 'audit')],
+  ['a rebalancing group without a commit', 0, unread, ({ target }) => startRebalance(target, 'audit')],
+  ['a group that ACLs hide', 0, lines(/could not be checked.*DESCRIBE/), ({ target }) => hide(target, 'audit')],
   ['a share group', 1, unread, ({ target }) => target.admin.alterShareGroupOffsets('mailers', { orders: { 0: 1 } })],
   [
     'unreadable groups',
@@ -137,6 +139,32 @@ test.concurrent('a cutover keeps the remaining records for a group that is below
   expect(await mirror.cutOver()).toEqual({ problems: [], warnings: unread });
   expect(await rangeOf(mirror.target)).toEqual([1, 3]);
 });
+
+test.concurrent('a cutover keeps a partition in which a stopped group of the topic has not committed', async () => {
+  await using mirror = await TestMirror.copied({ partitions: 2, records: [...letters('abc'), ...letters('def', 1)] });
+  await mirror.target.admin.alterConsumerGroupOffsets('audit', { orders: { 1: 3 } });
+  await mirror.source.admin.deleteRecords({ orders: { 0: 3, 1: 3 } });
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: unread });
+  expect(await mirror.target.admin.listOffsets({ orders: 'earliest' })).toEqual({ orders: { 0: 0, 1: 3 } });
+});
+
+/** Joins a classic group, and never sends the assignment. */
+function startRebalance({ cluster }: Kafka, groupId: string): Promise<unknown> {
+  const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
+  const timeouts = { sessionTimeoutMs: 600_000, rebalanceTimeoutMs: 600_000 };
+  const request = { groupId, memberId: '', protocolType: 'consumer', protocols, ...timeouts };
+  return cluster.request(routeTo.groupCoordinator(groupId), JoinGroup, request, { maxVersion: 3 });
+}
+
+/** Creates a lagging group that the mirror can neither list nor describe. */
+async function hide(kafka: Kafka, group: string): Promise<void> {
+  await commit(kafka, group, 1);
+  await kafka.admin.createAcls([
+    { principal: 'User:auditor', operation: 'READ', resourceType: 'GROUP', resourceName: group },
+    { principal: 'User:*', operation: 'CLUSTER_ACTION', resourceType: 'CLUSTER', resourceName: 'kafka-cluster' },
+    { principal: 'User:*', operation: 'ALTER_CONFIGS', resourceType: 'CLUSTER', resourceName: 'kafka-cluster' },
+  ]);
+}
 
 function commit({ admin }: Kafka, group: string, offset: number): Promise<unknown> {
   return admin.alterConsumerGroupOffsets(group, { orders: { 0: offset } });

@@ -46,12 +46,17 @@ export async function missingPermissions(options: MirrorOptions, topics: string[
   return problems;
 }
 
-/** Without Describe on the cluster, the source silently omits the groups that the mirror may not describe. */
-export async function checkGroupsVisible({ source, merge }: MirrorOptions): Promise<Problem[]> {
+/** Without Describe on the cluster, a broker silently omits the groups that the mirror may not describe. */
+export async function listsAllGroups(options: MirrorOptions, side: 'source' | 'target'): Promise<boolean> {
   const missing: Problem[] = [];
-  if (merge !== true) await new PermissionCheck(source, 'source', missing).cluster(['DESCRIBE']);
+  await new PermissionCheck(options[side], side, missing).cluster(['DESCRIBE']);
+  return missing.length === 0;
+}
+
+export async function checkGroupsVisible(options: MirrorOptions): Promise<Problem[]> {
+  if (options.merge === true || (await listsAllGroups(options, 'source'))) return [];
   const reason = 'the source may hide some, which are then not copied. Grant the mirror Describe on that cluster';
-  return missing.length > 0 ? [problemOf('groups', reason)] : [];
+  return [problemOf('groups', reason)];
 }
 
 /** Checks the permissions on one cluster, and adds the missing ones to a list of problems. */
