@@ -6,7 +6,6 @@ export {
   type Caller,
 } from './authentication/authenticator.ts';
 export { checkOrigin } from './authentication/core/origin-guard.ts';
-export { createTokenValidator } from './authentication/bearer-tokens.ts';
 export type { FirstImage } from './authentication/first-image.ts';
 export {
   parseBootstrapUser,

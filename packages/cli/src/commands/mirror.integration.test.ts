@@ -1,7 +1,8 @@
+/** Tests the flags, output and exit codes. The tests of the mirror itself are in its package. */
 import { Kafka } from '@tidelog/client';
 import { silentLogger } from '@tidelog/base';
-import { cutOver, mirrorStatus, runMirror, TakenOverError, verifyMirror, type MirrorOptions } from '@tidelog/mirror';
-import { createCluster, type TestCluster, type TopicOptions } from '@tidelog/testing';
+import { runMirror } from '@tidelog/mirror';
+import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
 import { addMirror } from './mirror.ts';
@@ -19,34 +20,21 @@ afterAll(async () => {
   await Promise.all([from.close(), to.close()]);
 });
 
-/** Returns one record for each letter. */
-const letters = (text: string, partition = 0) => text.split('').map((value) => ({ key: value, value, partition }));
-const textOf = async (cluster: TestCluster, topic: string) =>
-  (await cluster.records(topic)).map(({ value }) => value).join('');
-const copyOf = (topic: string) => expect.poll(() => textOf(to, topic));
-
-/** Runs a mirror for the topics that start with its name. */
-function start(name: string, changes: Partial<MirrorOptions> = {}) {
-  const warnings: string[] = [];
-  const logger = { ...silentLogger, warn: (_: unknown, text: string) => void warnings.push(text) };
-  const topics = (topic: string): boolean => topic.startsWith(name);
-  const options = { source, target, name, topics, intervalMs: 200, logger, ...changes };
+/** Creates a topic with three records, and runs a mirror of the same name. Returns a function that stops it. */
+async function copy(name: string): Promise<() => Promise<void>> {
+  await from.createTopics({ [name]: { records: ['a', 'b', 'c'].map((value) => ({ value })) } });
+  const topics = (topic: string): boolean => topic === name;
+  const options = { source, target, name, topics, acls: true, intervalMs: 200, logger: silentLogger };
   const controller = new AbortController();
-  const ended = runMirror(options, controller.signal).catch((error: unknown) => error);
+  // A cutover ends the mirror with an error.
+  const ended = runMirror(options, controller.signal).catch(() => undefined);
   const stop = async (): Promise<void> => {
     controller.abort();
     await ended;
   };
   onTestFinished(stop);
-  return { options, ended, stop, warnings, log: () => expect.poll(() => warnings.join('\n')) };
-}
-
-/** Creates a topic with the records a, b and c, and waits until a mirror has copied them. */
-async function copied(name: string, topic: TopicOptions = {}) {
-  await from.createTopics({ [name]: { records: letters('abc'), ...topic } });
-  const mirror = start(name);
-  await copyOf(name).toBe('abc');
-  return mirror;
+  await expect.poll(() => to.records(name)).toHaveLength(3);
+  return stop;
 }
 
 async function cli(name: string, ...args: string[]) {
@@ -61,213 +49,42 @@ async function cli(name: string, ...args: string[]) {
 
 const output = (exitCode: number, text: RegExp) => ({ exitCode, text: expect.stringMatching(text) });
 
-test('a topic and its group migrate, return, and migrate again', async () => {
-  await from.createTopics({ trip: { records: letters('xabc'), config: { 'max.message.bytes': 5000 } } });
-  await source.admin.deleteRecords({ trip: { 0: 1 } });
-  await source.admin.alterConsumerGroupOffsets('traveler', { trip: { 0: 2 } });
-  const forward = start('trip');
-  await expect.poll(() => cli('trip', 'status')).toEqual(output(0, /lag of 0.*traveler +ready/s));
-  expect(await cli('trip', 'verify')).toEqual(output(0, /Verified 3 records/));
-  expect(await cli('trip', 'cutover')).toEqual(output(0, /is complete/));
-  expect(await target.admin.committedOffsets('traveler')).toEqual({ trip: { 0: 2 } });
-  expect((await target.admin.describeConfig({ topic: 'trip' }))['max.message.bytes']?.value).toBe('5000');
-
-  await to.produce('trip', letters('de'));
-  await target.admin.alterConsumerGroupOffsets('traveler', { trip: { 0: 5 } });
-  const back = start('trip', { source: target, target: source });
-  await expect.poll(() => textOf(from, 'trip')).toBe('abcde');
-  expect(await cutOver(back.options)).toMatchObject({ problems: [] });
-  expect(await source.admin.committedOffsets('traveler')).toEqual({ trip: { 0: 5 } });
-  for (const command of ['status', 'verify', 'cutover'])
-    expect(await cli('trip', command)).toEqual(output(1, /trip: the copy has not started/));
-  expect(await forward.ended).toBeInstanceOf(TakenOverError);
-
-  await from.produce('trip', letters('f'));
-  start('trip');
-  await copyOf('trip').toBe('abcdef');
-  expect([...forward.warnings, ...back.warnings]).toEqual([]);
-});
-
-test('cutover leaves the mirror running while the source has a member, even one without offsets', async () => {
-  await copied('busy');
-  await using consumer = source.consumer({ topics: ['busy'], group: 'reader', commit: 'manual' });
-  await new Promise((resolve) => void consumer.run(resolve));
-  expect(await cli('busy', 'cutover')).toEqual(output(1, /group reader: .*members on the source/));
-  await from.produce('busy', letters('d'));
-  await copyOf('busy').toBe('abcd');
-});
-
-test('after a cutover, a late record and a revoked ACL are reported, and no advice loses records', async () => {
-  const acl = { principal: 'User:eve', operation: 'READ', resourceType: 'TOPIC', resourceName: 'after' } as const;
+test('status, verify and cutover print their results and warnings', async () => {
+  const acl = { principal: 'User:eve', operation: 'READ', resourceType: 'TOPIC', resourceName: 'orders' } as const;
   await source.admin.createAcls([acl]);
-  await from.createTopics({ after: { records: letters('abc') } });
-  const mirror = start('after', { acls: true });
-  await copyOf('after').toBe('abc');
+  await copy('orders');
+  await source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
+  await expect.poll(() => cli('orders', 'status')).toEqual(output(0, /lag of 0.*billing +ready/s));
+  expect(await cli('orders', 'verify')).toEqual(output(0, /Verified 3 records/));
   await expect.poll(() => target.admin.describeAcls()).toMatchObject([acl]);
   await source.admin.deleteAcls(acl);
-  await mirror.log().toMatch(/has revoked/);
-  expect(await cli('after', 'cutover', '--acls')).toEqual(output(0, /Warning: ALLOW User:eve READ.*has revoked/));
-  await from.produce('after', letters('d'));
-  await target.admin.deleteRecords({ after: { 0: 1 } });
-  expect(await cli('after', 'verify')).toEqual(output(1, /has grown since the cutover.*keep both topics/s));
-  await start('after', { source: target, target: source })
-    .log()
-    .toMatch(/offset 4 instead of 3.*save any records/);
+  expect(await cli('orders', 'cutover', '--acls')).toEqual(output(0, /is complete.*Warning: ALLOW User:eve READ/s));
 });
 
-test('the target retains unread records as the source does, and a group cannot move without them', async () => {
-  await copied('unread', { config: { 'retention.waits.for.groups': 'slow,tidelog-mirror-unread' } });
-  expect((await target.admin.describeConfig({ topic: 'unread' }))['retention.waits.for.groups']?.value).toBe('slow');
-  await source.admin.alterConsumerGroupOffsets('slow', { unread: { 0: 1 } });
-  await target.admin.deleteRecords({ unread: { 0: 2 } });
-  expect(await cli('unread', 'status')).toEqual(output(1, /slow +waiting.*has deleted its next records/s));
-  expect(await cli('unread', 'cutover')).toEqual(output(1, /has deleted its next records/));
+test.each(['status', 'verify', 'cutover'])('%s exits with 1 if it finds a problem', async (command) => {
+  const stop = await copy(command);
+  await stop();
+  await to.produce(command, [{ value: 'foreign' }]);
+  expect(await cli(command, command)).toEqual(output(1, /tidelog: .*did not write/));
 });
 
-test('a target topic with records is not changed, and the other topics are copied', async () => {
-  await from.createTopics({ 'used.a': { partitions: 2, records: letters('abc'), config: { 'retention.ms': 1e8 } } });
-  await to.createTopics({ 'used.a': { partitions: 2, records: letters('x', 1) } });
-  await (await copied('used')).log().toMatch(/^used.a: the target topic has other records/);
-  expect(await textOf(to, 'used.a')).toBe('x');
-  expect((await target.admin.describeConfig({ topic: 'used.a' }))['retention.ms']?.isDefault).toBe(true);
+test('status --json prints the lag of a stopped mirror', async () => {
+  const stop = await copy('stopped');
+  await stop();
+  await from.produce('stopped', [{ value: 'd' }]);
+  expect(await cli('stopped', 'status', '--json')).toEqual(output(1, /"lag": 1,.*not running/s));
 });
 
-test('a foreign write stops only its partition, until the target topic is deleted', async () => {
-  const mirror = await copied('foreign', { partitions: 2 });
-  await to.produce('foreign', letters('c'));
-  await mirror.log().toMatch(/^foreign-0: .*did not write/);
-  await from.produce('foreign', [...letters('d'), ...letters('e', 1)]);
-  await copyOf('foreign').toBe('abcce');
-  expect(await cli('foreign', 'verify')).toEqual(output(1, /foreign-0: .*did not write/));
-  await target.admin.deleteTopics(['foreign']);
-  await expect.poll(() => cli('foreign', 'verify')).toEqual(output(0, /Verified 5 records/));
-});
-
-test('a recreated source topic stops a migration', async () => {
-  const mirror = await copied('recreated');
-  await source.admin.deleteTopics(['recreated']);
-  await from.createTopics({ recreated: { records: letters('vwxyz') } });
-  await mirror.log().toMatch(/the source topic was recreated/);
-  expect(await textOf(to, 'recreated')).toBe('abc');
-});
-
-test('a source that was truncated and has grown again stops its partition', async () => {
-  await using cluster = await createCluster({ brokers: 3 });
-  await using kafka = new Kafka(cluster.bootstrap);
-  const config = { 'min.insync.replicas': 1, 'unclean.leader.election.enable': true };
-  await kafka.admin.createTopics({ unclean: { assignment: [[1, 2]], config } });
-  await cluster.stop(2);
-  await cluster.produce('unclean', letters('abc'));
-  const first = start('unclean', { source: kafka });
-  await copyOf('unclean').toBe('abc');
-  await first.stop();
-  cluster.kill(1);
-  await cluster.restart(2);
-  await kafka.producer().send('unclean', letters('vwxyz'));
-  await start('unclean', { source: kafka })
-    .log()
-    .toMatch(/unclean-0: the source was truncated/);
-  expect(await textOf(to, 'unclean')).toBe('abc');
-});
-
-test('records that the source deleted first are reported, and the copy continues', async () => {
-  await (await copied('late')).stop();
-  await from.produce('late', letters('def'));
-  await source.admin.deleteRecords({ late: { 0: 5 } });
-  const mirror = start('late');
-  await copyOf('late').toBe('abcf');
-  await mirror.log().toMatch(/late-0: the source deleted offsets 3 to 4/);
-  await expect.poll(() => mirrorStatus(mirror.options)).toMatchObject({ lag: 0, lost: 2 });
-});
-
-test('verify fails for records that were not copied yet, or were deleted from the target', async () => {
-  await (await copied('missing')).stop();
-  await from.produce('missing', letters('d'));
-  expect(await cli('missing', 'verify')).toEqual(output(1, /the last records are missing/));
-  expect(await cli('missing', 'status', '--json')).toEqual(output(1, /"lag": 1,.*not running/s));
-  await target.admin.deleteRecords({ missing: { 0: 1 } });
-  expect(await cli('missing', 'verify')).toEqual(output(1, /source offset 0 is missing/));
-});
-
-test('verify fails for a changed record', async () => {
-  const mirror = await copied('changed');
-  const rejected = to.intercept({ api: 'Produce', topic: 'changed', error: 'NOT_ENOUGH_REPLICAS', times: Infinity });
-  await from.produce('changed', letters('d'));
-  await expect.poll(() => rejected.requests.length).toBeGreaterThan(0);
-  await mirror.stop();
-  rejected.remove();
-  await to.produce('changed', letters('x'));
-  expect(await cli('changed', 'verify')).toEqual(output(1, /source offset 3 differs/));
-});
-
-test('a merge copies up to a rejected record, and resumes when the target accepts it', async () => {
-  const large = 'x'.repeat(2000);
-  await from.createTopics({ large: { records: [...letters('abc'), { value: large }, ...letters('d')] } });
-  await to.createTopics({ large: { config: { 'max.message.bytes': 1000 } } });
-  await start('large', { merge: true })
-    .log()
-    .toMatch(/source offset 3 was rejected.*MESSAGE_TOO_LARGE/);
-  expect(await textOf(to, 'large')).toBe('abc');
-  await expect.poll(() => source.admin.committedOffsets('tidelog-mirror-large')).toEqual({ large: { 0: 3 } });
-  await target.admin.alterConfig({ topic: 'large' }, { 'max.message.bytes': 5000 });
-  await copyOf('large').toBe(`abc${large}d`);
-});
-
-test('a merge that would loop or repeat another one does not start', async () => {
-  await from.createTopics({ loop: { records: letters('abc') } });
-  await to.createTopics({ loop: {} });
-  const { options } = start('loop', { merge: true });
-  await copyOf('loop').toBe('abc');
-  await start('loop', { merge: true, source: target, target: source })
-    .log()
-    .toMatch(/opposite direction/);
-  await start('again', { merge: true, topics: options.topics })
-    .log()
-    .toMatch(/Use --name loop/);
-  expect([await textOf(from, 'loop'), await textOf(to, 'loop')]).toEqual(['abc', 'abc']);
-});
-
-test('a site that has never reached its target shows its lag', async () => {
-  await from.createTopics({ offline: { records: letters('abc') } });
-  await using unreachable = new Kafka('127.0.0.1:1');
-  const { options } = start('offline', { merge: true, target: unreachable });
-  await expect.poll(() => source.admin.committedOffsets('tidelog-mirror-offline')).toEqual({ offline: { 0: 0 } });
-  expect(await mirrorStatus(options)).toMatchObject({ state: 'running', lag: 3 });
-});
-
-test('a dry run lists what is not copied, and changes nothing', async () => {
+test('--dry-run prints the plan', async () => {
   await from.createTopics({ dry: { partitions: 2, config: { 'flush.messages': 1 } } });
-  const before = await target.admin.listTopics();
   expect(await cli('dry', '--dry-run')).toEqual(output(0, /dry +2 +create.*dry: the setting flush.messages/s));
-  expect(await target.admin.listTopics()).toEqual(before);
 });
 
 test('cutover --force prints the age of the copy', async () => {
-  await copied('forced');
+  await copy('forced');
   expect(await cli('forced', 'cutover', '--force')).toEqual(output(0, /is complete.*the copied records are/s));
 });
 
-test('wrong options end the mirror', async () => {
+test('a wrong combination of flags exits with 2', async () => {
   expect(await cli('wrong', '--header', 'a=b')).toEqual(output(2, /--header requires --merge/));
-  expect(String(await start('wrong', { target: source }).ended)).toMatch(/the same cluster/);
-});
-
-// This test is last, because it advances the clock of the source.
-test('verify accepts compaction, but finds a deletion that the mirror has missed', async () => {
-  const first = await copied('keys', { config: { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': 1000 } });
-  await first.stop();
-  const compact = async (): Promise<void> => {
-    for (let pass = 0; pass < 3; pass++) {
-      await from.produce('keys', letters('c'));
-      await from.clock.advance({ days: 2 });
-    }
-  };
-  await compact();
-  const second = start('keys');
-  await expect.poll(() => verifyMirror(second.options)).toMatchObject({ problems: [] });
-  await second.stop();
-  await from.produce('keys', [{ key: 'b', value: null }]);
-  await compact();
-  start('keys');
-  await expect.poll(() => cli('keys', 'verify')).toEqual(output(1, /target offset 1 is not on the source/));
 });

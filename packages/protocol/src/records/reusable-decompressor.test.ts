@@ -91,7 +91,7 @@ const changesOfZlib: Record<string, (stream: zlib.Gunzip) => unknown> = {
   'reports errors only to the stream': (stream) => {
     const handle = Reflect.get(stream, '_handle') as { onerror: unknown };
     const { onerror } = handle;
-    Object.defineProperty(handle, 'onerror', { get: () => onerror, set: () => undefined });
+    Object.defineProperty(handle, 'onerror', { get: () => onerror, set: vi.fn() });
   },
 };
 

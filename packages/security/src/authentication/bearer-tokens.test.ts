@@ -6,11 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createNodeWorld, silentLogger } from '@tidelog/base';
-import { createTokenValidator } from '@tidelog/security';
-import type { TokenVerdict } from '@tidelog/security/sasl';
+import { ConfigReader } from '@tidelog/config';
 import { exportJWK, SignJWT, UnsecuredJWT } from 'jose';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { nodeConfigOf } from './node-config.ts';
+import type { TokenVerdict } from '../sasl/index.ts';
+import { createTokenValidator } from './bearer-tokens.ts';
+import { saslSettingsOf } from './sasl-settings.ts';
 
 const issuer = 'https://issuer.example';
 const own = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -22,9 +23,6 @@ writeFileSync(file, jwks);
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const settings = {
-  listeners: 'CLIENT://localhost:9092',
-  'listener.security.protocol.map': 'CLIENT:SASL_PLAINTEXT',
-  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
   'sasl.enabled.mechanisms': 'PLAIN,OAUTHBEARER',
   'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(file).href,
   'sasl.oauthbearer.expected.audience': 'kafka',
@@ -32,8 +30,16 @@ const settings = {
 };
 type Settings = Readonly<Record<string, string>>;
 
+/** Validates the settings of the listener CLIENT, as a starting node does. */
+function readerOf(changes: Settings): ConfigReader {
+  const reader = new ConfigReader(new Map(Object.entries({ ...settings, ...changes })));
+  const protocols = new Map([['CLIENT', 'SASL_PLAINTEXT']] as const);
+  saslSettingsOf(reader, { protocols, own: ['CLIENT'], interBroker: undefined, controller: undefined });
+  return reader;
+}
+
 function check(token: string, changes: Settings = {}): Promise<TokenVerdict> {
-  const { reader } = nodeConfigOf(new Map(Object.entries({ ...settings, ...changes })));
+  const reader = readerOf(changes);
   return createTokenValidator({ reader, world: createNodeWorld(), logger: silentLogger }, 'CLIENT')(token);
 }
 
@@ -100,7 +106,7 @@ test('the JWKS can be loaded over HTTP, and tokens are rejected if it is unavail
 test('an OAUTHBEARER listener without a JWKS URL, audience or issuer is a configuration error', () => {
   const configError = (changes: Settings): unknown => {
     try {
-      return nodeConfigOf(new Map(Object.entries({ ...settings, ...changes })));
+      return readerOf(changes);
     } catch (error) {
       return (error as Error).message;
     }
@@ -109,7 +115,7 @@ test('an OAUTHBEARER listener without a JWKS URL, audience or issuer is a config
   expect(configError({ 'sasl.oauthbearer.expected.audience': '' })).toContain('tokens meant for other services');
   expect(configError({ 'sasl.oauthbearer.expected.issuer': '' })).toContain('tokens meant for other services');
   const any = { 'sasl.oauthbearer.expected.issuer': '', 'sasl.oauthbearer.allow.unverified.issuer': 'true' };
-  expect(configError(any)).toHaveProperty('sasl');
+  expect(configError(any)).toBeInstanceOf(ConfigReader);
 });
 
 test("a listener's expected audience overrides the node-wide setting", async () => {
@@ -128,7 +134,7 @@ async function withIssuer() {
   onTestFinished(() => server.close().closeAllConnections());
   await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
   const url = `http://127.0.0.1:${(server.address() as { port: number }).port}/keys`;
-  const { reader } = nodeConfigOf(new Map(Object.entries({ ...settings, 'sasl.oauthbearer.jwks.endpoint.url': url })));
+  const reader = readerOf({ 'sasl.oauthbearer.jwks.endpoint.url': url });
   const after = (_: number, fire: () => void) => {
     if (state.hangs) fire();
     return { cancel: () => undefined };
