@@ -20,7 +20,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { suspiciousLines } from '../support/broker-health.ts';
 import { Prometheus } from '../support/prometheus.ts';
 import { requireTools } from '../support/requirements.ts';
-import { setup as buildBundle } from '../support/shared-bundle.ts';
 import { startCluster } from '../support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from '../support/steady-writer.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';
@@ -41,7 +40,6 @@ const settings = {
 };
 
 test('an aged cluster survives maintenance', { ...requireTools('prometheus'), timeout: 1_200_000 }, async () => {
-  await buildBundle();
   await using cluster = await startCluster({ brokers: 3, settings, heapMebibytes: 256, probe: true });
   await using kafka = new Kafka({ brokers: cluster.bootstrap.split(',') });
   const { admin } = kafka;

@@ -11,7 +11,6 @@ import { BackgroundProcess } from '../support/background-process.ts';
 import { JavaProgram } from '../support/java-program.ts';
 import { requireTools } from '../support/requirements.ts';
 import { runProgram } from '../support/run-program.ts';
-import { setup as buildBundle } from '../support/shared-bundle.ts';
 import { startCluster } from '../support/start-cluster.ts';
 import { pollOptions, waitTimeoutMs } from '../support/timeouts.ts';
 
@@ -24,7 +23,6 @@ const options = { ...requireTools('kafka-streams', 'librdkafka', 'go'), timeout:
 const settings = { ...replicationSettings(3), 'log.flush.before.ack': true, 'offsets.topic.num.partitions': 3 };
 
 test('the clients resume when two of three nodes return', options, async () => {
-  await buildBundle();
   await using cluster = await startCluster({ brokers: 3, settings });
   using resources = new DisposableStack();
   const stalledSince = await startClients(resources, cluster, { partitions });
@@ -43,7 +41,6 @@ test('the clients resume when two of three nodes return', options, async () => {
 });
 
 test('the clients leave an isolated broker that led all of their partitions', options, async () => {
-  await buildBundle();
   await using links = await ProxyLinks.create();
   await using cluster = await ProcessCluster.prepare({ brokers: nodeIds.map((id) => links.addressOf(id)), settings });
   for (const node of cluster.nodes) node.configure(links.settingsOf(node.nodeId));

@@ -12,7 +12,6 @@ import { expect, onTestFailed, test } from 'vitest';
 import { BackgroundProcess } from '../support/background-process.ts';
 import { requireTools } from '../support/requirements.ts';
 import { runProgram } from '../support/run-program.ts';
-import { setup as buildBundle } from '../support/shared-bundle.ts';
 import { startCluster } from '../support/start-cluster.ts';
 import { pollOptions, waitTimeoutMs } from '../support/timeouts.ts';
 
@@ -24,7 +23,6 @@ const groups = Array.from({ length: 10 }, (_, index) => `group-${index}`);
 const options = { ...requireTools('kcat'), timeout: 3_600_000 };
 
 test('a million records and the group offsets arrive exactly through 50 faults', options, async () => {
-  await buildBundle();
   const settings = {
     ...replicationSettings(3),
     'offsets.topic.num.partitions': 3,

@@ -18,7 +18,6 @@ import { expect, onTestFailed, test } from 'vitest';
 import { cutPower, LoopVolume } from '../chaos/matrix/loop-volume.ts';
 import { suspiciousLines } from '../support/broker-health.ts';
 import { requireThat, requireTools } from '../support/requirements.ts';
-import { setup as buildBundle } from '../support/shared-bundle.ts';
 import { numbersIn } from '../support/steady-writer.ts';
 import { pollOptions, waitTimeoutMs } from '../support/timeouts.ts';
 
@@ -53,7 +52,6 @@ function oneOf<T>(values: readonly T[]): T {
 }
 
 test('any two of three nodes serve everything after each of 200 power cuts', options, async () => {
-  await buildBundle();
   using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-cuts-'));
   using disks = new DisposableStack();
   await using cluster = await ProcessCluster.prepare({ brokers: 3, settings });

@@ -23,7 +23,6 @@ import { codeBlocks } from '../support/documented-commands.ts';
 import { java } from '../support/java.ts';
 import { requireTools } from '../support/requirements.ts';
 import { scramConsumers } from '../support/scram-consumers.ts';
-import { setup as buildBundle } from '../support/shared-bundle.ts';
 import { OrderSink, VisitsApplication } from '../support/shop-applications.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';
 
@@ -62,7 +61,6 @@ describe('the migration guide', { ...requireTools('kafka', 'kafka-streams', 'lib
   afterAll(() => resources.disposeAsync());
 
   test('connects to both clusters', async () => {
-    await buildBundle();
     directory = resources.use(mkdtempDisposableSync(join(tmpdir(), 'tidelog-mirror-'))).path;
     writeFileSync(join(directory, 'ca.pem'), testCa);
     sides = { old: await startSide('old', apacheKafka(java().args)), new: await startSide('new', tidelogCheckout()) };

@@ -1,4 +1,4 @@
-/** Global setup for the conformance tests. Builds the bundle from which they start nodes and CLI commands. */
+/** Global setup for the conformance and long tests. Builds the bundle from which they start nodes and CLI commands. */
 import { join } from 'node:path';
 import { repositoryRoot } from '@tidelog/harness';
 import { runProgram } from './run-program.ts';
