@@ -13,7 +13,7 @@ import {
   Metadata,
   Produce,
 } from '@tidelog/protocol';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { IsolationMonitor } from './lifecycle/isolation-monitor.ts';
 import { pause, until } from './testing/client.ts';
 import { batchOf } from './testing/records.ts';
@@ -243,7 +243,7 @@ test.each([
     ids: [2, 1],
   },
   {
-    situation: 'a broker that has withdrawn lists all brokers, and closes the connection',
+    situation: 'a broker that has withdrawn lists all brokers',
     fenced: false,
     isSuperseded: true,
     ids: [1, 2, 3],
@@ -258,10 +258,9 @@ test.each([
   standalone.register(3, [], { endPoints, fenced: true });
   await until(() => replicas.image.cluster.broker(3) !== undefined, 'the registrations');
   if (isSuperseded) await until(() => replicas.withdrawal !== 'none', 'the withdrawal');
-  const closeAfter = vi.fn<(delayMs: number) => void>();
-  const { brokers } = await standalone.request(Metadata, { topics: [] }, { closeAfter });
+  const { brokers } = await standalone.request(Metadata, { topics: [] });
   expect(new Set(brokers.map(({ nodeId }) => nodeId))).toEqual(new Set(ids));
-  expect(closeAfter.mock.calls).toEqual(isSuperseded ? [[1000]] : []);
+  expect(standalone.broker.isWithdrawn).toBe(isSuperseded);
 });
 
 test('a leader that has withdrawn refers its clients to the next in-sync replica', async () => {
@@ -318,6 +317,8 @@ test('a superseded broker keeps leading a partition that has no other ISR member
   standalone.onHeartbeat = () => ({ isSuperseded: true });
   await until(() => replicas.withdrawal === 'replicated' && replicas.isSettled, 'the withdrawal');
   expect(replicas.get('t', 0)?.core.checkAppend(-1)).toBe(ErrorCode.NONE);
+  // The clients of a sole broker keep their connections.
+  expect(standalone.broker.isWithdrawn).toBe(false);
 });
 
 test('a broker without a session is unready, and lets clients retry requests that need the controller', async () => {
@@ -338,6 +339,7 @@ test('a broker without a session is unready, and lets clients retry requests tha
     return expect.unreachable('the heartbeat is lost');
   };
   await until(() => node.broker.replicas.isolation.hasSessionExpired, 'the session to expire');
+  expect(node.broker.replicas.withdrawal).toBe('none');
   expect(node.broker.notReady()).toContain('no controller has responded');
   expect(await lookUp()).toBe(ErrorCode.LEADER_NOT_AVAILABLE);
   await expect(node.request(CreateTopics, { topics: [], timeoutMs: 1 })).rejects.toMatchObject({

@@ -79,7 +79,6 @@ export class ShellHarness {
       inSteps: (steps) => Scheduler.of(this.world).run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
-      closeAfter: () => undefined,
       ...context,
     };
     return (await handler.handle(request as never, whole)) as ResponseInputOf<A>;

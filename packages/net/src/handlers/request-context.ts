@@ -65,6 +65,4 @@ export interface RequestContext {
    * compete with those of clients for memory.
    */
   exemptFromQuotas(): void;
-  /** Stops reading after `delayMs`, and closes the connection once it has responded. Later calls have no effect. */
-  closeAfter(delayMs: Millis): void;
 }

@@ -14,7 +14,7 @@ import {
   type Scheduler,
   type StepsTo,
 } from '@tidelog/base';
-import { ApiVersions, ErrorCode, ProtocolError, type Decoded } from '@tidelog/protocol';
+import { ApiVersions, ErrorCode, Metadata, ProtocolError, type Decoded } from '@tidelog/protocol';
 import type { ByteBudget } from '../socket/byte-budget.ts';
 import { RequestCost, type ClientThrottle } from '../limits/client-throttle.ts';
 import { noResponse, type BoundHandler, type NoResponse } from '../handlers/handler.ts';
@@ -32,6 +32,9 @@ import { Rejections, type RejectedItem, type StructLists, type TopicNameOf } fro
 import type { RequestContext } from '../handlers/request-context.ts';
 import type { SaslServerAuthenticator } from '../sasl/server-authenticator.ts';
 import type { SlowHandlerLimiter } from '../limits/slow-handler-limiter.ts';
+
+/** Admin tools send their request right after a Metadata response, and may not retry it if the connection closes. */
+const withdrawnCloseDelayMs: Millis = 1000;
 
 export type CallStage = 'decode' | 'handle' | 'encode';
 
@@ -59,7 +62,7 @@ export interface CallOwner {
   onNodeRequest?(): void;
   /** Mutes the connection: no further call starts for `delayMs`. */
   mute?(delayMs: Millis): void;
-  /** See `RequestContext.closeAfter`. */
+  /** Stops reading after `delayMs`, and closes the connection once it has responded. Later calls have no effect. */
   drainAfter?(delayMs: Millis): void;
   /** Calls `callback` once when the connection closes, or immediately if it is already closed. */
   onDisconnect(callback: () => void): void;
@@ -85,6 +88,8 @@ export interface ApiRoute {
   readonly meter: ApiMeter;
   readonly responseLists: StructLists;
   readonly topicNameOf?: TopicNameOf | undefined;
+  /** See `DispatcherOptions.isWithdrawn`. */
+  readonly isWithdrawn?: (() => boolean) | undefined;
   readonly scheduler: Scheduler;
   readonly slowHandlers: SlowHandlerLimiter;
   readonly largeRequests: LargeRequests;
@@ -305,10 +310,6 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.#owner.onNodeRequest?.();
   }
 
-  closeAfter(delayMs: Millis): void {
-    this.#owner.drainAfter?.(delayMs);
-  }
-
   start(now: Millis): void {
     const { largeRequests, largeNodeRequests } = this.route;
     let small: Decoded<unknown> | undefined;
@@ -400,6 +401,15 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   #report(rejections: Rejections, response: unknown, lists: StructLists): void {
     rejections.search(response, lists);
     rejections.items?.forEach((item) => this.#owner.onCallRejected?.(this, item));
+    this.#closeIfWithdrawn(rejections);
+  }
+
+  /** Clients prefer an open connection for retries and for metadata, and would never learn of the new leaders. */
+  #closeIfWithdrawn({ hasRetriableError }: Rejections): void {
+    const { handler, isWithdrawn } = this.route;
+    const needsOtherBroker = hasRetriableError || handler.api === Metadata;
+    if (needsOtherBroker && this.#owner.isNode !== true && isWithdrawn?.() === true)
+      this.#owner.drainAfter?.(withdrawnCloseDelayMs);
   }
 
   /** Releases the call's memory after its connection closed early. Returns the `onClose` callbacks to run. */

@@ -62,6 +62,11 @@ export interface DispatcherOptions {
    * expectation is not checked.
    */
   readonly identity?: NodeIdentity;
+  /**
+   * Returns true while clients should move to another broker. A response with metadata or a retriable error then closes
+   * the client's connection a second later. Defaults to false.
+   */
+  readonly isWithdrawn?: () => boolean;
   /** Returns the features to report in ApiVersions. Defaults to none. */
   readonly features?: () => AdvertisedFeatures;
   /**
@@ -102,6 +107,7 @@ export class Dispatcher {
       meter: networkMetrics.meterOf(handler.api.name),
       responseLists: structListsOf(handler.api.response.declaration.fields),
       topicNameOf: options.topicNameOf,
+      isWithdrawn: options.isWithdrawn,
       clock: world.clock,
     });
     for (const handler of this.handlers) {

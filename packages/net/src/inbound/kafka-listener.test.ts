@@ -343,28 +343,3 @@ test.each([3, 150])('%i acks=0 requests are processed after their client disconn
   await until(() => served.length === count);
   expect(served).toEqual(names);
 });
-
-test('a handler can close the connection after its response', async () => {
-  const { bench, connect } = await start();
-  const client = connect();
-  client.heartbeat('wait', 1);
-  await until(() => bench.contexts.length === 1);
-  bench.contexts[0]?.closeAfter(0);
-  bench.contexts[0]?.closeAfter(3_600_000);
-  await sleep(10);
-  bench.finish('wait');
-  await until(() => client.closed);
-  expect(client.correlationIds).toEqual([1]);
-});
-
-test('a connection serves further requests until its scheduled close', async () => {
-  const { bench, connect } = await start();
-  const client = connect();
-  client.heartbeat('wait', 1);
-  await until(() => bench.contexts.length === 1);
-  bench.contexts[0]?.closeAfter(3_600_000);
-  bench.finish('wait');
-  client.heartbeat('now', 2);
-  await until(() => client.closed || client.frames.length === 2);
-  expect(client.correlationIds).toEqual([1, 2]);
-});

@@ -61,6 +61,7 @@ export class Rejections {
   readonly #subject: unknown;
   readonly #topicNameOf: TopicNameOf | undefined;
   #items: RejectedItem[] | undefined;
+  #hasRetriableError = false;
 
   constructor(api: string, request: unknown, topicNameOf?: TopicNameOf) {
     const { groupId, transactionalId, v3AndBelowTransactionalId, queue } = request as Struct;
@@ -71,6 +72,11 @@ export class Rejections {
 
   get items(): readonly RejectedItem[] | undefined {
     return this.#items;
+  }
+
+  /** True if the response also has an error that a retry can fix. */
+  get hasRetriableError(): boolean {
+    return this.#hasRetriableError;
   }
 
   /** Visits a struct and the elements of its `lists`, at any depth. */
@@ -84,8 +90,12 @@ export class Rejections {
 
   visit(item: Struct, parent: Struct): void {
     const code = (item['errorCode'] || item['partitionErrorCode'] || item['acknowledgeErrorCode']) as number;
+    if (!code) return;
     // Kafka classifies CORRUPT_MESSAGE as retriable, but a retry has the same bytes.
-    if (!code || (isRetriable(code) && code !== ErrorCode.CORRUPT_MESSAGE)) return;
+    if (isRetriable(code) && code !== ErrorCode.CORRUPT_MESSAGE) {
+      this.#hasRetriableError = true;
+      return;
+    }
     const error = errorName(code);
     if (routineErrors.has(error) || routineErrors.has(`${this.#api} ${error}`)) return;
     if (this.#items?.some((one) => one.error === error) === true) return;

@@ -118,16 +118,24 @@ export interface RunningListener {
 
 export async function startListener(
   options: Partial<KafkaListenerOptions> &
-    Partial<Pick<DispatcherOptions, 'features' | 'advertise' | 'handlers' | 'identity'>> = {},
+    Partial<Pick<DispatcherOptions, 'features' | 'advertise' | 'handlers' | 'identity' | 'isWithdrawn'>> = {},
 ): Promise<RunningListener> {
   const bench = new ScriptedHandlers();
   const log = new CollectedLog();
   const metrics: Metrics = options.metrics ?? noMetrics;
-  const { features, advertise, identity, handlers = bench.handlers(), ...listenerOptions } = options;
+  const {
+    features,
+    advertise,
+    identity,
+    isWithdrawn = () => false,
+    handlers = bench.handlers(),
+    ...listenerOptions
+  } = options;
   const dispatcher = new Dispatcher({
     world,
     handlers,
     listenerKind: 'broker',
+    isWithdrawn,
     logger: log,
     metrics,
     ...(identity === undefined ? {} : { identity }),

@@ -1,4 +1,4 @@
-/** Five kinds of running clients must resume while one of three nodes is dead or isolated. */
+/** Running clients of five libraries must resume while one of three nodes is dead or isolated. */
 import { join } from 'node:path';
 import { Kafka, type NewTopic } from '@tidelog/client';
 import { replicationSettings } from '@tidelog/config';
@@ -20,7 +20,12 @@ const partitions = 3;
 const resumesWithin = { timeout: 120_000, interval: 200 };
 const options = { ...requireTools('kafka-streams', 'librdkafka', 'go'), timeout: 1_800_000 };
 
-const settings = { ...replicationSettings(3), 'log.flush.before.ack': true, 'offsets.topic.num.partitions': 3 };
+const settings = {
+  ...replicationSettings(3),
+  'log.flush.before.ack': true,
+  'offsets.topic.num.partitions': 3,
+  'transaction.state.log.num.partitions': 3,
+};
 
 test('the clients resume when two of three nodes return', options, async () => {
   await using cluster = await startCluster({ brokers: 3, settings });
@@ -40,13 +45,16 @@ test('the clients resume when two of three nodes return', options, async () => {
   }
 });
 
-test('the clients leave an isolated broker that led all of their partitions', options, async () => {
+test('the clients leave an isolated broker that led all of their partitions and coordinators', options, async () => {
   await using links = await ProxyLinks.create();
   await using cluster = await ProcessCluster.prepare({ brokers: nodeIds.map((id) => links.addressOf(id)), settings });
   for (const node of cluster.nodes) node.configure(links.settingsOf(node.nodeId));
   await cluster.startAll();
   using resources = new DisposableStack();
   const assignment = Array.from({ length: partitions }, () => [1, 2, 3]);
+  await using kafka = new Kafka({ brokers: cluster.bootstrap, timeoutMs: waitTimeoutMs, logger: silentLogger });
+  const internal = { assignment, config: { 'cleanup.policy': 'compact' } };
+  await kafka.admin.createTopics({ __consumer_offsets: internal, __transaction_state: internal });
   const stalledSince = await startClients(resources, cluster, { assignment });
 
   for (const other of [2, 3]) {
@@ -69,10 +77,13 @@ async function startClients(
   topic: NewTopic,
 ): Promise<(time: number) => string[]> {
   const java = resources.use(new JavaProgram('RoundTrip'));
+  const transactional = resources.use(new JavaProgram('TransactionalRoundTrip'));
   const goProgram = join(java.directory, 'round-trip');
   await runProgram({ program: 'go', args: ['build', '-o', goProgram], cwd: join(programs, 'round-trip-go') });
   const commands = {
-    java: java.command(),
+    java: java.command('classic'),
+    'java-kip-848': java.command('consumer'),
+    'java-transactional': transactional.command(),
     librdkafka: ['python3', join(programs, 'round-trip.py')],
     kafkajs: [process.execPath, join(programs, 'kafkajs-round-trip.ts')],
     'franz-go': [goProgram],
