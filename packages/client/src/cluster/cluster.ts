@@ -132,7 +132,7 @@ export interface RequestOptions extends Omit<RequestOnceOptions, 'totalTimeoutMs
 
 interface ConnectOptions extends Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'> {
   /** Topics whose metadata the same request also refreshes. */
-  readonly topics?: readonly string[] | undefined;
+  readonly topics?: readonly string[] | 'all' | undefined;
 }
 
 /** Options for {@link Cluster.topicMetadata}. */
@@ -309,7 +309,7 @@ export class Cluster implements AsyncDisposable {
     const deadline = this.retryDeadline(options);
     for (;;) {
       try {
-        return await deadline.until(this.metadata.refresh(topics));
+        return await deadline.until(topics === 'all' ? this.metadata.refreshAll() : this.metadata.refresh(topics));
       } catch (error) {
         deadline.signal?.throwIfAborted();
         const failure = this.#toKafkaError(error);

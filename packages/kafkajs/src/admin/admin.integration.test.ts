@@ -93,3 +93,10 @@ test('alterPartitionReassignments reports an error for each rejected partition',
   const ongoing = await admin.listPartitionReassignments({ topics: [{ topic: 'orders', partitions: [0, 1] }] });
   expect(ongoing).toEqual({ topics: [] });
 });
+
+test.each(['listTopics', 'fetchTopicMetadata'] as const)('%s retries a failed Metadata request', async (method) => {
+  const expected = await admin[method]();
+  const failures = servers.intercept({ api: 'Metadata', disconnect: 'before', times: 3 });
+  expect(await admin[method]()).toEqual(expected);
+  expect(failures.requests).toHaveLength(3);
+});

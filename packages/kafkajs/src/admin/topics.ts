@@ -127,7 +127,7 @@ export function topicAdmin(open: OpenClient): TopicAdmin {
 }
 
 async function allTopics({ cluster }: Kafka): Promise<Topic[]> {
-  await withKafkaJSErrors(() => cluster.metadata.refreshAll());
+  await withKafkaJSErrors(() => cluster.connect({ topics: 'all' }));
   return [...cluster.metadata.image.topics.values()];
 }
 
