@@ -16,7 +16,7 @@ async function slowController(topicMs = 1) {
   const harness: ShellHarness = new ShellHarness({}, [], {
     ...allowAll,
     authorize: (_context, _operation, { type }) => {
-      if (type === 'TOPIC') harness.world.spend(topicMs);
+      if (type === 'TOPIC') harness.world.time.work(topicMs);
       return true;
     },
   });
@@ -115,7 +115,7 @@ test('long writes do not extend the session of a dead broker', async () => {
   const append = node.append.bind(node);
   // The last step of a large write spends the scheduler's budget.
   node.append = (values, options) => {
-    while (!Scheduler.of(harness.world).mustYield) harness.world.spend(1);
+    while (!Scheduler.of(harness.world).mustYield) harness.world.time.work(1);
     return append(values, options);
   };
   harness.world.pass(sessionMs - 50);
@@ -131,7 +131,7 @@ test('a stall while fencing waits for a write does not expire the other sessions
   const append = node.append.bind(node);
   node.append = (values, options) => {
     node.append = append;
-    harness.world.spend(2 * sessionMs);
+    harness.world.time.work(2 * sessionMs);
     return append(values, options);
   };
   await finish(Promise.all([create('a'), create('b')]));
@@ -156,7 +156,7 @@ test('a busy event loop does not make a heartbeat time out while it waits for a 
   const { world } = harness;
   const sentAt = world.clock.monotonic();
   const created = create('a');
-  await finish(harness.heartbeat(1, brokerEpoch), () => world.spend(100));
+  await finish(harness.heartbeat(1, brokerEpoch), () => world.time.work(100));
   expect(world.clock.monotonic() - sentAt).toBeLessThan(sessionMs / 2);
   expect(await finish(created)).toEqual([ErrorCode.NONE]);
 });

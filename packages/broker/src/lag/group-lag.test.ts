@@ -1,5 +1,6 @@
 import { commitOffset, GroupHarness } from '@tidelog/coordinator/testing';
 import { Chunks, silentLogger } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import { NetworkError, type PeerConnections } from '@tidelog/net';
 import {
   buildEndTxnMarker,
@@ -11,7 +12,6 @@ import {
 } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { produce } from '../testing/client.ts';
-import { ManualTime } from '../testing/manual-time.ts';
 import { batchOf } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 import { RecordAges } from './describe-record-ages.ts';
@@ -152,8 +152,8 @@ test('the lag in time of a record without a timestamp counts from when the leade
   commit(1, 3);
   await expect.poll(hours).toEqual([3, 0, 1]);
   const { world, replicas, remoteReads } = cluster.broker(2);
-  const time = new ManualTime();
-  const ages = new RecordAges({ world: { ...world, clock: time }, replicas, remoteReads });
+  const time = new VirtualTime();
+  const ages = new RecordAges({ world: { ...world, clock: time.clock }, replicas, remoteReads });
   const describe = () => ages.describe([{ topic: 't', partition: 1, offset: 3 }]);
   expect(await describe()).toMatchObject([{ ageMs: 0 }]);
   time.stepWallClock(hourMs);

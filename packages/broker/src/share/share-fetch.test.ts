@@ -91,7 +91,7 @@ describe('acquisition', () => {
     const large = [{ value: Buffer.alloc(100_000) }];
     expect(await wokenBy(member.fetch({ minBytes: 10_000 }), () => queue.add(large))).toBe('1-2#1');
     await queue.add(1);
-    expect(await wokenBy(member.fetch({ minBytes: 500_000, maxWaitMs: 500 }), () => broker.time.advance(500))).toBe(
+    expect(await wokenBy(member.fetch({ minBytes: 500_000, maxWaitMs: 500 }), () => broker.time.jump(500))).toBe(
       '3-3#1',
     );
   });
@@ -118,7 +118,7 @@ describe('share.auto.offset.reset', () => {
     ['latest', '2-2#1', 2],
   ])('%s is applied once and persisted', async (reset, expected, startOffset) => {
     const queue = await broker.createQueue({ startOffset: -1, group: { 'share.auto.offset.reset': reset } });
-    await queue.add([{ timestamp: broker.time.wall() - dayMs }, {}]);
+    await queue.add([{ timestamp: broker.time.clock.wall() - dayMs }, {}]);
     await queue.member('a').fetch({ maxRecords: 0 });
     await until(() => queue.stats !== undefined, 'the state');
     await queue.add(1);
@@ -129,7 +129,7 @@ describe('share.auto.offset.reset', () => {
   test('by_duration is not applied while the log has lost a segment that another replica may have', async () => {
     const group = { 'share.auto.offset.reset': 'by_duration:PT1H' };
     const queue = await broker.createQueue({ startOffset: -1, group });
-    await queue.add([{ timestamp: broker.time.wall() - dayMs }, {}]);
+    await queue.add([{ timestamp: broker.time.clock.wall() - dayMs }, {}]);
     using _loss = vi.spyOn(queue.replica, 'recoverableLoss', 'get').mockReturnValue({ from: 0, to: 1 });
     using lookups = vi.spyOn(must(queue.replica.log), 'offsetForTimestamp');
     await queue.member('a').fetch({ maxRecords: 0 });
@@ -159,9 +159,9 @@ describe('a parked fetch is woken', () => {
 
   test('by an expired lock, which a renewal postpones', async () => {
     const { holder, parked } = await withLockedRecords(2);
-    broker.time.advance(20_000);
+    broker.time.jump(20_000);
     expect(await holder.acknowledge(acknowledgement('RENEW', 0))).toBe('NONE');
-    expect(await wokenBy(parked, () => broker.time.advance(10_000))).toBe('1-1#2');
+    expect(await wokenBy(parked, () => broker.time.jump(10_000))).toBe('1-1#2');
     expect(await holder.acknowledge(acknowledgement('ACCEPT', 0))).toBe('NONE');
   });
 
@@ -179,7 +179,7 @@ describe('a parked fetch is woken', () => {
   test('by the end of a backoff', async () => {
     const { holder, parked } = await withLockedRecords(1, { 'share.retry.backoff.ms': 500 });
     await holder.acknowledge(acknowledgement('RELEASE', 0));
-    expect(await wokenBy(parked, () => broker.time.advance(600))).toBe('0-0#2');
+    expect(await wokenBy(parked, () => broker.time.jump(600))).toBe('0-0#2');
   });
 
   test('by the next request of its session', async () => {
@@ -265,7 +265,7 @@ describe('a fetch that is reading from disk acquires nothing after the next requ
 
   test('if that request is rejected because a lock has expired', async () => {
     const { member, fetch, finishRead } = await withSlowFetch();
-    broker.time.advance(30_000);
+    broker.time.jump(30_000);
     expect(await member.acknowledge(acknowledgement('ACCEPT', 1))).toBe('INVALID_RECORD_STATE');
     finishRead();
     expect(await fetch).toBe('');

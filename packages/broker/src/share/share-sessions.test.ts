@@ -102,7 +102,7 @@ test('a session beyond group.share.max.share.sessions is rejected after the max 
   for (let index = 0; index < 20; index++) await queue.member(`member${index}`).poll();
   const rejected = queue.member('late').fetch({ maxWaitMs: 500 });
   expect(await Promise.race([rejected, broker.time.settle()])).toBeUndefined();
-  broker.time.advance(500);
+  broker.time.jump(500);
   expect(await rejected).toBe('SHARE_SESSION_LIMIT_REACHED');
   queue.members[0]?.disconnect();
   expect(await queue.member('late').poll()).toBe('');

@@ -126,12 +126,12 @@ test('an idle share-partition is evicted and loaded again on demand, but not whi
   await member.fetch();
   await member.acknowledge(acknowledgement('ACCEPT', 0, 9));
   const parked = member.fetch();
-  broker.time.advance(400_000);
+  broker.time.jump(400_000);
   expect(queue.stats).toBeDefined();
   await queue.add(1);
   expect(await parked).toBe('10-10#1');
   await member.acknowledge(acknowledgement('RELEASE', 10));
-  broker.time.advance(400_000);
+  broker.time.jump(400_000);
   expect(queue.stats).toBeUndefined();
   expect(await member.fetch()).toBe('10-10#2');
 });

@@ -63,7 +63,7 @@ test('a member that disconnects while its request indexes a batch acquires nothi
   member.context.inSteps = async (steps) => {
     onStarted();
     await resumed;
-    return Scheduler.of({ clock: broker.time, timers: broker.time }).run(steps);
+    return Scheduler.of(broker.world).run(steps);
   };
   const interrupted = member.fetch({ maxRecords: 2 });
   await started;

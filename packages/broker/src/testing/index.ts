@@ -4,4 +4,3 @@ export { batchOf } from './records.ts';
 export { ShareBroker } from './share-broker.ts';
 export { StandaloneBroker } from './standalone-broker.ts';
 export { TestCluster } from './test-cluster.ts';
-export { ManualTime } from './manual-time.ts';

@@ -4,7 +4,19 @@
  */
 import { ConfigResourceType } from '@tidelog/config';
 import { type ShareStateRead } from '@tidelog/coordinator';
-import { Chunks, createNodeWorld, must, randomUuid, SeededRandom, shareStateTopic, type Uuid } from '@tidelog/base';
+import {
+  Chunks,
+  createNodeWorld,
+  must,
+  NodeTimers,
+  randomUuid,
+  SeededRandom,
+  shareStateTopic,
+  type Timers,
+  type Uuid,
+  type World,
+} from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import { newPartition } from '@tidelog/metadata';
 import {
   batchesOf,
@@ -21,7 +33,6 @@ import {
 import type { Replica } from '../replication/replica.ts';
 import type { SharePartitionStats } from '../share/share-metrics.ts';
 import { until } from './client.ts';
-import { ManualTime } from './manual-time.ts';
 import { ShareMember } from './share-member.ts';
 import { StandaloneBroker, type BrokerFactory } from './standalone-broker.ts';
 
@@ -35,14 +46,36 @@ export interface TestQueueOptions {
   readonly startOffset?: number;
 }
 
+/** Code uses a timer of at most 1 ms to yield to the event loop, so such a timer advances the clock by itself. */
+function yieldingTimers(time: VirtualTime): Timers {
+  const real = new NodeTimers();
+  return {
+    endOfTurn: (callback) => real.endOfTurn(callback),
+    after: (delayMs, callback) => {
+      const timer = time.timers.after(delayMs, callback);
+      if (delayMs > 1) return timer;
+      const deadline = time.clock.monotonic() + delayMs;
+      const trigger = real.after(0, () => time.jump(Math.max(0, deadline - time.clock.monotonic())));
+      return {
+        cancel: () => {
+          trigger.cancel();
+          timer.cancel();
+        },
+      };
+    },
+  };
+}
+
 export class ShareBroker {
   readonly #random = new SeededRandom(1);
   readonly standalone: StandaloneBroker;
-  readonly time: ManualTime;
+  readonly world: World;
+  readonly time: VirtualTime;
   readonly #queues: TestQueue[] = [];
 
-  private constructor(standalone: StandaloneBroker, time: ManualTime) {
+  private constructor(standalone: StandaloneBroker, world: World, time: VirtualTime) {
     this.standalone = standalone;
+    this.world = world;
     this.time = time;
   }
 
@@ -50,9 +83,15 @@ export class ShareBroker {
     authorizer?: Parameters<typeof StandaloneBroker.start>[1],
     createBroker?: BrokerFactory,
   ): Promise<ShareBroker> {
-    const time = new ManualTime();
-    const world = { ...createNodeWorld(), clock: time, timers: time, random: new SeededRandom(2) };
-    const started = new ShareBroker(await time.runUntil(StandaloneBroker.start(world, authorizer, createBroker)), time);
+    const time = new VirtualTime({ wallStart: 1_700_000_000_000, minDelayMs: 0 });
+    const world = {
+      ...createNodeWorld(),
+      clock: time.clock,
+      timers: yieldingTimers(time),
+      random: new SeededRandom(2),
+    };
+    const standalone = await time.runUntil(StandaloneBroker.start(world, authorizer, createBroker));
+    const started = new ShareBroker(standalone, world, time);
     started.standalone.commit({ type: 'featureLevel', name: 'share.version', featureLevel: 2 });
     await started.createTopic(shareStateTopic, { configs: { 'max.message.bytes': 1 << 24 } });
     await until(() => started.standalone.broker.shareState.coordinator.serves(0), 'the share coordinator');
@@ -123,7 +162,7 @@ function configRecords(resourceType: number, resourceName: string, configs: Conf
 
 export class TestQueue {
   readonly #standalone: StandaloneBroker;
-  readonly #time: ManualTime;
+  readonly #time: VirtualTime;
   readonly name: string;
   readonly topicId: Uuid;
   readonly partitions: number;
@@ -131,7 +170,7 @@ export class TestQueue {
 
   constructor(
     standalone: StandaloneBroker,
-    time: ManualTime,
+    time: VirtualTime,
     topic: Pick<TestQueue, 'name' | 'topicId' | 'partitions'>,
   ) {
     this.#standalone = standalone;
@@ -169,7 +208,7 @@ export class TestQueue {
     records: number | readonly Partial<RecordInput>[],
     { partition = 0, ...batch }: Partial<BatchInput> & { readonly partition?: number } = {},
   ): Promise<void> {
-    const defaults = { key: null, value: Buffer.from('job'), timestamp: this.#time.wall() };
+    const defaults = { key: null, value: Buffer.from('job'), timestamp: this.#time.clock.wall() };
     const list = typeof records === 'number' ? Array.from({ length: records }, () => ({})) : records;
     const bytes = buildBatch({ ...batch, records: list.map((record) => ({ ...defaults, ...record })) });
     const topicData = [{ topicId: this.topicId, partitionData: [{ index: partition, records: Chunks.of(bytes) }] }];

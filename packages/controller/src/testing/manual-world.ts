@@ -1,5 +1,5 @@
 /**
- * A `World` with a manual clock for controller tests. `endOfTurn` callbacks run when `settle()` is called. Its
+ * A `World` in virtual time for controller tests. `endOfTurn` callbacks run when `settle()` is called. Its
  * network only accepts or refuses connections, and the controller does not use its disk.
  */
 import {
@@ -9,32 +9,23 @@ import {
   type Network,
   type Socket,
   type SocketHandlers,
-  type Timer,
+  type Timers,
   type World,
 } from '@tidelog/base';
-
-interface Scheduled {
-  readonly at: Millis;
-  readonly callback: () => void;
-}
+import { VirtualTime } from '@tidelog/base/testing';
 
 export class ManualWorld implements World {
   readonly random = new SeededRandom(11);
   readonly disk = new MemoryDisk();
-  readonly clock = { monotonic: (): Millis => this.#now, wall: (): Millis => 1_700_000_000_000 + this.#now };
-  readonly timers = {
-    after: (delayMs: Millis, callback: () => void): Timer => {
-      const timer = { at: this.#now + delayMs, callback };
-      this.#timers.add(timer);
-      return { cancel: () => void this.#timers.delete(timer) };
-    },
+  readonly time = new VirtualTime({ wallStart: 1_700_000_000_000, minDelayMs: 0 });
+  readonly clock = this.time.clock;
+  readonly timers: Timers = {
+    ...this.time.timers,
     endOfTurn: (callback: () => void): void => void this.#atEndOfTurn.push(callback),
   };
   /** The simulated time that each pass of `endOfTurn` callbacks takes. */
   workMs: Millis = 0;
-  readonly #timers = new Set<Scheduled>();
   #atEndOfTurn: (() => void)[] = [];
-  #now: Millis = 0;
 
   /** The addresses that accept connections, as `host:port`. */
   readonly listening = new Set<string>();
@@ -56,34 +47,22 @@ export class ManualWorld implements World {
       const callbacks = this.#atEndOfTurn;
       this.#atEndOfTurn = [];
       for (const callback of callbacks) callback();
-      this.#now += this.workMs;
+      this.time.work(this.workMs);
     }
   }
 
   /** Advances the clock by `ms` and fires each timer at its deadline. */
   pass(ms: Millis): void {
-    const until = this.#now + ms;
+    const until = this.clock.monotonic() + ms;
     this.settle();
-    for (;;) {
-      const [next] = [...this.#timers].filter(({ at }) => at <= until).toSorted((a, b) => a.at - b.at);
-      if (next === undefined) break;
-      this.#timers.delete(next);
-      this.#now = Math.max(this.#now, next.at);
-      next.callback();
-      this.settle();
-    }
-    this.#now = Math.max(this.#now, until);
-  }
-
-  /** Simulates synchronous work: advances the clock by `ms` and fires no timers. */
-  spend(ms: Millis): void {
-    this.#now += ms;
+    while (this.time.fireNext(until)) this.settle();
+    this.time.work(Math.max(0, until - this.clock.monotonic()));
   }
 
   /** Simulates a process stall: advances the clock by `ms` first, then fires all overdue timers. */
   pause(ms: Millis): void {
     this.settle();
-    this.#now += ms;
+    this.time.work(ms);
     this.pass(0);
   }
 }

@@ -28,11 +28,11 @@ test.each([0, 1, 3, 5])('a load that is canceled after %d steps takes no further
   // The time budget starts after the first record, so the loader yields after the second.
   const load = (): void => {
     steps++;
-    world.now += 100;
+    world.time.work(100);
   };
   // The last step is the wait for offset 3, which is accepted but never written.
   const replica = { logStartOffset: 0, logEndOffset: 3, log: { nextOffset: 4 }, read } as unknown as LocalReplica;
-  const isCancelled = (): boolean => steps >= limit || world.now > 350;
+  const isCancelled = (): boolean => steps >= limit || world.clock.monotonic() > 350;
   const loaded = loadShard({ world, replica, core: { load, loadMarker: load }, bufferBytes: 1000, isCancelled });
   for (let i = 0; i < 10; i++) await world.advance(10);
   expect([await world.run(loaded), steps]).toEqual([undefined, Math.min(limit, 4)]);

@@ -281,7 +281,9 @@ test('retention frees space on a full disk', async () => {
 test('a write that fails after its log was deleted does not truncate the recreated log', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const { world } = fixture;
-  world.disk.fault = () => void (world.now += 500);
+  world.disk.fault = () => {
+    world.time.work(500);
+  };
   await fixture.put(fixture.log(), ['stalls']);
   world.disk.fault = undefined;
   world.withDiskLatency(100, () => void fixture.put(fixture.log(), ['fails']));

@@ -72,7 +72,7 @@ test('producer state survives a restart after retention has deleted every segmen
   const log = fixture.log();
   await fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
   log.updateHighWatermark(1);
-  fixture.world.now += 5000;
+  fixture.world.time.work(5000);
   await fixture.world.run(fixture.store.runRetention());
   expect([log.logStartOffset, log.logEndOffset]).toEqual([1, 1]);
   for (const again of [await fixture.restart(), await fixture.kill()]) {
@@ -86,7 +86,7 @@ test('producer state survives a crash after retention has deleted every segment'
   const log = fixture.log();
   await fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
   log.updateHighWatermark(1);
-  fixture.world.now += 5000;
+  fixture.world.time.work(5000);
   await fixture.world.run(fixture.store.runRetention());
   const again = await fixture.kill();
   expect(again.logEndOffset).toBe(1);
@@ -259,7 +259,7 @@ test('retention deletes nothing until the topic config is known', async () => {
   create().updateHighWatermark(1);
   await fixture.world.run(fixture.store.close({ brokerEpoch: 7 }));
   await fixture.openStore();
-  fixture.world.now += 5000;
+  fixture.world.time.work(5000);
   await fixture.world.run(fixture.store.runRetention());
   expect(fixture.store.get('t', 0)?.logStartOffset).toBe(0);
   fixture.store.get('t', 0)?.reconfigure(fixture.config);

@@ -12,7 +12,7 @@ test('a timestamp lookup during retention finds the first remaining record', asy
   const retention = log.runRetention();
   await world.settle();
   expect(log.logStartOffset).toBe(3);
-  world.now += 100;
+  world.time.work(100);
   await world.run(retention);
   expect(await world.run(found)).toMatchObject({ offset: 3 });
 });

@@ -109,7 +109,7 @@ test.each(['sync', 'writeAsync'] as const)('a segment checkpoint ends while each
   const log = await fill(fixture, fixture.log(), 12);
   isSlow = true;
   // A slow write switches the directory to asynchronous writes.
-  if (call === 'writeAsync') world.disk.fault = (operation) => void (operation === 'write' && (world.now += 500));
+  if (call === 'writeAsync') world.disk.fault = (operation) => void (operation === 'write' && world.time.work(500));
   for (let i = 0; i < 30; i++) {
     fixture.append(log, batch(['x'], { ...producer, baseSequence: log.nextOffset }));
     if (i === 3) void fixture.store.checkpointSegments();
@@ -248,7 +248,7 @@ test.each([undefined, 'ENOSPC', 'EIO'] as const)(
     const { world, store } = fixture;
     const old = await fill(fixture, fixture.log(), 1);
     // A slow write switches the directory to asynchronous writes.
-    world.disk.fault = (operation) => void (operation === 'write' && (world.now += 500));
+    world.disk.fault = (operation) => void (operation === 'write' && world.time.work(500));
     await fill(fixture, old, 1);
     world.disk.fault = undefined;
     fixture.append(old, batch([value]));

@@ -74,7 +74,7 @@ test('with LogAppendTime, the broker assigns the record timestamps', async () =>
   const longAgo = batch(['a', 'b'], { ...input, timestamp: 5 });
   expect(fixture.append(log, longAgo)).toMatchObject({ kind: 'accepted', ...expected });
   await fixture.write();
-  fixture.world.now += 1000;
+  fixture.world.time.work(1000);
   const again = batch(['a', 'b'], { ...input, timestamp: 5 });
   expect(fixture.append(log, again)).toMatchObject({ kind: 'duplicate', ...expected });
   const bytes = await stored(fixture, log);

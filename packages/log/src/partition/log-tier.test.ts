@@ -213,7 +213,7 @@ test.each([
 
 test('the active segment is sealed although the wall clock was set back', async () => {
   const { fixture, log } = await open();
-  fixture.world.wallStart -= 86_400_000;
+  fixture.world.time.stepWallClock(-86_400_000);
   log.rollIfOld(3_600_000);
   expect(log.segments().at(-1)?.baseOffset).toBe(6);
 });

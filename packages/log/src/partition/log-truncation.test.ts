@@ -286,7 +286,7 @@ test('the number of index file operations in a truncation is independent of the 
     const log = fixture.log();
     // Each batch has an entry in both indexes.
     for (let i = 0; i < batches; i++) {
-      fixture.world.now++;
+      fixture.world.time.work(1);
       await fixture.put(log, ['x']);
     }
     const restarted = await fixture.restart();

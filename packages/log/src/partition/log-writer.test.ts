@@ -9,7 +9,7 @@ async function open() {
   await world.settle();
   /** Appends a batch whose write takes `tookMs`, and returns how it was written. */
   const write = async (tookMs: number): Promise<'sync' | 'async'> => {
-    world.disk.fault = (operation) => void (operation === 'write' && (world.now += tookMs));
+    world.disk.fault = (operation) => void (operation === 'write' && world.time.work(tookMs));
     fixture.append(log, batch(['x']));
     world.turn();
     const mode = log.logEndOffset === log.nextOffset ? 'sync' : 'async';
@@ -27,7 +27,7 @@ test.each([
   const { world, write } = await open();
   for (let i = 0; i < 8; i++) {
     await write(50);
-    world.now += pauseMs;
+    world.time.work(pauseMs);
   }
   expect(await write(0)).toBe(mode);
 });
@@ -36,7 +36,7 @@ test('a slow disk is written asynchronously until its latency recovers', async (
   const { fixture, world, write } = await open();
   await write(300);
   for (let i = 0; i < 10; i++) expect(await write(300)).toBe('async');
-  world.now += 300;
+  world.time.work(300);
   expect([await write(0), await write(0)]).toEqual(['async', 'sync']);
   expect((await fixture.kill()).logEndOffset).toBe(14);
 });
@@ -44,14 +44,14 @@ test('a slow disk is written asynchronously until its latency recovers', async (
 test.each([30, 150])('a disk that needs %i ms for every write stays asynchronous until it recovers', async (tookMs) => {
   const { world, write } = await open();
   for (let i = 0; i < 8; i++) await write(tookMs);
-  world.now += 60_000;
+  world.time.work(60_000);
   expect([await write(tookMs), await write(0), await write(0)]).toEqual(['async', 'async', 'sync']);
 });
 
 test('after one stall, writes become synchronous again although the event loop delays their completion', async () => {
   const { world, write } = await open();
   await write(300);
-  world.now += 1000;
+  world.time.work(1000);
   expect([await write(100), await write(0)]).toEqual(['async', 'sync']);
 });
 
@@ -64,6 +64,6 @@ test('waiting for a thread or the event loop does not prolong asynchronous write
 test('a process that was suspended during a write returns to synchronous writes after 30 seconds', async () => {
   const { world, write } = await open();
   await write(3_600_000);
-  world.now += 30_000;
+  world.time.work(30_000);
   expect([await write(0), await write(0)]).toEqual(['async', 'sync']);
 });

@@ -6,7 +6,7 @@ test('every file of a closed log can be dumped, and the indexes match the log', 
   const fixture = await LogFixture.open({ config: { segmentBytes: 2000, indexIntervalBytes: 200 } });
   for (let i = 0; i < 60; i++) {
     await fixture.put(fixture.log(), [`a${i}`, `b${i}`], { producerId: 3, producerEpoch: 0, baseSequence: i * 2 });
-    fixture.world.now += 10;
+    fixture.world.time.work(10);
   }
   const { path } = await fixture.restart();
   const { disk } = fixture.world;

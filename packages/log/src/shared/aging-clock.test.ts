@@ -33,11 +33,11 @@ const nothing = { records: 0, producers: 0 };
 
 test('records age at the normal rate for retention during a clock jump and after it is corrected', async () => {
   const { world, expire } = await filled();
-  world.wallStart += 8 * dayMs;
+  world.time.stepWallClock(8 * dayMs);
   expect(await expire()).toEqual(everything);
   await world.advance(6 * dayMs);
   expect(await expire()).toEqual({ records: 100, producers: 0 });
-  world.wallStart -= 8 * dayMs;
+  world.time.stepWallClock(-8 * dayMs);
   expect((await expire()).records).toBe(100);
   await world.advance(2 * dayMs);
   expect(await expire()).toEqual(nothing);
@@ -67,9 +67,9 @@ async function compacted() {
 test('a tombstone does not expire when a clock that was set back is corrected', async () => {
   const { world, put, tombstonesAfter } = await compacted();
   await put('key', null);
-  world.wallStart -= dayMs;
+  world.time.stepWallClock(-dayMs);
   expect(await tombstonesAfter(0)).toEqual(['key']);
-  world.wallStart += dayMs;
+  world.time.stepWallClock(dayMs);
   expect(await tombstonesAfter(0)).toEqual(['key']);
   expect(await tombstonesAfter(2 * hourMs)).toEqual([]);
 });
@@ -78,7 +78,7 @@ test('a tombstone does not age by a later jump, and is not delayed by an earlier
   const { world, put, tombstonesAfter } = await compacted();
   await put('before', null);
   expect(await tombstonesAfter(0)).toEqual(['before']);
-  world.wallStart += dayMs;
+  world.time.stepWallClock(dayMs);
   await put('after', null);
   expect(await tombstonesAfter(0)).toEqual(['before', 'after']);
   expect(await tombstonesAfter(2 * hourMs)).toEqual([]);
@@ -86,7 +86,7 @@ test('a tombstone does not age by a later jump, and is not delayed by an earlier
 
 test('records from before NTP corrected an old date are kept for exactly retention.ms', async () => {
   const { world, expire } = await filled();
-  world.wallStart += 30 * dayMs;
+  world.time.stepWallClock(30 * dayMs);
   expect(await expire()).toEqual(everything);
   await world.advance(7 * dayMs);
   expect((await expire()).records).toBe(100);
@@ -98,14 +98,14 @@ test('only the latest sleep is left out, so nightly sleep does not accumulate', 
   const { world, expire } = await filled();
   for (let day = 1; day <= 8; day++) {
     await world.advance(8 * hourMs);
-    world.wallStart += 16 * hourMs;
+    world.time.stepWallClock(16 * hourMs);
     expect((await expire()).records).toBe(day <= 7 ? 100 : 0);
   }
 });
 
 test('a restart forgets the jump', async () => {
   const { fixture, world, expire } = await filled();
-  world.wallStart += 30 * dayMs;
+  world.time.stepWallClock(30 * dayMs);
   expect(await expire()).toEqual(everything);
   await fixture.restart();
   expect(await expire()).toEqual(nothing);
@@ -114,7 +114,7 @@ test('a restart forgets the jump', async () => {
 test('a small adjustment of the clock does not end the protection against a jump', async () => {
   const { world, expire } = await filled();
   for (const stepMs of [30 * dayMs, hourMs, -hourMs]) {
-    world.wallStart += stepMs;
+    world.time.stepWallClock(stepMs);
     expect(await expire()).toEqual(everything);
   }
 });

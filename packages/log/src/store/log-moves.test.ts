@@ -66,7 +66,7 @@ class Moving {
     for (let step = 1; !isDone(); step++) {
       if (step > 20_000) throw new Error('the condition was not met');
       if (step % appendEvery === 0) this.put();
-      if (step % 500 === 0) world.now += 200;
+      if (step % 500 === 0) world.time.work(200);
       world.turn();
       // A disk operation of the log takes about this many microtasks.
       for (let tick = 0; tick < 6; tick++) await Promise.resolve();

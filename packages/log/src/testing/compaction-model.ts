@@ -90,7 +90,7 @@ export class CompactionModel {
   async #append(log: PartitionLog, producerId: number, isTransactional: boolean): Promise<void> {
     const random = this.#random;
     const { world } = this.#fixture;
-    world.now += random.below(50);
+    world.time.work(random.below(50));
     const count = 1 + random.below(6);
     const records = Array.from({ length: count }, () => ({
       key: Buffer.from(`k${random.below(this.#keys)}`),

@@ -2,17 +2,8 @@
  * A deterministic World for log tests. The disk is in memory, and the test controls the clock and the end of each event
  * loop iteration. All randomness comes from the seed.
  */
-import {
-  assert,
-  DeadlineQueue,
-  MemoryDisk,
-  realTime,
-  SeededRandom,
-  type Network,
-  type Timer,
-  type Timers,
-  type World,
-} from '@tidelog/base';
+import { assert, MemoryDisk, realTime, SeededRandom, type Network, type Timers, type World } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 
 const noNetwork: Network = {
   listen: () => {
@@ -27,13 +18,12 @@ export class TestWorld implements World {
   readonly disk: MemoryDisk;
   readonly random: SeededRandom;
   readonly network: Network = noNetwork;
-  readonly clock = { monotonic: (): number => this.now, wall: (): number => this.wallStart + this.now };
+  readonly wallStart = 1_700_000_000_000;
+  readonly time = new VirtualTime({ wallStart: this.wallStart, minDelayMs: 0 });
+  readonly clock = this.time.clock;
   timers = this.#createTimers();
-  now = 0;
-  wallStart = 1_700_000_000_000;
   #turn: (() => void)[] = [];
   #defer = (complete: () => void): void => queueMicrotask(complete);
-  readonly #due = new DeadlineQueue<() => void>();
 
   constructor(seed = 1, { syncsPerDirectory = false }: { readonly syncsPerDirectory?: boolean } = {}) {
     this.random = new SeededRandom(seed);
@@ -87,7 +77,7 @@ export class TestWorld implements World {
     const callbacks = this.#turn;
     this.#turn = [];
     for (const callback of callbacks) callback();
-    for (let due = this.#due.popDue(this.now); due !== undefined; due = this.#due.popDue(this.now)) due();
+    this.time.jump(0);
   }
 
   /** Runs event loop iterations until the promise settles. Throws if it does not settle. */
@@ -117,28 +107,20 @@ export class TestWorld implements World {
   }
 
   async advance(ms: number): Promise<void> {
-    this.now += ms;
+    this.time.work(ms);
     await this.settle();
   }
 
   /** Discards all callbacks and timers, as a process crash does. */
   forgetSchedule(): void {
     this.#turn = [];
-    while (this.#due.popDue(Infinity) !== undefined);
+    this.time.cancelTimers();
     // The next process needs its own `Scheduler`, because the previous one may be waiting for a discarded timer.
     this.timers = this.#createTimers();
   }
 
   #createTimers(): Timers {
-    return {
-      endOfTurn: (callback: () => void): void => {
-        this.#turn.push(callback);
-      },
-      after: (delayMs: number, callback: () => void): Timer => {
-        const entry = this.#due.add(callback, this.now + delayMs);
-        return { cancel: () => void this.#due.remove(entry) };
-      },
-    };
+    return { ...this.time.timers, endOfTurn: (callback) => void this.#turn.push(callback) };
   }
 }
 

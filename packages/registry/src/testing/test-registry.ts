@@ -1,5 +1,6 @@
 /** Registries on a shared in-memory topic and in virtual time. */
 import { NodeTimers, SeededRandom, silentLogger, type Timers } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import { onTestFinished } from 'vitest';
 import { schemaJobs } from '../formats/schema-jobs.ts';
 import type { SchemaWorker } from '../formats/schema-thread.ts';
@@ -11,32 +12,25 @@ import { MemoryStore, MemoryTopic, type Faults } from './memory-store.ts';
 /** A world whose clock jumps to the next timer whenever no promise can make progress. */
 export class TestWorld implements RegistryWorld {
   readonly random = new SeededRandom(1);
-  readonly clock = { monotonic: () => this.#now, wall: () => this.#now };
+  readonly #time = new VirtualTime({ minDelayMs: 0 });
+  readonly clock = this.#time.clock;
   readonly timers: Timers = {
     after: (delayMs, callback) => {
-      const timer = { at: this.#now + delayMs, callback };
-      this.#pending.add(timer);
       this.#real.endOfTurn(() => this.#tick());
-      return { cancel: () => void this.#pending.delete(timer) };
+      return this.#time.timers.after(delayMs, callback);
     },
     endOfTurn: (callback) => this.#real.endOfTurn(callback),
   };
   readonly #real = new NodeTimers();
-  readonly #pending = new Set<{ at: number; callback: () => void }>();
-  #now = 0;
 
   advance(ms: number): void {
-    this.#now += ms;
+    this.#time.work(ms);
     this.#tick();
   }
 
   /** Only `advance` reaches a timer that is more than ten seconds away. */
   #tick(): void {
-    const [next] = [...this.#pending].sort((a, b) => a.at - b.at);
-    if (next === undefined || next.at > this.#now + 10_000) return;
-    this.#pending.delete(next);
-    this.#now = Math.max(this.#now, next.at);
-    next.callback();
+    this.#time.fireNext(this.clock.monotonic() + 10_000);
   }
 }
 

@@ -44,7 +44,7 @@ test('a kind of request that fails while others succeed is reported for two minu
   await write();
   await read('topics/b');
   expect(bucket.partialFailure).toMatchObject({ kind: 'denied', message: 'GET topics/: no access' });
-  world.now += 120_000;
+  world.time.work(120_000);
   expect(bucket.partialFailure).toBeUndefined();
 });
 

@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs';
-import { ManualTime } from '@tidelog/broker/testing';
 import { eventDefinitions, logEvent, noMetrics, silentLogger } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import { expect, test } from 'vitest';
 import { EventLog } from './event-log.ts';
 
 function start() {
-  const time = new ManualTime();
+  const time = new VirtualTime();
   const lines: string[] = [];
   const output = {
     ...silentLogger,
     info: (_: object, message: string) => void lines.push(message),
     open: () => Promise.resolve(),
   };
-  const events = new EventLog({ world: { clock: time, timers: time }, logger: output, metrics: noMetrics }, 1);
+  const events = new EventLog({ world: time, logger: output, metrics: noMetrics }, 1);
   return { time, lines, events, logger: events.tap(output) };
 }
 
@@ -20,7 +20,7 @@ test('a burst is summarized when its window ends, and hides no event of another 
   const { time, lines, events, logger } = start();
   for (let n = 0; n < 1950; n++) logEvent(logger, { event: 'admin-change', message: 'flood', principal: 'User:a' });
   logEvent(logger, { event: 'admin-change', message: 'other', principal: 'User:b' });
-  time.advance(10_000);
+  time.jump(10_000);
   expect(lines.slice(999)).toEqual(['flood', 'other', '950 more admin-change events']);
   expect(events.history.events.map(({ title }) => title.toLowerCase())).toEqual(lines);
 });

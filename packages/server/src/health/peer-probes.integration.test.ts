@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { ManualTime } from '@tidelog/broker/testing';
 import { createNodeWorld } from '@tidelog/base';
+import { VirtualTime } from '@tidelog/base/testing';
 import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { PeerProbes } from './peer-probes.ts';
@@ -11,9 +11,9 @@ test('a handshake that outlasts a probe continues, and the next probe uses its c
   const proxy = createServer().listen(0, '127.0.0.1');
   await once(proxy, 'listening');
   const address = { host: '127.0.0.1', port: (proxy.address() as AddressInfo).port };
-  const time = new ManualTime();
+  const time = new VirtualTime();
   const probes = new PeerProbes({
-    world: { ...createNodeWorld(), clock: time, timers: time },
+    world: { ...createNodeWorld(), clock: time.clock, timers: time.timers },
     nodeId: 2,
     security: {},
   });
