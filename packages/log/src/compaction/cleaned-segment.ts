@@ -95,8 +95,9 @@ export class CleanedSegment {
   }
 
   #note({ bytes, lastOffset, maxTimestamp }: CleanedBatch): void {
-    const { baseOffset: firstOffset, partitionLeaderEpoch: leaderEpoch } = must(readBatchHeader(Chunks.of(bytes)));
-    const batch = { sizeInBytes: bytes.length, firstOffset, lastOffset, leaderEpoch, maxTimestamp };
+    const header = must(readBatchHeader(Chunks.of(bytes)));
+    const { baseOffset: firstOffset, partitionLeaderEpoch: leaderEpoch } = header;
+    const batch = { sizeInBytes: bytes.length, firstOffset, lastOffset, leaderEpoch, maxTimestamp, header };
     this.segment.onWritten(batch, this.#state.config.indexIntervalBytes);
   }
 

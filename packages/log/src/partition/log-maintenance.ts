@@ -10,6 +10,7 @@
  * log need the segments of a single cleaning.
  */
 import { assert } from '@tidelog/base';
+import type { LogObserver } from '../core/outcomes.ts';
 
 export type Activity = 'clean' | 'move' | 'upload';
 
@@ -19,6 +20,9 @@ const conflicts: Readonly<Record<Activity, readonly Activity[]>> = {
   upload: ['clean'],
 };
 
+/** The state of replication that the cleaner depends on. See `LogObserver`. */
+type ReplicationState = Required<Pick<LogObserver, 'retainTombstonesFrom' | 'isCatchingUp'>>;
+
 export class LogMaintenance {
   readonly #running: Record<Activity, number> = { clean: 0, move: 0, upload: 0 };
   /** Starts the move that waits for the cleaning to end. */
@@ -27,7 +31,7 @@ export class LogMaintenance {
   #cleanPoint: number | undefined;
   #resumableFrom = 0;
   #uncleanable: string | undefined;
-  #tombstoneBound: (() => number) | undefined;
+  #replication: ReplicationState | undefined;
   #reservedBytes = 0;
 
   /** See `PartitionLog.reservedBytes`. */
@@ -73,7 +77,12 @@ export class LogMaintenance {
 
   /** The offset from which compaction must keep expired tombstones and transaction markers. */
   get retainTombstonesFrom(): number {
-    return this.#tombstoneBound?.() ?? Infinity;
+    return this.#replication?.retainTombstonesFrom() ?? Infinity;
+  }
+
+  /** True while the replica is outside the ISR. */
+  get isCatchingUp(): boolean {
+    return this.#replication?.isCatchingUp() ?? false;
   }
 
   canStart(activity: Activity): boolean {
@@ -105,10 +114,10 @@ export class LogMaintenance {
     });
   }
 
-  /** Sets the source of `retainTombstonesFrom`. */
-  holdTombstones(bound: () => number): void {
-    assert(this.#tombstoneBound === undefined, 'the tombstones of a log have only one holder');
-    this.#tombstoneBound = bound;
+  /** Sets the source of `retainTombstonesFrom` and `isCatchingUp`. */
+  observe(replication: ReplicationState): void {
+    assert(this.#replication === undefined, 'the replication state of the log is already set');
+    this.#replication = replication;
   }
 
   /** Restores the clean point from the cleaner checkpoint at startup. */

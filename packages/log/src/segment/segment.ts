@@ -57,8 +57,8 @@ export interface ReadPosition {
 export class Segment {
   readonly baseOffset: number;
   readonly createdAt: number;
-  /** True if the segment had records when it was opened. `createdAt` is then only the time of that opening. */
-  readonly isReopened: boolean;
+  /** True if records may have been produced before `createdAt`: the segment was reopened, or written in a catch-up. */
+  hasEarlierRecords: boolean;
   readonly jitterMs: number;
   readonly transactions: TransactionIndexFile;
   checked: CheckedBytes;
@@ -90,7 +90,7 @@ export class Segment {
   constructor(start: SegmentStart, host: SegmentHost) {
     this.baseOffset = start.baseOffset;
     this.createdAt = start.createdAt;
-    this.isReopened = start.sizeInBytes > 0;
+    this.hasEarlierRecords = start.sizeInBytes > 0;
     this.modifiedAt = start.createdAt;
     this.jitterMs = start.jitterMs;
     this.sizeInBytes = start.sizeInBytes;
