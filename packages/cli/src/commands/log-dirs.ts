@@ -31,7 +31,7 @@ export function addLogDirs(program: Command): void {
     .option('--topic <name>', 'include only this topic (repeatable)', collect, [])
     .option('--topic-list <a,b,...>', 'include only these topics (comma-separated)')
     .option('--broker-list <1,2,...>', 'query only these brokers')
-    .option('--partitions', 'print one row per replica')
+    .option('--partitions', 'print one row per replica, with its size, lag and compaction progress')
     .addHelpText('after', examples)
     .action((names: readonly string[], flags: LogDirsFlags) => {
       const topics = [...names, ...flags.topic, ...(flags.topicList?.split(',') ?? [])];
@@ -81,6 +81,7 @@ function printReplicas(directories: readonly Directory[]): void {
       { title: 'BROKER', value: ({ broker }) => broker, right: true },
       { title: 'SIZE', value: ({ bytes }) => bytesText(bytes), right: true },
       { title: 'LAG', value: ({ offsetLag }) => offsetLag, right: true },
+      { title: 'CLEAN-OFFSET', value: ({ cleanOffset }) => cleanOffset ?? '-', right: true },
       { title: 'DIRECTORY', value: ({ path, isFuture }) => (isFuture ? `${path} (moving here)` : path) },
     ],
   );

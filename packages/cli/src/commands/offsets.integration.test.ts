@@ -52,5 +52,5 @@ test('the offsets, delete-records and log-dirs commands report and change the st
     ],
   });
   const table = await printed(addLogDirs, 'log-dirs', 'orders', '--partitions');
-  expect(String(table[0])).toMatch(/orders-0 +1 +\d+ B +0 /);
+  expect(String(table[0])).toMatch(/orders-0 +1 +\d+ B +0 +- /);
 });

@@ -43,6 +43,11 @@ export interface ReplicaInfo extends TopicPartition {
   readonly offsetLag: number;
   /** True if this log will replace the replica's current log, which is in another directory. */
   readonly isFuture: boolean;
+  /**
+   * The offset below which the replica has compacted its log, so that each key has at most one record there. It is
+   * `null` before the first compaction, for a future log, and on Apache Kafka.
+   */
+  readonly cleanOffset: number | null;
 }
 
 /** The log directory in which a broker should store its replica of a partition. */
@@ -126,9 +131,14 @@ function directoryOf(directory: ResponseOf<typeof DescribeLogDirs>['results'][nu
     usableBytes: usableBytes < 0 ? null : usableBytes,
     isCordoned,
     replicas: topics.flatMap(({ name: topic, partitions }) =>
-      partitions.map(({ partitionIndex: partition, partitionSize: bytes, offsetLag, isFutureKey: isFuture }) => {
-        return { topic, partition, bytes, offsetLag, isFuture };
-      }),
+      partitions.map(({ partitionIndex, partitionSize, offsetLag, isFutureKey, cleanOffset }) => ({
+        topic,
+        partition: partitionIndex,
+        bytes: partitionSize,
+        offsetLag,
+        isFuture: isFutureKey,
+        cleanOffset: cleanOffset < 0 ? null : cleanOffset,
+      })),
     ),
   };
 }

@@ -28,6 +28,8 @@ export const DescribeLogDirs = api('DescribeLogDirs', {
           partitionSize: int64(),
           offsetLag: int64(),
           isFutureKey: boolean(),
+          // A Tidelog extension: the offset below which the replica has compacted its log.
+          cleanOffset: int64({ since: 2, default: -1, tag: 10_000 }),
         }),
       }),
       totalBytes: int64({ since: 4, default: -1 }),

@@ -30,7 +30,10 @@ function handleDescribeLogDirs(deps: DescribeLogDirsDeps, request: Request, cont
   }
   const isRequested = requestedPartitions(request);
   const byDirectory = new Map<string, Map<string, Partition[]>>();
-  const add = (log: Omit<FutureLog, 'offsetLag'>, fields: Pick<Partition, 'offsetLag' | 'isFutureKey'>): void => {
+  const add = (
+    log: Omit<FutureLog, 'offsetLag'>,
+    fields: Omit<Partition, 'partitionIndex' | 'partitionSize'>,
+  ): void => {
     if (!isRequested(log.topic, log.partition)) return;
     const topics = getOrCreate(byDirectory, log.directoryId, () => new Map());
     const partitions = getOrCreate(topics, log.topic, () => []);
@@ -38,7 +41,7 @@ function handleDescribeLogDirs(deps: DescribeLogDirsDeps, request: Request, cont
   };
   for (const log of deps.store.logs()) {
     const offsetLag = deps.replicas.getById(log.topicId, log.partition)?.lag ?? 0;
-    if (log.topicId !== metadataTopicId) add(log, { offsetLag, isFutureKey: false });
+    if (log.topicId !== metadataTopicId) add(log, { offsetLag, isFutureKey: false, cleanOffset: log.cleanPoint ?? -1 });
   }
   for (const log of deps.store.moves.futureLogs()) add(log, { offsetLag: log.offsetLag, isFutureKey: true });
   const cordoned = deps.replicas.image.cluster.broker(deps.nodeId)?.cordonedLogDirs ?? [];
