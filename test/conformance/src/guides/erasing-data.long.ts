@@ -32,13 +32,21 @@ function run({ bootstrap }: ProcessCluster, command: string): Promise<string> {
   return tidelog(...command.split(' '), '--bootstrap-server', bootstrap);
 }
 
-/** Runs the commands in a section of the guide. */
-async function follow(cluster: ProcessCluster, heading: string): Promise<void> {
+/** Runs the commands in a section of the guide, and returns their output. */
+async function follow(cluster: ProcessCluster, heading: string): Promise<string> {
   const block = must(new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(guide)?.[1]);
   const { program, args } = tidelogCommand();
   const command = [program, ...args].map(shellWord).join(' ');
   const definition = `tidelog() { ${command} "$@" --bootstrap-server ${cluster.bootstrap}; }`;
-  await promisify(execFile)('sh', ['-ec', `${definition}\n${block}`]);
+  return (await promisify(execFile)('sh', ['-ec', `${definition}\n${block}`])).stdout;
+}
+
+/** Returns the brokers whose replica of `people` is compacted up to the end offset. */
+async function compactedOn(cluster: ProcessCluster): Promise<number[]> {
+  const output = await follow(cluster, 'Verifying the compaction');
+  const endOffset = must(/^people:0:(\d+)$/m.exec(output)?.[1]);
+  const rows = output.matchAll(/people-0 +(\d+) .* (\S+) +\//g);
+  return [...rows].filter(([, , cleanOffset]) => cleanOffset === endOffset).map(([, broker]) => Number(broker));
 }
 
 /** Returns the erased and kept texts that occur in any file below the directory. */
@@ -63,7 +71,7 @@ async function consumed(cluster: ProcessCluster, topic: string): Promise<string[
 async function writeRecords({ bootstrap }: ProcessCluster): Promise<void> {
   await using kafka = new Kafka({ brokers: bootstrap, logger: silentLogger });
   await kafka.admin.createTopics({
-    people: { partitions: 1, config: { 'cleanup.policy': 'compact', 'delete.retention.ms': minute } },
+    people: { partitions: 1, config: { 'cleanup.policy': 'compact', 'delete.retention.ms': 3 * minute } },
     orders: { partitions: 1, config: { 'segment.bytes': 1024 * 1024 } },
     visits: { partitions: 3 },
   });
@@ -94,7 +102,7 @@ test('the guide erases a key, a range of offsets and a topic everywhere', { time
   for (const directory of [bucket.path, ...nodes])
     await expect.poll(() => textsIn(directory), until(Date.now() + minute)).toEqual([...erased, ...kept]);
 
-  // One broker misses all three deletions.
+  // One broker misses all three deletions, and the compaction.
   await source.node(3).signal('SIGTERM');
   await follow(source, 'A key');
   for (const cluster of [source, target]) {
@@ -102,10 +110,20 @@ test('the guide erases a key, a range of offsets and a topic everywhere', { time
     expect(await consumed(cluster, 'orders')).toEqual(['kept-order']);
     await follow(cluster, 'A topic');
   }
+  await expect.poll(() => compactedOn(source), until(Date.now() + 2.5 * minute)).toEqual([1, 2]);
+  expect(await consumed(source, 'people')).toEqual(['alice', 'kept-address']);
   source.node(3).spawn();
   await source.node(3).ready();
   const deletedAt = Date.now();
-  await expect.poll(() => consumed(source, 'people'), until(deletedAt + 2.5 * minute)).toEqual(['kept-address']);
+  await expect.poll(() => compactedOn(source), until(deletedAt)).toEqual([1, 2, 3]);
+  await expect.poll(() => compactedOn(target), until(deletedAt)).toHaveLength(1);
+  await follow(source, 'Restoring the setting');
+
+  // A new replica copies the tombstone, and must remove it without max.compaction.lag.ms.
+  for (const factor of [2, 3]) await run(source, `topics alter people --replication-factor ${factor}`);
+  await expect.poll(() => compactedOn(source), until(Date.now())).toEqual([1, 2, 3]);
+  expect(await consumed(source, 'people')).toEqual(['alice', 'kept-address']);
+  await expect.poll(() => consumed(source, 'people'), until(deletedAt + 3 * minute)).toEqual(['kept-address']);
 
   await follow(source, 'The bucket and the backup');
   const shortenedAt = Date.now();
