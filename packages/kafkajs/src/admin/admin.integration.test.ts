@@ -100,3 +100,9 @@ test.each(['listTopics', 'fetchTopicMetadata'] as const)('%s retries a failed Me
   expect(await admin[method]()).toEqual(expected);
   expect(failures.requests).toHaveLength(3);
 });
+
+test('createTopics keeps waiting for leaders after a failed Metadata request', async () => {
+  using _ = servers.intercept({ api: 'Metadata', topic: 'awaited', disconnect: 'before' });
+  const created = admin.createTopics({ topics: [{ topic: 'awaited' }], timeout: 2000 });
+  await expect(created).rejects.toThrow('Timed out waiting for the new topics to get leaders');
+});

@@ -1,5 +1,5 @@
 /** kafkajs's methods for topics. */
-import { ItemsFailedError, type Kafka, type Topic } from '@tidelog/client';
+import { isRetriableError, ItemsFailedError, type Kafka, type Topic } from '@tidelog/client';
 import { requireList, requireName, requireThat, requireTopics } from '../check.ts';
 import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from '../errors.ts';
 import { partitionMetadata, type ITopicMetadata } from '../metadata.ts';
@@ -171,9 +171,11 @@ async function waitUntilLeadersElected(
     return cluster.metadata.topic(name)?.partitions.every(({ leaderId }) => leaderId >= 0) === true;
   };
   for (;;) {
-    await cluster.metadata.refresh(names);
+    // The topics exist by now, so a failed Metadata request is retried like a missing leader.
+    const failure = await cluster.metadata.refresh(names).catch((error: unknown) => error);
+    if (failure !== undefined && !isRetriableError(failure)) throw failure;
     if (names.every(isLed)) return;
-    deadline.recordFailure(undefined);
+    deadline.recordFailure(failure);
     if (!(await deadline.backOff())) throw new KafkaJSTimeout('Timed out waiting for the new topics to get leaders');
   }
 }
