@@ -16,6 +16,8 @@ import { ProcessCluster, repositoryRoot, tidelogCommand } from '@tidelog/harness
 import { expect, test } from 'vitest';
 
 const minute = 60_000;
+/** The tombstone must outlast a restart and two reassignments, also on a busy machine. */
+const tombstoneMs = 6 * minute;
 const guide = readFileSync(join(repositoryRoot, 'docs/operate/erasing-data.md'), 'utf8');
 const erased = ['alice', 'erased-address', 'erased-order', 'erased-visit'];
 const kept = ['kept-address', 'kept-order'];
@@ -71,7 +73,7 @@ async function consumed(cluster: ProcessCluster, topic: string): Promise<string[
 async function writeRecords({ bootstrap }: ProcessCluster): Promise<void> {
   await using kafka = new Kafka({ brokers: bootstrap, logger: silentLogger });
   await kafka.admin.createTopics({
-    people: { partitions: 1, config: { 'cleanup.policy': 'compact', 'delete.retention.ms': 3 * minute } },
+    people: { partitions: 1, config: { 'cleanup.policy': 'compact', 'delete.retention.ms': tombstoneMs } },
     orders: { partitions: 1, config: { 'segment.bytes': 1024 * 1024 } },
     visits: { partitions: 3 },
   });
@@ -123,7 +125,7 @@ test('the guide erases a key, a range of offsets and a topic everywhere', { time
   for (const factor of [2, 3]) await run(source, `topics alter people --replication-factor ${factor}`);
   await expect.poll(() => compactedOn(source), until(Date.now())).toEqual([1, 2, 3]);
   expect(await consumed(source, 'people')).toEqual(['alice', 'kept-address']);
-  await expect.poll(() => consumed(source, 'people'), until(deletedAt + 3 * minute)).toEqual(['kept-address']);
+  await expect.poll(() => consumed(source, 'people'), until(deletedAt + tombstoneMs)).toEqual(['kept-address']);
 
   await follow(source, 'The bucket and the backup');
   const shortenedAt = Date.now();
