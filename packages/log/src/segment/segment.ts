@@ -57,8 +57,6 @@ export interface ReadPosition {
 export class Segment {
   readonly baseOffset: number;
   readonly createdAt: number;
-  /** True if records may have been produced before `createdAt`: the segment was reopened, or written in a catch-up. */
-  hasEarlierRecords: boolean;
   readonly jitterMs: number;
   readonly transactions: TransactionIndexFile;
   checked: CheckedBytes;
@@ -82,6 +80,7 @@ export class Segment {
   #indexes: SegmentIndexes;
   #summarizedBytes = 0;
   #firstTimestamp: number | undefined;
+  #hasEarlierRecords: boolean;
   #isSpillQueued = false;
   /** The end of the last file read. A sequential read starts there without an index lookup. */
   #cursor: { readonly offset: number; readonly position: number } | undefined;
@@ -90,7 +89,7 @@ export class Segment {
   constructor(start: SegmentStart, host: SegmentHost) {
     this.baseOffset = start.baseOffset;
     this.createdAt = start.createdAt;
-    this.hasEarlierRecords = start.sizeInBytes > 0;
+    this.#hasEarlierRecords = start.sizeInBytes > 0;
     this.modifiedAt = start.createdAt;
     this.jitterMs = start.jitterMs;
     this.sizeInBytes = start.sizeInBytes;
@@ -159,6 +158,16 @@ export class Segment {
   /** The largest timestamp in the segment, or -1 if no batch has one. */
   get maxTimestamp(): number {
     return this.#indexes.newest.timestamp;
+  }
+
+  /** True if records may have been produced before `createdAt`: the segment was reopened, or written in a catch-up. */
+  get hasEarlierRecords(): boolean {
+    return this.#hasEarlierRecords;
+  }
+
+  /** Records that the segment receives batches while its replica is outside the ISR. */
+  onCatchUp(): void {
+    this.#hasEarlierRecords = true;
   }
 
   /** Updates the segment for an append that was accepted but is not written yet. */
