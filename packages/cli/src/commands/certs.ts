@@ -75,7 +75,8 @@ async function createCertificates(to: string, { host, user, days }: DevFlags): P
 }
 
 function serverProperties(directory: string): string {
-  return `listeners=SSL://localhost:9093
+  return `listeners=SSL://localhost:9093,CONTROLLER://localhost:9094
+listener.security.protocol.map=SSL:SSL,CONTROLLER:SSL
 log.dirs=${directory}/data
 ssl.client.auth=required
 ${storeProperties(directory, 'node.pem')}`;
