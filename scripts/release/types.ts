@@ -26,7 +26,9 @@ export function copyTypes({ declarations, entry, to }: TypesOptions): string {
     if (seen.has(file)) continue;
     seen.add(file);
     const from = file;
-    const text = readFileSync(join(declarations, file), 'utf8').replaceAll(specifier, (whole, name: string) => {
+    // The compiler spells out the default type argument of Buffer, which is not generic before TypeScript 5.7.
+    const source = readFileSync(join(declarations, file), 'utf8').replaceAll('Buffer<ArrayBufferLike>', 'Buffer');
+    const text = source.replaceAll(specifier, (whole, name: string) => {
       const [, own, subpath = ''] = /^@tidelog\/(\w+)(\/\w+)?$/.exec(name) ?? [];
       if (own === undefined && !name.startsWith('.')) {
         if (name.startsWith('node:')) return whole;
