@@ -18,7 +18,9 @@ const forLongTestsOnly: readonly ToolName[] = [
   'confluent-node-serializers',
   'confluent-python-serializers',
   'deno',
+  'fish',
   'helm',
+  'jq',
   'kafka-connect',
   'kafka-mirror-maker',
   'kafka-streams',
@@ -33,6 +35,7 @@ const forLongTestsOnly: readonly ToolName[] = [
   'verdaccio',
   'windows-node',
   'wine',
+  'zsh',
 ];
 const aptAttempts = 3;
 

@@ -54,6 +54,9 @@ const tools = {
   go: { programs: [{ probe: ['go', 'version'], homebrew: 'go' }] },
   maven: { programs: [maven, javac] },
   kcat: { programs: [{ probe: ['kcat', '-V'], debian: 'kcat', homebrew: 'kcat' }] },
+  jq: { programs: [{ probe: ['jq', '--version'], debian: 'jq', homebrew: 'jq' }] },
+  fish: { programs: [{ probe: ['fish', '--version'], debian: 'fish', homebrew: 'fish' }] },
+  zsh: { programs: [{ probe: ['zsh', '--version'], debian: 'zsh', homebrew: 'zsh' }] },
   /** Runs a program with a temporary PostgreSQL server. */
   postgres: { programs: [{ probe: ['pg_virtualenv', '-t', 'true'], debian: 'postgresql' }] },
   /** The package includes promtool. */

@@ -25,9 +25,25 @@ export function codeBlocks(page: string, heading: string, language = 'sh'): [str
   return [first, ...others];
 }
 
+/** Values for the placeholders that a reader must replace too, such as `registry.example.com`. */
+export type Placeholders = Readonly<Record<string, string>>;
+
+export function replacePlaceholders(code: string, placeholders: Placeholders): string {
+  return Object.entries(placeholders).reduce((text, [from, to]) => text.replaceAll(from, () => to), code);
+}
+
+/** Returns the settings in the first `properties` block of a section. */
+export function documentedSettings(
+  page: string,
+  heading: string,
+  placeholders: Placeholders = {},
+): Record<string, string> {
+  const text = replacePlaceholders(codeBlocks(page, heading, 'properties')[0], placeholders);
+  return Object.fromEntries(Array.from(text.matchAll(/^(.+?)=(.*)$/gm), ([, key = '', value = '']) => [key, value]));
+}
+
 export interface ShellOptions extends Pick<Run, 'cwd' | 'environment' | 'timeoutMs'> {
-  /** Values for the placeholders that a reader must replace too, such as `registry.example.com`. */
-  readonly placeholders?: Readonly<Record<string, string>>;
+  readonly placeholders?: Placeholders;
 }
 
 /**
@@ -36,7 +52,7 @@ export interface ShellOptions extends Pick<Run, 'cwd' | 'environment' | 'timeout
  * @throws Error at the first command that fails, even in a pipeline. The message has a trace of the commands.
  */
 export function runShell(commands: string, { placeholders = {}, ...options }: ShellOptions = {}): Promise<string> {
-  const script = Object.entries(placeholders).reduce((text, [from, to]) => text.replaceAll(from, () => to), commands);
+  const script = replacePlaceholders(commands, placeholders);
   return runProgram({ program: 'bash', args: ['-exo', 'pipefail', '-c', script], cwd: repositoryRoot, ...options });
 }
 
