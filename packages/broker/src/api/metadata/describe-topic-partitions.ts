@@ -7,8 +7,10 @@ import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeTopicPartitions, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { authorizedOperations, type Authorizer } from '@tidelog/security';
 import { leaderError, leaderFor, offlineReplicas } from '../../cluster-view.ts';
+import { sendsClientsAway } from './metadata.ts';
 
 export interface DescribeTopicPartitionsDeps {
+  readonly nodeId: number;
   readonly image: () => MetadataImage;
   /** See `MetadataDeps`. */
   readonly isImageStale?: () => boolean;
@@ -32,6 +34,8 @@ function* describePage(
   context: RequestContext,
 ): Generator<void, Response> {
   const image = deps.image();
+  const { listenerName } = context;
+  const withdrawnId = sendsClientsAway(deps, context) ? deps.nodeId : -1;
   const names = request.topics.length > 0 ? request.topics.map(({ name }) => name) : topicNames(image);
   const from = request.cursor;
   const distinct = [...new Set(names)].filter((name) => from === null || name >= from.topicName);
@@ -55,7 +59,7 @@ function* describePage(
     }
     if (remaining === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
     const first = from !== null && from.topicName === name ? Math.max(0, from.partitionIndex) : 0;
-    const partitions = describe(image, topic, { first, limit: remaining, listenerName: context.listenerName });
+    const partitions = describe(image, topic, { first, limit: remaining, listenerName, withdrawnId });
     remaining -= partitions.length;
     const operations = authorizedOperations(deps.authorizer, context, { type: 'TOPIC', name });
     topics.push({
@@ -72,10 +76,18 @@ function* describePage(
   return { topics, nextCursor: null };
 }
 
+interface DescribeOptions {
+  readonly first: number;
+  readonly limit: number;
+  readonly listenerName: string;
+  /** This broker's ID if it has withdrawn, or -1. As in a Metadata response, no ISR includes that broker. */
+  readonly withdrawnId: number;
+}
+
 function describe(
   image: MetadataImage,
   topic: TopicImage,
-  { first, limit, listenerName }: { first: number; limit: number; listenerName: string },
+  { first, limit, listenerName, withdrawnId }: DescribeOptions,
 ): TopicResult['partitions'] {
   const ids = [...topic.partitions.keys()].toSorted((a, b) => a - b).slice(first, first + limit);
   return ids.flatMap((partitionIndex) => {
@@ -89,7 +101,7 @@ function describe(
         leaderId,
         leaderEpoch: partition.leaderEpoch,
         replicaNodes: [...partition.replicas],
-        isrNodes: [...partition.isr],
+        isrNodes: partition.isr.filter((id) => id !== withdrawnId),
         eligibleLeaderReplicas: [...partition.elr],
         lastKnownElr: [...partition.lastKnownElr],
         offlineReplicas: offlineReplicas(image, partition, listenerName),
