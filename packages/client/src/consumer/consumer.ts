@@ -388,11 +388,12 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         for await (const delivery of this.#read(options, transform)) {
           batch = { buffer: delivery.lease.buffer, offset: delivery.lease.buffer.committable };
           await transformBatches(transform, delivery);
+          batch = undefined;
         }
         return;
       } catch (error) {
         if (error instanceof Interrupted) continue;
-        // Closing the client does not wait for a `transform` that is starting or about to retry.
+        // Closing the client does not wait for a `transform` that is starting, idle or about to retry.
         const isClosing = !wasEnded && this.#runtime.isEnded && this.#runtime.failure === undefined;
         if (isClosing && batch === undefined && hasCode(error, 'CLOSED')) {
           if (unknownCommit !== undefined) throw unknownCommit;

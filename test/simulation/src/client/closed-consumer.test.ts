@@ -28,3 +28,26 @@ test("a consumer that has closed during an outage does not overwrite its success
     expect(await connected.admin.committedOffsets('billing')).toEqual({ orders: { 0: 2 } });
   });
 });
+
+test('an idle transform resolves if its client closes during an outage', async () => {
+  const cluster = new LinkedCluster(1, {
+    'transaction.state.log.num.partitions': '1',
+    'transaction.state.log.replication.factor': '1',
+    'transaction.state.log.min.isr': '1',
+  });
+  const kafka = cluster.client('application');
+  await cluster.run(async () => {
+    await kafka.admin.createTopics({ orders: { partitions: 1 } });
+    await kafka.producer().send('orders', { value: 'first' });
+    const consumer = kafka.consumer({ group: 'billing', topics: ['orders'] });
+    const producer = kafka.producer({ transactionalId: 'billing' });
+    const failure = consumer.transform(producer, () => undefined).catch((error: unknown) => error);
+    // The consumer commits an idle partition again after ten minutes. That commit starts during the outage.
+    await cluster.sleep(597_000);
+    expect(await kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 1 } });
+    cluster.sim.network.link('application', 'n1').cut();
+    await cluster.sleep(6000);
+    await kafka.close();
+    expect(await failure).toBeUndefined();
+  }, 900_000);
+});
