@@ -59,3 +59,11 @@ test('a partition is blocked only while its last stable offset stays at one valu
   buffer.setPaused(false);
   expect(fetchAt(52_000, 5, 5)).toEqual([]);
 });
+
+test('reports why the fetches of a stalled partition fail', () => {
+  const buffer = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
+  buffer.fetch.onFailure(0, 'KAFKA_STORAGE_ERROR');
+  expect(healthOf({ ...fine, now: 20_000, buffers: [buffer] }).problems).toEqual([
+    'No fetch response for orders-0 for 20 s (last error: KAFKA_STORAGE_ERROR)',
+  ]);
+});

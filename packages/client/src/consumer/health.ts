@@ -57,7 +57,8 @@ export function healthOf(inputs: HealthInputs): ConsumerHealth {
     const { lastResponseAt } = fetch;
     // A partition that is paused or has buffered records is not expected to be fetching.
     if (!isReadable || bufferedBytes > 0 || now - fetch.lastProgressAt <= unresponsiveAfterMs) continue;
-    problems.push(`No fetch response for ${name} for ${secondsSince(lastResponseAt)} s`);
+    const cause = fetch.failure === undefined ? '' : ` (last error: ${fetch.failure.reason})`;
+    problems.push(`No fetch response for ${name} for ${secondsSince(lastResponseAt)} s${cause}`);
   }
   return { isHealthy: problems.length === 0, problems };
 }
