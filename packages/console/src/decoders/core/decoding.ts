@@ -1,4 +1,4 @@
-/** The types and limits that all record decoders share. The decoder thread loads it, so it must not import `core`. */
+/** The types and limits that all record decoders share. The decoder thread loads it, so it must not import `base`. */
 import type { Decoded } from '../../api/records.ts';
 
 /** The maximum size of a key or value that is decoded. Filters read at most this many bytes of a larger one. */
