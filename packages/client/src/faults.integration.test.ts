@@ -18,9 +18,10 @@ const shared = shareCluster({ brokers: 3 });
 
 const ten = Array.from({ length: 10 }, (_, i) => ({ value: String(i) }));
 
-/** A Cluster that returns STALE_MEMBER_EPOCH for the first OffsetFetch requests. */
+/** A Cluster that returns an error for the first OffsetFetch requests. */
 class StaleEpochCluster extends Cluster {
   rejections = 3;
+  errorCode: number = ErrorCode.NONE;
 
   override async requestOnce<A extends Api>(
     ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
@@ -29,19 +30,22 @@ class StaleEpochCluster extends Cluster {
     if (args[1].name !== OffsetFetch.name || this.rejections === 0) return response;
     this.rejections--;
     const { groups } = response as ResponseOf<typeof OffsetFetch>;
-    const stale = groups.map((group) => ({ ...group, errorCode: ErrorCode.STALE_MEMBER_EPOCH, topics: [] }));
+    const stale = groups.map((group) => ({ ...group, errorCode: this.errorCode, topics: [] }));
     return Object.assign(response as object, { groups: stale }) as ResponseOf<A>;
   }
 }
 
-test('retries OffsetFetch after STALE_MEMBER_EPOCH instead of resetting the offset', async () => {
+const staleMemberErrors = ['STALE_MEMBER_EPOCH', 'ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID'] as const;
+
+test.each(staleMemberErrors)('retries OffsetFetch after %s instead of resetting the offset', async (name) => {
   const { kafka, servers } = shared;
-  await kafka.admin.createTopics({ stale: {} });
-  await kafka.producer().send('stale', ten);
-  await kafka.admin.alterConsumerGroupOffsets('stale', { stale: { 0: 8 } });
+  await kafka.admin.createTopics({ [name]: {} });
+  await kafka.producer().send(name, ten);
+  await kafka.admin.alterConsumerGroupOffsets(name, { [name]: { 0: 8 } });
   const common = { world: createNodeWorld(), logger: silentLogger, clientId: 'stale' };
   await using cluster = new StaleEpochCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
-  const options = { group: 'stale', topics: ['stale'], stopAtEnd: true };
+  cluster.errorCode = ErrorCode[name];
+  const options = { group: name, topics: [name], stopAtEnd: true };
   await using consumer = new Consumer(cluster, options, () => undefined);
   const seen: string[] = [];
   for await (const { value } of consumer) seen.push(String(value));
