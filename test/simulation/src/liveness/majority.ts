@@ -1,6 +1,6 @@
 /** The nodes that remain while one is dead. Restarts them together, and checks that they lose and strand nothing. */
 import { must as defined, offsetsTopic, shareStateTopic, transactionTopic, type SeededRandom } from '@tidelog/base';
-import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
+import { LeaderRecoveryState, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { ErrorCode, Metadata } from '@tidelog/protocol';
 import { minInsyncReplicasOf } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
@@ -85,9 +85,14 @@ export class Majority {
       }
       await cluster.runUntil(() => false, pollIntervalMs);
       if (!this.#areAll('up')) continue;
-      const required = this.partitions().filter((one) => this.#hasEnoughReplicas(one) && isCovered(one));
+      const all = this.partitions();
+      const covered = all.filter((one) => this.#hasEnoughReplicas(one) && isCovered(one));
+      const lacksCoordinator = all.some((one) => one.topic === transactionTopic && one.leader < 0 && !isCovered(one));
+      const required = lacksCoordinator ? covered.filter((one) => !this.#needsCoordinators(one)) : covered;
       problems = required.filter((one) => !this.#serves(one, ends)).map(describe);
-      if (problems.length === 0) return required;
+      if (problems.length > 0) continue;
+      if (required.length < covered.length) cluster.exempt('recovery without a coordinator');
+      return required;
     }
     throw new Violation('majority does not serve', `without node ${this.#dead.id}: ${problems.join('; ')}`);
   }
@@ -146,6 +151,12 @@ export class Majority {
 
   #hasEnoughReplicas({ replicas, minInsyncReplicas }: Partition): boolean {
     return replicas.filter((id) => id !== this.#dead.id).length >= minInsyncReplicas;
+  }
+
+  /** Returns true if the leader may have to check for lost transaction markers before it serves. */
+  #needsCoordinators({ topic, leader, leaderRecoveryState }: Partition): boolean {
+    const isRecovering = leader >= 0 && leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+    return isRecovering && this.#cluster.objectStore !== undefined && topic !== transactionTopic;
   }
 
   /** `ends` has the log end offset of each leadership when it was first seen. The leader must commit that much. */

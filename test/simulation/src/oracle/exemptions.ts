@@ -25,6 +25,9 @@ export const exemptions = [
   'follower outside the ISR',
   // The operator elects a leader uncleanly for a partition that has no committed records.
   'unclean election of an empty partition',
+  // After an unclean election, a tiered partition waits for all transaction coordinators, as the backup guide says. The
+  // dead node has the only eligible replica of one coordinator, after faults that the majority need not survive.
+  'recovery without a coordinator',
   // A fetch fails with a non-retriable error while a replica is corrupt.
   'fetch error during corruption',
   // A process or a coordinator shard fails while a fault affects its node's disk.
