@@ -93,6 +93,22 @@ test.each([
   expect(events).toMatchObject([{ event: 'unclean-election', reason: expect.stringContaining(reason) }]);
 });
 
+test.each([
+  ['a clean restart', 'leader-changed', [1]],
+  ['a crash', 'unclean-election', []],
+])('a recovering leader that returns after %s causes the event %s', (_, event, eligibleLeaderReplicas) => {
+  const change = { type: 'partitionChange', topicId, partitionId: 0 } as const;
+  const { image } = replay(start.image, {
+    ...change,
+    leader: -1,
+    isr: [],
+    eligibleLeaderReplicas,
+    leaderRecoveryState: 1,
+  });
+  const { events } = replay(image, { ...change, leader: 1, isr: [1], eligibleLeaderReplicas: [] });
+  expect(events).toMatchObject([{ event }]);
+});
+
 test('a crash is a new registration that follows no controlled shutdown', () => {
   const clean = (record: AnyMetadataRecord) => ({ ...record, inControlledShutdown: true });
   const fenced = replay(start.image, fence(1), clean(fence(2)));

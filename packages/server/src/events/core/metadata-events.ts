@@ -137,7 +137,10 @@ function addLeader(
     const event = isPlanned ? 'partition-stopped' : 'partition-offline';
     return groups.add('went offline', { event, reason }, { topic, detail });
   }
-  if (now.leaderRecoveryState === LeaderRecoveryState.RECOVERING) {
+  // A recovering leader stays eligible across a clean restart, and its return loses nothing more.
+  const resumesRecovery =
+    before.leaderRecoveryState === LeaderRecoveryState.RECOVERING && before.elr.includes(now.leader);
+  if (now.leaderRecoveryState === LeaderRecoveryState.RECOVERING && !resumesRecovery) {
     const reason =
       before.lastKnownElr.length === 1 && before.lastKnownElr[0] === now.leader
         ? `Broker ${now.leader} has the best replica, which may be incomplete after a crash or a loss of files.`
