@@ -23,7 +23,7 @@ const crashVoidsEpoch: Mutation = {
   name: 'an interrupted start voids the synced epoch',
   despite: ['recovery without a coordinator'],
   breaks: ['majority does not serve'],
-  ...withDeadNode({ flushBeforeAck: true }),
+  ...withDeadNode({ flushBeforeAck: true, tiering: true }),
   apply: dropInheritedEpochs,
 };
 
