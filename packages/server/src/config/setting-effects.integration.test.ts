@@ -61,8 +61,8 @@ function dynamicallyRead(): (name: string) => boolean {
   // These files declare, validate or describe keys, or read only the static configuration.
   const excluded = /\.test\.ts$|\/testing\/|-configs\.ts$|config-validation|ineffective|config\/settings\.ts$/;
   const readsDynamic =
-    /\.current\b|BrokerSettings|SslSettings|EffectiveConfigs|ConfigValues\b|SharePartitionConfig|overrideOf\(/;
-  const packages = 'config,broker,controller,coordinator,queues,remote,security,server,tiering';
+    /\.current\b|(Broker|Optional|Ssl)Settings|EffectiveConfigs|ConfigValues\b|SharePartitionConfig|overrideOf\(/;
+  const packages = 'config,broker,controller,coordinator,log,queues,remote,security,server,tiering';
   const source = globSync(`{${packages}}/src/**/*.ts`, { cwd: root })
     .filter((file) => !excluded.test(file))
     .map((file) => readFileSync(join(root, file), 'utf8'))
