@@ -68,7 +68,13 @@ async function sign(
   certificate.validity.notAfter = new Date(Date.now() + days * dayMs);
   certificate.setSubject(subject);
   certificate.setIssuer(issuer?.subject.attributes ?? subject);
-  certificate.setExtensions([...extensions]);
+  // The key identifiers let a truststore distinguish CAs that have the same subject (RFC 5280, section 4.2.1.1).
+  const keyIdentifier = (issuer ?? certificate).generateSubjectKeyIdentifier().getBytes();
+  certificate.setExtensions([
+    ...extensions,
+    { name: 'subjectKeyIdentifier' },
+    { name: 'authorityKeyIdentifier', keyIdentifier },
+  ]);
   certificate.sign(pki.privateKeyFromPem(authority?.key ?? key), md.sha256.create());
   return { cert: pki.certificateToPem(certificate).replaceAll('\r', ''), key };
 }
