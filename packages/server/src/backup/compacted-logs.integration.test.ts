@@ -758,3 +758,33 @@ test('a follower notices records that were removed only inside a batch, and uplo
   await using restored = await BackedUpCluster.restore(cluster.bucket);
   expect(await restored.consume('table')).toEqual(['a=0', 'c=0', 'b=1']);
 });
+
+test.for([
+  { dirtyRatio: 0.5, crashes: false },
+  { dirtyRatio: 1, crashes: false },
+  { dirtyRatio: 1, crashes: true },
+])('a replica that has downloaded an erased value erases it again: %o', async ({ dirtyRatio, crashes }) => {
+  await using cluster = await start([2]);
+  const clean = async () => (await cluster.node(2).store.cleaner.cleanAll(), logOn(cluster, 2).cleanPoint);
+  const alter = (config: Record<string, number | null>) => cluster.kafka.admin.alterConfig({ topic: 'table' }, config);
+  await alter({ 'delete.retention.ms': null, 'min.cleanable.dirty.ratio': dirtyRatio });
+  await put(cluster, 'a=secret', 'b=0', 'a');
+  await alter({ 'max.compaction.lag.ms': 1 });
+  await eventually(clean).toBe(3);
+  await alter({ 'max.compaction.lag.ms': null });
+  await cluster.backedUp();
+  expect(await cluster.consume('table')).toEqual(['b=0', 'null']);
+  expect(cluster.partition('table')?.remote).toMatchObject({ endOffset: 3, cleanPoint: 0 });
+
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  await cluster.start(2);
+  await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  if (crashes) {
+    cluster.kill(2);
+    await cluster.start(2);
+    await eventually(() => replicaOn(cluster, 2)?.role).toBe('leader');
+  }
+  await eventually(clean).toBe(3);
+  expect(await cluster.consume('table')).toEqual(['b=0', 'null']);
+});
