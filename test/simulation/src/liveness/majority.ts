@@ -153,10 +153,11 @@ export class Majority {
     return replicas.filter((id) => id !== this.#dead.id).length >= minInsyncReplicas;
   }
 
-  /** Returns true if the leader may have to check for lost transaction markers before it serves. */
-  #needsCoordinators({ topic, leader, leaderRecoveryState }: Partition): boolean {
-    const isRecovering = leader >= 0 && leaderRecoveryState === LeaderRecoveryState.RECOVERING;
-    return isRecovering && this.#cluster.objectStore !== undefined && topic !== transactionTopic;
+  /** Returns true if the leader is still recovering its lost end, for which it needs the transaction coordinators. */
+  #needsCoordinators({ topic, index, leader, leaderRecoveryState }: Partition): boolean {
+    if (leaderRecoveryState !== LeaderRecoveryState.RECOVERING || topic === transactionTopic) return false;
+    const tiering = this.#brokers.find(({ id }) => id === leader)?.node?.broker?.broker.tiering;
+    return tiering?.pendingLeaders.some((one) => one.topic === topic && one.partition === index) === true;
   }
 
   /** `ends` has the log end offset of each leadership when it was first seen. The leader must commit that much. */
