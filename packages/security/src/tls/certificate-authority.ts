@@ -41,6 +41,14 @@ export async function issueCertificate(authority: Identity, options: Certificate
   ]);
 }
 
+/** Returns the extension that refers to the issuer's key, or none if the issuer does not identify its key. */
+function authorityKeyIdentifierOf(issuer: pki.Certificate | undefined): Record<string, unknown>[] {
+  const extension = issuer?.getExtension('subjectKeyIdentifier') as { subjectKeyIdentifier: string } | undefined;
+  if (!extension) return [];
+  const keyIdentifier = Buffer.from(extension.subjectKeyIdentifier, 'hex').toString('binary');
+  return [{ name: 'authorityKeyIdentifier', keyIdentifier }];
+}
+
 async function sign(
   { commonName, organization, days }: CertificateOptions,
   authority: Identity | undefined,
@@ -69,12 +77,7 @@ async function sign(
   certificate.setSubject(subject);
   certificate.setIssuer(issuer?.subject.attributes ?? subject);
   // The key identifiers let a truststore distinguish CAs that have the same subject (RFC 5280, section 4.2.1.1).
-  const keyIdentifier = (issuer ?? certificate).generateSubjectKeyIdentifier().getBytes();
-  certificate.setExtensions([
-    ...extensions,
-    { name: 'subjectKeyIdentifier' },
-    { name: 'authorityKeyIdentifier', keyIdentifier },
-  ]);
+  certificate.setExtensions([...extensions, { name: 'subjectKeyIdentifier' }, ...authorityKeyIdentifierOf(issuer)]);
   certificate.sign(pki.privateKeyFromPem(authority?.key ?? key), md.sha256.create());
   return { cert: pki.certificateToPem(certificate).replaceAll('\r', ''), key };
 }
