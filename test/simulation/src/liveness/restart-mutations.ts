@@ -21,7 +21,6 @@ function dropInheritedEpochs(): () => void {
 
 const crashVoidsEpoch: Mutation = {
   name: 'an interrupted start voids the synced epoch',
-  despite: ['recovery without a coordinator'],
   breaks: ['majority does not serve'],
   ...withDeadNode({ flushBeforeAck: true, tiering: true }),
   apply: dropInheritedEpochs,

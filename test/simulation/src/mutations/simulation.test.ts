@@ -18,7 +18,10 @@ test.each(mutations)('detects the mutation: $name', { timeout: 600_000 }, async 
   expect(violation, state).toBeUndefined();
 });
 
-test.each(exemptions)('a mutation is detected despite the exemption: %s', (exemption) => {
+// Random faults rarely reach one exemption, so its mutation is in liveness/missing-coordinator.test.ts.
+const testedWithSeeds = exemptions.filter((exemption) => exemption !== 'recovery without a coordinator');
+
+test.each(testedWithSeeds)('a mutation is detected despite the exemption: %s', (exemption) => {
   expect([...mutations, ...tieringMutations, ...incidentMutations].flatMap(({ despite = [] }) => despite)).toContain(
     exemption,
   );
