@@ -24,6 +24,7 @@ test('a secured cluster keeps accepting writes during routine operations', requi
   await release.follow('Certificate');
   await release.follow('Secured installation');
   const load = await startLoad(release);
+  await release.kubectl('exec tidelog-0 -- tidelog doctor');
   const stalls: number[] = [];
   const measure = async (name: string, operation: () => Promise<unknown>): Promise<void> => {
     await operation();
