@@ -8,7 +8,7 @@ updates:
     groups:
       development: { dependency-type: development }
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/*]
     schedule: { interval: weekly }
   - package-ecosystem: docker
     directory: /deploy

@@ -3,7 +3,7 @@ description: Starts a Kubernetes cluster with the Tidelog image, for the Kuberne
 runs:
   using: composite
   steps:
-    - uses: helm/kind-action@v1
+    - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
       with: { cluster_name: kind }
     - shell: bash
       run: |
