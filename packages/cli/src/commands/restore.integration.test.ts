@@ -1,6 +1,7 @@
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { copyKey } from '@tidelog/remote';
 import { afterEach, expect, test, vi } from 'vitest';
 import { clusterId, RecoveryCluster } from '../testing/recovery-cluster.ts';
 
@@ -74,7 +75,7 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
 
 test('a deleted topic is listed, and is restored with its group offsets as of its deletion or earlier', async () => {
   await using cluster = await RecoveryCluster.create('dynamic');
-  const { config } = useBucket(cluster);
+  const { bucket, config } = useBucket(cluster);
   await printed(cluster, 'storage', 'format', '-c', config, '-t', clusterId, '--standalone');
   await cluster.start(1);
   await using kafka = cluster.client(1);
@@ -103,4 +104,14 @@ test('a deleted topic is listed, and is restored with its group offsets as of it
   expect(await kafka.admin.listConsumerGroupOffsets(['billing'])).toHaveProperty('billing.orders.0.metadata', 'note');
   expect(result).toMatchObject({ name: 'orders-old', partitions: [{ partition: 0, startOffset: 0, endOffset: 1 }] });
   expect([await valuesOf(cluster, 'orders'), await valuesOf(cluster, 'orders-old')]).toEqual([['a', 'b'], ['a']]);
+
+  const [, last = ''] = /checkpoint of (\S+):/.exec(output) ?? [];
+  const name = readdirSync(join(bucket, 'checkpoints')).find((one) => one.includes(`-${Date.parse(last)}-`));
+  const key = `checkpoints/${name}`;
+  for (const corrupt of [key, copyKey(key)]) writeFileSync(join(bucket, corrupt), '');
+  using stdout = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  using stderr = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  await cluster.run('topics', 'restore', 'orders', '--bootstrap-server', cluster.brokerAddress(1), '--as', 'older');
+  expect(stderr.mock.calls.join()).toContain(`Warning: skipped an unreadable checkpoint: ${key}`);
+  expect(stdout.mock.calls.join()).toContain('Restored topic older');
 });

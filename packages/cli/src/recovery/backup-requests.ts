@@ -1,7 +1,7 @@
 /** Runs `tidelog remote promote` and `tidelog topics restore`, which the active controller carries out. */
 import { routeTo, settle, throwIfError, type Kafka } from '@tidelog/client';
 import { counted, MultilineError, toError } from '@tidelog/base';
-import { ErrorCode, PromoteCluster, RestoreTopic, type RequestInputOf } from '@tidelog/protocol';
+import { ErrorCode, PromoteCluster, RestoreTopic, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { timeText, type CheckpointFlags } from '../support/checkpoint-options.ts';
 import { keyValues, withClient, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
@@ -74,10 +74,11 @@ async function createTopic(kafka: Kafka, request: Request, { json }: RestoreTopi
   const { name, newName, configs } = request;
   const response = await kafka.cluster.request(routeTo.controller, RestoreTopic, request, retries);
   throwIfError(`Restoring topic ${name}`, response.errorCode, response.errorMessage);
-  const { time } = response;
+  warnOfSkippedCheckpoints(response);
+  const { time, skipped } = response;
   await awaitLeaders(kafka, newName, time);
   const partitions = response.partitions.map(({ partitionIndex: partition, ...range }) => ({ partition, ...range }));
-  if (json === true) return { time, partitions };
+  if (json === true) return { time, partitions, skipped };
   console.log(
     `Restored topic ${newName} from the checkpoint of ${timeText(time)}: ${counted(partitions.length, 'partition')}.`,
   );
@@ -90,7 +91,14 @@ async function createTopic(kafka: Kafka, request: Request, { json }: RestoreTopi
     console.log(
       'Its retention is unlimited until you set retention.ms or retention.bytes with "tidelog configs alter".',
     );
-  return { time, partitions };
+  return { time, partitions, skipped };
+}
+
+function warnOfSkippedCheckpoints({ time, skipped }: ResponseOf<typeof RestoreTopic>): void {
+  if (skipped.length === 0) return;
+  for (const { key, problem } of skipped)
+    console.error(`Warning: skipped an unreadable checkpoint: ${key}: ${problem}`);
+  console.error(`Using the checkpoint of ${timeText(time)}. Later records and group offsets are not restored.`);
 }
 
 /** Returns the groups' offsets in the checkpoint. With --apply-offsets, it also commits them for the new topic. */
@@ -99,6 +107,7 @@ async function restoreOffsets({ admin, cluster }: Kafka, request: Request, { app
   const query = { ...request, offsetsOnly: true };
   const response = await cluster.request(routeTo.controller, RestoreTopic, query, { retryOn });
   throwIfError('Reading the backup', response.errorCode, response.errorMessage);
+  warnOfSkippedCheckpoints(response);
   const all = response.groupOffsets.toSorted((a, b) => a.groupId.localeCompare(b.groupId) || a.partition - b.partition);
   if (applyOffsets !== true) return all;
   // A group with members rejects the commit, which must not affect the other groups.

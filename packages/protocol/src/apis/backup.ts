@@ -78,6 +78,8 @@ export const RestoreTopic = api('RestoreTopic', {
       { groupId: string(), partition: int32(), offset: int64(), metadata: string({ default: '', tag: 0 }) },
       { tag: 0 },
     ),
+    // The missing or corrupt objects of checkpoints that might otherwise have been chosen.
+    skipped: array({ key: string(), problem: string() }, { tag: 1 }),
   },
 });
 

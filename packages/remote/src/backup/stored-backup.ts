@@ -100,15 +100,17 @@ async function listBackup(bucket: Bucket): Promise<CheckpointName[]> {
   );
 }
 
-/** Returns the first of the checkpoints that is neither missing nor corrupt. */
+/** Returns the first of the checkpoints that is neither missing nor corrupt. Adds the faults to `skipped`. */
 export async function readFirstCheckpoint(
   bucket: Pick<Bucket, 'get'>,
   names: Iterable<CheckpointName>,
   scheduler?: Scheduler,
+  skipped?: Map<string, Damage>,
 ): Promise<Checkpoint | undefined> {
   for (const { key } of names) {
     const checkpoint = await readCheckpoint(bucket, key, scheduler).catch(objectFault);
     if (!(checkpoint instanceof BucketError)) return checkpoint;
+    skipped?.set(checkpoint.key, damageOf(checkpoint));
   }
   return undefined;
 }
@@ -262,15 +264,22 @@ export async function readHistory(bucket: Bucket): Promise<BackupHistory> {
   return { periods, deletedTopics: await Array.fromAsync(deletedTopics(bucket, all)) };
 }
 
+interface DeletedTopicSearch {
+  readonly scheduler?: Scheduler;
+  /** Replaces the topic IDs of the newest checkpoint, which can still have a topic that was just deleted. */
+  readonly existing?: Iterable<Uuid>;
+  /** Receives the unreadable objects by key. Their checkpoints may have had a later state of a deleted topic. */
+  readonly skipped?: Map<string, Damage>;
+}
+
 /**
  * Yields the tiered topics that a checkpoint has and the newest one lacks, most recently deleted first. The keys show
- * after which checkpoints a topic can have disappeared, so only those are read. `existing` replaces the topic IDs of
- * the newest checkpoint, which can still have a topic that was just deleted.
+ * after which checkpoints a topic can have disappeared, so only those are read.
  */
 export async function* deletedTopics(
   bucket: Bucket,
   all: readonly CheckpointName[],
-  { scheduler, existing }: { readonly scheduler?: Scheduler; readonly existing?: Iterable<Uuid> } = {},
+  { scheduler, existing, skipped }: DeletedTopicSearch = {},
 ): AsyncGenerator<DeletedTopic> {
   const newestFirst = all.toReversed();
   const candidates = newestFirst.entries().filter(([index, name]) => {
@@ -284,10 +293,13 @@ export async function* deletedTopics(
   }));
   let seen = existing && new Set(existing);
   for await (const { index, cache } of loads) {
-    const checkpoint = await readFirstCheckpoint(cache, newestFirst.values().drop(index), scheduler);
+    const checkpoint = await readFirstCheckpoint(cache, newestFirst.values().drop(index), scheduler, skipped);
     if (checkpoint === undefined) continue;
     const metadata = await readMetadataObject(cache, checkpoint.imageKey, scheduler).catch(objectFault);
-    if (metadata instanceof BucketError) continue;
+    if (metadata instanceof BucketError) {
+      skipped?.set(metadata.key, damageOf(metadata));
+      continue;
+    }
     const { image } = metadata;
     seen ??= new Set(Array.from(image.topics, ({ id }) => id));
     for (const { id: topicId, name: topic } of image.topics) {

@@ -1,6 +1,6 @@
 import { BucketError, must, offsetsTopic } from '@tidelog/base';
 import { ErrorCode, RestoreTopic } from '@tidelog/protocol';
-import { CheckpointDraft, MemoryBucket, readHistory, verifyBackup } from '@tidelog/remote';
+import { CheckpointDraft, copyKey, MemoryBucket, readBackup, readHistory, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
@@ -14,6 +14,14 @@ function denyUploads(bucket: MemoryBucket, prefix: string): () => Promise<void> 
   };
   // Each round sends its denied request twice.
   return () => eventually(() => denied).toBeGreaterThan(denied + 4);
+}
+
+/** Makes an object and its copy unreadable while `when` holds. Listings still have them. */
+function loseObject(bucket: MemoryBucket, lostKey: string, when = () => true): void {
+  bucket.intercept = ({ operation, key }) => {
+    const isLost = key === lostKey || key === copyKey(lostKey);
+    if (operation === 'get' && isLost && when()) throw new BucketError('notFound', key, 'lost');
+  };
 }
 
 /** Returns what the metadata says about the backup of a topic. */
@@ -145,24 +153,39 @@ test('a restored topic whose checkpoint is lost does not start with fewer record
   await cluster.kafka.admin.createTopics({ orders: {} });
   await cluster.produce('orders', numbers(0, 3));
   await cluster.backedUp();
-  const backupOfCopy = () => {
-    const { topics, remoteTopics } = must(cluster.node().broker).broker.replicas.image;
-    return remoteTopics.get(topics.get('copy')?.id ?? '');
-  };
-  const { time: at } = must(await verifyBackup(bucket));
-  const origin = `-${at}-`;
+  const { time: at, key: origin } = must(await readBackup(bucket)).checkpoint;
   await cluster.backedUp();
-  // Only the request itself can read the checkpoint or its copy.
-  let reads = 0;
-  bucket.intercept = ({ operation, key }) => {
-    if (operation === 'get' && key.includes(origin) && ++reads > 1) throw new BucketError('notFound', key, 'lost');
-  };
+  loseObject(bucket, origin, () => backupOf(cluster, 'copy') !== undefined);
   expect(await cluster.beginTopicRestore('orders', { newName: 'copy', at })).toBe('');
   const count = cluster.keys('checkpoint').length;
   await eventually(() => cluster.keys('checkpoint').length).toBeGreaterThan(count + 2);
-  expect(backupOfCopy()?.endOffsets).toEqual([3]);
+  expect(backupOf(cluster, 'copy')?.endOffsets).toEqual([3]);
   bucket.intercept = undefined;
   expect(await cluster.consume('copy')).toEqual(numbers(0, 3));
+});
+
+test('a restore reports the unreadable checkpoint that it skips', async () => {
+  await using cluster = await BackedUpCluster.start(new MemoryBucket());
+  const { bucket, kafka } = cluster;
+  await kafka.admin.createTopics({ orders: {} });
+  await cluster.backedUp();
+  await cluster.backedUp();
+  await kafka.admin.deleteTopics(['orders']);
+  await cluster.backedUp();
+  const at = must((await readHistory(bucket)).deletedTopics[0]).lastSeenAt;
+  const request = { name: 'orders', newName: 'intact', configs: [] };
+  expect(await cluster.send(RestoreTopic, request)).toMatchObject({ time: at, skipped: [] });
+
+  const { key: lostKey, imageKey } = must(await readBackup(bucket, { at })).checkpoint;
+  loseObject(bucket, lostKey);
+  for (const choice of [{ newName: 'last' }, { newName: 'exact', at }, { offsetsOnly: true, at }]) {
+    const { time, skipped } = await cluster.send(RestoreTopic, { ...request, ...choice });
+    expect(skipped).toEqual([{ key: lostKey, problem: 'the object is missing' }]);
+    expect(time).toBeLessThan(at);
+  }
+
+  loseObject(bucket, imageKey);
+  expect(await cluster.beginTopicRestore('orders')).toContain(`An unreadable checkpoint was skipped: ${imageKey}`);
 });
 
 test('a restored topic keeps its origin until a stored checkpoint has the topic', async () => {

@@ -1,7 +1,7 @@
 /** Handles RestoreTopic on the active controller: finds the topic in a checkpoint, and creates a topic from it. */
 import type { Settings } from '@tidelog/config';
 import { decideRestoreTopic, type Controller } from '@tidelog/controller';
-import { Scheduler, type Bucket, type World } from '@tidelog/base';
+import { Scheduler, type Bucket, type Millis, type World } from '@tidelog/base';
 import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type RequestOf, type ResponseInputOf, type RestoreTopic } from '@tidelog/protocol';
 import {
@@ -16,6 +16,8 @@ import {
   remoteTopicRecord,
   topicDeletionDefaults,
   topicSettingNames,
+  type CheckpointName,
+  type Damage,
   type StoredBackup,
 } from '@tidelog/remote';
 import type { GroupOffsetReader } from './group-offsets.ts';
@@ -40,12 +42,15 @@ export async function restoreTopic(
   request: Request,
 ): Promise<ResponseInputOf<typeof RestoreTopic>> {
   const backup = await findBackup(deps, request);
-  const { checkpoint, image } = backup;
+  const { checkpoint, image, skipped } = backup;
   const origin = image.topics.get(request.name);
   if (origin === undefined || !isTiered(image, origin)) {
+    const [damage] = skipped;
+    const cause =
+      damage === undefined ? '' : `. An unreadable checkpoint was skipped: ${damage.key}: ${damage.problem}`;
     throw new NoCheckpointError(
       `the checkpoint of ${new Date(checkpoint.time).toISOString()} has no tiered topic ${request.name}: choose a ` +
-        'time from "tidelog remote history", and add --newest if it is in a partial period',
+        `time from "tidelog remote history", and add --newest if it is in a partial period${cause}`,
     );
   }
   const omitted = findOmittedTopic(backup, origin);
@@ -54,7 +59,7 @@ export async function restoreTopic(
   if (request.offsetsOnly) {
     const groupOffsets = await deps.offsets.read(backup, origin);
     const errorCode = groupOffsets === undefined ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NONE;
-    return { errorCode, time: checkpoint.time, partitions: [], groupOffsets: groupOffsets ?? [] };
+    return { errorCode, time: checkpoint.time, partitions: [], groupOffsets: groupOffsets ?? [], skipped };
   }
   const entries = entriesOf(backup, origin);
   const originEpoch = firstFreeEpoch([origin], 1);
@@ -90,33 +95,18 @@ export async function restoreTopic(
     ...outcome,
     time: checkpoint.time,
     partitions: entries.map((entry) => ({ ...entry, partitionIndex: entry.partition })),
+    skipped,
   };
 }
 
-async function findBackup(
-  { world, bucket, settings, controller }: RestoreTopicDeps,
-  request: Request,
-): Promise<StoredBackup> {
+/** Reads the checkpoint that the request selects, or the last readable one before it. */
+async function findBackup(deps: RestoreTopicDeps, request: Request): Promise<StoredBackup> {
+  const { world, bucket, settings } = deps;
   const scheduler = Scheduler.of(world);
   const deadline = world.clock.monotonic() + maxSearchMs;
   const all = await listCheckpoints(bucket);
-  const existing = Array.from(controller.image.topics, ({ id }) => id);
-  let at = request.at < 0 ? undefined : request.at;
-  for await (const { topic, lastSeenAt } of at === undefined
-    ? deletedTopics(bucket, all, { scheduler, existing })
-    : []) {
-    if (topic === request.name) {
-      at = lastSeenAt;
-      break;
-    }
-    if (world.clock.monotonic() < deadline) continue;
-    throw new NoCheckpointError(
-      `the search for ${request.name} among the deleted topics timed out: add --at with its LAST BACKUP from ` +
-        '"tidelog remote history"',
-    );
-  }
-  // A checkpoint that was written during the search may be the first one without the topic.
-  at ??= all.at(-1)?.time;
+  const skipped = new Map<string, Damage>();
+  const at = request.at >= 0 ? request.at : await findLastBackupTime(deps, request.name, all, deadline, skipped);
   const backup = await readBackup(bucket, { ...request, at }, scheduler);
   if (backup === undefined) throw new NoCheckpointError('remote.storage.url has no backup yet');
   if (!request.acceptsPartial && at !== undefined && backup.checkpoint.time !== at) {
@@ -132,10 +122,38 @@ async function findBackup(
     settings.current['remote.tail.interval.ms'],
   );
   const oldest = expired.findLast(({ isConsistent }) => isConsistent || request.acceptsPartial);
-  if (oldest === undefined || oldest.key <= backup.checkpoint.key) return backup;
-  throw new NoCheckpointError(
-    `the history begins at ${new Date(oldest.time).toISOString()}: choose a later time, or raise remote.history.ms`,
-  );
+  if (oldest !== undefined && oldest.key > backup.checkpoint.key) {
+    throw new NoCheckpointError(
+      `the history begins at ${new Date(oldest.time).toISOString()}: choose a later time, or raise remote.history.ms`,
+    );
+  }
+  for (const damage of backup.skipped) skipped.set(damage.key, damage);
+  return { ...backup, skipped: [...skipped.values()] };
+}
+
+/**
+ * Returns the time of the last checkpoint before the topic's deletion, or else of the newest one. Adds the unreadable
+ * objects to `skipped`.
+ */
+async function findLastBackupTime(
+  { world, bucket, controller }: RestoreTopicDeps,
+  name: string,
+  all: readonly CheckpointName[],
+  deadline: Millis,
+  skipped: Map<string, Damage>,
+): Promise<Millis | undefined> {
+  const existing = Array.from(controller.image.topics, ({ id }) => id);
+  const deleted = deletedTopics(bucket, all, { scheduler: Scheduler.of(world), existing, skipped });
+  for await (const { topic, lastSeenAt } of deleted) {
+    if (topic === name) return lastSeenAt;
+    if (world.clock.monotonic() < deadline) continue;
+    throw new NoCheckpointError(
+      `the search for ${name} among the deleted topics timed out: add --at with its LAST BACKUP from ` +
+        '"tidelog remote history"',
+    );
+  }
+  // A checkpoint that was written during the search may be the first one without the topic.
+  return all.at(-1)?.time;
 }
 
 /** Returns a text that differs between two checkpoints if they have other records under the topic name. */
