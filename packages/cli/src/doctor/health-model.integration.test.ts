@@ -76,7 +76,7 @@ test.concurrent.for(situations)('$name', async (situation) => {
 test('a hung disk is named after its broker is demoted, and "brokers list" shows the demotion', async () => {
   await using cluster = await BreakableCluster.start({
     nodes: 3,
-    settings: () => ({ 'self.healing.timeout.ms': 2000 }),
+    settings: () => ({ 'self.healing.enable': true, 'self.healing.timeout.ms': 2000 }),
   });
   const bootstrapServer = `127.0.0.1:${cluster.node(1).port}`;
   const findings = async () => diagnose(await examine({ bootstrapServer, timeout: '2500' }));
@@ -117,7 +117,11 @@ test('the layout for many cores survives the loss of a host, and a misplaced top
   await using cluster = await BreakableCluster.start({
     nodes: 6,
     controllers: 3,
-    settings: ({ nodeId }) => ({ 'broker.rack': `host-${nodeId % 3}`, 'health.stall.ms': 30_000 }),
+    settings: ({ nodeId }) => ({
+      'broker.rack': `host-${nodeId % 3}`,
+      'health.stall.ms': 30_000,
+      'self.healing.enable': true,
+    }),
   });
   const topics = { orders: { partitions: 6, replicationFactor: 3 }, misplaced: { assignment: [[1, 4, 2]] } };
   await cluster.kafka.admin.createTopics(topics).catch(ignoreExisting);

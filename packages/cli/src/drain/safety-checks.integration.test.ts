@@ -33,7 +33,7 @@ test('a node cannot stop until another node has returned to the quorum and the I
 test('a ready broker becomes unready when it leaves an ISR, and the other brokers stay ready', async () => {
   await using cluster = await BreakableCluster.start({
     nodes: 3,
-    settings: () => ({ 'replica.lag.time.max.ms': 1000, 'self.healing.enable': false }),
+    settings: () => ({ 'replica.lag.time.max.ms': 1000 }),
   });
   const readiness = async (id: number) => (await fetch(`http://127.0.0.1:${cluster.node(id).httpPort}/readyz`)).json();
   const config = { 'min.insync.replicas': 2, 'flush.before.ack': true };

@@ -63,6 +63,8 @@ export class BreakableCluster implements AsyncDisposable {
         'admin.listeners': `http://${host}:${adminPort}`,
         'admin.token': adminToken,
         'health.stall.ms': 300,
+        // A busy machine can get any broker demoted, and a demotion takes long to end.
+        'self.healing.enable': false,
         'group.initial.rebalance.delay.ms': 0,
         'offsets.topic.num.partitions': 1,
         'transaction.state.log.num.partitions': 1,

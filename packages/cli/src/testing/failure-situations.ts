@@ -105,8 +105,6 @@ const nodeSituations: readonly Situation[] = [
   },
   {
     name: 'a lost majority',
-    // A busy machine can get a broker demoted during the start, and a demotion takes long to end.
-    settings: () => ({ 'self.healing.enable': false }),
     nodes: 3,
     inflict: async (cluster) => {
       // Without a quorum, node 1 keeps the metadata that it has now, so it must know that no broker is fenced.
@@ -148,7 +146,8 @@ const nodeSituations: readonly Situation[] = [
   {
     name: 'a throttled reassignment',
     nodes: 2,
-    settings: () => ({ 'replica.fetch.max.bytes': 1024 }),
+    // The throttle admits one fetch whenever its window is empty, so the window must outlast the test.
+    settings: () => ({ 'replica.fetch.max.bytes': 1024, 'replication.quota.window.size.seconds': 60 }),
     inflict: async (cluster) => {
       const { admin } = cluster.kafka;
       await createOrders(cluster, [2], { 'follower.replication.throttled.replicas': '*' });

@@ -46,5 +46,8 @@ test('retention keeps unconsumed records for listed groups, across a failover an
 
   await admin.alterConfig({ topic: 'held' }, { 'retention.waits.max.bytes': 1000 });
   await expect.poll(() => startOf('held'), inTime).toBeGreaterThan(15);
-  expect(warnings).toContain('deleted records that a group has not consumed: retention.waits.max.bytes was exceeded');
+  // The broker logs the warning after it has deleted the files.
+  await expect
+    .poll(() => warnings, inTime)
+    .toContain('deleted records that a group has not consumed: retention.waits.max.bytes was exceeded');
 });
