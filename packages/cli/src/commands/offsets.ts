@@ -4,7 +4,7 @@ import type { TopicPartition } from '@tidelog/base';
 import { dateOf } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { findPartitions } from '../groups/topic-specs.ts';
-import { noRetry } from '../support/admin.ts';
+import { explainLostBroker, isDisconnection, noRetry } from '../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { parseDate } from '../support/dates.ts';
 import { printFailures, printJson } from '../support/output.ts';
@@ -51,9 +51,12 @@ async function show(names: readonly string[], flags: OffsetsFlags): Promise<void
   await withClient(flags, async (kafka) => {
     const partitions = await selectPartitions(kafka, [...names, ...flags.topic], flags);
     const specs = nestPartitions(partitions, () => spec);
-    const { results, failures } = await settle(kafka.admin.listOffsets(specs, { fallBackToLatest: false, ...noRetry }));
+    const list = () => settle(kafka.admin.listOffsets(specs, { fallBackToLatest: false, ...noRetry }));
+    const first = await list();
+    // Only a leader can respond. The second attempt looks up whether another broker has taken over.
+    const { results, failures } = Object.values(first.failures).some(isDisconnection) ? await list() : first;
     const rows = partitions.map((one) => ({ ...one, offset: results[one.topic]?.[one.partition] }));
-    printFailures(Object.values(failures));
+    printFailures(Object.values(failures).map((error) => explainLostBroker(kafka, error)));
     if (flags.json === true) return printJson(rows.map((row) => ({ ...row, offset: row.offset ?? null })));
     for (const { topic, partition, offset } of rows) {
       // A negative offset means that no record is at or after the timestamp, and is printed as empty.

@@ -17,6 +17,25 @@ export function createClient(
   return new Kafka({ brokers, clientId, tls, sasl, world, timeoutMs, requestTimeoutMs: timeoutMs, requestListener });
 }
 
+/** Returns true if a connection closed during a request, and thereby caused `error`. */
+export function isDisconnection(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  return ('code' in error && error.code === 'closed') || isDisconnection(error.cause);
+}
+
+/**
+ * Adds the next step to the error of a broker that has disconnected, or that the cluster lists but does not respond.
+ * Returns other errors unchanged, such as that of a wrong bootstrap address.
+ */
+export function explainLostBroker({ cluster }: Kafka, error: Error): Error {
+  if (!(error instanceof KafkaError)) return error;
+  const hasNoResponse = error.code === 'NETWORK_EXCEPTION' || error.code === 'REQUEST_TIMED_OUT';
+  const isLost = isDisconnection(error) || (hasNoResponse && cluster.metadata.image.brokers.size > 0);
+  if (!isLost) return error;
+  const advice = 'A broker or the controller quorum may be unavailable. Run "tidelog doctor" to find the cause';
+  return new KafkaError(error.code, `${error.message.replace(/\.$/, '')}. ${advice}`, { cause: error });
+}
+
 /** Throws if no broker is reachable. Other errors are left to the command, which can explain them better. */
 export async function checkReachable({ cluster }: Kafka): Promise<void> {
   try {

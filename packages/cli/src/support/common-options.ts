@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { Kafka, KafkaOptions, SaslOptions } from '@tidelog/client';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { checkReachable, createClient } from './admin.ts';
+import { checkReachable, createClient, explainLostBroker } from './admin.ts';
 import { clientPropertiesOf, type ClientProperties, type ClientSettings } from './client-properties.ts';
 import { currentProfile, profileFile } from './profiles.ts';
 import { milliseconds } from './units.ts';
@@ -82,8 +82,12 @@ async function readCommandConfig(command: Command): Promise<void> {
 export async function withClient<T>(flags: CommonFlags, run: (kafka: Kafka) => Promise<T>): Promise<T> {
   const { bootstrapServer: brokers, timeout, clientId, tls, sasl } = flags;
   await using kafka = createClient(brokers, Number(timeout), { clientId, tls, sasl }, new WaitNotices());
-  if (process.stderr.isTTY) await checkReachable(kafka);
-  return await run(kafka);
+  try {
+    if (process.stderr.isTTY) await checkReachable(kafka);
+    return await run(kafka);
+  } catch (error) {
+    throw error instanceof Error ? explainLostBroker(kafka, error) : error;
+  }
 }
 
 /** Validates an integer option and returns it unchanged. */

@@ -3,8 +3,8 @@
  * finally the bootstrap addresses. The bootstrap fallback lets the client recover when all broker addresses have
  * changed (KIP-899).
  *
- * Read-only requests are hedged: if a broker accepts the connection but does not respond, the request is also sent to
- * the next broker.
+ * Metadata and coordinator lookups are hedged: if a broker accepts the connection but does not respond, the request
+ * is also sent to the next broker.
  *
  * A broker with stale metadata responds promptly but keeps naming a former leader or coordinator. While requests keep
  * failing, the client therefore moves on to another broker every second.
@@ -82,6 +82,30 @@ export class AnyBroker {
       if (error instanceof KafkaError && error.code === 'NETWORK_EXCEPTION') return lookUp();
       throw error;
     });
+  }
+
+  /**
+   * Sends a read that is too slow or too large to hedge. If its broker disconnects, as an isolated one does, one other
+   * broker gets the request. `discover` fetches the broker list, which a new client does not have yet.
+   */
+  async read<T>(send: (endpoint: Endpoint) => Promise<T>, discover: () => Promise<void>): Promise<T> {
+    const { bootstrap, known } = this.#options;
+    const tried = new Set<string>();
+    const sendFirst = (endpoint: Endpoint): Promise<T> => {
+      tried.add(addressText(endpoint));
+      return send(endpoint);
+    };
+    try {
+      return await this.send(sendFirst, { hedged: false });
+    } catch (error) {
+      if (!(error instanceof NetworkError) || error.code !== 'closed') throw error;
+      // If the discovery fails too, the first error is the one to report.
+      if ([...known()].length === 0) await discover().catch(() => undefined);
+      const candidates = this.#candidates(typeof bootstrap === 'function' ? [] : bootstrap);
+      const others = candidates.filter((endpoint) => !tried.has(addressText(endpoint)));
+      if (others.length === 0) throw error;
+      return await this.#sendToFirst(others, send, { hedged: false });
+    }
   }
 
   /** Tries the candidates in order. If none is reachable, the error lists the `reported` addresses. */

@@ -160,6 +160,8 @@ const defaults = { timeoutMs: 60_000, requestTimeoutMs: 30_000, metadataMaxAgeMs
  */
 const unknownTopicMs: Millis = 5000;
 const unknownTopicResponses = 8;
+/** Matches the APIs that any broker can serve, and that are safe to repeat because they only read. */
+const readOnlyApis = /^(Describe.*|List.*|Metadata|FindCoordinator)$/;
 
 /**
  * The low-level client, available as `kafka.cluster`. It routes a request to the right broker, manages connections,
@@ -226,7 +228,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Sends a request once, without retries. `request` is the body, or a function that builds it for the negotiated
-   * version. Call {@link invalidate} after a failure so that the next attempt looks up the broker again.
+   * version. Call {@link invalidate} after a failure so that the next attempt looks up the broker again. With
+   * `routeTo.anyBroker`, a read moves on to one other broker if the first one disconnects.
    *
    * @throws {KafkaError} `REQUEST_TIMED_OUT`, `NETWORK_EXCEPTION`, `UNSUPPORTED_VERSION`, `SASL_AUTHENTICATION_FAILED`,
    *   `PROTOCOL_ERROR` or `CLOSED`; `LEADER_NOT_AVAILABLE`, `BROKER_NOT_AVAILABLE` or the lookup's error code if the
@@ -419,10 +422,15 @@ export class Cluster implements AsyncDisposable {
     };
     const known = this.#known(target);
     if (known !== undefined) return sendTo(known);
-    // Requesting a producer ID from two brokers only wastes an ID.
-    const hedged = api.key === InitProducerId.key;
-    const found = target.kind === 'any' ? this.#any.send(sendTo, { hedged }) : this.#find(target).then(sendTo);
+    const found = target.kind === 'any' ? this.#sendWithFailover(api, sendTo) : this.#find(target).then(sendTo);
     return within(this.world, options.totalTimeoutMs ?? requestTimeoutMs, found);
+  }
+
+  /** Sends a request to any broker. If that broker disconnects during a read, one other broker gets the request. */
+  #sendWithFailover<T>(api: Api, sendTo: (endpoint: Endpoint) => Promise<T>): Promise<T> {
+    // Requesting a producer ID from two brokers only wastes an ID.
+    if (!readOnlyApis.test(api.name)) return this.#any.send(sendTo, { hedged: api.key === InitProducerId.key });
+    return this.#any.read(sendTo, () => this.metadata.refresh([]));
   }
 
   /** Closes the request's connection if its response is overdue and another broker has taken over. */

@@ -1,0 +1,56 @@
+import { must } from '@tidelog/base';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { addCluster } from '../commands/cluster.ts';
+import { addConfigs } from '../commands/configs.ts';
+import { addOffsets } from '../commands/offsets.ts';
+import { addTopics } from '../commands/topics.ts';
+import { runCommand } from '../testing/formatted-nodes.ts';
+
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await createCluster({ brokers: 3, topics: { orders: {} } });
+});
+afterAll(() => cluster.close());
+
+/** Runs a command that knows only the address of broker 1, and returns its output. */
+async function run(add: typeof addTopics, line: string): Promise<string> {
+  using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  await runCommand(add, ...line.split(' '), '--bootstrap-server', must(cluster.bootstrap.split(',')[0]));
+  return log.mock.calls.join('\n');
+}
+
+test.each([
+  { line: 'topics describe orders', add: addTopics, api: 'DescribeTopicPartitions', output: 'LEADER' },
+  { line: 'configs describe orders --all', add: addConfigs, api: 'DescribeConfigs', output: 'retention.ms' },
+  { line: 'cluster describe', add: addCluster, api: 'DescribeCluster', output: 'BROKER' },
+] as const)('$line tries another broker after a disconnect', async ({ line, add, api, output }) => {
+  using closed = cluster.intercept({ api, node: 1, disconnect: 'before' });
+  expect(await run(add, line)).toContain(output);
+  expect(closed.requests).toHaveLength(1);
+});
+
+test('offsets repeats its request after the leader disconnects', async () => {
+  using _ = cluster.intercept({ api: 'ListOffsets', clientId: 'tidelog-cli', times: 1, disconnect: 'before' });
+  expect(await run(addOffsets, 'offsets orders')).toBe('orders:0:0');
+});
+
+test.each([
+  { line: 'topics describe orders', add: addTopics, api: 'DescribeTopicPartitions', attempts: 2 },
+  { line: 'topics create added', add: addTopics, api: 'CreateTopics', attempts: 1 },
+  {
+    line: 'configs alter orders --add-config retention.ms=1d',
+    add: addConfigs,
+    api: 'IncrementalAlterConfigs',
+    attempts: 1,
+  },
+] as const)('$line points to doctor after disconnect number $attempts', async ({ line, add, api, attempts }) => {
+  using closed = cluster.intercept({ api, disconnect: 'before' });
+  await expect(run(add, line)).rejects.toThrow('Run "tidelog doctor"');
+  expect(closed.requests).toHaveLength(attempts);
+});
+
+test('topics create points to doctor if the controller does not respond', async () => {
+  using _ = cluster.intercept({ api: 'CreateTopics', error: 'REQUEST_TIMED_OUT' });
+  await expect(run(addTopics, 'topics create added')).rejects.toThrow('Run "tidelog doctor"');
+});
