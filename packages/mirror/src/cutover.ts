@@ -2,9 +2,10 @@
 import { partitionName } from '@tidelog/client';
 import { must, sleep, sumOf, type Millis, type World } from '@tidelog/base';
 import { syncAcls } from './acl-sync.ts';
-import { listOffsets, type OffsetOf } from './admin-requests.ts';
+import { describeSettings, listOffsets, type OffsetOf } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, ProblemFilter, problemOf, type Findings, type Problem } from './core/problems.ts';
+import { describeChanges, planSettings } from './core/topic-settings.ts';
 import { inspectGroups, type GroupState } from './group-status.ts';
 import { requestHandover } from './handover.ts';
 import { checkSourceReachable, inspect, type Inspection } from './inspection.ts';
@@ -13,7 +14,7 @@ import { Mirror, TakenOverError, type Step } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
 import { checkGroupsVisible } from './permissions.ts';
 import { checkPrincipals } from './principals.ts';
-import { alignStartOffsets } from './start-offsets.ts';
+import { compareStartOffsets } from './start-offsets.ts';
 import { isSelected } from './topic-selection.ts';
 
 /** The group states that prevent a cutover, each with its reason. */
@@ -60,16 +61,21 @@ export async function cutOver(options: MirrorOptions): Promise<Findings> {
 
 /** Gives the topics their final settings, and then records that their partitions are cut over. */
 export async function completeCutover(
-  { target }: MirrorOptions,
+  { target, logger }: MirrorOptions,
   journal: Journal,
-  topics: Iterable<string>,
+  topics: readonly string[],
   partitions: readonly MirroredPartition[],
 ): Promise<void> {
-  const updates = Array.from(topics, (topic) => ({
+  // An operator may have raised the retention since the journal's entry.
+  const settingsOf = await describeSettings(target, topics);
+  const updates = topics.map((topic) => ({
     resource: { topic },
-    configs: must(journal.get(`settings/${topic}`)),
+    configs: planSettings(settingsOf(topic), must(journal.get(`settings/${topic}`))).allowed,
   }));
   await target.admin.incrementalAlterConfigs(updates);
+  for (const { resource, configs } of updates) {
+    for (const line of describeChanges(resource.topic, settingsOf(resource.topic), configs)) logger.info({}, line);
+  }
   for (const partition of partitions) partition.becomeCutOver();
   journal.set('cutOverAt', target.cluster.world.clock.wall());
   await journal.publish();
@@ -153,9 +159,9 @@ class Takeover {
       return findingsOf([...problems, stopped], warnings);
     }
     const partitions = this.#mirror.partitions.filter(({ isCopying }) => isCopying);
-    const differentStarts = await alignStartOffsets(options, partitions, after);
+    const differentStarts = await compareStartOffsets(options, partitions, after);
     const topics = new Set(partitions.map(({ source }) => source.topic));
-    await completeCutover(options, this.#mirror.journal, topics, partitions);
+    await completeCutover(options, this.#mirror.journal, [...topics], partitions);
     return findingsOf([], [...warnings, ...differentStarts]);
   }
 
@@ -164,6 +170,8 @@ class Takeover {
     const steps: Step[] = [
       () => this.#mirror.syncTopics(),
       () => this.#awaitRecords(),
+      // This deletes the leading gaps of the copies that have only just begun.
+      () => this.#mirror.syncTopics(),
       () => this.#mirror.syncGroups(),
       () => this.#mirror.journal.publish(),
     ];

@@ -3,15 +3,22 @@ import type { Topic } from '@tidelog/client';
 import { mapConcurrently } from '@tidelog/base';
 import { offsetGapsFeature } from '@tidelog/protocol';
 import { compareAcls } from './acl-sync.ts';
-import { concurrentRequests, describeSettings, partialResults } from './admin-requests.ts';
+import { concurrentRequests, describeSettings, partialResults, type SettingsOf } from './admin-requests.ts';
 import { describeProblems, problemOf, remedies, type Findings, type Problem } from './core/problems.ts';
-import { commonKeys, copiedKeys, settingsDuringCopy, type Settings } from './core/topic-settings.ts';
+import {
+  commonKeys,
+  copiedKeys,
+  finalSettings,
+  settingsDuringCopy,
+  withheldSettings,
+  type Settings,
+} from './core/topic-settings.ts';
 import { isCopiedGroup, isShareGroup } from './group-sync.ts';
 import { Journal } from './journal.ts';
 import { gapSupportOf, type GapSupport } from './kept-offsets.ts';
 import type { MirrorOptions } from './options.ts';
 import { missingPermissions } from './permissions.ts';
-import { TopicPlanner, type TopicPlan } from './topic-planner.ts';
+import { protectedSettings, TopicPlanner, type TopicPlan } from './topic-planner.ts';
 import { connectTarget, isSelected, selectTopics, type TopicSelection } from './topic-selection.ts';
 
 export interface MirrorPlan extends Findings {
@@ -89,22 +96,30 @@ class DryRun {
   async #planTopics(): Promise<PlannedTopic[]> {
     const { names, topics } = this.#selection;
     const settingsOf = await describeSettings(this.#options.source, names, 'all');
+    const targetSettingsOf = await describeSettings(this.#options.target, this.#options.merge === true ? [] : names);
     const planned = await mapConcurrently(topics, concurrentRequests, (topic) =>
-      this.#attempt(topic.name, () => this.#planTopic(topic, settingsOf(topic.name))),
+      this.#attempt(topic.name, () => this.#planTopic(topic, settingsOf(topic.name), targetSettingsOf)),
     );
     return planned.filter((topic) => topic !== undefined).sort((a, b) => a.topic.localeCompare(b.topic));
   }
 
-  async #planTopic(topic: Topic, settings: Settings): Promise<PlannedTopic> {
+  async #planTopic(topic: Topic, settings: Settings, targetSettingsOf: SettingsOf): Promise<PlannedTopic> {
     const plan = await this.#planner.plan(topic);
     const { existing } = plan;
     if (existing === undefined) await this.#validateCreation(topic, settings);
     if (this.#options.merge !== true) {
       this.#listOmittedSettings(topic, settings);
+      if (existing !== undefined) this.#warnOfWithheld(topic, plan, settings, targetSettingsOf(topic.name));
       if (!this.#keepsOffsets(topic, plan)) this.#warnOfChangedOffsets(topic);
     }
     const action = existing === undefined ? 'create' : 'append';
     return { topic: topic.name, partitions: topic.partitions.length, action };
+  }
+
+  #warnOfWithheld(topic: Topic, plan: TopicPlan, source: Settings, target: Settings): void {
+    const current = protectedSettings(topic, plan, target);
+    const wanted = finalSettings(source, Object.keys(target), current);
+    this.#warnings.push(...withheldSettings(topic.name, current, wanted));
   }
 
   #keepsOffsets(topic: Topic, { starts }: TopicPlan): boolean {

@@ -1,9 +1,10 @@
 /** Reads the state of a mirror from its journal and both clusters, for `status`, `verify` and `cutover`. */
 import { isRetriableError, partitionName, type Kafka, type Topic } from '@tidelog/client';
 import { errorMessage, sumOf, type Millis, type TopicPartition } from '@tidelog/base';
-import { listOffsets, type OffsetOf, type SettingsOf } from './admin-requests.ts';
+import { describeSettings, listOffsets, type OffsetOf, type SettingsOf } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { problemOf, remedies, type Problem } from './core/problems.ts';
+import { finalSettings, withheldSettings, type SettingChanges, type Settings } from './core/topic-settings.ts';
 import { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
 import { TopicPlanner } from './topic-planner.ts';
@@ -65,7 +66,12 @@ export async function inspect(options: MirrorOptions): Promise<Inspection> {
     if (partition.problem !== undefined) problems.push(partition.problem);
   }
   warnings.push(...lostOffsets(partitions), ...unlistedTopics(options, journal, names));
-  if (!merge) warnings.push(...changedOffsets(partitions));
+  if (!merge) {
+    const withheld = await findWithheld(target, partitions, (topic, current) =>
+      finalSettings(settingsOf(topic), Object.keys(current), current),
+    );
+    warnings.push(...changedOffsets(partitions), ...withheld);
+  }
 
   const started = new Set(partitions.map((partition) => partitionName(partition.source)));
   const waiting = partitionsOn(source, topics).filter((partition) => !started.has(partitionName(partition)));
@@ -131,6 +137,24 @@ export function changedOffsets(partitions: readonly MirroredPartition[]): Proble
   const changed = partitions.filter(({ hasChangedOffsets }) => hasChangedOffsets);
   const reason = `the offsets differ on the target. ${remedies.changedOffsets}`;
   return changed.map(({ source }) => problemOf(source.topic, reason));
+}
+
+/** Returns a warning for each of the source's settings that would lower the retention of a copy. */
+export async function findWithheld(
+  target: Kafka,
+  partitions: readonly MirroredPartition[],
+  wantedFor: (topic: string, current: Settings) => SettingChanges,
+): Promise<Problem[]> {
+  const topics = [...new Set(partitions.map((partition) => partition.target.topic))];
+  const settingsOf = await describeSettings(target, topics);
+  return topics.flatMap((topic) => {
+    try {
+      const current = settingsOf(topic);
+      return withheldSettings(topic, current, wantedFor(topic, current));
+    } catch (error) {
+      return problemOf(topic, error);
+    }
+  });
 }
 
 function unlistedTopics(options: MirrorOptions, journal: Journal, listed: readonly string[]): Problem[] {

@@ -48,7 +48,7 @@ interface Entries {
   groupsCompleteAt: Millis;
   /** The wall time of the latest cutover. Applications may have used the target since. */
   cutOverAt: Millis;
-  /** The changes that the cutover makes to a topic's settings. */
+  /** A topic's final settings. The cutover applies those that do not lower the copy's retention. */
   [key: `settings/${string}`]: SettingChanges;
   [key: `topic/${string}`]: { readonly sourceId: Uuid; readonly targetId: Uuid };
   [key: `partition/${string}`]: Checkpoint & { readonly pages: [first: number, count: number] };

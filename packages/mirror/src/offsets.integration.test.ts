@@ -1,5 +1,5 @@
-import { routeTo, type Kafka } from '@tidelog/client';
-import { JoinGroup, offsetGapsFeature } from '@tidelog/protocol';
+import type { Kafka } from '@tidelog/client';
+import { offsetGapsFeature } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { planMirror } from './dry-run.ts';
 import { eventually, letters, lines, TestMirror } from './testing/test-mirror.ts';
@@ -49,7 +49,7 @@ async function transact({ source }: TestMirror): Promise<void> {
   await eventually(async () => expect(await rangeOf(source)).toEqual([start, Number(end) + 4]));
 }
 
-test.concurrent('records, start offsets and end offsets are equal after a cutover and after a rollback', async () => {
+test.concurrent('a cutover and a rollback keep all records, and print the command that aligns the starts', async () => {
   await using mirror = await TestMirror.create();
   for (const range of [
     [1, 7],
@@ -58,8 +58,14 @@ test.concurrent('records, start offsets and end offsets are equal after a cutove
     await transact(mirror);
     expect(await planMirror(mirror.options)).toMatchObject({ problems: [], warnings: [] });
     await mirror.copy();
+    const copies = await mirror.to.records('orders');
     await mirror.source.admin.deleteRecords({ orders: { 0: range[0] } });
-    expect(await mirror.cutOver()).toEqual({ problems: [], warnings: [] });
+    const command = new RegExp(`^orders-0: .*"tidelog delete-records orders:0 --before ${range[0]}" on the target`);
+    expect(await mirror.cutOver()).toEqual({ problems: [], warnings: lines(command) });
+    expect(await mirror.to.records('orders')).toEqual(copies);
+    expect(await mirror.verify()).toMatchObject({ problems: [], warnings: [] });
+
+    await mirror.target.admin.deleteRecords({ orders: { 0: range[0] } });
     expect(await rangeOf(mirror.target)).toEqual(range);
     expect(await mirror.to.records('orders')).toEqual(await mirror.from.records('orders'));
     expect(await mirror.verify()).toMatchObject({ problems: [], warnings: [] });
@@ -101,77 +107,14 @@ test.concurrent('a gap waits for a leader that lacks the setting, instead of cou
   expect(mirror.warnings.join()).not.toContain('was rejected');
 });
 
-const unread = lines(/^orders-0: the target keeps records .*group \w+ has yet to read/);
-
-test.concurrent.each<[string, number, unknown[], (mirror: TestMirror) => unknown]>([
-  ['a group that has not moved', 3, [], () => undefined],
-  ['a moved group without lag', 3, [], ({ target }) => commit(target, 'billing', 3)],
-  ['a lagging moved group', 2, unread, ({ target }) => commit(target, 'billing', 2)],
-  ['a group that only the target has', 1, unread, ({ target }) => commit(target, 'audit', 1)],
-  ['a moved member without a commit', 1, unread, ({ target }) => join(target, 'billing')],
-  ['a new member without a commit', 0, unread, ({ target }) => join(target, 'audit')],
-  ['a rebalancing group without a commit', 0, unread, ({ target }) => startRebalance(target, 'audit')],
-  ['a group that ACLs hide', 0, lines(/could not be checked.*DESCRIBE/), ({ target }) => hide(target, 'audit')],
-  ['a share group', 1, unread, ({ target }) => target.admin.alterShareGroupOffsets('mailers', { orders: { 0: 1 } })],
-  [
-    'unreadable groups',
-    0,
-    lines(/^orders-0: the target keeps records .*could not be checked/),
-    ({ to }) => to.intercept({ api: 'ListGroups', error: 'UNKNOWN_SERVER_ERROR' }),
-  ],
-])('with %s, a cutover deletes the records below offset %i', async (_, start, warnings, prepare) => {
+test.concurrent('a cutover deletes the leading gap of a copy that it has written itself', async () => {
   await using mirror = await TestMirror.create();
-  await commit(mirror.source, 'billing', 1);
-  await mirror.copy();
-  await prepare(mirror);
-  await mirror.source.admin.deleteRecords({ orders: { 0: 3 } });
-  const findings = await mirror.cutOver();
-  expect(await rangeOf(mirror.target)).toEqual([start, 3]);
-  expect(findings).toEqual({ problems: [], warnings });
-  expect(await mirror.verify()).toMatchObject({ problems: [] });
-});
-
-test.concurrent('a cutover keeps the remaining records for a group that is below the start of the target', async () => {
-  await using mirror = await TestMirror.copied();
-  await commit(mirror.target, 'audit', 0);
-  await mirror.target.admin.deleteRecords({ orders: { 0: 1 } });
   await mirror.source.admin.deleteRecords({ orders: { 0: 2 } });
-  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: unread });
-  expect(await rangeOf(mirror.target)).toEqual([1, 3]);
+  await mirror.planWithoutCopying();
+  const rejected = mirror.to.intercept({ api: 'Produce', topic: 'orders', error: 'NOT_ENOUGH_REPLICAS' });
+  const onProgress = (text: string): void => {
+    if (text.startsWith('Copying the last records')) rejected.remove();
+  };
+  expect(await mirror.cutOver({ onProgress })).toEqual({ problems: [], warnings: [] });
+  expect(await rangeOf(mirror.target)).toEqual([2, 3]);
 });
-
-test.concurrent('a cutover keeps a partition in which a stopped group of the topic has not committed', async () => {
-  await using mirror = await TestMirror.copied({ partitions: 2, records: [...letters('abc'), ...letters('def', 1)] });
-  await mirror.target.admin.alterConsumerGroupOffsets('audit', { orders: { 1: 3 } });
-  await mirror.source.admin.deleteRecords({ orders: { 0: 3, 1: 3 } });
-  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: unread });
-  expect(await mirror.target.admin.listOffsets({ orders: 'earliest' })).toEqual({ orders: { 0: 0, 1: 3 } });
-});
-
-/** Joins a classic group, and never sends the assignment. */
-function startRebalance({ cluster }: Kafka, groupId: string): Promise<unknown> {
-  const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
-  const timeouts = { sessionTimeoutMs: 600_000, rebalanceTimeoutMs: 600_000 };
-  const request = { groupId, memberId: '', protocolType: 'consumer', protocols, ...timeouts };
-  return cluster.request(routeTo.groupCoordinator(groupId), JoinGroup, request, { maxVersion: 3 });
-}
-
-/** Creates a lagging group that the mirror can neither list nor describe. */
-async function hide(kafka: Kafka, group: string): Promise<void> {
-  await commit(kafka, group, 1);
-  await kafka.admin.createAcls([
-    { principal: 'User:auditor', operation: 'READ', resourceType: 'GROUP', resourceName: group },
-    { principal: 'User:*', operation: 'CLUSTER_ACTION', resourceType: 'CLUSTER', resourceName: 'kafka-cluster' },
-    { principal: 'User:*', operation: 'ALTER_CONFIGS', resourceType: 'CLUSTER', resourceName: 'kafka-cluster' },
-  ]);
-}
-
-function commit({ admin }: Kafka, group: string, offset: number): Promise<unknown> {
-  return admin.alterConsumerGroupOffsets(group, { orders: { 0: offset } });
-}
-
-/** Resolves when a member has received a record. It runs until its client closes. */
-function join(kafka: Kafka, group: string): Promise<unknown> {
-  const consumer = kafka.consumer({ topics: ['orders'], group, commit: 'manual' });
-  return new Promise((resolve) => void consumer.run(resolve));
-}

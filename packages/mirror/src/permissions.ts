@@ -47,14 +47,11 @@ export async function missingPermissions(options: MirrorOptions, topics: string[
 }
 
 /** Without Describe on the cluster, a broker silently omits the groups that the mirror may not describe. */
-export async function listsAllGroups(options: MirrorOptions, side: 'source' | 'target'): Promise<boolean> {
+export async function checkGroupsVisible({ source, merge }: MirrorOptions): Promise<Problem[]> {
+  if (merge === true) return [];
   const missing: Problem[] = [];
-  await new PermissionCheck(options[side], side, missing).cluster(['DESCRIBE']);
-  return missing.length === 0;
-}
-
-export async function checkGroupsVisible(options: MirrorOptions): Promise<Problem[]> {
-  if (options.merge === true || (await listsAllGroups(options, 'source'))) return [];
+  await new PermissionCheck(source, 'source', missing).cluster(['DESCRIBE']);
+  if (missing.length === 0) return [];
   const reason = 'the source may hide some, which are then not copied. Grant the mirror Describe on that cluster';
   return [problemOf('groups', reason)];
 }

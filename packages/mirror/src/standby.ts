@@ -5,7 +5,7 @@ import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, problemOf, type Findings, type Problem } from './core/problems.ts';
 import { completeCutover, unselectedTopics } from './cutover.ts';
 import { requestHandover } from './handover.ts';
-import { areCutOver, changedOffsets, lostOffsets } from './inspection.ts';
+import { areCutOver, changedOffsets, findWithheld, lostOffsets } from './inspection.ts';
 import { Journal } from './journal.ts';
 import { Leader, withLeader } from './leader.ts';
 import { TakenOverError } from './mirror.ts';
@@ -80,7 +80,8 @@ export async function inspectStandby(options: MirrorOptions, journal: Journal): 
   if (pendingTopics.length === 0 && partitions.length === 0) {
     problems.push(problemOf(options.name, 'the target lists none of the copies. Check its ACLs'));
   }
-  warnings.push(...lostOffsets(partitions), ...changedOffsets(partitions));
+  const withheld = await findWithheld(options.target, partitions, (topic) => journal.get(`settings/${topic}`) ?? {});
+  warnings.push(...lostOffsets(partitions), ...changedOffsets(partitions), ...withheld);
   return { pendingTopics, partitions, problems, warnings };
 }
 

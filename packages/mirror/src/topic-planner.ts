@@ -6,6 +6,7 @@ import type { TopicIdPartition } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { checkEmpty, checkUnchanged, findReversed, mergedPartition } from './core/partition-start.ts';
 import { remedies } from './core/problems.ts';
+import { overridesOf, type Settings } from './core/topic-settings.ts';
 import type { Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
 import { OtherJournals } from './other-journals.ts';
@@ -25,6 +26,15 @@ export interface TopicPlan {
   /** The target topic, unless it must be created. */
   readonly existing: Topic | undefined;
   readonly starts: readonly PartitionStart[];
+}
+
+/**
+ * Returns the settings of an existing target topic that the mirror must not weaken. An empty topic that the operator
+ * has created in advance is not a copy yet, so the source's values replace those that it merely inherits.
+ */
+export function protectedSettings(topic: Topic, { starts }: TopicPlan, target: Settings): Settings {
+  const isUnused = starts.length === topic.partitions.length && starts.every(({ targetEnd }) => targetEnd === 0);
+  return isUnused ? overridesOf(target) : target;
 }
 
 export class TopicPlanner {

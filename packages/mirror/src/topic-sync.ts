@@ -6,10 +6,12 @@ import { firstCheckpoint } from './core/checkpoint.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { describeProblems, problemOf, type Problem } from './core/problems.ts';
 import {
+  describeChanges,
   differingKeys,
   finalSettings,
   gapsKey,
   hasCleanupPolicy,
+  planSettings,
   settingsDuringCopy,
   type SettingChanges,
 } from './core/topic-settings.ts';
@@ -18,7 +20,7 @@ import { gapSupportOf, LeadingGaps } from './kept-offsets.ts';
 import { newProducerId } from './leader.ts';
 import type { MirrorOptions } from './options.ts';
 import { OtherJournals } from './other-journals.ts';
-import { TopicPlanner, type PartitionStart } from './topic-planner.ts';
+import { protectedSettings, TopicPlanner, type PartitionStart, type TopicPlan } from './topic-planner.ts';
 import { connectTarget, selectTopics } from './topic-selection.ts';
 
 /** The state that the topics of one pass share. */
@@ -133,10 +135,11 @@ export class TopicSync {
 
   async #syncTopic(topic: Topic, pass: Pass): Promise<void> {
     const { merge = false, logger } = this.#options;
-    const { existing, starts } = await this.#planner.plan(topic);
+    const plan = await this.#planner.plan(topic);
+    const { existing, starts } = plan;
     const staysCutOver = starts.length === 0 && this.#partitions.get(topic.name)?.[0]?.isCutOver === true;
     if (staysCutOver) return;
-    const targetId = merge ? must(existing).topicId : await this.#prepareTarget(topic, existing, pass);
+    const targetId = merge ? must(existing).topicId : await this.#prepareTarget(topic, plan, pass);
 
     const previous = this.#journal.get(`topic/${topic.name}`);
     if (previous !== undefined && previous.targetId !== targetId) {
@@ -147,18 +150,23 @@ export class TopicSync {
     if (starts.length > 0) await this.#startPartitions(topic, targetId, starts, pass);
     const partitions = this.#journal.partitionsOf(topic);
     this.#partitions.set(topic.name, partitions);
-    if (hasCleanupPolicy(pass.sourceSettingsOf(topic.name), 'delete')) await this.#leadingGaps.delete(partitions);
+    if (merge || existing === undefined) return;
+    // The copy has only the policies that both sides had, and DeleteRecords needs this one.
+    const sides = [pass.sourceSettingsOf(topic.name), pass.targetSettingsOf(topic.name)];
+    if (sides.every((settings) => hasCleanupPolicy(settings, 'delete'))) await this.#leadingGaps.delete(partitions);
   }
 
   /** Creates or changes the target topic of a migration, and returns its ID. */
-  async #prepareTarget(topic: Topic, existing: Topic | undefined, pass: Pass): Promise<Uuid> {
+  async #prepareTarget(topic: Topic, plan: TopicPlan, pass: Pass): Promise<Uuid> {
+    const { existing } = plan;
     const { admin } = this.#options.target;
     const { name } = topic;
     const partitions = topic.partitions.length;
     // The journal is a topic on the target, so its settings show which keys the target supports.
     const supportedKeys = Object.keys(pass.targetSettingsOf(this.#journal.topic));
-    const config = settingsDuringCopy(pass.sourceSettingsOf(name), supportedKeys);
-    const atCutover: SettingChanges = finalSettings(pass.sourceSettingsOf(name), supportedKeys);
+    const current = existing === undefined ? {} : protectedSettings(topic, plan, pass.targetSettingsOf(name));
+    const config = settingsDuringCopy(pass.sourceSettingsOf(name), supportedKeys, current);
+    const atCutover: SettingChanges = finalSettings(pass.sourceSettingsOf(name), supportedKeys, current);
     if (pass.canSkipOffsets) {
       config[gapsKey] = 'true';
       atCutover[gapsKey] = null;
@@ -171,9 +179,12 @@ export class TopicSync {
       const created = await admin.createTopics({ [name]: { partitions, config } });
       return must(created[name]).topicId;
     }
-    if (differingKeys(pass.targetSettingsOf(name), config).length > 0) {
+    const { allowed } = planSettings(current, config);
+    if (differingKeys(current, allowed).length > 0) {
       await this.#journal.touch();
-      await admin.alterConfig({ topic: name }, config);
+      await admin.alterConfig({ topic: name }, allowed);
+      for (const line of describeChanges(name, pass.targetSettingsOf(name), allowed))
+        this.#options.logger.info({}, line);
     }
     if (existing.partitions.length < partitions) await admin.createPartitions({ [name]: partitions });
     return existing.topicId;

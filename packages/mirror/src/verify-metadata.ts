@@ -3,7 +3,13 @@ import { partitionName } from '@tidelog/client';
 import { sleep, type Millis } from '@tidelog/base';
 import { describeSettings, listOffsets } from './admin-requests.ts';
 import { problemOf, type Problem } from './core/problems.ts';
-import { differingKeys, finalSettings, settingsDuringCopy } from './core/topic-settings.ts';
+import {
+  describeValue,
+  differingKeys,
+  finalSettings,
+  planSettings,
+  settingsDuringCopy,
+} from './core/topic-settings.ts';
 import { GroupSync, type ComparedOffset } from './group-sync.ts';
 import { inspect, type Inspection } from './inspection.ts';
 import type { MirrorOptions } from './options.ts';
@@ -46,10 +52,12 @@ async function compareSettings({ target }: MirrorOptions, { partitions, settings
   const problems: Problem[] = [];
   for (const [topic, { isCutOver }] of byTopic) {
     const current = targetSettingsOf(topic);
-    const planSettings = isCutOver ? finalSettings : settingsDuringCopy;
-    const wanted = planSettings(settingsOf(topic), Object.keys(current));
-    for (const key of differingKeys(current, wanted)) {
-      problems.push(problemOf(topic, `${key} is ${current[key]?.value} on the target instead of ${wanted[key]}`));
+    const settingsFor = isCutOver ? finalSettings : settingsDuringCopy;
+    const wanted = settingsFor(settingsOf(topic), Object.keys(current), current);
+    const { allowed } = planSettings(current, wanted);
+    for (const key of differingKeys(current, allowed)) {
+      const actual = describeValue(current[key]?.value);
+      problems.push(problemOf(topic, `${key} is ${actual} on the target instead of ${describeValue(allowed[key])}`));
     }
   }
   return problems;

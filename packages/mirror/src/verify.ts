@@ -1,7 +1,7 @@
 /** `tidelog mirror verify`: compares the records, topic settings and group offsets of the two clusters. */
 import { counted, mapConcurrently, must, sleep, sumOf, type Millis } from '@tidelog/base';
 import type { Record } from '@tidelog/protocol';
-import { listOffsets } from './admin-requests.ts';
+import { describeSettings, listOffsets } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, reasons, type Findings, type Problem } from './core/problems.ts';
 import { RecordComparison } from './core/record-comparison.ts';
@@ -31,9 +31,12 @@ export async function verifyMirror(options: MirrorOptions): Promise<Verification
   const problems = [...inspection.problems, ...metadata.problems];
   const warnings = [...inspection.warnings, ...metadata.warnings];
 
+  const topics = new Set(inspection.partitions.map(({ target }) => target.topic));
+  const targetSettingsOf = await describeSettings(options.target, [...topics]);
   const progress = new Progress(options, inspection.partitions.length);
   await mapConcurrently(inspection.partitions, concurrentPartitions, async (partition) => {
-    const comparison = new RecordComparison(partition, inspection.settingsOf(partition.source.topic));
+    const { topic } = partition.source;
+    const comparison = new RecordComparison(partition, inspection.settingsOf(topic), targetSettingsOf(topic));
     await readInStep(options, partition, comparison, progress);
     const { difference, hasExpired } = comparison;
     if (difference !== undefined) problems.push(partition.problemOf(partition.diverged(difference)));

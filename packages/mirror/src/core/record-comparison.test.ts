@@ -18,8 +18,8 @@ function comparisonOf(policy: string): RecordComparison {
     new OffsetMap(0, ['0,0']),
     {},
   );
-  const settings = { 'cleanup.policy': { value: policy }, 'retention.ms': { value: '0' } };
-  return new RecordComparison(partition, settings as unknown as Settings);
+  const settings = { 'cleanup.policy': { value: policy }, 'retention.ms': { value: '0' } } as unknown as Settings;
+  return new RecordComparison(partition, settings, settings);
 }
 
 function record(baseOffset: number, key: string, value: Buffer | null = Buffer.alloc(1)): Record {

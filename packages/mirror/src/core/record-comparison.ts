@@ -10,7 +10,9 @@ import { hasCleanupPolicy, type Settings } from './topic-settings.ts';
 export class RecordComparison {
   readonly #partition: MirroredPartition;
   readonly #isCompacted: boolean;
-  readonly #hasRetention: boolean;
+  readonly #sourceDeletes: boolean;
+  readonly #targetDeletes: boolean;
+  /** The target's limits, which can be higher than the source's. */
   readonly #retentionMs: Millis;
   readonly #retentionBytes: number;
   /** By key, the records that only one side has. Compaction explains them if a later record has the same key. */
@@ -20,12 +22,13 @@ export class RecordComparison {
   /** The first deleted record that only retention.bytes can explain. That depends on the size of the remaining ones. */
   #deletedBySize: string | undefined;
 
-  constructor(partition: MirroredPartition, settings: Settings) {
+  constructor(partition: MirroredPartition, source: Settings, target: Settings) {
     this.#partition = partition;
-    this.#isCompacted = hasCleanupPolicy(settings, 'compact');
-    this.#hasRetention = hasCleanupPolicy(settings, 'delete');
-    this.#retentionMs = Number(settings['retention.ms']?.value);
-    this.#retentionBytes = Number(settings['retention.bytes']?.value);
+    this.#isCompacted = hasCleanupPolicy(source, 'compact');
+    this.#sourceDeletes = hasCleanupPolicy(source, 'delete');
+    this.#targetDeletes = hasCleanupPolicy(target, 'delete');
+    this.#retentionMs = Number(target['retention.ms']?.value);
+    this.#retentionBytes = Number(target['retention.bytes']?.value);
   }
 
   /** True after a difference that no later record can explain. */
@@ -58,7 +61,7 @@ export class RecordComparison {
     this.onLaterRecord(original);
     // A pruned map translates old offsets to its first number, which is below the target's log start offset.
     const targetOffset = this.#partition.translate(original.offset);
-    const isDeleted = this.#hasRetention && targetOffset < targetStart;
+    const isDeleted = this.#targetDeletes && targetOffset < targetStart;
     if (!isDeleted) this.#onUnmatched(original, describeMissing(original));
     else if (this.#predatesRollback(targetOffset) || this.#isTooOld(original, now)) this.#hasExpired = true;
     else if (this.#retentionBytes >= 0) this.#deletedBySize ??= describeMissing(original);
@@ -67,7 +70,7 @@ export class RecordComparison {
 
   onOnlyOnTarget(copy: Record, sourceStart: number): void {
     this.onLaterRecord(copy);
-    const isDeleted = this.#hasRetention && copy.offset < this.#partition.translate(sourceStart);
+    const isDeleted = this.#sourceDeletes && copy.offset < this.#partition.translate(sourceStart);
     if (!isDeleted) this.#onUnmatched(copy, `the record at target offset ${copy.offset} is not on the source`);
   }
 

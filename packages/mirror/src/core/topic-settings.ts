@@ -1,6 +1,7 @@
 /** Decides which settings a target topic has during the copy, and which it gets at the cutover. */
 import type { ResourceConfig } from '@tidelog/client';
 import { groupPrefix } from './names.ts';
+import type { Problem } from './problems.ts';
 
 /** A topic's settings as DescribeConfigs returns them. */
 export type Settings = ResourceConfig['entries'];
@@ -31,6 +32,19 @@ const copiedIfSet = [
 ];
 export const copiedKeys: readonly string[] = [...alwaysCopied, ...copiedIfSet];
 
+/**
+ * On an existing copy, these settings get the value that retains every record that either side's value retains. The
+ * compaction lags and delete.retention.ms follow the source instead, so that an erased key leaves a standby too.
+ */
+const retainBoth: Readonly<Record<string, (current: string, wanted: string) => string>> = {
+  'retention.ms': higherLimit,
+  'retention.bytes': higherLimit,
+  'retention.waits.max.bytes': higherLimit,
+  'retention.waits.for.groups': (current, wanted) => itemsOf(`${current},${wanted}`).join(),
+  // If one side deletes and the other compacts, the result is the empty policy, which keeps all records.
+  'cleanup.policy': commonItems,
+};
+
 /** Only Tidelog or recent Kafka versions have these keys. */
 const uncommonKeys = new Set([
   'message.timestamp.before.max.ms',
@@ -50,12 +64,18 @@ const minMessageBytesDuringCopy = 8 * 1024 * 1024;
 const minSegmentBytes = 1024 * 1024;
 
 /** Returns the settings that a target topic gets at the cutover. */
-export function finalSettings(source: Settings, supportedKeys: readonly string[]): SettingValues {
+export function finalSettings(
+  source: Settings,
+  supportedKeys: readonly string[],
+  target: Settings = {},
+): SettingValues {
   const settings: SettingValues = {};
   for (const key of copiedKeys) {
     const entry = source[key];
     if (entry === undefined || entry.value === null) continue;
-    if (alwaysCopied.includes(key) || entry.source === 'DYNAMIC_TOPIC_CONFIG') settings[key] = entry.value;
+    // If the source removes a retention override, its default takes that override's place.
+    const isSet = isOverride(entry) || (key in retainBoth && isOverride(target[key]));
+    if (alwaysCopied.includes(key) || isSet) settings[key] = entry.value;
   }
   const groups = settings['retention.waits.for.groups'];
   if (groups !== undefined) settings['retention.waits.for.groups'] = withoutMirrorGroups(groups);
@@ -64,8 +84,12 @@ export function finalSettings(source: Settings, supportedKeys: readonly string[]
 }
 
 /** Until the cutover, the target must accept every old record and keep its timestamp. */
-export function settingsDuringCopy(source: Settings, supportedKeys: readonly string[]): SettingValues {
-  const settings = finalSettings(source, supportedKeys);
+export function settingsDuringCopy(
+  source: Settings,
+  supportedKeys: readonly string[],
+  target: Settings = {},
+): SettingValues {
+  const settings = finalSettings(source, supportedKeys, target);
   settings['message.timestamp.type'] = 'CreateTime';
   settings['message.timestamp.before.max.ms'] = unlimited;
   settings['message.timestamp.after.max.ms'] = unlimited;
@@ -73,8 +97,60 @@ export function settingsDuringCopy(source: Settings, supportedKeys: readonly str
   return pick(settings, supportedKeys);
 }
 
+interface SettingsPlan {
+  /** The values to write. An unchanged retention setting is omitted, because an operator may just be raising it. */
+  readonly allowed: SettingChanges;
+  readonly withheld: WithheldSetting[];
+}
+
+interface WithheldSetting {
+  readonly key: string;
+  readonly wanted: string;
+  readonly kept: string;
+}
+
+/** Limits the changes to an existing topic to those that do not lower its retention. */
+export function planSettings(current: Settings, changes: SettingChanges): SettingsPlan {
+  const plan: SettingsPlan = { allowed: {}, withheld: [] };
+  for (const [key, wanted] of Object.entries(changes)) {
+    const combine = retainBoth[key];
+    const value = current[key]?.value ?? null;
+    if (combine === undefined || value === null || wanted === null) {
+      plan.allowed[key] = wanted;
+      continue;
+    }
+    const kept = combine(value, wanted);
+    if (!haveSameItems(kept, value)) plan.allowed[key] = kept;
+    if (!haveSameItems(kept, wanted)) plan.withheld.push({ key, wanted, kept });
+  }
+  return plan;
+}
+
+/** Returns a warning for each value that the mirror does not apply, with the command that does. */
+export function withheldSettings(topic: string, current: Settings, changes: SettingChanges): Problem[] {
+  return planSettings(current, changes).withheld.map(({ key, wanted, kept }) => {
+    const difference = `${key} is ${describeValue(kept)} for the copy and ${describeValue(wanted)} on the source`;
+    const command = `tidelog configs alter --topic ${topic} --add-config ${configArgument(key, wanted)}`;
+    const advice = `To adopt the source's value, which can delete records, run "${command}" on the target`;
+    return { subject: topic, reason: `${difference}, so the copy can need more disk space. ${advice}` };
+  });
+}
+
+/** Returns one log line for each value that changes. */
+export function describeChanges(topic: string, current: Settings, changes: SettingChanges): string[] {
+  return differingKeys(current, changes).map((key) => {
+    const previous = describeValue(current[key]?.value);
+    return `${topic}: changed ${key} on the target from ${previous} to ${describeValue(changes[key])}`;
+  });
+}
+
+/** Omits the values that a topic inherits from its broker. */
+export function overridesOf(settings: Settings): Settings {
+  return Object.fromEntries(Object.entries(settings).filter(([, entry]) => isOverride(entry)));
+}
+
 /** Returns the wanted keys that currently have another value. */
-export function differingKeys(current: Settings, wanted: SettingValues): string[] {
+export function differingKeys(current: Settings, wanted: SettingChanges): string[] {
   return Object.keys(wanted).filter((key) => {
     const value = current[key]?.value;
     // Brokers format the same number differently, for example as 1 and 1.0.
@@ -89,8 +165,43 @@ export function hasCleanupPolicy(settings: Settings, policy: 'compact' | 'delete
 
 /** No mirror commits offsets on the target, so its retention would wait forever. */
 function withoutMirrorGroups(list: string): string {
-  const groups = list.split(',').map((group) => group.trim());
-  return groups.filter((group) => !group.startsWith(groupPrefix)).join();
+  return itemsOf(list)
+    .filter((group) => !group.startsWith(groupPrefix))
+    .join();
+}
+
+/** A negative value means no limit. */
+function higherLimit(current: string, wanted: string): string {
+  const limitOf = (value: string): number => (Number(value) < 0 ? Infinity : Number(value));
+  return limitOf(current) > limitOf(wanted) ? current : wanted;
+}
+
+function commonItems(current: string, wanted: string): string {
+  const common = itemsOf(current).filter((item) => itemsOf(wanted).includes(item));
+  return common.join();
+}
+
+/** Returns the distinct items of a comma-separated list. */
+function itemsOf(list: string): string[] {
+  const items = list.split(',').map((item) => item.trim());
+  return [...new Set(items)].filter((item) => item !== '');
+}
+
+function haveSameItems(a: string, b: string): boolean {
+  return itemsOf(a).sort().join() === itemsOf(b).sort().join();
+}
+
+function isOverride(entry: Settings[string] | undefined): boolean {
+  return entry?.source === 'DYNAMIC_TOPIC_CONFIG';
+}
+
+export function describeValue(value: string | null | undefined): string {
+  return value === '' ? 'empty' : (value ?? 'the default');
+}
+
+/** A group ID can contain any character, so it may need quotes for the shell and brackets for `--add-config`. */
+function configArgument(key: string, value: string): string {
+  return /^[\w.,-]*$/.test(value) ? `${key}=${value}` : `'${key}=[${value.replaceAll("'", "'\\''")}]'`;
 }
 
 function raise(settings: SettingValues, key: string, minimum: number): void {

@@ -29,6 +29,8 @@ export async function eventually(check: () => unknown): Promise<void> {
 export class TestMirror implements AsyncDisposable {
   /** The warnings that the running mirror has logged. */
   readonly warnings: string[] = [];
+  /** The lines that the mirror and its commands have logged at the level info. */
+  readonly infos: string[] = [];
   /** The warnings that the first target's broker has logged. */
   readonly targetWarnings: readonly string[];
   #from: TestCluster;
@@ -41,7 +43,11 @@ export class TestMirror implements AsyncDisposable {
     this.targetWarnings = targetWarnings;
     this.#from = from;
     this.#to = to;
-    const logger = { ...silentLogger, warn: (_: unknown, text: string) => void this.warnings.push(text) };
+    const logger = {
+      ...silentLogger,
+      info: (_: unknown, text: string) => void this.infos.push(text),
+      warn: (_: unknown, text: string) => void this.warnings.push(text),
+    };
     this.#options = { source: this.#connect(from), target: this.#connect(to), name: 'test', intervalMs: 300, logger };
   }
 

@@ -1,0 +1,102 @@
+import type { Kafka } from '@tidelog/client';
+import { expect, test } from 'vitest';
+import { planMirror } from './dry-run.ts';
+import { forceCutOver } from './standby.ts';
+import { eventually, lines, TestMirror } from './testing/test-mirror.ts';
+
+const hour = '3600000';
+const year = '31536000000';
+const adoptHour = /^orders: retention.ms .*"tidelog configs alter --topic orders --add-config retention.ms=3600000"/;
+
+async function valueOf({ admin }: Kafka, key: string): Promise<unknown> {
+  const settings = await admin.describeConfig({ topic: 'orders' });
+  return settings[key]?.value;
+}
+
+async function alter({ admin }: Kafka, changes: Record<string, string | null>): Promise<void> {
+  await admin.alterConfig({ topic: 'orders' }, changes);
+}
+
+test.concurrent('a copy keeps its longer retention, and each command shows how to adopt the shorter one', async () => {
+  await using mirror = await TestMirror.copied({ config: { 'retention.ms': hour } });
+  await alter(mirror.target, { 'retention.ms': year });
+  await alter(mirror.source, { 'delete.retention.ms': '1000' });
+  mirror.start();
+  await eventually(() =>
+    expect(mirror.infos).toContain('orders: changed delete.retention.ms on the target from 86400000 to 1000'),
+  );
+  await mirror.caughtUp();
+  const findings = { problems: [], warnings: lines(adoptHour) };
+  expect(await planMirror(mirror.options)).toMatchObject(findings);
+  expect(await mirror.status()).toMatchObject(findings);
+  expect(await mirror.verify()).toMatchObject(findings);
+  expect(await mirror.cutOver()).toEqual(findings);
+  expect(await valueOf(mirror.target, 'retention.ms')).toBe(year);
+  expect(mirror.infos).toContain('orders: changed max.message.bytes on the target from 8388608 to 1048588');
+
+  await alter(mirror.target, { 'retention.ms': hour });
+  expect(await mirror.status()).toMatchObject({ warnings: [] });
+});
+
+test.concurrent('a promotion keeps a retention that was raised after the mirror had stopped', async () => {
+  await using mirror = await TestMirror.copied({ config: { 'retention.ms': hour } });
+  await alter(mirror.target, { 'retention.ms': year });
+  expect(await forceCutOver(mirror.options)).toEqual({
+    problems: [],
+    warnings: expect.arrayContaining(lines(adoptHour)),
+  });
+  expect(await valueOf(mirror.target, 'retention.ms')).toBe(year);
+});
+
+test.concurrent('a rollback keeps the retention that the old topic inherits from its broker', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.cutOver();
+  mirror.reverse();
+  await alter(mirror.source, { 'retention.ms': hour });
+  await mirror.copy();
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: lines(adoptHour) });
+  expect(await valueOf(mirror.target, 'retention.ms')).toBe('604800000');
+});
+
+test.concurrent('a topic that was created in advance keeps its overrides, but not its defaults', async () => {
+  await using mirror = await TestMirror.create({ config: { 'retention.ms': hour, 'cleanup.policy': 'compact' } });
+  await mirror.to.createTopics({ orders: { config: { 'retention.ms': year } } });
+  expect(await planMirror(mirror.options)).toMatchObject({ problems: [], warnings: lines(adoptHour) });
+  await mirror.copy();
+  expect(await valueOf(mirror.target, 'retention.ms')).toBe(year);
+  expect(await valueOf(mirror.target, 'cleanup.policy')).toBe('compact');
+});
+
+test.concurrent('an override that the source removes can raise the retention, but not lower it', async () => {
+  const config = { 'retention.ms': -1, 'retention.waits.for.groups': 'billing', 'retention.waits.max.bytes': 1000 };
+  await using mirror = await TestMirror.copied({ config });
+  await alter(mirror.source, Object.fromEntries(Object.keys(config).map((key) => [key, null])));
+  const warnings = lines(/retention.ms=604800000"/, /retention.waits.for.groups="/);
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings });
+  const values = await Promise.all(Object.keys(config).map((key) => valueOf(mirror.target, key)));
+  expect(values).toEqual(['-1', 'billing', '10737418240']);
+});
+
+test.concurrent.each([
+  { wanted: 'compact', own: 'delete', kept: '' },
+  { wanted: 'compact,delete', own: 'compact', kept: 'compact' },
+])('a copy with the policy $own does not get $wanted', async ({ wanted, own, kept }) => {
+  await using mirror = await TestMirror.create();
+  // The copy begins with a gap, which a topic that is only compacted cannot delete.
+  await mirror.source.admin.deleteRecords({ orders: { 0: 1 } });
+  await alter(mirror.source, { 'cleanup.policy': own });
+  await mirror.copy();
+  await alter(mirror.source, { 'cleanup.policy': wanted });
+  const warnings = expect.arrayContaining(lines(new RegExp(`cleanup.policy=${wanted}"`)));
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings });
+  expect(await valueOf(mirror.target, 'cleanup.policy')).toBe(kept);
+  expect(await mirror.verify()).toMatchObject({ records: 2, problems: [] });
+});
+
+test.concurrent("the source's retention does not explain a record that a copy with a longer one lacks", async () => {
+  await using mirror = await TestMirror.copied({ config: { 'retention.ms': hour } });
+  await alter(mirror.target, { 'retention.ms': year });
+  await mirror.target.admin.deleteRecords({ orders: { 0: 1 } });
+  mirror.skip(Number(hour));
+  expect(await mirror.verify()).toMatchObject({ problems: lines(/offset 0 is missing on the target/) });
+});
