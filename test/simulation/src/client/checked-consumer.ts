@@ -125,7 +125,7 @@ export class CheckedConsumer {
     const { assigned } = this;
     const startedAt = this.application.now;
     await this.consumer.close();
-    if (this.application.now - startedAt > promptCloseMs) return;
+    if (this.application.now - startedAt > promptCloseMs) return this.application.exempt('slow close');
     for (const model of assigned) if (this.#models.get(model.partition) === model) model.checkFinalCommit();
   }
 

@@ -146,9 +146,9 @@ export class SimCluster {
     return this.nodes.filter(({ state }) => state === 'up');
   }
 
-  /** Returns true and counts an exemption if a replica is corrupt, which explains any fetch error. */
-  toleratesFetchError(): boolean {
-    if (this.corruption === undefined) return false;
+  /** Returns true and counts an exemption if a replica of this partition is corrupt. */
+  toleratesFetchError(topic: string, partition: number): boolean {
+    if (this.corruption?.directory.endsWith(`/${topic}-${partition}`) !== true) return false;
     this.exempt('fetch error during corruption');
     return true;
   }
@@ -211,8 +211,10 @@ export class SimCluster {
     this.onLine({ ...line, time: this.scheduler.now });
     for (const watcher of this.#logWatchers) watcher(line);
     if (line.message === shardFailureMessage) this.#onBrokenShard(line);
-    if (line.message === 'ended a hanging transaction' && !this.hasLostRecords)
-      this.fail(new Violation('last stable offset stuck', `a transaction hung: ${JSON.stringify(line.fields)}`));
+    if (line.message === 'ended a hanging transaction') {
+      if (this.hasLostRecords) this.exempt('hanging transaction after a loss');
+      else this.fail(new Violation('last stable offset stuck', `a transaction hung: ${JSON.stringify(line.fields)}`));
+    }
     if (line.fields['event'] === 'records-expired' && 'log' in line.fields) {
       const node = this.nodes.find(({ id }) => id === line.node);
       if (node !== undefined) this.deletedRecords.onRetention(node, String(line.fields['log']));

@@ -107,6 +107,7 @@ export class ExpiringOffsets {
     const group = reply?.response.groups?.[0];
     if (reply === undefined || group === undefined) return false;
     if (group.errorCode !== ErrorCode.NONE || !reply.wasCurrent) {
+      if (group.errorCode === ErrorCode.NONE) this.#cluster.exempt('stale coordinator');
       link.mustRetry(reply.wasCurrent ? group.errorCode : ErrorCode.NOT_COORDINATOR);
       return false;
     }

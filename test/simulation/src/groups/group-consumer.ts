@@ -16,7 +16,7 @@ export interface GroupConsumerOptions {
   readonly history: GroupHistory;
   readonly coordinators: Coordinators;
   readonly records: (partition: number) => PartitionHistory | undefined;
-  readonly toleratesCorruption: () => boolean;
+  readonly toleratesCorruption: (topic: string, partition: number) => boolean;
   /** Called when another process has taken over the group instance ID. */
   readonly onFenced: () => void;
 }

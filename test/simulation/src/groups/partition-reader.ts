@@ -33,8 +33,8 @@ export interface PartitionReaderOptions {
   readonly member: GroupMember;
   readonly history: GroupHistory;
   readonly records: (partition: number) => PartitionHistory | undefined;
-  /** Returns true while a replica is corrupt. Fetch errors are then retried instead of reported as violations. */
-  readonly toleratesCorruption: () => boolean;
+  /** Returns true while a replica of the partition is corrupt. Its fetch errors are then no violations. */
+  readonly toleratesCorruption: (topic: string, partition: number) => boolean;
 }
 
 interface Owned {
@@ -191,7 +191,7 @@ export class PartitionReader {
     const { history, toleratesCorruption } = this.#options;
     const { partition } = owned;
     if (errorCode !== ErrorCode.NONE) {
-      if (isRetriable(errorCode) || toleratesCorruption()) return false;
+      if (isRetriable(errorCode) || toleratesCorruption(sharedTopic, partition)) return false;
       this.#fail(
         'unexpected error code',
         partition,

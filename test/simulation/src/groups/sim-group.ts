@@ -194,7 +194,7 @@ export class SimGroup {
       this.#end(consumer, true);
       if (!this.#injectsFaults && slot.consumer === undefined) this.#start(slot);
     };
-    const toleratesCorruption = (): boolean => cluster.toleratesFetchError();
+    const toleratesCorruption = cluster.toleratesFetchError.bind(cluster);
     const { history } = this;
     const options = { client, kind, member, history, coordinators, records, toleratesCorruption, onFenced };
     const consumer = kind === 'consumer' ? new ConsumerProtocolMember(options) : new ClassicConsumer(options);

@@ -6,7 +6,7 @@
  *                                                         ├─▶ the others restart, with interruptions ─▶ they serve
  *   the cluster recovers ─▶ the node dies ────────────────┘
  */
-import { must as defined, type SeededRandom } from '@tidelog/base';
+import { must as defined, type SeededRandom, type TopicPartition } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { derivedFileFaults } from '../faults/derived-file-faults.ts';
@@ -24,8 +24,8 @@ export interface DeadNodeSteps {
   readonly heal: () => void;
   /** Does the operator's part of a recovery. */
   readonly operate: () => void;
-  /** Returns a function that reports whether all clients have made progress since this call. */
-  readonly progress: () => () => boolean;
+  /** Returns a function that reports whether all clients have since made progress on the served partitions. */
+  readonly progress: (isServed: (partition: TopicPartition) => boolean) => () => boolean;
 }
 
 const withinMs = 180_000;
@@ -58,8 +58,9 @@ export class DeadNodeCheck {
     const served = await majority.serve(
       (partition) => covered.some(({ key }) => key === partition.key) || hasEligibleSurvivor(partition, dead),
     );
-    if (served.length === majority.partitions().length)
-      await must(cluster, 'the clients make progress without the dead node', progress(), withinMs);
+    const isServed = ({ topic, partition }: TopicPartition): boolean =>
+      served.some((one) => one.topic === topic && one.index === partition);
+    await must(cluster, 'the clients make progress without the dead node', progress(isServed), withinMs);
     cluster.note(`node ${dead.id} returns; the others have served ${served.length} partitions`);
     dead.supervised = true;
   }

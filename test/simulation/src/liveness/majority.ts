@@ -92,6 +92,10 @@ export class Majority {
       problems = required.filter((one) => !this.#serves(one, ends)).map(describe);
       if (problems.length > 0) continue;
       if (required.length < covered.length) cluster.exempt('recovery without a coordinator');
+      for (const one of all) {
+        if (!this.#hasEnoughReplicas(one)) cluster.exempt('partition without enough replicas');
+        else if (!isCovered(one)) cluster.exempt('partition without an eligible replica');
+      }
       return required;
     }
     throw new Violation('majority does not serve', `without node ${this.#dead.id}: ${problems.join('; ')}`);

@@ -1,6 +1,7 @@
 /** Mutations that cause an outage only while one node stays down. */
+import { Cluster, KafkaError } from '@tidelog/client';
 import { MetadataDelta, type MetadataImage } from '@tidelog/metadata';
-import { Metadata, type ResponseOf } from '@tidelog/protocol';
+import { Metadata, Produce, type ResponseOf } from '@tidelog/protocol';
 import { StartupGate } from '@tidelog/server';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import { onceSeen, redefine, together, wrap, type Mutation } from '../mutations/mutating.ts';
@@ -83,9 +84,31 @@ const servedWhileFenced: Mutation = {
   },
 };
 
+const stalledByOfflinePartition: Mutation = {
+  name: 'a producer sends nothing while one of its partitions is offline',
+  breaks: ['liveness'],
+  despite: ['partition without enough replicas'],
+  ...withDeadNode({
+    flushBeforeAck: true,
+    partitions: 3,
+    replicationFactor: 1,
+    minInsyncReplicas: 1,
+    loadClients: 1,
+  }),
+  apply: () =>
+    wrap(Cluster.prototype, 'requestOnce', (original) => {
+      return function requestOnce(this: Cluster, ...args: Parameters<typeof original>) {
+        const partitions = this.metadata.image.topics.values().flatMap((topic) => topic.partitions);
+        const isStalled = args[1] === Produce && partitions.some(({ leaderId }) => leaderId < 0);
+        return isStalled ? Promise.reject(new KafkaError('NETWORK_EXCEPTION', 'stalled')) : original.apply(this, args);
+      } as typeof original;
+    }),
+};
+
 export const restartMutations: readonly Mutation[] = [
   crashVoidsEpoch,
   stopVoidsEpoch,
   unfencedBeforeSave,
   servedWhileFenced,
+  stalledByOfflinePartition,
 ];

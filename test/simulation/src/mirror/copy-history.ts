@@ -10,6 +10,7 @@ import {
   type OffsetAndMetadata,
 } from '@tidelog/client';
 import { getOrCreate, type TopicPartition } from '@tidelog/base';
+import type { Exempt } from '../oracle/exemptions.ts';
 import { Violation } from '../violation.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -47,6 +48,8 @@ export class CopyHistory {
   readonly #inherited: ReadonlyMap<string, StoredRecord>;
   readonly #deletedBelow = new Map<string, number>();
   readonly #reportedLosses: { readonly name: string; readonly first: number; readonly last: number }[] = [];
+  /** The target's records at the previous check. */
+  #previousCopies: readonly StoredRecord[] = [];
 
   constructor(name: string, { merge, targetHasGaps }: Scenario, inherited: readonly StoredRecord[]) {
     this.name = name;
@@ -76,7 +79,7 @@ export class CopyHistory {
   }
 
   /** Takes all records of the target, each partition in offset order. */
-  checkRecords(copies: readonly StoredRecord[]): void {
+  checkRecords(copies: readonly StoredRecord[], exempt: Exempt): void {
     const seen = new Set<string>();
     const pairs = new Map<string, { original: StoredRecord; copy: StoredRecord }[]>();
     for (const copy of copies) {
@@ -96,10 +99,14 @@ export class CopyHistory {
         throw new Violation('offset changed', `${describe(copy)} had offset ${original.offset}`);
       earlier.push({ original, copy });
     }
+    const deleted = this.#previousCopies.find(({ id, topic }) => topic !== compactedTopic && !seen.has(id));
+    if (deleted !== undefined) throw new Violation('copied record deleted', describe(deleted));
+    this.#previousCopies = copies;
     for (const record of this.#committed.values()) {
       if (seen.has(record.id)) continue;
       const copied = pairs.get(partitionName(record))?.map(({ original }) => original) ?? [];
       if (!this.#wasRemoved(record, copied)) throw new Violation('record not copied', describe(record));
+      exempt('record removed before its copy');
     }
   }
 

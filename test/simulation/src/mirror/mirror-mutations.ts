@@ -1,6 +1,6 @@
 /** The bugs that the mirror's oracle must detect, each with the kind of run that exposes it. */
 import { BatchBuilder, Journal, MirroredPartition } from '@tidelog/mirror/testing';
-import { wrap } from '../mutations/mutating.ts';
+import { redefine, together, wrap } from '../mutations/mutating.ts';
 import type { SearchedMutation } from '../mutations/mutation-search.ts';
 import { mirrorFaultMs, runMirrorSeed } from './run-mirror-seed.ts';
 import type { Scenario } from './scenario.ts';
@@ -80,6 +80,22 @@ export const mirrorMutations: readonly Required<SearchedMutation>[] = [
             postponed = isLast ? 0 : gap;
             original.call(this, record, codec, skipped);
           },
+      );
+    },
+  },
+  {
+    name: 'the cutover deletes the first copied record',
+    breaks: ['copied record deleted'],
+    ...runWith({ merge: false, targetHasGaps: true, fault: 'link outage' }),
+    apply: (target) => {
+      let excess = 0;
+      return together(
+        target.watchLog(({ message }) => {
+          if (message === 'the cutover begins') excess = 1;
+        }),
+        redefine(MirroredPartition.prototype, 'firstOffset', function firstOffset() {
+          return (this.checkpoint.gaps?.firstOffset ?? 0) + excess;
+        }),
       );
     },
   },

@@ -74,21 +74,18 @@ export class MirrorRun {
     if (problems.length > 0) throw new Violation('false problem', `cutover: ${problems.join('; ')}`);
     const copies = await this.#check();
     history.checkOffsetWarning(warnings, copies);
-    if (warnings.some((line) => line.includes(`group ${movingGroup} has yet to read`))) await this.#deleteUnread();
+    await this.#runPrintedDeletions(warnings);
     if (scenario.targetHasGaps) await this.#checkStartsAndEnds();
     const verified = await this.#command(verifyMirror);
     if (verified.problems.length > 0) throw new Violation('false problem', `verify: ${verified.problems.join('; ')}`);
     return copies;
   }
 
-  /** Follows the cutover's advice, but only for the partitions in which the moved group really lags. */
-  async #deleteUnread(): Promise<void> {
-    for (const { topic, partition, value } of flattenPartitions(this.#move?.committed ?? {})) {
-      if (topic === compactedTopic) continue;
-      await this.#command(async ({ source, target }) => {
-        const starts = await source.admin.listOffsets({ [topic]: { [partition]: 'earliest' } });
-        if (value.offset < must(starts[topic]?.[partition])) await target.admin.deleteRecords(starts);
-      });
+  /** Only these commands may be needed to make the start offsets equal. */
+  async #runPrintedDeletions(warnings: readonly string[]): Promise<void> {
+    const commands = warnings.join().matchAll(/"tidelog delete-records (\S+):(\d+) --before (\d+)"/g);
+    for (const [, topic, partition, offset] of commands) {
+      await this.#target.admin.deleteRecords({ [must(topic)]: { [Number(partition)]: Number(offset) } });
     }
   }
 
@@ -148,7 +145,7 @@ export class MirrorRun {
   async #check(): Promise<StoredRecord[]> {
     const { history, scenario } = this.#setup;
     const copies = await this.#command(({ target }) => readRecords(target, this.workload.topics));
-    history.checkRecords(copies);
+    history.checkRecords(copies, this.#setup.target.exempt);
     for (const group of scenario.merge ? [] : groups) {
       const current = await offsetsOf(this.#target, group);
       const move = group === movingGroup ? this.#move : undefined;

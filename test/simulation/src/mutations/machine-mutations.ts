@@ -56,6 +56,7 @@ const syncAwaited: Mutation = {
 
 const foundByName: Mutation = {
   name: 'a topic name resolves to the replica of a deleted topic until that replica is removed',
+  despite: ['acknowledgment by an unknown log'],
   breaks: ['acknowledged by the wrong log'],
   long: true,
   faults: [largeChange],

@@ -25,7 +25,7 @@ const losses = ['leader completeness', 'acknowledged record lost', 'inconsistent
 /** The leader acknowledges writes with an ISR of one, while the rest of the cluster relies on two in-sync replicas. */
 const minInsyncIgnored: Mutation = {
   name: 'min.insync.replicas is ignored',
-  despite: ['commit by a starting leader', 'follower outside the ISR'],
+  despite: ['commit by a starting leader', 'commit by an unknown ISR', 'follower outside the ISR'],
   breaks: ['committed before replicated', 'acknowledged before commit', 'served before commit', ...losses],
   faults: faultsNamed('kill', 'isolation', 'partition between two nodes', 'pause', 'kill of the only ISR member'),
   settings: (settings) => ({

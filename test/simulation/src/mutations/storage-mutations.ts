@@ -56,6 +56,7 @@ const lostTimeIndex: Mutation = {
 /** The follower never receives the tombstones and markers that the leader removed while the follower was down. */
 const compactedRecordsSkipped: Mutation = {
   name: 'a returning follower skips the records that were compacted in its absence',
+  despite: ['compaction during a scan'],
   breaks: [
     'deleted key reappeared',
     'aborted transaction read',

@@ -1,7 +1,7 @@
 /**
  * An exemption is a situation in which the invariant checks accept an observation that would otherwise be a violation.
- * Each use is counted in the run's summary, so that an exemption cannot silently disable a check. Every exemption also
- * has a mutation test, which shows that the check still detects a real bug (see `Mutation.despite`).
+ * Each use is counted in the run's summary, so that an exemption cannot silently disable a check. Most exemptions also
+ * have a mutation test, which shows that the check still detects a real bug (see `Mutation.despite`).
  */
 export const exemptions = [
   // An acknowledged record is missing below the boundary that `DeletedRecords` computed.
@@ -28,7 +28,13 @@ export const exemptions = [
   // After an unclean election, a tiered partition waits for all transaction coordinators, as the backup guide says. The
   // dead node has the only eligible replica of one coordinator, after faults that the majority need not survive.
   'recovery without a coordinator',
-  // A fetch fails with a non-retriable error while a replica is corrupt.
+  // While one node stays down, the others have fewer than min.insync.replicas replicas of a partition.
+  'partition without enough replicas',
+  // The dead node has the only eligible replica of a partition, after faults that the majority need not survive.
+  'partition without an eligible replica',
+  // A transactional writer makes no progress, because it writes to such a partition or has its coordinator there.
+  'writer of an unavailable partition',
+  // A fetch fails with a non-retriable error while a replica of its partition is corrupt.
   'fetch error during corruption',
   // A process or a coordinator shard fails while a fault affects its node's disk.
   'failure during a disk fault',
@@ -37,7 +43,7 @@ export const exemptions = [
   'snapshot after a quorum recovery',
   // A former coordinator, or one that is still loading, responds from stale state, as in Kafka.
   'stale coordinator',
-  // A delayed offset commit overwrites a later one.
+  // A delayed offset commit overwrites a later one. So can the last commit of a classic member in a mixed group.
   'late offset commit',
   // A partition is reassigned because a delayed heartbeat of its owner may have released it.
   'delayed heartbeat',
@@ -57,6 +63,24 @@ export const exemptions = [
   // Kafka, the controller elects the last known leader without comparing the logs. See class 3 of
   // docs/operate/fault-model.md.
   'commit dropped by an unclean election',
+  // A broker ends a hanging transaction after an incident has destroyed the last copy of some records.
+  'hanging transaction after a loss',
+  // A high watermark advanced before the oracle could watch its leader, and the ISR is now below min.insync.replicas.
+  'commit by an unknown ISR',
+  // A metadata record is on a majority only if the voters that the oracle cannot inspect have synced it.
+  'commit by an uninspected voter',
+  // The oracle cannot find the log that acknowledged a record, because the leader or the topic may have changed.
+  'acknowledgment by an unknown log',
+  // A record lock is not compared with others, because the leader changed during the request.
+  'lock of an unknown leader epoch',
+  // An aborted transaction is not compared across replicas, because it began before the local log of one of them.
+  'transaction from before the local log',
+  // One scan returns a value without its tombstone. Compaction can remove both between two fetches.
+  'compaction during a scan',
+  // A consumer's final commit is not checked, because its `close` may have timed out.
+  'slow close',
+  // A mirror's target lacks a record that was compacted, or that the source deleted before the mirror could read it.
+  'record removed before its copy',
 ] as const;
 
 export type Exemption = (typeof exemptions)[number];

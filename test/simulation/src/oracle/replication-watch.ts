@@ -136,6 +136,7 @@ export class ReplicationWatch {
     const lacking = ends.filter(({ end }) => end < highWatermark);
     const isEnough = !rises || decided.length >= min;
     if (isEnough && lacking.every(({ other }) => this.#isOut(other, replica))) {
+      if (decided.length < min) this.#cluster.exempt('commit by an unknown ISR');
       const isUnverified = lacking.length > 0 || ends.some(({ end }) => end === Infinity);
       if (isUnverified) this.#cluster.exempt('follower outside the ISR');
       return;

@@ -96,6 +96,7 @@ async function servedBy(cluster: SimCluster, { node, replica }: Held, localStart
     // index when it removes the transaction's last record.
     // A replica that has lost a producer snapshot does not know the transactions that began before its local log.
     const known = aborted.filter(({ firstOffset }) => firstOffset >= localStart);
+    if (known.length < aborted.length) cluster.exempt('transaction from before the local log');
     const ranges = isCompactedTopic(replica.topic) ? '' : `, aborted ${JSON.stringify(known)}`;
     for (const record of records) {
       const [key = '', value] = [record.key, record.value].map((part) => part?.toString('hex'));

@@ -109,7 +109,11 @@ export class VoterWatch {
     if (highWatermark <= voterSets.latest.offset) return;
     const voters = voterSets.latest.value;
     const lacking = this.#lacking(voters, highWatermark);
-    if (lacking.length <= voters.size - voters.majority) return;
+    if (lacking.length <= voters.size - voters.majority) {
+      const inspected = voters.voters.filter((voter) => this.#logOf(voter) !== undefined);
+      if (inspected.length - lacking.length < voters.majority) this.#cluster.exempt('commit by an uninspected voter');
+      return;
+    }
     const reported = `node ${node.id} has high watermark ${highWatermark}`;
     const detail = `${reported}, but among ${voters.size} voters, ${lacking.join(', ')}`;
     this.#cluster.fail(new Violation('committed by a majority', detail));
@@ -121,11 +125,15 @@ export class VoterWatch {
    */
   #lacking(voters: VoterSet, highWatermark: number): string[] {
     return voters.voters.flatMap(({ id, directoryId }) => {
-      const member = this.#cluster.nodes.find((node) => node.id === id && node.directoryId === directoryId);
-      const log = member?.node?.raft.inspect()?.log;
+      const log = this.#logOf({ id, directoryId });
       if (log === undefined || log.syncedOffset >= highWatermark) return [];
       return [`${id} has synced up to ${log.syncedOffset}`];
     });
+  }
+
+  #logOf({ id, directoryId }: Pick<SimNode, 'id' | 'directoryId'>): Core['log'] | undefined {
+    const member = this.#cluster.nodes.find((node) => node.id === id && node.directoryId === directoryId);
+    return member?.node?.raft.inspect()?.log;
   }
 
   #fail(message: string): void {

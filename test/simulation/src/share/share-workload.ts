@@ -42,7 +42,7 @@ export class ShareWorkload {
   readonly #random: SeededRandom;
   readonly #deliveries: DeliveryHistory;
   readonly #jobs: JobHistory;
-  readonly #locks = new LockWatch();
+  readonly #locks: LockWatch;
   readonly #operator: Application;
   readonly #producers: Slot[];
   readonly #slots: Slot[];
@@ -58,6 +58,7 @@ export class ShareWorkload {
 
   constructor(cluster: SimCluster, random: SeededRandom) {
     this.#cluster = cluster;
+    this.#locks = new LockWatch(cluster.exempt);
     this.#random = random;
     this.#deliveries = new DeliveryHistory(cluster);
     this.#jobs = new JobHistory(cluster);

@@ -32,6 +32,7 @@ export class CleanedTopics {
       return new CleanedLog({
         topic,
         isCompacted: topic === tableTopic,
+        exempt: cluster.exempt,
         isTooEarly: (interval) => cluster.clocks.isTooEarly(interval, deleteRetentionMs),
       });
     });

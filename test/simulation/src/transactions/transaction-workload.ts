@@ -7,7 +7,7 @@
  *  - Readers consume all committed records.
  */
 import type { Consumer } from '@tidelog/client';
-import type { SeededRandom } from '@tidelog/base';
+import { coordinatorPartition, type SeededRandom, type TopicPartition } from '@tidelog/base';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Admin } from '../workload/admin.ts';
 import { Application } from '../workload/application.ts';
@@ -21,7 +21,7 @@ import { checkTransactions } from './oracle/decided-log.ts';
 import { StableOffsets } from './oracle/stable-offsets.ts';
 import { TransactionHistory } from './oracle/transaction-history.ts';
 import { audit, everythingOf, inspect, read } from './reader.ts';
-import { createStateTopic } from './state-topic.ts';
+import { createStateTopic, statePartitions, stateTopic } from './state-topic.ts';
 import {
   copiesTopic,
   countsTopic,
@@ -31,7 +31,7 @@ import {
   windowBytes,
   windowTopic,
 } from './transaction-settings.ts';
-import { write } from './writer.ts';
+import { write, type WriterOptions } from './writer.ts';
 
 /** The first host number. It is chosen not to overlap with the IDs of the other workloads. */
 const firstApplication = 1000;
@@ -39,6 +39,7 @@ const writers = 3;
 const copiers = 2;
 const auditors = 2;
 const readers = 2;
+const wholeLedger = Array.from({ length: ledgerPartitions }, (_, partition) => partition);
 
 export class TransactionWorkload {
   readonly #cluster: SimCluster;
@@ -63,7 +64,7 @@ export class TransactionWorkload {
     this.#stableOffsets = new StableOffsets(cluster);
     this.#meanMs = 1000 * 6 ** random.next();
     if (!this.isPresent) return;
-    this.#addWriters();
+    for (let i = 0; i < writers; i++) this.#addWriter(`writer${i}`);
     const protocol = random.next() < 0.7 ? 'consumer' : 'classic';
     const history = this.#history;
     for (let i = 0; i < copiers; i++) {
@@ -151,9 +152,33 @@ export class TransactionWorkload {
   }
 
   /** Returns a function that reports whether every writer has committed a new transaction since this call. */
-  progress(): () => boolean {
+  progress(slots: readonly Slot[] = this.#writers): () => boolean {
     const before = new Map(this.#commits);
-    return () => this.#writers.every(({ name }) => this.#commitsOf(name) > (before.get(name) ?? 0) + 1);
+    return () => slots.every(({ name }) => this.#commitsOf(name) > (before.get(name) ?? 0) + 1);
+  }
+
+  /**
+   * Like `progress`, while some partitions are unavailable. A transaction that includes one cannot end, and blocks its
+   * writer. New writers then take the place of the blocked ones, and use only the served partitions.
+   */
+  progressOn(isServed: (partition: TopicPartition) => boolean): () => boolean {
+    if (!this.isPresent) return () => true;
+    const hasCoordinator = (name: string): boolean =>
+      isServed({ topic: stateTopic, partition: coordinatorPartition(name, statePartitions) });
+    const partitions = wholeLedger.filter((partition) => isServed({ topic: ledgerTopic, partition }));
+    const cleaned = this.#cleanedTopics === undefined ? [] : [tableTopic, windowTopic];
+    const servesAll =
+      partitions.length === ledgerPartitions && cleaned.every((topic) => isServed({ topic, partition: 0 }));
+    const required = [...this.#writers].flatMap((writer) => {
+      if (servesAll && hasCoordinator(writer.name)) return writer;
+      this.#cluster.exempt('writer of an unavailable partition');
+      const name = `spare${writer.name}`;
+      if (partitions.length === 0 || !hasCoordinator(name)) return [];
+      const spare = this.#addWriter(name, { partitions, cleanedTopics: undefined });
+      spare.start();
+      return spare;
+    });
+    return this.progress(required);
   }
 
   stopProducing(): void {
@@ -210,24 +235,24 @@ export class TransactionWorkload {
     return this.#commits.get(name) ?? 0;
   }
 
-  #addWriters(): void {
+  #addWriter(name: string, limits?: Pick<WriterOptions, 'partitions' | 'cleanedTopics'>): Slot {
     const { transactions: kind } = this.#cluster.settings;
     const history = this.#history;
-    for (let i = 0; i < writers; i++) {
-      const name = `writer${i}`;
-      const slot = this.#add(name, (application, incarnation) => {
-        return write({
-          application,
-          history,
-          incarnation: history.onStart(name, incarnation, application),
-          isOld: kind === 'old' || (kind === 'mixed' && application.random.next() < 0.5),
-          cleanedTopics: this.#cleanedTopics,
-          isStopped: () => this.#isStopped,
-          onCommitted: () => this.#commits.set(name, this.#commitsOf(name) + 1),
-        });
+    const slot = this.#add(name, (application, incarnation) => {
+      return write({
+        application,
+        history,
+        incarnation: history.onStart(name, incarnation, application),
+        isOld: kind === 'old' || (kind === 'mixed' && application.random.next() < 0.5),
+        partitions: wholeLedger,
+        cleanedTopics: this.#cleanedTopics,
+        ...limits,
+        isStopped: () => this.#isStopped,
+        onCommitted: () => this.#commits.set(name, this.#commitsOf(name) + 1),
       });
-      this.#writers.push(slot);
-    }
+    });
+    this.#writers.push(slot);
+    return slot;
   }
 
   #addReader(name: string): void {

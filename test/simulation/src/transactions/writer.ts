@@ -3,13 +3,14 @@
  * on a fatal producer error, and the simulator then starts a new process in its place.
  */
 import { KafkaError, type Producer } from '@tidelog/client';
+import { must } from '@tidelog/base';
 import { Violation } from '../violation.ts';
 import type { Application } from '../workload/application.ts';
 import type { CleanedTopics } from './cleaned-topics.ts';
 import { OldProducer } from './old-producer.ts';
 import type { TransactionHistory } from './oracle/transaction-history.ts';
 import type { Transaction, WriterIncarnation } from './oracle/transaction.ts';
-import { ledgerPartitions, ledgerTopic, transactionTimeoutMs } from './transaction-settings.ts';
+import { ledgerTopic, transactionTimeoutMs } from './transaction-settings.ts';
 import type { TransactionalProducer, Writing } from './writing.ts';
 
 export interface WriterOptions {
@@ -18,6 +19,8 @@ export interface WriterOptions {
   readonly history: TransactionHistory;
   /** True to use the transaction protocol from before KIP-890. */
   readonly isOld: boolean;
+  /** The ledger partitions to write to. */
+  readonly partitions: readonly number[];
   readonly cleanedTopics: CleanedTopics | undefined;
   readonly isStopped: () => boolean;
   readonly onCommitted: () => void;
@@ -88,7 +91,7 @@ function adapt(producer: Producer): TransactionalProducer {
 }
 
 async function fill(
-  { application, history, cleanedTopics }: WriterOptions,
+  { application, history, partitions, cleanedTopics }: WriterOptions,
   transaction: Transaction,
   writing: Writing,
 ): Promise<void> {
@@ -98,7 +101,7 @@ async function fill(
   const waits = random.next() < (cleanedTopics === undefined ? 0.3 : 0.08);
   const sent = cleanedTopics?.write(writing, transaction, random) ?? [];
   for (let i = 0; i < count; i++) {
-    const partition = random.below(ledgerPartitions);
+    const partition = must(partitions[random.below(partitions.length)]);
     const value = transaction.nameNext();
     history.onWrite(transaction, `${ledgerTopic}-${partition}`, value);
     sent.push(writing.send(ledgerTopic, { partition, value }));

@@ -51,6 +51,7 @@ export class Application {
   member: Consumer | undefined;
   /** Observes the requests of the application's client. */
   requestListener: RequestListener | undefined;
+  readonly exempt: SimCluster['exempt'];
   readonly #cluster: SimCluster;
   readonly #owner: Owner;
   /** The time at which the process was killed, or Infinity while it is alive. */
@@ -63,6 +64,7 @@ export class Application {
 
   constructor({ cluster, random, name, number }: ApplicationOptions) {
     this.#cluster = cluster;
+    this.exempt = cluster.exempt;
     this.name = name;
     this.random = random;
     this.hostName = `a${number}`;

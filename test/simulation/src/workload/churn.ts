@@ -176,6 +176,7 @@ export class Churn {
       }
     }
     const end = this.#endOf(written);
+    if (end === Infinity) this.#options.cluster.exempt('acknowledgment by an unknown log');
     if (end > offset) return;
     throw new Violation(
       'acknowledged by the wrong log',

@@ -118,7 +118,7 @@ export class LoadConsumer {
   #checkResponse({ partitionIndex: partition, errorCode, records, highWatermark }: Fetched): void {
     const isExpected =
       errorCode === ErrorCode.NONE || errorCode === ErrorCode.OFFSET_OUT_OF_RANGE || isRetriable(errorCode);
-    if (!isExpected && !this.#options.cluster.toleratesFetchError()) {
+    if (!isExpected && !this.#options.cluster.toleratesFetchError(loadTopic, partition)) {
       this.#fail('unexpected error code', partition, `a fetch failed with ${errorName(errorCode)}`);
     }
     if (records === null) return;

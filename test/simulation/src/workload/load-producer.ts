@@ -6,7 +6,7 @@
  * another connection, to test deduplication.
  */
 import { hasCode, routeTo, type Producer, type ProducerOptions } from '@tidelog/client';
-import { must, type Millis } from '@tidelog/base';
+import { must, type Millis, type TopicPartition } from '@tidelog/base';
 import { ErrorCode, errorName, isRetriable, Produce, recordsOf } from '@tidelog/protocol';
 import type { PartitionHistory } from '../oracle/partition-history.ts';
 import { onlyTransientErrors, type Application } from './application.ts';
@@ -85,9 +85,10 @@ export class LoadProducer {
     this.#isStopped = true;
   }
 
-  /** Returns a function that reports whether every partition has acknowledged two batches since this call. */
-  progress(): () => boolean {
-    const targets = Array.from(this.#loads.values(), (load) => ({ load, batches: load.acknowledgedBatches + 2 }));
+  /** Returns a function that reports whether every served partition has acknowledged two batches since this call. */
+  progress(isServed: (partition: TopicPartition) => boolean = () => true): () => boolean {
+    const loads = this.#loads.values().filter(({ history }) => isServed(history));
+    const targets = Array.from(loads, (load) => ({ load, batches: load.acknowledgedBatches + 2 }));
     return () => targets.every(({ load, batches }) => load.acknowledgedBatches >= batches);
   }
 

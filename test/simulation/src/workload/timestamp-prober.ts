@@ -25,7 +25,7 @@ export async function probeTimestamps(cluster: SimCluster, client: SimClient): P
 
 /** Returns the leader's high watermark, or undefined if a request failed. */
 async function probe(
-  { deletedRecords }: SimCluster,
+  { deletedRecords, exempt }: SimCluster,
   client: SimClient,
   { partition, offset }: { readonly partition: number; readonly offset: number },
 ): Promise<number | undefined> {
@@ -48,7 +48,11 @@ async function probe(
   if (found?.errorCode !== ErrorCode.NONE) return undefined;
   const name = `${loadTopic}-${partition}`;
   const isCorrect = found.offset >= 0 && found.offset <= lastOffset && found.timestamp >= timestamp;
-  if (isCorrect || offset < deletedRecords.endOf(name)) return fetched.highWatermark;
+  if (isCorrect) return fetched.highWatermark;
+  if (offset < deletedRecords.endOf(name)) {
+    exempt('deleted record');
+    return fetched.highWatermark;
+  }
   throw new Violation(
     'wrong offset for timestamp',
     `${name}: node ${nodeId} returned ${found.offset} for timestamp ${timestamp}, expected at most ${lastOffset}`,

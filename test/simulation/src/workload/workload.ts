@@ -1,5 +1,5 @@
 /** The base workload of every run: producers and consumers on each partition of the load topic, and the operator. */
-import type { SeededRandom } from '@tidelog/base';
+import type { SeededRandom, TopicPartition } from '@tidelog/base';
 import type { Codec } from '@tidelog/protocol';
 import { loadTopic as topic, rackOf } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
@@ -75,8 +75,8 @@ export class Workload {
   }
 
   /** Returns a function that reports whether every producer has had a new batch acknowledged since this call. */
-  progress(): () => boolean {
-    const conditions = this.#producers.map((producer) => producer.progress());
+  progress(isServed?: (partition: TopicPartition) => boolean): () => boolean {
+    const conditions = this.#producers.map((producer) => producer.progress(isServed));
     return () => conditions.every((holds) => holds());
   }
 

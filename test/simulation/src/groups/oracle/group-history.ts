@@ -152,7 +152,8 @@ export class GroupHistory {
       // Do not track a classic member's commit if the partition already has a new owner in a mixed group. As in Kafka,
       // a cooperative member's last commit may overwrite a commit of that owner (seed 23004325).
       const isLate = this.#isMixed && sender.isClassic && this.#fenced.isAssignedAfter(partition, attempt.since);
-      if (!isLate) this.#offsets.onAcknowledged(attempt);
+      if (isLate) this.#exempt('late offset commit');
+      else this.#offsets.onAcknowledged(attempt);
     };
   }
 

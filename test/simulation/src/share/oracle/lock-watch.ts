@@ -6,6 +6,7 @@
  * delivery until the last such request, unless it expired or was acknowledged earlier.
  */
 import type { Millis } from '@tidelog/base';
+import type { Exempt } from '../../oracle/exemptions.ts';
 import { Violation } from '../../violation.ts';
 import { lockDurationMs } from '../share-settings.ts';
 import { entryOf } from './entry-of.ts';
@@ -30,6 +31,11 @@ export class LockWatch implements ShareObserver {
   readonly #sessions = new Map<string, Map<string, Lock>>();
   /** All locks, by leader, leader epoch and record. */
   readonly #locks = new Map<string, Lock[]>();
+  readonly #exempt: Exempt;
+
+  constructor(exempt: Exempt) {
+    this.#exempt = exempt;
+  }
 
   onCompleted(exchange: ShareExchange): void {
     const { memberId, node, sessionEpoch, sentAt, isServed } = exchange;
@@ -50,7 +56,8 @@ export class LockWatch implements ShareObserver {
     }
     for (const delivery of exchange.deliveries) {
       const lock = this.#grant(exchange, delivery);
-      if (lock !== undefined) held.set(delivery.key, lock);
+      if (lock === undefined) this.#exempt('lock of an unknown leader epoch');
+      else held.set(delivery.key, lock);
     }
     if (sessionEpoch < 0) this.#sessions.delete(session);
   }

@@ -8,6 +8,7 @@
  *  - A key does not have a value again after its tombstone has been removed.
  */
 import type { Millis } from '@tidelog/base';
+import type { Exempt } from '../../oracle/exemptions.ts';
 import { Violation } from '../../violation.ts';
 
 export interface KeyedRecord {
@@ -34,6 +35,7 @@ export interface Scan {
 export interface CleanedLogOptions {
   readonly topic: string;
   readonly isCompacted: boolean;
+  readonly exempt?: Exempt;
   /** Returns true if delete.retention.ms cannot have passed within the interval. */
   readonly isTooEarly: (interval: { readonly since: Millis; readonly until: Millis }) => boolean;
 }
@@ -78,6 +80,7 @@ export class CleanedLog {
       const resurrected = this.#checkMissing(scan, required);
       const key = [...resurrected].find((each) => resurrectedOn.get(scan.node)?.has(each) === true);
       if (key !== undefined) this.#fail('deleted key reappeared', scan, `returned ${key} without its tombstone`);
+      if (resurrected.size > 0) this.#options.exempt?.('compaction during a scan');
       resurrectedOn.set(scan.node, resurrected);
     }
   }
