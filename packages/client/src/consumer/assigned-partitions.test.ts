@@ -44,6 +44,15 @@ test('partitions with a backlog alternate', () => {
   expect(Array.from({ length: 5 }, () => buffers.take(500)?.buffer.partition)).toEqual([2, 0, 2, 0, undefined]);
 });
 
+test('a paused partition delivers its buffered records only after it is resumed', () => {
+  const buffers = assigned(1);
+  const buffer = fill(buffers, 0, 1);
+  buffers.setPaused(true, 'orders', 0);
+  expect(buffers.take(1)).toBeUndefined();
+  buffers.setPaused(false, 'orders', 0);
+  expect(buffers.take(1)?.buffer).toBe(buffer);
+});
+
 test('a record or a pause changes only its own partition', () => {
   const buffers = assigned(1000);
   const changed = buffers.trackChanges();

@@ -8,6 +8,7 @@ import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import { AssignedPartitions } from './assigned-partitions.ts';
+import { epochLookups, offsetLookups } from './leader-lookups.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 import { Positions } from './positions.ts';
 
@@ -30,6 +31,36 @@ function positionsIn(
     onFailure: onFailure ?? (() => undefined),
   });
 }
+
+test.each([
+  { rule: 'moves a position back to the end of an empty log', leaderEpoch: 0, position: 0 },
+  { rule: 'keeps a position whose epoch the leader does not know', leaderEpoch: 99, position: 5 },
+  { rule: 'keeps a seek that overtakes its response', leaderEpoch: 0, seekTo: 7, position: 7 },
+])('validation $rule', async ({ leaderEpoch, seekTo, position }) => {
+  const { admin, cluster } = shared.kafka;
+  const name = `validated-${position}`;
+  await admin.createTopics({ [name]: { partitions: 1, replicationFactor: 1 } });
+  await admin.listOffsets({ [name]: 'latest' });
+  const buffer = new PartitionBuffer(topic(name), 0, 0);
+  buffer.seek(5, leaderEpoch);
+  const checked = Promise.withResolvers<void>();
+  positionsIn(cluster, checked.resolve, checked.reject).check(buffer);
+  if (seekTo !== undefined) buffer.seek(seekTo);
+  await checked.promise;
+  expect(buffer.position).toBe(position);
+});
+
+test('each lookup of a partition gets its own offset or error', async () => {
+  const { admin, cluster } = shared.kafka;
+  await admin.createTopics({ lookups: { partitions: 1, replicationFactor: 1 } });
+  await shared.kafka.producer().send('lookups', { value: 'first' });
+  const partition = { topic: 'lookups', partition: 0 };
+  const lookups = offsetLookups(cluster, { isReadCommitted: false });
+  const startAndEnd = await Promise.all([-2, -1].map((timestamp) => lookups.find({ ...partition, timestamp })));
+  expect(startAndEnd).toMatchObject([{ offset: 0 }, { offset: 1 }]);
+  const rejected = epochLookups(cluster).find({ ...partition, currentLeaderEpoch: 99, leaderEpoch: 0 });
+  await expect(rejected).rejects.toMatchObject({ code: 'UNKNOWN_LEADER_EPOCH' });
+});
 
 test('the consumer validates its position against the new leader if the old one fails meanwhile', async () => {
   const { admin, cluster } = shared.kafka;

@@ -375,6 +375,23 @@ describe('reloading', () => {
     ]);
   });
 
+  test('a write waits until the table has it, even if the leader changes first', async ({ skip }) => {
+    skip(isApacheKafka(shared));
+    await using servers = await createCluster({ brokers: 3 });
+    await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+    await kafka.admin.createTopics({ moved: { assignment: [[1, 2, 3]] } });
+    const table = await kafka.table(numbers('moved'));
+    using fetches = holdRequests(kafka, 'Fetch');
+    await fetches.first;
+    using lookups = servers.intercept({ api: 'ListOffsets', delayMs: 1 });
+    const valueAfterWrite = table.set('key', 1).then(() => table.get('key'));
+    await expect.poll(() => lookups.requests).not.toEqual([]);
+    await servers.stop(1);
+    await kafka.admin.listOffsets({ moved: 'latest' });
+    fetches.release();
+    expect(await valueAfterWrite).toBe(1);
+  });
+
   test('an unclean election drops the lost values, and does not stall a load', async ({ skip }) => {
     skip(isApacheKafka(shared));
     await using servers = await createCluster({ brokers: 3 });

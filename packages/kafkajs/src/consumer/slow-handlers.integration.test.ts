@@ -82,3 +82,19 @@ test('sendOffsets is rejected for a member that was removed from its group', asy
   await transaction.abort();
   await producer.disconnect();
 });
+
+test('a handler that pauses before it throws uses up no retry, and gets its message again', async () => {
+  const consumer = await consumerOf('backpressure', 1, { retry: { retries: 0, initialRetryTime: 1 } });
+  const events: string[] = [];
+  consumer.on(consumer.events.CRASH, () => events.push('crash'));
+  await consumer.run({
+    eachMessage: ({ message, pause }) => {
+      events.push(message.offset);
+      if (events.length > 1) return Promise.resolve();
+      setImmediate(pause());
+      return Promise.reject(new Error('the database is busy'));
+    },
+  });
+  await expect.poll(() => events.length).toBeGreaterThan(1);
+  expect(events).toEqual(['0', '0']);
+});

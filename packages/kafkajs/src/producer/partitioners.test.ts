@@ -7,7 +7,7 @@ const keys = Array.from({ length: 2000 }, (_, i) => {
   return i % 2 === 0 ? text : Buffer.from(text);
 });
 const partitionMetadata = Array.from({ length: 13 }, (_, partitionId) => {
-  return { partitionErrorCode: 0, partitionId, leader: partitionId === 3 ? -1 : 1, replicas: [1], isr: [1] };
+  return { partitionErrorCode: 0, partitionId, leader: partitionId === 3 ? -1 : partitionId, replicas: [1], isr: [1] };
 });
 
 test.each(['DefaultPartitioner', 'LegacyPartitioner'] as const)('%s assigns keys as kafkajs does', (name) => {
@@ -22,4 +22,11 @@ test('keyless records are spread round-robin over the partitions that have a lea
   const partition = Partitioners.DefaultPartitioner();
   const seen = partitionMetadata.map(() => partition({ topic: 'orders', partitionMetadata, message: { value: 'v' } }));
   expect(new Set(seen)).toEqual(new Set([0, 1, 2, 4, 5, 6, 7, 8, 9, 10, 11, 12]));
+});
+
+test('keyless records are spread over all partitions if none has a leader', () => {
+  const partition = Partitioners.DefaultPartitioner();
+  const offline = partitionMetadata.slice(0, 2).map((one) => ({ ...one, leader: -1 }));
+  const seen = offline.map(() => partition({ topic: 'orders', partitionMetadata: offline, message: { value: 'v' } }));
+  expect(new Set(seen)).toEqual(new Set([0, 1]));
 });

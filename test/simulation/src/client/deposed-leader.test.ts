@@ -38,9 +38,54 @@ test('a consumer keeps a position that is out of range only on a deposed leader'
   });
 });
 
+test('a consumer keeps its position if the confirmation reveals a new leader', async () => {
+  const { cluster, reader, linksOf } = await start();
+  await cluster.run(async () => {
+    for (const link of linksOf('n1')) link.cut();
+    await cluster.sleep(20_000);
+    const producer = cluster.client('writer', { brokers: ['n2:9092'] }).producer();
+    await producer.send('orders', [{ value: 'second' }, { value: 'third' }]);
+    expect((await readFrom(reader, 2).first).value).toMatchObject({ offset: 2 });
+  });
+});
+
 test('a consumer resets a position that is out of range although a follower is down', async () => {
   const { cluster, reader } = await start();
   cluster.sim.nodes[2]?.kill();
   const { value } = await cluster.run(() => readFrom(reader, 2).first, 20_000);
   expect(value).toMatchObject({ offset: 0 });
+});
+
+test('a seek is kept at any moment between OFFSET_OUT_OF_RANGE and its confirmation', async () => {
+  const { cluster, reader } = await start();
+  for (const broker of ['n1', 'n2', 'n3']) cluster.shape('reader', broker, { rttMs: 200, mbitPerSecond: 100 });
+  await cluster.run(async () => {
+    await reader.producer().send('orders', { value: 'second' });
+    for (let delayMs = 50; delayMs < 2000; delayMs += 100) {
+      const assigned = Promise.withResolvers<void>();
+      await using consumer = reader.consumer({ topics: ['orders'], onAssigned: () => assigned.resolve() });
+      let offsets: number[] = [];
+      void consumer.run(({ offset }) => void offsets.push(offset));
+      await assigned.promise;
+      consumer.seek('orders', 0, 9);
+      await cluster.sleep(delayMs);
+      offsets = [];
+      consumer.seek('orders', 0, 1);
+      await cluster.sleep(3000);
+      expect({ delayMs, offsets }).toEqual({ delayMs, offsets: [1] });
+    }
+  });
+});
+
+test('a consumer keeps a position that the log reaches during the confirmation', async () => {
+  const { cluster, reader } = await start();
+  cluster.shape('reader', 'n3', { rttMs: 2000, mbitPerSecond: 100 });
+  await cluster.run(async () => {
+    const { first } = readFrom(reader, 2);
+    await cluster.sleep(500);
+    await reader.producer().send('orders', { value: 'second' });
+    await cluster.sleep(10_000);
+    await reader.producer().send('orders', { value: 'third' });
+    expect((await first).value).toMatchObject({ offset: 2 });
+  });
 });

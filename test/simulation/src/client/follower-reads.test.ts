@@ -1,25 +1,50 @@
+/** A consumer fetches from the follower in its rack (KIP-392), and that follower stops replicating. */
 import { expect, test } from 'vitest';
-import { brokerPort } from '../cluster/settings.ts';
 import { LinkedCluster } from '../efficiency/linked-cluster.ts';
 
-test('a consumer returns to the leader when its read replica has left the ISR (KIP-392)', async () => {
-  const cluster = new LinkedCluster(3, { 'replica.lag.time.max.ms': '2000' }, { racks: 3 });
-  const fetchedFrom: (number | undefined)[] = [];
-  const reader = cluster.client('reader', {
-    metadataMaxAgeMs: 5000,
-    requestListener: { onSent: ({ api, nodeId }) => void (api.name === 'Fetch' && fetchedFrom.push(nodeId)) },
-  });
+/** The leader has the offsets 0 to 2. The follower has only offset 0, and has left the ISR. */
+async function startWithLaggingFollower() {
+  const cluster = new LinkedCluster(
+    3,
+    { 'self.healing.enable': 'false', 'replica.lag.time.max.ms': '3000' },
+    { racks: 3 },
+  );
+  const reader = cluster.client('reader');
   const writer = cluster.client('writer');
-  await cluster.run(async () => {
-    await writer.admin.createTopics({ orders: { assignment: [[1, 2, 3]] } });
-    const producer = writer.producer();
-    await producer.send('orders', { value: 'before' });
-    const messages = reader.consumer({ topics: ['orders'], rack: 'r2' })[Symbol.asyncIterator]();
-    await messages.next();
-    expect(fetchedFrom.at(-1)).toBe(2);
+  const offsets: number[] = [];
+  const consumer = await cluster.run(async () => {
+    await cluster.sleep(5000);
+    // The broken link must not affect the active controller.
+    const { leaderId: controller } = await writer.admin.describeMetadataQuorum();
+    const [leader = 0, follower = 0] = [1, 2, 3].filter((id) => id !== controller);
+    await writer.admin.createTopics({ orders: { assignment: [[leader, follower, controller]] } });
+    await writer.producer().send('orders', { value: 'first' });
+    const nearFollower = reader.consumer({ topics: ['orders'], rack: `r${follower % 3}` });
+    void nearFollower.run(({ offset }) => void offsets.push(offset));
+    await cluster.sleep(2000);
+    cluster.sim.network.link(`n${leader}`, `n${follower}`).cut();
+    await writer.producer().send('orders', [{ value: 'second' }, { value: 'third' }]);
+    await cluster.sleep(1000);
+    return nearFollower;
+  });
+  expect(offsets).toEqual([0]);
+  return { cluster, reader, consumer, offsets };
+}
 
-    cluster.sim.network.link('n1', 'n2').drop(({ port }) => port === brokerPort);
-    await producer.send('orders', { value: 'after' });
-    expect((await messages.next()).value).toMatchObject({ offset: 1 });
-  }, 40_000);
+test('a consumer returns to the leader when the metadata shows that its follower has left the ISR', async () => {
+  const { cluster, reader, offsets } = await startWithLaggingFollower();
+  await cluster.run(async () => {
+    await reader.cluster.metadata.refresh(['orders']);
+    await cluster.sleep(2000);
+  });
+  expect(offsets).toEqual([0, 1, 2]);
+});
+
+test('a consumer keeps a position that is out of range only on a follower', async () => {
+  const { cluster, consumer, offsets } = await startWithLaggingFollower();
+  await cluster.run(async () => {
+    consumer.seek('orders', 0, 2);
+    await cluster.sleep(2000);
+  });
+  expect(offsets).toEqual([0, 2]);
 });
