@@ -40,6 +40,7 @@ export class RestoredLog {
     if (batches.byteLength === 0 || this.isCanceled()) return;
     const outcome = log.append(batches, { origin: 'replication', leaderEpoch: Infinity, wallNow: 0 });
     if (outcome.kind === 'rejected') throw new Error(`cannot append to ${log.path}: ${outcome.detail}`);
+    log.tier.onRestoredAppend();
     const { nextOffset } = log;
     await log.written();
     // A later append would otherwise leave a gap.

@@ -169,7 +169,7 @@ export const logConfigs = {
   'log.cleaner.max.compaction.lag.ms': long(longMax, {
     min: 1,
     update: 'cluster-wide',
-    doc: 'Maximum time before a record becomes eligible for compaction.',
+    doc: 'Age at which a record is compacted; the default means seven days after it becomes eligible.',
   }),
   'log.cleaner.min.cleanable.ratio': double(0.5, {
     min: 0,

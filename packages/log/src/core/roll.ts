@@ -37,9 +37,7 @@ export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: Lo
   if (active.sizeInBytes + incoming.sizeInBytes > config.segmentBytes) return true;
   const knowsTime = active.firstTimestamp >= 0 && incoming.maxTimestamp >= 0;
   const age = knowsTime ? incoming.maxTimestamp - active.firstTimestamp : wallNow - active.createdAt;
-  // The active segment is never compacted, so it must roll within max.compaction.lag.ms (KIP-354).
-  const lagMax = config.cleanupPolicy.includes('compact') ? config.maxCompactionLagMs : Infinity;
-  if (age > Math.min(maxSpanMs(active, config, wallNow), lagMax)) return true;
+  if (age > Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config))) return true;
   return (
     active.indexEntries >= Math.floor(config.segmentIndexBytes / 8) ||
     active.timeIndexEntries >= Math.floor(config.segmentIndexBytes / 12) - 1
@@ -57,6 +55,15 @@ function maxSpanMs(active: ActiveSegment, { segmentMs, retentionMs }: LogConfig,
   if (!isSnapshotLarge || wallNow - createdAt > configured) return configured;
   const retentionBound = retentionMs < 0 ? Infinity : extendedSpanPerRetention * retentionMs;
   return Math.max(configured, Math.min(extendedSpanMaxMs, retentionBound));
+}
+
+/**
+ * Returns the time span that lets a segment's last record pass min.compaction.lag.ms by the deadline of its first one
+ * (KIP-354). The lower bound keeps nearly equal lags from causing a segment and a cleaning for each batch.
+ */
+function compactedSpanMs({ cleanupPolicy, minCompactionLagMs, maxCompactionLagMs }: LogConfig): number {
+  if (!cleanupPolicy.includes('compact')) return Infinity;
+  return Math.max(maxCompactionLagMs - minCompactionLagMs, Math.min(maxCompactionLagMs / 10, 86_400_000));
 }
 
 /** The size at which a segment rolls even at max.log.segments. It is the default of segment.bytes. */

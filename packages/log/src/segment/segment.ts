@@ -80,6 +80,7 @@ export class Segment {
   #indexes: SegmentIndexes;
   #summarizedBytes = 0;
   #firstTimestamp: number | undefined;
+  #firstWrittenAt: number;
   #hasEarlierRecords: boolean;
   #isSpillQueued = false;
   /** The end of the last file read. A sequential read starts there without an index lookup. */
@@ -89,6 +90,7 @@ export class Segment {
   constructor(start: SegmentStart, host: SegmentHost) {
     this.baseOffset = start.baseOffset;
     this.createdAt = start.createdAt;
+    this.#firstWrittenAt = start.createdAt;
     this.#hasEarlierRecords = start.sizeInBytes > 0;
     this.modifiedAt = start.createdAt;
     this.jitterMs = start.jitterMs;
@@ -136,8 +138,9 @@ export class Segment {
   }
 
   /**
-   * The largest timestamp of the first batch, from which segment.ms is measured. -1 if there is none, or if the segment
-   * predates this process and the timestamp has not been loaded. A gap batch counts with its base timestamp.
+   * The largest timestamp of the first batch that has one, from which segment.ms and the compaction deadline are
+   * measured. -1 if there is none, or if the segment predates this process and the timestamp has not been loaded. A gap
+   * batch counts with its base timestamp.
    */
   get firstTimestamp(): number {
     return this.#firstTimestamp ?? -1;
@@ -146,13 +149,22 @@ export class Segment {
   /** Rejects with DiskError. */
   async loadFirstTimestamp(): Promise<void> {
     if (this.#firstTimestamp !== undefined) return;
-    const head = await this.read(0, batchHeaderLength);
-    this.#firstTimestamp ??= firstTimestampIn(head);
+    let timestamp = firstTimestampIn(await this.read(0, batchHeaderLength));
+    if (timestamp < 0) timestamp = firstTimestampIn(await this.read(0, this.#leadingBytes));
+    this.#firstTimestamp ??= timestamp;
   }
 
   /** Blocks the event loop, so use it only during startup. Throws DiskError. */
   loadFirstTimestampNow(): void {
-    this.#firstTimestamp ??= firstTimestampIn(this.#handles.readNow(this.#path, batchHeaderLength));
+    if (this.#firstTimestamp !== undefined) return;
+    let timestamp = firstTimestampIn(this.#handles.readNow(this.#path, batchHeaderLength));
+    if (timestamp < 0) timestamp = firstTimestampIn(this.#handles.readNow(this.#path, this.#leadingBytes));
+    this.#firstTimestamp = timestamp;
+  }
+
+  /** Compaction leaves an empty batch without a timestamp for each leader epoch. This length reaches past them. */
+  get #leadingBytes(): number {
+    return Math.min(this.writtenBytes, scanBytes + this.#indexes.epochs.length * batchHeaderLength);
   }
 
   /** The largest timestamp in the segment, or -1 if no batch has one. */
@@ -160,19 +172,31 @@ export class Segment {
     return this.#indexes.newest.timestamp;
   }
 
-  /** True if records may have been produced before `createdAt`: the segment was reopened, or written in a catch-up. */
+  /** The time from which the records age toward compaction. A missing or future timestamp does not postpone it. */
+  get firstBatchTime(): number {
+    const writtenBy = Math.min(this.#firstWrittenAt, this.modifiedAt);
+    return this.firstTimestamp < 0 ? writtenBy : Math.min(this.firstTimestamp, writtenBy);
+  }
+
+  /** Records the wall-clock time of a write that started at the position. */
+  onModified(position: number, wallNow: number): void {
+    if (position === 0) this.#firstWrittenAt = wallNow;
+    this.modifiedAt = wallNow;
+  }
+
+  /** True if records may have been produced before `createdAt`: the segment was reopened, or it is a copy. */
   get hasEarlierRecords(): boolean {
     return this.#hasEarlierRecords;
   }
 
-  /** Records that the segment receives batches while its replica is outside the ISR. */
-  onCatchUp(): void {
+  /** Records that the segment receives older batches: in a catch-up, from a backup or from the cleaner. */
+  onRecordsCopied(): void {
     this.#hasEarlierRecords = true;
   }
 
   /** Updates the segment for an append that was accepted but is not written yet. */
   onAccepted(bytes: number, timestamp: number): void {
-    if (this.sizeInBytes === 0) this.#firstTimestamp = timestamp;
+    if (this.sizeInBytes === 0 || this.#firstTimestamp === -1) this.#firstTimestamp = timestamp;
     this.sizeInBytes += bytes;
   }
 
@@ -419,9 +443,13 @@ export class Segment {
 }
 
 function firstTimestampIn(head: Buffer): number {
-  const header = readBatchHeader(Chunks.of(head));
-  if (header === undefined) return -1;
-  return isGapBatch(header) ? header.baseTimestamp : header.maxTimestamp;
+  const bytes = Chunks.of(head);
+  for (const scan = new BatchScan(head); scan.readHeader(); scan.skip()) {
+    const header = readBatchHeader(bytes, scan.at);
+    if (header !== undefined && isGapBatch(header)) return header.baseTimestamp;
+    if (scan.maxTimestamp >= 0) return scan.maxTimestamp;
+  }
+  return -1;
 }
 
 /** Returns true if the error means that a file does not exist. */

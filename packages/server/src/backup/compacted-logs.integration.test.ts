@@ -763,12 +763,14 @@ test.for([
   { dirtyRatio: 0.5, crashes: false },
   { dirtyRatio: 1, crashes: false },
   { dirtyRatio: 1, crashes: true },
-])('a replica that has downloaded an erased value erases it again: %o', async ({ dirtyRatio, crashes }) => {
+])('a replica that has downloaded an erased value erases it at the deadline: %o', async ({ dirtyRatio, crashes }) => {
   await using cluster = await start([2]);
   const clean = async () => (await cluster.node(2).store.cleaner.cleanAll(), logOn(cluster, 2).cleanPoint);
   const alter = (config: Record<string, number | null>) => cluster.kafka.admin.alterConfig({ topic: 'table' }, config);
   await alter({ 'delete.retention.ms': null, 'min.cleanable.dirty.ratio': dirtyRatio });
-  await put(cluster, 'a=secret', 'b=0', 'a');
+  const timestamp = clock.wall() - 8 * 86_400_000;
+  const records = ['a=secret', 'b=0', null].map((value) => ({ key: value?.[0] ?? 'a', value, timestamp }));
+  await cluster.kafka.producer({ idempotent: false }).send('table', records);
   await alter({ 'max.compaction.lag.ms': 1 });
   await eventually(clean).toBe(3);
   await alter({ 'max.compaction.lag.ms': null });

@@ -135,6 +135,9 @@ const differences = `## Deliberate differences
   epoch instead of 0, so it can retry InitProducerId.
 - **DeleteRecords needs the controller quorum** and waits for no follower, because it is
   [committed to the metadata log](../design/storage.md#deletion).
+- **Every compacted topic has a [compaction deadline](../operate/erasing-data.md#a-key).** Without
+  \`max.compaction.lag.ms\`, it is seven days after a record becomes eligible. Kafka then waits for the dirty ratio.
+  Records with old timestamps cause one compaction per deadline, instead of one per segment.
 - **A retry of a stored batch is acknowledged as a duplicate**, even if it exceeds the current size or timestamp limits.
 - **Segments roll before \`segment.bytes\`** on a [small disk](../develop/topics.md#retention-and-compaction),
   so that retention can free it.

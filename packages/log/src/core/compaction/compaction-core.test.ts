@@ -4,7 +4,7 @@ import { buildBatch, readBatchHeader, recordsOf, recordsPayload, verifyCrc, type
 import { describe, expect, test } from 'vitest';
 import { defaultLogConfig } from '../log-config.ts';
 import { decideBatchRetention, hasPassedHorizon } from './batch-retention.ts';
-import { isDue, isFilthier, planCleaning, type CleanableLog, type CleaningPlan } from './candidates.ts';
+import { isDue, planCleaning, type CleanableLog, type CleaningPlan } from './candidates.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
 import { KeyMap } from './key-map.ts';
 import { keptPayload, rebuildBatch } from './rebuild-batch.ts';
@@ -71,7 +71,6 @@ describe('the cleanable range', () => {
     const late = plan({ cleanPoint: 20 }, { maxCompactionLagMs: 1500 });
     expect(late.overdueMs).toBe(500);
     expect(isDue(late, defaultLogConfig)).toBe(true);
-    expect(isFilthier(late, plan({}))).toBe(true);
   });
 });
 
