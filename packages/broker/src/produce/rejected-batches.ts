@@ -48,18 +48,34 @@ function countFailure({ metrics, replicas }: ProduceDeps, { topic, records, resp
   if (response.errorCode === ErrorCode.CORRUPT_MESSAGE) counts.invalidMessageCrcRecords++;
 }
 
-/** Reports a retriable rejection to `ProducerLimit`, which keeps a new producer's later batches from overtaking it. */
+/** A producer can split a batch after these errors, and resend its parts with the same sequence numbers. */
+const splitErrors: ReadonlySet<number> = new Set([
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.INVALID_RECORD,
+  ErrorCode.INVALID_TIMESTAMP,
+]);
+
+/**
+ * Keeps later batches from overtaking a rejected one where the log may not know the producer's last sequence number:
+ * for a new producer, and after compaction.
+ */
 function preserveProducerOrder(deps: ProduceDeps, batch: PartitionAppend, { connectionId }: RequestContext): void {
   const { topic, header, response } = batch;
   // If the name is known, a retriable error implies that the client is authorized.
   const name = topic.error === ErrorCode.UNKNOWN_TOPIC_ID ? undefined : topic.name;
   const { index: partition, errorCode } = response;
   // The header of a corrupt batch is unreliable.
-  if (header?.hasProducerId !== true || !isRetriable(errorCode) || errorCode === ErrorCode.CORRUPT_MESSAGE) return;
+  if (header?.hasProducerId !== true || errorCode === ErrorCode.CORRUPT_MESSAGE) return;
+  const maySplit = topic.error === ErrorCode.NONE && splitErrors.has(errorCode);
+  if (!isRetriable(errorCode) && !maySplit) return;
   // Partition -1 of the topic "a" would have the log name of partition 1 of the topic "a-".
   if (partition < 0 || (name !== undefined && !isLegalTopicName(name))) return;
-  if (deps.replicas.get(topic.name, partition)?.log?.producers.has(header.producerId) === true) return;
+  const now = deps.world.clock.monotonic();
+  const producers = deps.replicas.get(topic.name, partition)?.log?.producers;
+  if (producers?.has(header.producerId) === true) return producers.onRejected(header, errorCode, now);
+  if (!isRetriable(errorCode)) return;
   const log =
     name === undefined ? aliasOf(connectionId, { topicId: topic.topicId, partition }) : `${name}-${partition}`;
-  deps.store.producerRules.limit?.onRejected(log, header, deps.world.clock.monotonic());
+  deps.store.producerRules.limit?.onRejected(log, header, now);
 }

@@ -94,6 +94,11 @@ export function isNextSequence(last: number, next: number): boolean {
   return next === last + 1 || (next === 0 && last === sequenceMax);
 }
 
+/** Returns the signed 31-bit difference of two sequence numbers, which is positive if `to` is the later one. */
+export function sequenceDistance(from: number, to: number): number {
+  return ((to - from) << 1) >> 1;
+}
+
 /** Returns the entry after a data batch is appended. A new producer epoch clears the cached batches. */
 export function withBatch(entry: ProducerEntry | undefined, header: BatchHeader, firstOffset: number): ProducerEntry {
   const lastOffset = firstOffset + header.lastOffsetDelta;

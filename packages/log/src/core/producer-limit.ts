@@ -13,9 +13,10 @@ import type { Millis, StateLimit, Uuid } from '@tidelog/base';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import { reject } from './admission.ts';
 import type { Rejected } from './outcomes.ts';
+import { sequenceDistance } from './producer-entry.ts';
 
 /** How long after a rejection the producer's later batches may still be in flight. */
-const inFlightWindowMs: Millis = 30_000;
+export const inFlightWindowMs: Millis = 30_000;
 const expiryIntervalMs: Millis = 1000;
 const rememberedMax = 20_000;
 /** Each log may exceed `rememberedMax` by this many batches, so that a flood on one log cannot block another. */
@@ -93,8 +94,7 @@ export class ProducerLimit {
 
   #overtakes(name: string, header: BatchHeader): boolean {
     const rejected = this.#rejected.get(keyOf(name, header));
-    // Sequence numbers wrap around at 2^31, so the shift takes the sign of their 31-bit difference.
-    return rejected !== undefined && (header.baseSequence - rejected.baseSequence) << 1 > 0;
+    return rejected !== undefined && sequenceDistance(rejected.baseSequence, header.baseSequence) > 0;
   }
 
   #reject(log: LimitedLog, header: BatchHeader, now: Millis): Rejected {

@@ -8,8 +8,9 @@
  * A batch updates the state when it is accepted, before it is written. `revertTo` undoes batches after a failed write
  * or a truncation. If it cannot, the state is marked as lost and must be rebuilt from the log.
  */
-import { must } from '@tidelog/base';
+import { must, type Millis } from '@tidelog/base';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
+import { decideSequenceGap, overtakes, type GapDecision, type RejectedStart } from './compacted-sequences.ts';
 import type { ExpiryClock } from './expiry-clock.ts';
 import type { AppendOrigin, ProducerState, VerificationGuard } from './outcomes.ts';
 import { checkDataBatch, checkEpoch, checkMarker, type Rejection, type Verification } from './producer-checks.ts';
@@ -79,6 +80,8 @@ export class Producers {
    * not written since.
    */
   #expiryCandidates = new Set<ProducerEntry>();
+  /** A stored batch replaces the producer's entry, and thereby clears its rejection. */
+  readonly #rejected = new WeakMap<ProducerEntry, RejectedStart>();
   /** The open transactions, sorted by first offset. */
   #open: OpenTransaction[] = [];
   /** Ended transactions whose marker is not yet below the high watermark, sorted by first offset. */
@@ -161,6 +164,25 @@ export class Producers {
       verification,
       checkSequence: checks.origin === 'client',
     });
+  }
+
+  /** Decides about a batch that `check` has found out of sequence. See `decideSequenceGap`. */
+  decideGap(header: BatchHeader, compactedEnd: number, now: Millis): GapDecision {
+    const entry = this.#entries.get(header.producerId);
+    // A producer that bumps its epoch for each transaction starts it with sequence 0.
+    if (entry === undefined || this.#verifications.get(header.producerId)?.supportsEpochBump === true)
+      return 'outOfOrder';
+    return decideSequenceGap(header, { entry, compactedEnd, rejected: this.#rejected.get(entry), now });
+  }
+
+  /** Records the rejection of a known producer's batch, so that `decideGap` recognizes its retry. */
+  onRejected(header: BatchHeader, error: number, now: Millis): void {
+    const { producerId, producerEpoch, baseSequence } = header;
+    const entry = this.#entries.get(producerId);
+    if (entry === undefined) return;
+    const earlier = this.#rejected.get(entry);
+    if (earlier !== undefined && overtakes(header, earlier, now)) return;
+    this.#rejected.set(entry, { producerEpoch, baseSequence, error, at: now });
   }
 
   /** Updates the state for a data batch that was accepted at `firstOffset`. */

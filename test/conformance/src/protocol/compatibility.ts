@@ -138,6 +138,8 @@ const differences = `## Deliberate differences
 - **Every compacted topic has a [compaction deadline](../operate/erasing-data.md#a-key).** Without
   \`max.compaction.lag.ms\`, it is seven days after a record becomes eligible. Kafka then waits for the dirty ratio.
   Records with old timestamps cause one compaction per deadline, instead of one per segment.
+- **An idle producer survives [compaction](../design/storage.md#sequence-gaps-after-compaction).**
+  On a new replica, Kafka rejects its next batch with \`OUT_OF_ORDER_SEQUENCE_NUMBER\`.
 - **A retry of a stored batch is acknowledged as a duplicate**, even if it exceeds the current size or timestamp limits.
 - **Segments roll before \`segment.bytes\`** on a [small disk](../develop/topics.md#retention-and-compaction),
   so that retention can free it.
