@@ -9,6 +9,7 @@ import { failoverMutations } from './failover-mutations.ts';
 import { groupMutations } from '../groups/group-mutations.ts';
 import { healingMutations } from '../liveness/healing-mutations.ts';
 import { restartMutations } from '../liveness/restart-mutations.ts';
+import { idleProducerMutations } from './idle-producer-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
 import { powerMutations } from './power-mutations.ts';
@@ -178,6 +179,7 @@ export const mutations: readonly Mutation[] = [
   ...restartMutations,
   ...retentionMutations,
   ...producerLimitMutations,
+  ...idleProducerMutations,
   ...storageMutations,
   ...shareMutations,
   ...clientMutations,

@@ -10,7 +10,7 @@ export const exemptions = [
   // it again or rejects it as out of order. So does a leader that has lost its snapshots, if the batch is only remote.
   'retry of a deleted batch',
   // Such a retry was appended after the producer's later batches, which are deleted too. The partition then expects a
-  // sequence number that the producer has already used.
+  // sequence number that the producer has already used. A delayed request of an expired producer has the same effect.
   'rewound sequence',
   // A segment that was deleted just before a power loss reappears without its leader epoch entries, as in Kafka.
   'epoch of a deleted record',
