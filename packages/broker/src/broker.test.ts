@@ -263,16 +263,24 @@ test.each([
   expect(standalone.broker.isWithdrawn).toBe(isSuperseded);
 });
 
-test('a leader that has withdrawn refers its clients to the next in-sync replica', async () => {
+test('a leader that has withdrawn refers its clients to the next active in-sync replica', async () => {
   standalone = await StandaloneBroker.start();
   const { replicas } = standalone.broker;
   const endPoints = [{ name: 'PLAINTEXT', host: 'host', port: 9092, securityProtocol: 0 }];
   for (const id of [1, 2, 3]) standalone.register(id, [], { endPoints });
+  standalone.register(4, [], { endPoints, fenced: true });
   const withIsr = (partitionId: number, isr: number[]) => ({
-    ...newPartition({ topicId, partitionId, replicas: [1, 2, 3] }),
+    ...newPartition({ topicId, partitionId, replicas: [1, 4, 2, 3] }),
     isr,
   });
-  standalone.commit({ type: 'topic', name: 't', topicId }, withIsr(0, [1, 2, 3]), withIsr(1, [1, 3]), withIsr(2, [1]));
+  standalone.commit(
+    { type: 'topic', name: 't', topicId },
+    withIsr(0, [1, 2, 3]),
+    withIsr(1, [1, 3]),
+    withIsr(2, [1]),
+    withIsr(3, [1, 4, 2]),
+    { ...withIsr(4, [1, 2, 3]), leader: 3 },
+  );
   standalone.onHeartbeat = () => ({ isSuperseded: true });
   await until(() => replicas.image.topics.get('t') !== undefined && replicas.withdrawal !== 'none', 'the withdrawal');
   const { topics } = await standalone.request(Metadata, { topics: null });
@@ -280,6 +288,9 @@ test('a leader that has withdrawn refers its clients to the next in-sync replica
     { leaderId: 2, isrNodes: [2, 3], errorCode: ErrorCode.NONE },
     { leaderId: 3, isrNodes: [3], errorCode: ErrorCode.NONE },
     { leaderId: -1, errorCode: ErrorCode.LEADER_NOT_AVAILABLE },
+    { leaderId: 2 },
+    // Another broker's partition keeps its leader.
+    { leaderId: 3 },
   ]);
 });
 
@@ -348,6 +359,27 @@ test('a broker without a session is unready, and lets clients retry requests tha
   node.onHeartbeat = () => ({ isCaughtUp: true, isFenced: false });
   await until(() => node.broker.notReady() === undefined, 'the broker to be ready again');
   expect(await lookUp()).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+});
+
+test('a leader without a session keeps its clients unless it has withdrawn', async () => {
+  const real = createLoopWorld();
+  let skippedMs = 0;
+  const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + skippedMs };
+  standalone = await StandaloneBroker.start({ ...real, clock });
+  const { replicas } = standalone.broker;
+  standalone.register(1, [], { endPoints: [{ name: 'PLAINTEXT', host: 'host', port: 9092, securityProtocol: 0 }] });
+  standalone.commit({ type: 'topic', name: 't', topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  await until(() => replicas.get('t', 0)?.role === 'leader', 'the broker to lead');
+  const { heartbeats } = standalone;
+  await until(() => heartbeats.length > 2, 'a completed heartbeat');
+  standalone.onHeartbeat = () => {
+    skippedMs += 4 * 3_600_000;
+    return expect.unreachable('the heartbeat is lost');
+  };
+  await until(() => replicas.isolation.hasSessionExpired, 'the session to expire');
+  const { topics } = await standalone.request(Metadata, { topics: null });
+  standalone.onHeartbeat = () => ({ isCaughtUp: true, isFenced: false });
+  expect(topics[0]?.partitions).toMatchObject([{ leaderId: 1, isrNodes: [1] }]);
 });
 
 test('a leader without a session withdraws only from replicated partitions, once no follower fetches', async () => {

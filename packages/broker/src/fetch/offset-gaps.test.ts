@@ -93,3 +93,18 @@ test('a read that ends inside the batch after a gap does not skip that batch', a
   logOn(1).append(Chunks.of(...gapBatches(10), ...batches), { origin: 'replication', leaderEpoch: 0, wallNow: 0 });
   expect(await waiting).toEqual(['10']);
 });
+
+test.each([
+  { name: 'a gap batch', batches: gapBatches(100), expected: ['marker 99'] },
+  { name: 'a sparse batch', batches: [sparseBatch({ 0: 'a', 99: 'b' })], expected: ['0,99'] },
+])('a read from a tiered follower does not continue from $name into a hole', async ({ batches, expected }) => {
+  await append([...batches, sparseBatch(['lost']), sparseBatch(['c'])]);
+  const log = logOn(2);
+  await until(() => log.highWatermark === 102, 'the high watermark to propagate');
+  cluster.disconnect(2, 1);
+  log.reconfigure({ ...log.config, remoteStorageEnable: true });
+  log.losses.addHole({ from: 100, to: 101 });
+  expect(await read(1, oneBatch, 2)).toEqual(expected);
+  expect((await fetch(cluster.broker(2), { topicId, offset: 100 })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  expect(await read(101, oneBatch, 2)).toEqual(['101']);
+});

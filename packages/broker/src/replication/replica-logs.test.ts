@@ -247,6 +247,22 @@ test.each([
   expect(existsSync(path)).toBe(isKept);
 });
 
+test('the deletion of an earlier topic with the same name keeps both copies of a log', async () => {
+  const logs = await openWithDuplicate({ a: topicId, b: topicId });
+  const controller = new TestController();
+  controller.createTopic({ name: 'events', topicId: gone, replicas: [[1, 2]] });
+  logs.deleteTopic(must(controller.image.topics.get('events')));
+  await store?.close({ brokerEpoch: 1 });
+  expect(['a', 'b'].flatMap(logNamesIn)).toEqual(['events-0', 'events-0']);
+});
+
+test('the deletion of another partition in the same directory keeps both copies of a log', async () => {
+  const logs = await openWithDuplicate({ a: topicId, b: topicId });
+  for (const directoryId of [first, second]) logs.delete('events', 1, directoryId);
+  await store?.close({ brokerEpoch: 1 });
+  expect(['a', 'b'].flatMap(logNamesIn)).toEqual(['events-0', 'events-0']);
+});
+
 test('both copies of an unassigned log become strays', async () => {
   const logs = await openWithDuplicate({ a: topicId, b: topicId });
   logs.setStraysAside(emptyMetadataImage);
@@ -395,6 +411,24 @@ test.each([
   await store?.close({ brokerEpoch: 1 });
   await open();
   expect(store?.logDirs.lostLogs()).toEqual([]);
+});
+
+test('the only replica does not reuse the offsets of its lost segments', async () => {
+  await appendAndClose();
+  rmSync(`${root}/a/events-0/00000000000000000000.log`);
+  const logs = await open();
+  const controller = new TestController();
+  controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
+  logs.findLostLogs(controller.image);
+  expect(openLog(logs, { replicas: [1], isr: [1], leader: 1, directories: [first] })?.logEndOffset).toBe(1);
+});
+
+test('a lost log that still has its segments is kept as a stray', async () => {
+  await appendAndClose();
+  rmSync(`${root}/a/events-0/partition.metadata`);
+  await restartAndOpenLog(DirectoryId.EMPTY);
+  await store?.close({ brokerEpoch: 1 });
+  expect(logNamesIn('a')).toContain('events-0-stray');
 });
 
 test('an outdated copy in another directory does not replace a lost log', async () => {

@@ -1,5 +1,6 @@
 import { Chunks, Scheduler } from '@tidelog/base';
 import { batchesOf } from '@tidelog/protocol';
+import { sparseBatch } from '@tidelog/protocol/testing';
 import { hash } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { valuesIn } from '../testing/records.ts';
@@ -76,6 +77,8 @@ test('a member that disconnects while its request indexes a batch acquires nothi
 describe('batches that are mostly gaps', () => {
   const topic = { 'message.offset.gaps.enable': true };
   const at = (...offsets: number[]) => offsets.map((offset) => ({ offset }));
+  /** Raises the estimated bytes per offset, so that one read returns all earlier batches. */
+  const largeRecord = { value: Buffer.alloc(100_000) };
 
   test.for([0, 1])('are acquired by their records in acquire mode %d', async (shareAcquireMode) => {
     const queue = await broker.createQueue({ topic });
@@ -96,6 +99,26 @@ describe('batches that are mostly gaps', () => {
     expect(await member.fetch()).toBe('200-200#2');
     await member.acknowledge(acknowledgement('ACCEPT', 200), acknowledgement('ACCEPT', 300));
     expect(await queue.persisted()).toMatchObject({ startOffset: 301, stateBatches: [] });
+  });
+
+  test('lose no record when MaxRecords ends a fetch that has also read the next batch', async () => {
+    const queue = await broker.createQueue({ topic });
+    for (const batch of [at(10, 20, 30), at(0), [largeRecord]]) await queue.add(batch);
+    expect(await queue.member('a').fetch({ maxRecords: 2 })).toBe('10-10#1 20-20#1');
+    expect(await queue.member('b').fetch({ maxRecords: 1 })).toBe('30-30#1');
+  });
+
+  test.for([20, 30])('are left out of a fetch that starts in their compacted end, at %i', async (startOffset) => {
+    const queue = await broker.createQueue({ topic, startOffset });
+    const compacted = sparseBatch({ 0: 'a', 10: 'b' }, { lastOffset: 30, partitionLeaderEpoch: 0 });
+    queue.replica.log?.append(Chunks.of(compacted), {
+      origin: 'replication',
+      leaderEpoch: 0,
+      wallNow: broker.world.clock.wall(),
+    });
+    for (const batch of [at(0), [largeRecord]]) await queue.add(batch);
+    const response = await queue.member('a').send({ maxRecords: 1 });
+    expect([summaryOf(response), valuesIn(bytesIn(response))]).toEqual(['31-31#1', ['31:job']]);
   });
 
   test('lose no record when MaxBytes ends a fetch inside them', async () => {
