@@ -1,4 +1,4 @@
-/** Tests a crash while startup removes the files of an interrupted compaction. */
+/** Tests interrupted compactions, and the removal of their files at startup. */
 import { expect, test, vi } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
@@ -39,4 +39,16 @@ test('startup completes the swap of a large segment without reading it at once',
   await fixture.openStore();
   expect(readFile).not.toHaveBeenCalledWith(swap);
   expect(fixture.log().segments()).toMatchObject([{ baseOffset: 0 }, { baseOffset: 4 }]);
+});
+
+test('a cleaning does not skip an unreadable segment that retention has not deleted', async () => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], segmentBytes: 100 } });
+  const { world, store } = fixture;
+  const log = fixture.log();
+  const records = [{ key: Buffer.from('k'), value: Buffer.from('v'), timestamp: world.clock.wall() }];
+  for (let i = 0; i < 3; i++) await fixture.put(log, [], { records });
+  await world.run(log.flush());
+  log.updateHighWatermark(3);
+  world.disk.fault = (operation, path) => (operation === 'read' && path.endsWith('1.log') ? 'ENOENT' : undefined);
+  expect(await world.run(store.cleaner.cleanFilthiest())).toBe(false);
 });

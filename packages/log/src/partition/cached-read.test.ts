@@ -50,6 +50,16 @@ test('a read is synchronous although the index points at a large previous batch'
   }
 });
 
+test("a read that misses the page cache does not return another log's records from a reused buffer", async () => {
+  const { fixture, log } = await logWith(1);
+  const other = fixture.log(1);
+  await fixture.put(other, [valueOf(1)]);
+  dataOf(read(other, 0)).release?.();
+  fixture.world.disk.isCached = () => false;
+  const { records } = dataOf(await fixture.world.run(Promise.resolve(read(log, 0))));
+  expect(records.toBuffer().includes(valueOf(0))).toBe(true);
+});
+
 test('a cached read stops at the upper bound', async () => {
   const { log } = await logWith(5);
   const { records } = dataOf(read(log, 0, { maxBytes: 100_000, upTo: 1 }));

@@ -1,4 +1,6 @@
 /** Tests lookups in indexes that have many pages, with a cache that holds only a few of them. */
+import { must } from '@tidelog/base';
+import { readBatchHeader } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { FileQueue } from '../segment/file-queue.ts';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
@@ -58,4 +60,36 @@ test.for([
       }
     }
   }
+});
+
+/** Returns a log whose cached index page is sorted, but has the position of offset 3 for offset 2. */
+async function withWrongOffsetEntry(): ReturnType<typeof indexed> {
+  const opened = await indexed(300);
+  const { disk } = opened.fixture.world;
+  // The keys 1, 2 and 3 become 0, 1 and 2.
+  for (const position of [3, 11, 19]) disk.flipBit(`${base}.index`, { position, bit: 0 });
+  disk.flipBit(`${base}.index`, { position: 11, bit: 1 });
+  await opened.read(100);
+  return opened;
+}
+
+test.for([true, false])('a read skips no batch if a sorted index page is wrong (page cache: %s)', async (isCached) => {
+  const { fixture, read } = await withWrongOffsetEntry();
+  fixture.world.disk.isCached = () => isCached;
+  expect(await read(2)).toMatchObject({ firstOffset: 2 });
+});
+
+test('an upload skips no batch if a sorted index page is wrong', async () => {
+  const { fixture } = await withWrongOffsetEntry();
+  const log = fixture.log();
+  log.updateHighWatermark(10);
+  const [chunk] = await fixture.world.run(Array.fromAsync(must(log.tier.segmentsBetween(2, 10)[0]).batches()));
+  expect(readBatchHeader(must(chunk))?.baseOffset).toBe(2);
+});
+
+test('a timestamp lookup skips no batch if a sorted page of the time index is wrong', async () => {
+  const { fixture, find } = await indexed(300);
+  // The first entry, which names offset 1, gets a timestamp below that of offset 0.
+  fixture.world.disk.flipBit(`${base}.timeindex`, { position: 2, bit: 0 });
+  expect(await find(0)).toMatchObject({ offset: 0 });
 });

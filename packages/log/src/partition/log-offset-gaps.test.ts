@@ -231,6 +231,14 @@ test('the next segment confirms the base offset of the last batch', async () => 
   expect([logEndOffset, losses.list()]).toEqual([4, []]);
 });
 
+test('a log does not roll after an unconfirmed last batch, because the next segment would confirm it', async () => {
+  const fixture = await LogFixture.open();
+  await replicate(fixture, batchAt(0), batchAt(1));
+  corruptBaseOffset(fixture, { index: 1, offset: 3 });
+  (await fixture.kill()).roll();
+  expect((await fixture.restart()).losses.range('lastBatch')?.from).toBe(1);
+});
+
 test.for(['kill', 'restart'] as const)('a synced last batch stays unconfirmed after another %s', async (stop) => {
   const fixture = await LogFixture.open();
   await replicate(fixture, batchAt(0), batchAt(1));
@@ -268,4 +276,20 @@ test('an offset in a gap has the epoch of the previous batch, or at most that of
 test('a follower keeps no records in the gap before the first batch of a later epoch', async () => {
   const log = (await withEpochs()).log();
   expect([log.endOffsetForEpoch(0).endOffset, log.provenEndOffsetForEpoch(0).endOffset]).toEqual([2, 0]);
+});
+
+test('an incomplete batch in a .swap file does not replace the segment that has its offsets', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+  for (const offset of [0, 1, 2]) await replicate(fixture, batchAt(offset));
+  await makeDurable(fixture);
+  const { disk } = fixture.world;
+  const [first, second] = fixture.log().segments();
+  disk.replaceFile(
+    `${must(first).path}.swap`,
+    Chunks.join([batchAt(0), batchAt(1)])
+      .toBuffer()
+      .subarray(0, -1),
+  );
+  await fixture.kill();
+  expect(disk.readFile(must(second).path)).toEqual(batchAt(1).toBuffer());
 });

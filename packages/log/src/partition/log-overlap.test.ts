@@ -399,6 +399,21 @@ test('a producer snapshot that fails after the deletion of its log leaves the di
     return hasChanged;
   }));
 
+test('retention deletes nothing while a truncation rebuilds the producer state', async () => {
+  const fixture = await LogFixture.open({ config });
+  const { world } = fixture;
+  const log = await fill(fixture, fixture.log(), 4);
+  await world.advance(2000);
+  world.disk.fault = (operation, path) => (operation === 'read' && path.endsWith('.snapshot') ? 'EMFILE' : undefined);
+  const truncated = log.truncateTo(3);
+  for (let i = 0; i < 5; i++) await world.settle();
+  expect([log.logEndOffset, await world.run(log.runRetention())]).toEqual([3, 0]);
+  world.disk.fault = undefined;
+  await world.advance(2000);
+  await world.run(truncated);
+  expect(log.producers.describe()).toMatchObject([{ lastSequence: 2 }]);
+});
+
 test('a superseded truncation does not retry loading the producer state', async () => {
   const fixture = await LogFixture.open({ config });
   const { world } = fixture;

@@ -45,10 +45,36 @@ test.for<[string, (log: PartitionLog) => unknown]>([
   expect(log.logStartOffset).toBe(16);
 });
 
+test('a run deletes no more than it first planned, because a new config can need another hold', async () => {
+  const { world, log } = await expired({ retentionMs: -1 });
+  log.incrementLogStartOffset(40, 'DeleteRecords');
+  const deleted = log.runRetention();
+  log.reconfigure({ ...log.config, retentionMs: 1000 });
+  expect([await world.run(deleted), log.logStartOffset]).toEqual([40, 40]);
+});
+
+test('a later run takes over a deletion with its own hold', async () => {
+  const { world, log } = await expired();
+  await world.run(Promise.all([log.runRetention(), log.runRetention({ readUpTo: 20, maxBytes: Infinity })]));
+  expect(log.logStartOffset).toBe(20);
+});
+
+test('retention deletes no slice while a move has paused the log', async () => {
+  const { world, log } = await expired();
+  expect(await world.run(log.whilePaused(() => log.runRetention()))).toBe(0);
+});
+
 test('a crash between two slices leaves no hole in a compacted log', async () => {
   const { fixture, world, log } = await expired({ cleanupPolicy: ['compact', 'delete'] });
   void log.runRetention();
   while (log.logStartOffset < 40) await world.flushMicrotasks();
   const reopened = await fixture.kill();
   expect([reopened.logEndOffset, reopened.losses.list()]).toEqual([count, []]);
+});
+
+test('retention ends the loss of a segment that precedes an expired one', async () => {
+  const { world, log } = await expired();
+  log.losses.addHole({ from: 1, to: 2 });
+  await world.run(log.runRetention());
+  expect(log.losses.list()).toEqual([]);
 });

@@ -1,6 +1,7 @@
 import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import { appendBatch, noBatches } from '../core/producer-entry.ts';
+import { appendBatch, lastSequenceOf, noBatches } from '../core/producer-entry.ts';
+import { snapshotEntries } from '../core/producer-snapshot.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import { offsetName } from '../core/segment-names.ts';
 import { LogFixture, topicId, type FixtureOptions } from '../testing/log-fixture.ts';
@@ -587,4 +588,30 @@ test('a loss that an interrupted retention has passed is not reported again afte
     await world.settle();
     expect((await fixture.kill()).losses.range('hole'), `step ${step}`).toEqual(expected);
   }
+});
+
+test('the producer snapshot of an upload that ends inside a segment has no later batch', async () => {
+  const { fixture, log } = await open({ config: { segmentBytes: 10_000 } });
+  const snapshot = await fixture.world.run(must(log.tier.segmentsBetween(0, 3)[0]).producerSnapshot());
+  expect(snapshotEntries(snapshot)?.map(lastSequenceOf).toArray()).toEqual([2]);
+});
+
+test('a rebuilt producer snapshot does not repeat the batches of the snapshot that it starts from', async () => {
+  const fixture = await LogFixture.open();
+  // The large batch creates an index entry, so the scan starts at the second batch.
+  for (const [baseSequence, value] of ['x'.repeat(5000), 'x', 'x'].entries())
+    await fixture.put(fixture.log(), [value], { producerId: 7, producerEpoch: 0, baseSequence });
+  const log = await fixture.restart();
+  await fixture.put(log, ['without a producer']);
+  log.updateHighWatermark(4);
+  const snapshotAt = (end: number) => fixture.world.run(must(log.tier.segmentsBetween(0, end)[0]).producerSnapshot());
+  expect(await snapshotAt(4)).toEqual(await snapshotAt(3));
+});
+
+test('the total retention deletes nothing after tiering is disabled, until the remote log is discarded', async () => {
+  const { fixture, log } = await openWithLocalDeletion();
+  log.updateHighWatermark(6);
+  log.reconfigure({ ...log.config, remoteStorageEnable: false, retentionBytes: 0 });
+  await fixture.world.run(log.runRetention());
+  expect(stateOf(log)).toEqual(afterDeletion);
 });
