@@ -80,6 +80,23 @@ function withTopic(): MetadataImage {
   return replayAll(emptyMetadataImage, [topic, partitionRecord(sampleUuid, 0), partitionRecord(sampleUuid, 1)]);
 }
 
+test.each([
+  { offset: 6, leaderEpoch: 0 },
+  { offset: 5, leaderEpoch: 1 },
+])('a deletion replaces one that differs only in its offset or its leader epoch: %o', (next) => {
+  const deletion = { type: 'deletedRecords', topicId: sampleUuid, partitionId: 0, offset: 5, leaderEpoch: 0 } as const;
+  const image = replayAll(replayAll(withTopic(), [deletion]), [{ ...deletion, ...next }]);
+  expect(image.topics.partition(sampleUuid, 0)?.deleted).toEqual(next);
+});
+
+test('a snapshot without a deletion removes that of the older image', () => {
+  const deletion = { type: 'deletedRecords', topicId: sampleUuid, partitionId: 0, offset: 5, leaderEpoch: 0 } as const;
+  const delta = new MetadataDelta(replayAll(withTopic(), [deletion]), { isSnapshot: true });
+  for (const record of imageToRecords(withTopic())) delta.replay(record);
+  delta.finishSnapshot();
+  expect(plain(delta.apply(provenance))).toEqual(plain(withTopic()));
+});
+
 test('a partition change bumps the partition epoch, and also the leader epoch if it sets a leader', () => {
   const change = { type: 'partitionChange', topicId: sampleUuid, partitionId: 1 } as const;
   const before = withTopic();
