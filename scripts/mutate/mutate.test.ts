@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { formatReport } from './report.ts';
+import { select } from './selection.ts';
+
+const file = 'packages/log/src/core/retention.ts';
+const itsTest = 'packages/log/src/core/retention.test.ts';
+
+test.each([
+  [`./${file}`, file],
+  [`${file}:7`, `${file}:7-7`],
+  [`${file}:7-9`, `${file}:7-9`],
+])('%s selects %s', (path, source) => {
+  expect(select([path], [itsTest])).toEqual({ sources: [source], tests: [itsTest], packages: ['packages/log'] });
+});
+
+test('a folder selects its unit tests, and its sources without tests and fixtures', () => {
+  const { sources, tests } = select(['packages/log'], []);
+  expect(sources).toContain(file);
+  expect(sources.filter((source) => /\.test\.ts|\/testing\//.test(source))).toEqual([]);
+  expect(tests).toContain(itsTest);
+});
+
+test('a path without sources, and tests that cannot detect a mutant, are rejected', () => {
+  expect(() => select([itsTest], [])).toThrow('matches no source file');
+  expect(() => select([file], ['packages/raft'])).toThrow('no unit test of a mutated package');
+});
+
+test('the report lists the survivors, and counts uncovered mutants as undetected', () => {
+  const location = { start: { line: 1, column: 5 }, end: { line: 2, column: 4 } };
+  const mutants = ['Killed', 'Timeout', 'Survived', 'NoCoverage', 'Ignored'].map((status) => ({
+    status,
+    location,
+    replacement: 'true',
+  }));
+  expect(formatReport({ files: { 'a.ts': { source: 'if (a <\n  b) c();', mutants } } }).split('\n')).toEqual([
+    'a.ts:1:5  a < b  ->  true',
+    'a.ts:1:5  a < b  ->  true  (not covered)',
+    '',
+    ' Score    Detected  File',
+    ' 50.0%         2/4  a.ts',
+    ' 50.0%         2/4  total',
+  ]);
+});
