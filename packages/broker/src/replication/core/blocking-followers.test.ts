@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { ErrorCode } from '@tidelog/protocol';
 import { PartitionHarness, type HarnessOptions } from '../../testing/partition-harness.ts';
 
 /** Returns the leader of a partition whose followers 2 and 3 have fetched, and lack the 10 records appended since. */
@@ -169,4 +170,19 @@ test('a restarted follower neither delays commits nor gets a probation while it 
   expect(leader.fetch(2, 20)).toBe('hw 20, NONE');
   expect(leader.checkProgress(500)).toBe('');
   expect(leader.fetch(3, 20, { replicaEpoch: 7 })).toBe('alter isr [1,2,3]');
+});
+
+test('all blocking followers leave in one ISR change, which is proposed once', () => {
+  const leader = leaderWithRecords({ replicas: [1, 2, 3, 4], isr: [1, 2, 3, 4] });
+  leader.fetch(4, 0);
+  leader.fetch(2, 10);
+  expect(leader.checkProgress(6000)).toBe('probation 3, probation 4, alter isr [1,2]');
+  leader.respondToAlterIsr({ error: ErrorCode.OPERATION_NOT_ATTEMPTED });
+  expect(leader.checkProgress(500)).toBe('alter isr [1,2]');
+});
+
+test('two followers with stalled disks both stay in the ISR', () => {
+  const leader = leaderWithRecords({ minInsyncReplicas: 1 });
+  leader.standings.set(2, 'diskStalled').set(3, 'diskStalled');
+  expect(leader.checkProgress(6000)).toBe('');
 });

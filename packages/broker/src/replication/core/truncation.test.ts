@@ -19,6 +19,10 @@ test.each([
   ['truncates to the end of the next lower epoch if the epoch is unknown locally', { epoch: 4, endOffset: 26 }, 20],
   ["truncates to the leader's end offset if the epoch is newer than all local epochs", { epoch: 9, endOffset: 17 }, 17],
   ['truncates the whole log if the epoch is older than all local epochs', { epoch: 0, endOffset: 5 }, 0],
+  ['checks an older epoch with another fetch before it truncates that epoch', { epoch: 4, endOffset: 15 }, 20],
+  ['truncates the whole log if the shared epoch is empty on the leader', { epoch: 1, endOffset: 0 }, 0],
+  ['truncates to the high watermark if only the epoch is unknown', { epoch: -1, endOffset: 5 }, 12],
+  ['truncates to the high watermark if only the end offset is unknown', { epoch: 3, endOffset: -1 }, 12],
 ])('%s', (_, diverging, offset) => {
   expect(planTruncation(diverging, log)).toBe(offset);
 });
@@ -38,6 +42,11 @@ test.each([
     { logStartOffset: 40, logEndOffset: 50 },
     { kind: 'restart', offset: 40 },
   ],
+  [
+    'continues if the leader starts and ends at its end',
+    { logStartOffset: 30, logEndOffset: 30 },
+    { kind: 'continue', offset: 30 },
+  ],
   ['continues if the logs overlap', { logStartOffset: 5, logEndOffset: 50 }, { kind: 'continue', offset: 30 }],
 ])('after OFFSET_OUT_OF_RANGE: %s', (_, leader, plan) => {
   for (const leaderEpoch of [5, 6]) expect(planOutOfRange({ ...leader, leaderEpoch }, log)).toEqual(plan);
@@ -46,4 +55,5 @@ test.each([
 test('batches with an epoch newer than the current leader epoch are truncated', () => {
   const leader = { leaderEpoch: 4, logStartOffset: 5, logEndOffset: 50 };
   expect(planOutOfRange(leader, log)).toEqual({ kind: 'truncate', offset: 20 });
+  expect(planOutOfRange({ ...leader, leaderEpoch: 0 }, log)).toEqual({ kind: 'truncate', offset: 0 });
 });

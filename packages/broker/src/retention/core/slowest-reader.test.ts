@@ -16,3 +16,7 @@ test('retention keeps the whole log for a group whose committed offset is missin
   expect(slowestReader(['new'], () => -1)).toEqual({ groupId: 'new', readUpTo: 0 });
   expect(slowestReader(['unknown'], () => undefined)).toEqual({ groupId: 'unknown', readUpTo: 0 });
 });
+
+test('the order of the groups does not affect the offset that retention waits for', () => {
+  expect(slowestReader(['5', '2', '7'], Number)).toEqual({ groupId: '2', readUpTo: 2 });
+});
