@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { expiryClockAt } from './expiry-clock.ts';
-import { defaultLogConfig } from './log-config.ts';
-import { planRetention, type RetentionHold } from './retention.ts';
+import { defaultLogConfig, type LogConfig } from './log-config.ts';
+import { planRetention, type RetentionHold, type RetentionState } from './retention.ts';
 
 /** Plans retention for five expired segments of 10 records and 100 bytes each, plus an empty active segment. */
 function plan(hold?: RetentionHold, logStartOffset = 0): object {
@@ -56,4 +56,40 @@ test('the active segment is deleted once all its records are below the log start
   const countAt = (logStartOffset: number): number =>
     planRetention({ segments, logStartOffset, logEndOffset: 10, highWatermark: 10 }, rules).count;
   expect([countAt(9), countAt(10)]).toEqual([0, 1]);
+});
+
+test.each<[string, Partial<LogConfig>, Partial<RetentionState>, number]>([
+  ['nothing without a limit', {}, {}, 0],
+  ['no segment that is exactly retention.ms old', { retentionMs: 1000 }, {}, 0],
+  ['by record timestamp, not by modification time', { retentionMs: 999 }, {}, 1],
+  ['no expired segment after one that it keeps', { retentionMs: 500 }, {}, 1],
+  ['by modification time if the records have no timestamp', { retentionMs: 499 }, {}, 3],
+  ['everything at retention.ms=0', { retentionMs: 0 }, {}, 4],
+  ['everything at retention.bytes=0', { retentionBytes: 0 }, {}, 4],
+  ['down to retention.bytes', { retentionBytes: 250 }, {}, 2],
+  ['nothing that retention.bytes covers', { retentionBytes: 251 }, {}, 1],
+  ['no segment with an uncommitted record', { retentionMs: 0 }, { highWatermark: 19 }, 1],
+  ['no active segment with an uncommitted record', { retentionBytes: 0 }, { highWatermark: 39 }, 3],
+  [
+    'from a compacted topic only below the log start offset',
+    { retentionMs: 0, retentionBytes: 0, cleanupPolicy: ['compact'] },
+    { logStartOffset: 19 },
+    1,
+  ],
+  ['from a topic with both policies', { retentionMs: 0, cleanupPolicy: ['compact', 'delete'] }, {}, 4],
+])('retention deletes %s', (_, limits, offsets, count) => {
+  const segments = [0, -1, 100, 900].map((largestTimestamp, i) => ({
+    baseOffset: 10 * i,
+    sizeInBytes: 100 + 10 * i,
+    largestTimestamp,
+    modifiedAt: 500,
+  }));
+  const state = { segments, logStartOffset: 0, logEndOffset: 40, highWatermark: 40, ...offsets };
+  const config = { ...defaultLogConfig, retentionMs: -1, retentionBytes: -1, ...limits };
+  expect(planRetention(state, { config, clock: expiryClockAt(1000) }).count).toBe(count);
+});
+
+test('an age excludes only the skipped time that follows the timestamp', () => {
+  const clock = expiryClockAt(1000, { from: 200, to: 700 });
+  expect([100, 500, 800].map((timestamp) => clock.ageOf(timestamp))).toEqual([400, 300, 200]);
 });
