@@ -42,6 +42,11 @@ function plan({ partition, alive, ...options }: Scenario): Partial<PartitionImag
   return change === undefined ? undefined : changedPartition(before, change);
 }
 
+const offline = { isr: [], leader: -1, lastKnownElr: [2] };
+/** Replicas 4 and 5 replace 2 and 3, while replica 1 is out of sync. */
+const replacing = { replicas: [1, 4, 5, 2, 3], addingReplicas: [4, 5], removingReplicas: [2, 3], isr: [4], leader: 4 };
+const caughtUp = { alive: [4, 5], minInSyncReplicas: 3, target: { isr: [4, 5] } };
+
 const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
   ['keeps a healthy leader', { alive: [1, 2, 3] }, undefined],
   [
@@ -164,6 +169,102 @@ const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
       target: { replicas: [1, 2, 3], removingReplicas: [3], addingReplicas: [] },
     },
     { replicas: [1, 2, 3], isr: [1, 3], removingReplicas: [3] },
+  ],
+  [
+    'waits for an ELR member instead of electing the last known leader',
+    { partition: { ...offline, elr: [1] }, alive: [2] },
+    undefined,
+  ],
+  [
+    'waits for an ISR member instead of electing the last known leader',
+    { partition: { ...offline, isr: [1] }, alive: [2] },
+    undefined,
+  ],
+  [
+    'does not elect the last known leader if ELR is disabled',
+    { partition: offline, alive: [2], elrEnabled: false },
+    undefined,
+  ],
+  [
+    'does not elect a last known leader that is no longer a replica',
+    { partition: { ...offline, lastKnownElr: [4] }, alive: [4] },
+    undefined,
+  ],
+  [
+    'records several candidates after a disk loss, and elects none of them',
+    { partition: offline, alive: [1, 2, 3], target: { lastKnownElr: [3, 1] } },
+    { leader: -1, lastKnownElr: [3, 1] },
+  ],
+  ['records no candidates for a partition that has a leader', { alive: [1], target: { lastKnownElr: [3] } }, undefined],
+  [
+    'elects the most complete replica in an unclean election, and clears the ELR',
+    { partition: { ...offline, elr: [2], lastKnownElr: [4, 3, 1] }, alive: [1, 3, 4], election: 'unclean' },
+    { leader: 3, isr: [3], elr: [], leaderRecoveryState: 1 },
+  ],
+  [
+    'clears the ELR if a leader from it can commit alone',
+    { partition: { ...offline, elr: [1, 2] }, alive: [1], minInSyncReplicas: 1 },
+    { leader: 1, isr: [1], elr: [] },
+  ],
+  [
+    'removes a replica from the ELR after an unclean shutdown',
+    { partition: { isr: [1], elr: [2, 3] }, alive: [1], uncleanShutdown: new Set([2]) },
+    { elr: [3] },
+  ],
+  [
+    'removes an unassigned replica from the ELR',
+    { partition: { isr: [1], elr: [2, 3] }, alive: [1], target: { replicas: [1, 2] } },
+    { elr: [2], leaderEpoch: 11 },
+  ],
+  [
+    'shrinks the ISR without an ELR if ELR is disabled',
+    { alive: [1], elrEnabled: false, target: { isr: [1] } },
+    { isr: [1], elr: [] },
+  ],
+  [
+    'removes the last ISR member after a disk loss, even if ELR is disabled',
+    { partition: { isr: [1], leader: -1 }, alive: [1], elrEnabled: false, target: { isr: [], lastKnownElr: [2, 3] } },
+    { isr: [], leader: -1 },
+  ],
+  [
+    'elects only the first replica in a preferred election',
+    { partition: { leader: 3 }, alive: [2, 3], election: 'preferred' },
+    undefined,
+  ],
+  [
+    'does not hand over to a replica of the same rank',
+    { partition: { leader: 3 }, alive: [1, 2, 3], election: 'handover' },
+    undefined,
+  ],
+  [
+    'reduces the replication factor at once if the remaining replicas are in sync',
+    { alive: [1, 2, 3], target: { removingReplicas: [3] } },
+    { replicas: [1, 2], isr: [1, 2], removingReplicas: [] },
+  ],
+  [
+    'does not remove an ELR member while the ISR is below min.insync.replicas',
+    { ...caughtUp, partition: { ...replacing, elr: [2] } },
+    { removingReplicas: [2, 3], elr: [2] },
+  ],
+  [
+    'removes replicas that may lack records even below min.insync.replicas',
+    { ...caughtUp, partition: { ...replacing, elr: [2] }, uncleanShutdown: new Set([2]) },
+    { replicas: [1, 4, 5], elr: [] },
+  ],
+  [
+    'records a reported directory',
+    { alive: [1], target: { directories: new Map([[2, 'b']]) } },
+    { directories: [directory(1), 'b', directory(3)] },
+  ],
+  [
+    'ignores a directory that is already recorded',
+    { alive: [1], target: { directories: new Map([[2, directory(2)]]) } },
+    undefined,
+  ],
+  [
+    'completes a reassignment that only adds a replica',
+    { partition: { isr: [1, 2], addingReplicas: [3] }, alive: [1, 2, 3], target: { isr: [1, 2, 3] } },
+    { addingReplicas: [], leaderEpoch: 10 },
   ],
 ];
 

@@ -212,7 +212,7 @@ function noteLastKnownLeader(change: Change, next: NextState, options: Partition
   const { partition, target, elrEnabled } = options;
   const { lastKnownElr } = partition;
   if (elrEnabled && next.isr.length === 0 && partition.leader !== noLeader) {
-    if (lastKnownElr.length !== 1 || lastKnownElr[0] !== partition.leader) change.lastKnownElr = [partition.leader];
+    change.lastKnownElr = [partition.leader];
   } else if (lastKnownElr.length > 0 && next.leader !== noLeader) {
     change.lastKnownElr = [];
   } else if (target.lastKnownElr !== undefined && next.leader === noLeader) {

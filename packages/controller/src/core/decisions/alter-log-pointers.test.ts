@@ -31,17 +31,28 @@ function tieredCluster(): CoreHarness {
   return harness;
 }
 
-/** Commits a manifest as broker 1, by default with a current stamp. Returns the partition's error code. */
-function commit(
-  harness: CoreHarness,
-  change: Partial<Parameters<typeof decideAlterLogPointers>[1]['partitions'][0]>,
-): number {
+type Request = Parameters<typeof decideAlterLogPointers>[1];
+type Change = Partial<Request['partitions'][0]>;
+
+function requestOf(harness: CoreHarness, changes: readonly Change[]): Request {
   const { image } = harness.state;
   const topicId = must(image.topics.get('t')).id;
   const upload = { startOffset: 0, manifest: `m${image.offset}`, stampOffset: image.offset, endOffset: 10 };
   const content = { lastEpoch: 0, sizeInBytes: 1, cleanPoint: 0, deleteHorizon: 0 };
-  const partitions = [{ topicId, partitionIndex: 0, leaderEpoch: 0, ...content, ...upload, ...change }];
-  const request = { brokerId: 1, brokerEpoch: image.cluster.brokerEpoch(1), partitions };
+  const partitions = changes.map((change) => ({
+    topicId,
+    partitionIndex: 0,
+    leaderEpoch: 0,
+    ...content,
+    ...upload,
+    ...change,
+  }));
+  return { brokerId: 1, brokerEpoch: image.cluster.brokerEpoch(1), partitions };
+}
+
+/** Commits a manifest as broker 1, by default with a current stamp. Returns the partition's error code. */
+function commit(harness: CoreHarness, change: Change): number {
+  const request = requestOf(harness, [change]);
   return must(harness.decide((context) => decideAlterLogPointers(context, request)).partitions[0]).errorCode;
 }
 
@@ -70,6 +81,36 @@ describe('AlterLogPointers', () => {
     expect(commit(harness, { endOffset: 20 })).toBe(ErrorCode.FENCED_LEADER_EPOCH);
     expect(commit(harness, { endOffset: 20, leaderEpoch: 1 })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     expect(harness.partition('t').remote).toBe(remote);
+  });
+
+  test.each([
+    ['an unknown topic', { topicId: 'KAFKAKAFKAKAFKAKAFKAKA' }, ErrorCode.UNKNOWN_TOPIC_ID],
+    ['an unknown partition', { partitionIndex: 1 }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  ])('%s is rejected', (_, change, error) => {
+    expect(commit(tieredCluster(), change)).toBe(error);
+  });
+
+  test('a stamp that is not in the metadata log yet is rejected', () => {
+    const harness = tieredCluster();
+    expect(commit(harness, { stampOffset: harness.nextOffset })).toBe(ErrorCode.INVALID_REQUEST);
+  });
+
+  test('a manifest with the same end and a later start is not recorded as DeleteRecords', () => {
+    const harness = tieredCluster();
+    commit(harness, {});
+    expect(commit(harness, { startOffset: 4 })).toBe(ErrorCode.NONE);
+    expect(harness.partition('t').deleted).toBeUndefined();
+  });
+
+  test('neither a stale broker epoch nor a repeated partition moves the log start offset', () => {
+    const harness = tieredCluster();
+    const request = requestOf(harness, [
+      { manifest: '', startOffset: 8 },
+      { manifest: '', startOffset: 4 },
+    ]);
+    expect(decideAlterLogPointers(harness.context, { ...request, brokerEpoch: 999 }).records).toEqual([]);
+    harness.decide((context) => decideAlterLogPointers(context, request));
+    expect(harness.partition('t')).toMatchObject({ deleted: { offset: 8 }, remote: { startOffset: 8 } });
   });
 
   test('an upload that overlaps with DeleteRecords is committed, and does not lower the log start offset', () => {

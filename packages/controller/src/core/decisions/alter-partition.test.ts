@@ -14,6 +14,7 @@ interface Proposal {
   readonly isr?: readonly number[];
   readonly memberEpoch?: number;
   readonly recoveryState?: number;
+  readonly isRepeated?: boolean;
 }
 
 function cluster(): CoreHarness {
@@ -44,7 +45,11 @@ function alter(harness: CoreHarness, proposal: Proposal): AlterPartitionResponse
   };
   const topicId = proposal.topicId ?? topics.get('t')?.id ?? '';
   const brokerEpoch = proposal.brokerEpoch ?? cluster.brokerEpoch(from);
-  const request = { brokerId: from, brokerEpoch, topics: [{ topicId, partitions: [data] }] };
+  const request = {
+    brokerId: from,
+    brokerEpoch,
+    topics: [{ topicId, partitions: proposal.isRepeated ? [data, data] : [data] }],
+  };
   return harness.decide((context) => decideAlterPartition(context, request));
 }
 
@@ -102,8 +107,25 @@ describe('AlterPartition', () => {
     expect(alter(harness, { isr: [2, 3] }).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA);
   });
 
-  it('rejects the whole request if the broker epoch is stale', () => {
-    expect(alter(cluster(), { brokerEpoch: 999 })).toMatchObject({
+  it('applies only one proposal for a partition epoch, even within a request', () => {
+    const results = alter(cluster(), { isr: [2], isRepeated: true }).topics[0]?.partitions;
+    expect(results?.map(({ errorCode }) => errorCode)).toEqual([ErrorCode.NONE, ErrorCode.INVALID_REQUEST]);
+  });
+
+  it('expands the ISR of a recovering leader only when it reports its recovery', () => {
+    const harness = cluster();
+    const topicId = harness.state.image.topics.get('t')?.id ?? '';
+    harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, isr: [2], leaderRecoveryState: 1 }]);
+    const proposals = [{ isr: [2, 3], recoveryState: 1 }, { isr: [2], recoveryState: 1 }, { isr: [2, 3] }];
+    expect(proposals.map((proposal) => alter(harness, proposal).topics[0]?.partitions[0])).toMatchObject([
+      { errorCode: ErrorCode.INVALID_REQUEST },
+      { isr: [2], leaderRecoveryState: 1 },
+      { isr: [2, 3], leaderRecoveryState: 0 },
+    ]);
+  });
+
+  it.each([2, 9])('rejects the whole request if the epoch of broker %i is stale', (from) => {
+    expect(alter(cluster(), { from, brokerEpoch: 999 })).toMatchObject({
       errorCode: ErrorCode.STALE_BROKER_EPOCH,
       topics: [],
     });

@@ -1,3 +1,4 @@
+import { DirectoryId } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
@@ -76,6 +77,35 @@ describe('ElectLeaders', () => {
     expect(harness.partition('t').leader).toBe(-1);
     expect(codes(elect(harness, 1, [0]))).toEqual([[0, ErrorCode.NONE]]);
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 1 });
+  });
+
+  it('elects once if a request repeats a partition', () => {
+    expect(codes(elect(imbalanced(), 0, [0, 0]))).toEqual([[0, ErrorCode.NONE]]);
+  });
+
+  it('elects an empty replica only in an unclean election, and never an offline one', () => {
+    const harness = imbalanced();
+    const { topicId = '' } = harness.createTopic('u', {
+      assignments: [
+        [1, 2, 3],
+        [2, 1, 3],
+      ],
+    });
+    harness.expireSessions(1);
+    const directories = [DirectoryId.EMPTY, DirectoryId.LOST, DirectoryId.EMPTY];
+    harness.apply(
+      [0, 1].map((partitionId) => ({
+        type: 'partitionChange',
+        topicId,
+        partitionId,
+        leader: -1,
+        isr: [],
+        directories,
+      })),
+    );
+    expect(codes(elect(harness, 0))).toContainEqual([1, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE]);
+    elect(harness, 1);
+    expect([0, 1].map((index) => harness.partition('u', index).leader)).toEqual([3, 2]);
   });
 
   it('restores preferred leaders through automatic leader balancing', () => {
