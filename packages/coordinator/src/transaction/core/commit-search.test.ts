@@ -80,10 +80,35 @@ test.each<[string, Partial<Transaction>, number, string | undefined]>([
   ['its decision', commit, 100, undefined],
   ['its timeout without KIP-890', { ...abort, clientVersion: 0 }, -1, undefined],
   ['idle', { status: 'CompleteCommit', partitions: noPartitions }, -1, 'completed'],
+  ['an earlier epoch', { producerEpoch: 2 }, 100, undefined],
   ['a later epoch', { producerEpoch: 4 }, -1, 'completed'],
   ['a later start', { startedAt: 200, clientVersion: 0 }, 100, 'completed'],
   ['a transaction in another partition', { partitions: new Map([['orders', [1]]]) }, -1, 'completed'],
 ])('the progress of an open transaction if the current state is %s', (_name, state, startedAt, expected) => {
   const open = { topic: 'orders', partition: 0, producerId: 7, producerEpoch: 3, startedAt };
   expect(progressOf(open, { ...ongoing, ...state })).toBe(expected);
+});
+
+test.each([
+  { clientVersion: 2, producerEpoch: 3, startedAt: 100, decision: true },
+  { clientVersion: 2, producerEpoch: 4, startedAt: 100, decision: undefined },
+  { clientVersion: 2, producerEpoch: 4, startedAt: 200, decision: true },
+  { clientVersion: 0, producerEpoch: 4, startedAt: 100, decision: true },
+  { clientVersion: 0, producerEpoch: 5, startedAt: 100, decision: undefined },
+])(
+  'a commit does not count for a start time that a later epoch also has: %j',
+  ({ clientVersion, decision, ...other }) => {
+    const wanted = { producerId: 7, producerEpoch: -1, startedAt: 100 };
+    const search = new CommitSearch([wanted, { ...wanted, ...other }]);
+    search.loadCurrent({ ...ongoing, ...commit, clientVersion });
+    expect(search.hasCommitted(wanted)).toBe(decision);
+  },
+);
+
+test("the search finds the commit of a producer's first epoch, even if its transactional ID has expired", () => {
+  const wanted = { producerId: 7, producerEpoch: 0, startedAt: -1 };
+  const search = new CommitSearch([wanted]);
+  for (const [offset, value] of [{ ...ongoing, ...commit, producerEpoch: 1 }, null].entries())
+    search.load({ offset, producerId: -1, ...encodeTransaction({ transactionalId: 'app', value }) });
+  expect(search.hasCommitted(wanted)).toBe(true);
 });

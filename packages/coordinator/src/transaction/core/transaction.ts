@@ -124,7 +124,7 @@ export function isHolder(known: Transaction, { producerId, producerEpoch }: Prod
 export function isRetry(known: Transaction, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
   if (producerId === -1 || producerId !== known.previousProducerId) return false;
   if (producerId === known.producerId || known.producerEpoch > 0) return producerEpoch === known.producerEpoch - 1;
-  return producerEpoch === lastClientEpoch && known.producerEpoch === 0;
+  return producerEpoch === lastClientEpoch;
 }
 
 /** Estimates the memory of a transactional ID that has no open transaction. */
