@@ -13,7 +13,7 @@ import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { LeaderInfo, VoteRequest, VoteResponse } from './messages.ts';
 import { isUnreachable } from './quorum-wait.ts';
-import { mayBeReplica, sameReplica, type Endpoint } from './replica-key.ts';
+import { mayBeReplica, sameReplica } from './replica-key.ts';
 import type { Candidate, Prospective } from './states.ts';
 import {
   becomeCandidate,
@@ -165,11 +165,9 @@ function isDefeated(member: Member, { votes, votesDueAt }: Candidate): boolean {
 
 export function onVoteResponse(member: Member, call: InFlightRequest, response: VoteResponse): void {
   const { role } = member;
-  if (call.request.kind !== 'vote' || response.kind !== 'vote') return;
   if (learnLeader(member, response)) return;
-  const isExpected = role.role === 'prospective' ? call.request.preVote : role.role === 'candidate';
-  if (!isExpected || (role.role !== 'prospective' && role.role !== 'candidate')) return;
-  if (role.epoch !== call.request.epoch || response.leaderEpoch > role.epoch) return;
+  // Every transition clears the requests in flight, so this response belongs to the current round.
+  if (role.role !== 'prospective' && role.role !== 'candidate') return;
   const peer = call.to.nodeId;
   const isGranted = response.error === ErrorCode.NONE && response.granted;
   if (isGranted || (response.error === provisionalVoteError && member.isAuthoritative)) {
@@ -196,14 +194,14 @@ function inferRejectionReason({ error, leaderId }: VoteResponse): string {
  * Applies the leader and epoch reported in a response. Returns true if this caused a state transition, in which case
  * the caller must ignore the rest of the response.
  */
-export function learnLeader(member: Member, info: LeaderInfo, endpoints?: readonly Endpoint[]): boolean {
+export function learnLeader(member: Member, info: LeaderInfo): boolean {
   const { role, local } = member;
   if (info.leaderEpoch < role.epoch) return false;
   const known = info.leaderId >= 0 && info.leaderId !== local.id;
   const address = known ? (info.leader ?? member.addressOf(info.leaderId)) : undefined;
   if (info.leaderEpoch > role.epoch) {
     if (address === undefined) becomeUnattached(member, { epoch: info.leaderEpoch, leaderId: info.leaderId });
-    else follow(member, { epoch: info.leaderEpoch, leader: address, endpoints });
+    else becomeFollower(member, { epoch: info.leaderEpoch, leader: address });
     return true;
   }
   if (!known || address === undefined) return false;
@@ -211,17 +209,6 @@ export function learnLeader(member: Member, info: LeaderInfo, endpoints?: readon
   // particular, a stale response must not undo this node's resignation.
   if (role.role === 'leader' || role.role === 'resigned' || role.role === 'follower') return false;
   if (role.role === 'prospective' && role.leader !== undefined) return false;
-  follow(member, { epoch: info.leaderEpoch, leader: address, endpoints });
+  becomeFollower(member, { epoch: info.leaderEpoch, leader: address });
   return true;
-}
-
-function follow(
-  member: Member,
-  {
-    epoch,
-    leader,
-    endpoints,
-  }: { epoch: number; leader: NonNullable<LeaderInfo['leader']>; endpoints: readonly Endpoint[] | undefined },
-): void {
-  becomeFollower(member, { epoch, leader, ...(endpoints && { endpoints }) });
 }
