@@ -159,7 +159,7 @@ class Takeover {
       return findingsOf([...problems, stopped], warnings);
     }
     const partitions = this.#mirror.partitions.filter(({ isCopying }) => isCopying);
-    const differentStarts = await compareStartOffsets(options, partitions, after);
+    const differentStarts = await compareStartOffsets(options, partitions);
     const topics = new Set(partitions.map(({ source }) => source.topic));
     await completeCutover(options, this.#mirror.journal, [...topics], partitions);
     return findingsOf([], [...warnings, ...differentStarts]);

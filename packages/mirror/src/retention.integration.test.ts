@@ -2,7 +2,7 @@ import type { Kafka } from '@tidelog/client';
 import { expect, test } from 'vitest';
 import { planMirror } from './dry-run.ts';
 import { forceCutOver } from './standby.ts';
-import { eventually, lines, TestMirror } from './testing/test-mirror.ts';
+import { eventually, letters, lines, TestMirror } from './testing/test-mirror.ts';
 
 const hour = '3600000';
 const year = '31536000000';
@@ -99,4 +99,46 @@ test.concurrent("the source's retention does not explain a record that a copy wi
   await mirror.target.admin.deleteRecords({ orders: { 0: 1 } });
   mirror.skip(Number(hour));
   expect(await mirror.verify()).toMatchObject({ problems: lines(/offset 0 is missing on the target/) });
+});
+
+test.concurrent.each([
+  { policy: 'compact', advice: /--before 2" on the target. That command needs cleanup.policy=compact,delete/ },
+  { policy: 'delete', advice: /--before 2" on the target$/ },
+])('a $policy copy keeps the records that a now compacted source has deleted', async ({ policy, advice }) => {
+  await using mirror = await TestMirror.copied({ config: { 'cleanup.policy': policy } });
+  await alter(mirror.source, { 'cleanup.policy': 'compact,delete' });
+  await mirror.source.admin.deleteRecords({ orders: { 0: 2 } });
+  await alter(mirror.source, { 'cleanup.policy': 'compact' });
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: expect.arrayContaining(lines(advice)) });
+  expect(await mirror.verify()).toMatchObject({ records: 1, problems: [] });
+});
+
+test.concurrent('the cutover does not report the leading gap of a compacted copy as records', async () => {
+  await using mirror = await TestMirror.create();
+  await mirror.source.admin.deleteRecords({ orders: { 0: 2 } });
+  await alter(mirror.source, { 'cleanup.policy': 'compact' });
+  await mirror.copy();
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: [] });
+});
+
+test.concurrent('the running mirror warns once that it withholds compaction', async () => {
+  await using mirror = await TestMirror.copied();
+  await alter(mirror.source, { 'cleanup.policy': 'compact' });
+  mirror.start();
+  // Each change takes another pass.
+  for (const value of ['1000', '2000', '3000']) {
+    await alter(mirror.source, { 'delete.retention.ms': value });
+    await eventually(async () => expect(await valueOf(mirror.target, 'delete.retention.ms')).toBe(value));
+  }
+  expect(mirror.warnings).toEqual(lines(/^orders: cleanup.policy is empty .* erased keys remain on the copy/));
+});
+
+test.concurrent('verify does not advise deleting a copy whose source alone has compacted', async () => {
+  await using mirror = await TestMirror.copied({ records: letters('aab'), config: { 'retention.ms': -1 } });
+  await alter(mirror.target, { 'cleanup.policy': '' });
+  await alter(mirror.source, { 'cleanup.policy': 'compact' });
+  await mirror.from.clock.advance({ days: 8 });
+  await eventually(async () => expect(await mirror.verify()).toMatchObject({ records: 2, problems: [] }));
+  await alter(mirror.source, { 'cleanup.policy': 'delete' });
+  expect(await mirror.verify()).toMatchObject({ records: 2, problems: lines(/target offset 0 .* keep the copy$/) });
 });

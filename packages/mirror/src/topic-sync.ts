@@ -13,6 +13,7 @@ import {
   hasCleanupPolicy,
   planSettings,
   settingsDuringCopy,
+  withheldSettings,
   type SettingChanges,
 } from './core/topic-settings.ts';
 import type { Journal } from './journal.ts';
@@ -39,7 +40,9 @@ export class TopicSync {
   readonly #leadingGaps: LeadingGaps;
   /** The started partitions of each selected topic. */
   readonly #partitions = new Map<string, MirroredPartition[]>();
-  #loggedWarnings: string[] = [];
+  /** Each topic's withheld settings. They outlast a failed pass, so that an outage does not repeat their warnings. */
+  readonly #withheld = new Map<string, Problem[]>();
+  #loggedWarnings = new Set<string>();
   #completeAt: Millis | undefined;
 
   constructor(options: MirrorOptions, journal: Journal) {
@@ -91,6 +94,7 @@ export class TopicSync {
         problems.push(topicProblem(topic, error));
       }
     });
+    this.#logNewWarnings(warnings);
     if (hasDescribedAll && topics.every((topic) => this.#hasStarted(topic))) this.#completeAt = startedAt;
     await this.#journal.save();
     const uncopied = await this.#findUncopied(problems);
@@ -117,12 +121,12 @@ export class TopicSync {
     return problems;
   }
 
-  #logNewWarnings(warnings: readonly Problem[]): void {
-    const lines = describeProblems(warnings);
+  #logNewWarnings(selectionWarnings: readonly Problem[]): void {
+    const lines = describeProblems([selectionWarnings, ...this.#withheld.values()].flat());
     for (const line of lines) {
-      if (!this.#loggedWarnings.includes(line)) this.#options.logger.warn({}, line);
+      if (!this.#loggedWarnings.has(line)) this.#options.logger.warn({}, line);
     }
-    this.#loggedWarnings = lines;
+    this.#loggedWarnings = new Set(lines);
   }
 
   #forgetUnlisted(listed: ReadonlySet<string>): void {
@@ -130,6 +134,7 @@ export class TopicSync {
       if (listed.has(name)) continue;
       this.#options.logger.warn({}, `${name}: the source no longer lists this topic. Its copy stays on the target`);
       this.#partitions.delete(name);
+      this.#withheld.delete(name);
     }
   }
 
@@ -172,6 +177,7 @@ export class TopicSync {
       atCutover[gapsKey] = null;
     }
     this.#journal.set(`settings/${name}`, atCutover);
+    this.#withheld.set(name, withheldSettings(name, current, config));
 
     // Each change follows a heartbeat, because a process that was replaced must not undo the settings of a cutover.
     if (existing === undefined) {

@@ -3,7 +3,7 @@ import { counted, mapConcurrently, must, sleep, sumOf, type Millis } from '@tide
 import type { Record } from '@tidelog/protocol';
 import { describeSettings, listOffsets } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
-import { findingsOf, reasons, type Findings, type Problem } from './core/problems.ts';
+import { findingsOf, reasons, remedies, type Findings, type Problem } from './core/problems.ts';
 import { RecordComparison } from './core/record-comparison.ts';
 import { inspect, type Inspection } from './inspection.ts';
 import type { MirrorOptions } from './options.ts';
@@ -23,7 +23,7 @@ const recordsPerReport = 10_000;
 
 /**
  * Checks that the target has each record that the source had committed at the start. It waits for a running mirror
- * to copy them, and reports the first difference in each partition.
+ * to copy them, and reports one difference in each partition.
  */
 export async function verifyMirror(options: MirrorOptions): Promise<Verification> {
   const inspection = await awaitRecords(options);
@@ -38,8 +38,11 @@ export async function verifyMirror(options: MirrorOptions): Promise<Verification
     const { topic } = partition.source;
     const comparison = new RecordComparison(partition, inspection.settingsOf(topic), targetSettingsOf(topic));
     await readInStep(options, partition, comparison, progress);
-    const { difference, hasExpired } = comparison;
-    if (difference !== undefined) problems.push(partition.problemOf(partition.diverged(difference)));
+    const { difference, hasDiverged, hasExpired } = comparison;
+    if (difference !== undefined) {
+      const reason = hasDiverged ? partition.diverged(difference) : `${difference}. ${remedies.pastCompaction}`;
+      problems.push(partition.problemOf(reason));
+    }
     if (hasExpired) warnings.push(partition.problemOf(reasons.expired));
     progress.onPartition();
   });

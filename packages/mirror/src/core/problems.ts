@@ -29,6 +29,9 @@ export const remedies = {
   migration:
     'If applications have failed over to the target, run "tidelog mirror cutover --force". ' +
     'Otherwise, to start over, save any records that only the target has, and delete the target topic',
+  pastCompaction:
+    'If the source topic was never compacted, the target has extra records. ' +
+    'Otherwise, compaction explains all differences in this partition, so keep the copy',
   unusedTarget: 'If the target topic is no longer in use, save any records that only it has, and delete it',
   rollback: 'To copy the whole topic back, save any records that only the old cluster (--to) has, and delete it there',
   merge: 'To send all retained records of all topics again, stop the mirror and delete its _tidelog_mirror_ topic',

@@ -33,7 +33,8 @@ for (const input of ['onOnlyOnSource', 'onOnlyOnTarget'] as const) {
   test.each([
     { policy: 'delete', otherStart: 3, isExplained: true },
     { policy: 'delete', otherStart: 2, isExplained: false },
-    { policy: 'compact', otherStart: 3, isExplained: false },
+    // The source may have had another policy when it deleted the record.
+    { policy: 'compact', otherStart: 3, isExplained: input === 'onOnlyOnTarget' },
     { policy: 'compact', laterKey: 'a', isExplained: true },
     { policy: 'delete', laterKey: 'a', isExplained: false },
     { policy: 'compact', value: null, isExplained: true },
@@ -45,3 +46,23 @@ for (const input of ['onOnlyOnSource', 'onOnlyOnTarget'] as const) {
     expect(comparison.difference === undefined).toBe(isExplained);
   });
 }
+
+test('compaction of the source explains a copied record without a key', () => {
+  const comparison = comparisonOf('compact');
+  const [keyless] = recordsOf(
+    Chunks.of(buildBatch({ records: [{ key: null, value: Buffer.alloc(1), timestamp: 0 }] })),
+  );
+  comparison.onOnlyOnTarget(must(keyless), 0);
+  expect(comparison.difference).toBeUndefined();
+});
+
+test.each([
+  { original: 'a', copy: 'a', hasDiverged: false },
+  { original: 'b', copy: 'b', hasDiverged: true },
+  { original: 'a', copy: 'b', hasDiverged: true },
+])('a past compaction can explain only a superseded record: %j', ({ original, copy, hasDiverged }) => {
+  const comparison = comparisonOf('delete');
+  comparison.onOnlyOnTarget(record(2, 'a'), 0);
+  comparison.onPair(record(3, original), record(3, copy));
+  expect(comparison.hasDiverged).toBe(hasDiverged);
+});

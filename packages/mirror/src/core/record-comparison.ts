@@ -10,7 +10,6 @@ import { hasCleanupPolicy, type Settings } from './topic-settings.ts';
 export class RecordComparison {
   readonly #partition: MirroredPartition;
   readonly #isCompacted: boolean;
-  readonly #sourceDeletes: boolean;
   readonly #targetDeletes: boolean;
   /** The target's limits, which can be higher than the source's. */
   readonly #retentionMs: Millis;
@@ -21,11 +20,12 @@ export class RecordComparison {
   #hasExpired = false;
   /** The first deleted record that only retention.bytes can explain. That depends on the size of the remaining ones. */
   #deletedBySize: string | undefined;
+  /** The first record that an uncompacted source lacks. Its settings do not show whether it was compacted earlier. */
+  #possiblyCompacted: string | undefined;
 
   constructor(partition: MirroredPartition, source: Settings, target: Settings) {
     this.#partition = partition;
     this.#isCompacted = hasCleanupPolicy(source, 'compact');
-    this.#sourceDeletes = hasCleanupPolicy(source, 'delete');
     this.#targetDeletes = hasCleanupPolicy(target, 'delete');
     this.#retentionMs = Number(target['retention.ms']?.value);
     this.#retentionBytes = Number(target['retention.bytes']?.value);
@@ -46,8 +46,17 @@ export class RecordComparison {
     return this.#hasExpired;
   }
 
-  /** The first difference, once all records were read. */
+  /** The most serious difference, once all records were read. */
   get difference(): string | undefined {
+    return this.#divergence ?? this.#possiblyCompacted;
+  }
+
+  /** True if there is a difference that even a past compaction of the source cannot explain. */
+  get hasDiverged(): boolean {
+    return this.#divergence !== undefined;
+  }
+
+  get #divergence(): string | undefined {
     return this.#failure ?? this.#deletedBySize ?? this.#unexplained.values().next().value;
   }
 
@@ -62,16 +71,20 @@ export class RecordComparison {
     // A pruned map translates old offsets to its first number, which is below the target's log start offset.
     const targetOffset = this.#partition.translate(original.offset);
     const isDeleted = this.#targetDeletes && targetOffset < targetStart;
-    if (!isDeleted) this.#onUnmatched(original, describeMissing(original));
+    if (!isDeleted) this.#onMissing(original);
     else if (this.#predatesRollback(targetOffset) || this.#isTooOld(original, now)) this.#hasExpired = true;
     else if (this.#retentionBytes >= 0) this.#deletedBySize ??= describeMissing(original);
-    else this.#onUnmatched(original, describeMissing(original));
+    else this.#onMissing(original);
   }
 
   onOnlyOnTarget(copy: Record, sourceStart: number): void {
     this.onLaterRecord(copy);
-    const isDeleted = this.#sourceDeletes && copy.offset < this.#partition.translate(sourceStart);
-    if (!isDeleted) this.#onUnmatched(copy, `the record at target offset ${copy.offset} is not on the source`);
+    // The start offset proves the deletion, whichever cleanup policy the source has now.
+    if (copy.offset < this.#partition.translate(sourceStart)) return;
+    const difference = `the record at target offset ${copy.offset} is not on the source`;
+    if (!this.#isCompacted) this.#possiblyCompacted ??= difference;
+    // Compaction removes the records without a key that a topic had before it was compacted.
+    if (copy.key !== null) this.#expectLaterRecord(copy, difference);
   }
 
   /** Takes a record of either side, which explains why earlier records with its key are gone. */
@@ -89,11 +102,15 @@ export class RecordComparison {
     this.#hasExpired = true;
   }
 
-  #onUnmatched(record: Record, difference: string): void {
+  #onMissing(original: Record): void {
+    if (this.#isCompacted) this.#expectLaterRecord(original, describeMissing(original));
+    else this.#failure = describeMissing(original);
+  }
+
+  #expectLaterRecord(record: Record, difference: string): void {
     // Compaction removes a tombstone without a later record.
     const isTombstone = record.value === null;
-    if (!this.#isCompacted) this.#failure = difference;
-    else if (!isTombstone) this.#unexplained.set(keyOf(record), difference);
+    if (!isTombstone) this.#unexplained.set(keyOf(record), difference);
   }
 
   /** The target of a rollback may have deleted its own records after the migration had copied them. */

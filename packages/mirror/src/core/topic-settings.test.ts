@@ -37,3 +37,12 @@ test('the command that adopts a value quotes unusual group IDs', () => {
   const [warning] = withheldSettings('orders', settingsWith(key, 'audit'), { [key]: "ada's $HOME,a=1" });
   expect(warning?.reason).toContain(String.raw`--add-config '${key}=[ada'\''s $HOME,a=1]'"`);
 });
+
+test.each([
+  ['', 'compact', true],
+  ['delete', 'compact,delete', true],
+  ['compact', 'compact,delete', false],
+])('with the policy %j instead of %j, the warning names erased keys: %s', (current, wanted, namesKeys) => {
+  const [warning] = withheldSettings('orders', settingsWith('cleanup.policy', current), { 'cleanup.policy': wanted });
+  expect(warning?.reason.includes('erased keys remain')).toBe(namesKeys);
+});

@@ -132,7 +132,9 @@ export function withheldSettings(topic: string, current: Settings, changes: Sett
     const difference = `${key} is ${describeValue(kept)} for the copy and ${describeValue(wanted)} on the source`;
     const command = `tidelog configs alter --topic ${topic} --add-config ${configArgument(key, wanted)}`;
     const advice = `To adopt the source's value, which can delete records, run "${command}" on the target`;
-    return { subject: topic, reason: `${difference}, so the copy can need more disk space. ${advice}` };
+    const lacksCompaction = key === 'cleanup.policy' && wanted.includes('compact') && !kept.includes('compact');
+    const effect = lacksCompaction ? 'erased keys remain on the copy, and it' : 'the copy';
+    return { subject: topic, reason: `${difference}, so ${effect} can need more disk space. ${advice}` };
   });
 }
 
