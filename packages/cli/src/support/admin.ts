@@ -25,13 +25,13 @@ export function isDisconnection(error: unknown): boolean {
 
 /**
  * Adds the next step to the error of a broker that has disconnected, or that the cluster lists but does not respond.
- * Returns other errors unchanged, such as that of a wrong bootstrap address.
+ * Returns other errors unchanged, such as that of a wrong bootstrap address or of a listener that requires TLS.
  */
 export function explainLostBroker({ cluster }: Kafka, error: Error): Error {
   if (!(error instanceof KafkaError)) return error;
   const hasNoResponse = error.code === 'NETWORK_EXCEPTION' || error.code === 'REQUEST_TIMED_OUT';
   const isLost = isDisconnection(error) || (hasNoResponse && cluster.metadata.image.brokers.size > 0);
-  if (!isLost) return error;
+  if (!isLost || error.message.includes('may require TLS')) return error;
   const advice = 'A broker or the controller quorum may be unavailable. Run "tidelog doctor" to find the cause';
   return new KafkaError(error.code, `${error.message.replace(/\.$/, '')}. ${advice}`, { cause: error });
 }

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import { must } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -53,4 +55,12 @@ test.each([
 test('topics create points to doctor if the controller does not respond', async () => {
   using _ = cluster.intercept({ api: 'CreateTopics', error: 'REQUEST_TIMED_OUT' });
   await expect(run(addTopics, 'topics create added')).rejects.toThrow('Run "tidelog doctor"');
+});
+
+test('the error for a listener that may require TLS does not suggest a lost quorum', async () => {
+  await using server = createServer((socket) => socket.once('data', () => socket.end()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const listed = runCommand(addTopics, 'topics', 'list', '--bootstrap-server', `127.0.0.1:${port}`);
+  await expect(listed).rejects.toThrow(/may require TLS.* the TLS and SASL settings$/);
 });
